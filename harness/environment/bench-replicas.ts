@@ -42,7 +42,7 @@ async function startAgain(
 ): Promise<readonly Replica[]> {
   const logs = join(shared.logs, folder);
   await mkdir(logs, { recursive: true });
-  return startReplicas(reaper, { ...shared, logs, start: { ...start, beside: {} } });
+  return startReplicas(reaper, { ...shared, logs, start });
 }
 
 /** Null for a server that Idemproof did not start: it may need an encrypted connection, which a counter cannot read. */

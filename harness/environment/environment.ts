@@ -2,6 +2,7 @@
  * Starts what the target file of a run names, and ends it all when disposed. A run has one fault-free
  * environment, and up to four faulty ones.
  */
+
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { filledIn } from "../core/placeholder.ts";
@@ -22,7 +23,7 @@ import { checkEnvironment } from "./platform.ts";
 import { Preparation } from "./preparation.ts";
 import { SCRATCH_PREFIX, servePauses, socketOf } from "./process/pause-socket.ts";
 import { cpuMsOfGroup } from "./process/process-group.ts";
-import { type KeptProcess, Reaper } from "./process/reaper.ts";
+import { Reaper } from "./process/reaper.ts";
 import { Supervision } from "./process/supervision.ts";
 import type { Replica } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
@@ -36,6 +37,9 @@ import { runStep } from "./start-step.ts";
 import { StatementFailpoints } from "./statement-failpoints.ts";
 import { proxiedRoutes } from "./store-proxies.ts";
 import type { Names, TargetStart } from "./target-command.ts";
+import { routedWorkers, startBeside } from "./work/start-workers.ts";
+import { Workers } from "./work/workers.ts";
+import { besideNamesOf } from "./worker.ts";
 
 interface OpenOptions extends EnvironmentOptions {
   /** Shared by the environments of one run. */
@@ -82,6 +86,7 @@ export class Environment implements AsyncDisposable {
     this.target.dependencies?.[Symbol.dispose]();
     this.target.processor?.[Symbol.dispose]();
     await Promise.all(this.target.storeProxies.map((proxy) => proxy[Symbol.asyncDispose]()));
+    await this.target.workers?.[Symbol.asyncDispose]();
     await this.#links?.[Symbol.asyncDispose]();
   }
 }
@@ -151,12 +156,15 @@ async function startTarget(
     takesAnyResponse: options.takesAnyResponse ?? false,
     ...(stack && { containers: stack }),
   };
-  await stack?.startBeforeReplicas(names);
+  const services = await routedWorkers(stack?.workerNames ?? [], servers, storeProxies.length > 0);
+  await stack?.startBeforeReplicas(names, new Map(services.map((one) => [one.name, one.names])));
   await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases });
   options.onStep(`starting the replicas of ${file.name}`);
-  const beside = new Set<KeptProcess>();
-  const replicas = await startReplicas(reaper, { ...shared, start }, beside, options.onFirstReplica);
+  const routed = await routedWorkers(besideNamesOf(file), servers, storeProxies.length > 0);
+  const beside = await startBeside(reaper, { ...shared, start }, routed);
+  const replicas = await startReplicas(reaper, { ...shared, start }, options.onFirstReplica);
   await stack?.startAfterReplicas();
+  const workers = new Workers(storeProxies, start.replicas, [...beside, ...(stack?.workersAmong(services) ?? [])]);
   await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
   for (const proxy of storeProxies) proxy.learnBackground();
   const paused = new Set<number>();
@@ -164,7 +172,9 @@ async function startTarget(
   const skewed = stack === null ? skewedClock() : await stack.skewedClock();
   const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed);
   const running = () =>
-    [...replicas.filter((_, number) => !paused.has(number)), ...baseline].map((one) => one.process).concat(...beside);
+    [...replicas.filter((_, number) => !paused.has(number)), ...baseline]
+      .map((one) => one.process)
+      .concat(beside.map(({ supervised }) => supervised.process).filter(({ exit }) => exit === null));
   const scratch = stack === null ? names.scratch : undefined;
   if (scratch !== undefined) await reaper.removeAtEnd(socketOf(scratch));
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
@@ -180,7 +190,8 @@ async function startTarget(
     failpoints: servers.failpoints,
     broker: servers.broker,
     statements: storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused),
-    controls: { ...controls, ...(sqlite && { sqlite }) },
+    workers,
+    controls: { ...controls, workers, ...(sqlite && { sqlite }) },
     ...(scratch !== undefined && { pauses: await servePauses(scratch, running) }),
     supervision: new Supervision(replicas, options.signal),
     baselineUrls: baseline.map(({ url }) => url),

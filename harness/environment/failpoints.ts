@@ -23,7 +23,7 @@ const passSchema = z.object({
  * Runs while the process waits, and returns what the process then does. `place` says where it waits, if that is more
  * than its phase.
  */
-export type Injection = (replica: number | null, place?: string) => Promise<Directive>;
+export type Injection = (replica: number | null, place?: string, worker?: string) => Promise<Directive>;
 
 export interface Placed {
   readonly key: string;

@@ -13,6 +13,7 @@ import type { Failpoints } from "./failpoints.ts";
 import { LockWaits } from "./lock-waits.ts";
 import type { Supervision } from "./process/supervision.ts";
 import type { StatementFailpoints } from "./statement-failpoints.ts";
+import type { Workers } from "./work/workers.ts";
 
 export interface RunningTarget {
   readonly urls: readonly URL[];
@@ -42,6 +43,8 @@ export interface RunningTarget {
   readonly broker: Broker | null;
   /** Failpoints for operations without their own. Null: no statement can be held. */
   readonly statements: StatementFailpoints | null;
+  /** Left out if Idemproof did not start the target. */
+  readonly workers?: Workers;
   readonly links: Readonly<Record<LinkName, LinkState>>;
   /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can be injected into a link yet. */
   readonly lateLinks?: LateLinks;

@@ -27,7 +27,7 @@ export async function proxiedRoutes(
   };
 }
 
-async function proxiedRoute(
+export async function proxiedRoute(
   databases: readonly Database[],
   route: Names,
 ): Promise<{ readonly proxy: StoreProxy | null; readonly names: Names }> {

@@ -11,10 +11,13 @@ import { databaseCrash } from "./database-crash.ts";
 import { deadlock } from "./deadlock.ts";
 import { delay } from "./delay.ts";
 import { hang } from "./hang.ts";
+import { failingStep, slowStep } from "./held-step.ts";
 import { killReplica } from "./kill-replica.ts";
+import { killWorker } from "./kill-worker.ts";
 import { latency } from "./latency.ts";
 import { linkDown } from "./link-down.ts";
 import { pauseReplica } from "./pause-replica.ts";
+import { pauseWorker } from "./pause-worker.ts";
 import { processor } from "./processor.ts";
 import { redeploy } from "./redeploy.ts";
 import { resetAfterExecution } from "./reset-after-execution.ts";
@@ -43,6 +46,12 @@ const faults: { readonly [Name in FaultStep["fault"]]: Fault<StepOf<Name>> } = {
   delay,
   throw: throwError,
   hang,
+  "slow-commit": slowStep("slow-commit"),
+  "commit-refused": failingStep("commit-refused"),
+  "slow-worker": slowStep("slow-worker"),
+  "worker-error": failingStep("worker-error"),
+  "kill-worker": killWorker,
+  "pause-worker": pauseWorker,
   processor,
   "sessions-ended": sessionsEnded,
   "database-crash": databaseCrash,

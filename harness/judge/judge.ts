@@ -26,6 +26,7 @@ import { tellsReplays } from "./evidence/relevance.ts";
 import { situationsOf } from "./evidence/situation.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
 import { withFootprints } from "./footprints/footprints.ts";
+import { isOfWork, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
 import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { impossibility, nothingTestedReasons } from "./nothing-tested.ts";
@@ -180,6 +181,7 @@ function judgeScenario(
     ...inconclusiveReasons(findings),
     ...(reconciled instanceof Error ? [{ text: `the reconciliation itself failed: ${reconciled.message}` }] : []),
     ...unresolvedReasons(history, reconciliation),
+    ...(reconciled instanceof Error ? [] : lateWorkReasons(history)),
   ];
   const reasons = found.length > 0 ? found : nothingTestedReasons(history);
   const result = combine([...findings.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
@@ -193,6 +195,7 @@ function judgeScenario(
     notes: [
       ...refusalNotes(history),
       ...abandoned,
+      ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
       ...forestalledNotes(history),
       ...endedNotes(history),
       ...lockAdvice(history),
@@ -234,13 +237,13 @@ function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
   );
 }
 
-/** Notes faults that missed their phase because the target's reconciler finished the operation first. */
+/** Notes faults that missed their phase because the target's reconciler finished the operation first, or its worker went another way. */
 function forestalledNotes({ scenario, forestalledFaults: [first, ...others] }: History): readonly string[] {
   if (first === undefined) return [];
-  return [
-    `${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because the target's own background ` +
-      `recovery finished the operation first, such as ${first}`,
-  ];
+  const why = isOfWork(first)
+    ? "no worker came to their step"
+    : "the target's own background recovery finished the operation first";
+  return [`${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first}`];
 }
 
 /**

@@ -40,7 +40,7 @@ const CLASSES = [
 type RareClass =
   /** It has the harm `fails-for-good`. */
   | "failed-for-good"
-  /** It has a harm if an open question turns out so. */
+  /** It has a harm if an open question turns out so, or if its job never comes back. */
   | "undecided";
 
 export type UsualClass = (typeof CLASSES)[number];
@@ -211,7 +211,8 @@ function statesOf({ records, contract }: History, { operations }: ReferenceUse):
 function classOf(entry: Entry, holdings: Holdings): KeyClass {
   const { harms, allowed } = entry;
   // The judge has set such a harm aside, for example because the request may have waited beyond the retention.
-  if (harms.includes("twice") || harms.includes("lost") || doubtsOf(entry).length > 0) return "undecided";
+  if (harms.includes("twice") || harms.includes("lost") || entry.awaited || doubtsOf(entry).length > 0)
+    return "undecided";
   if (isContradictory(holdings)) return "unresolved-unknown";
   if (entry.isAcknowledged) return "exactly-once";
   return allowed === 0 && !holdings.effects ? "refused" : "resolved-unknown";

@@ -20,6 +20,8 @@ const QUIET_MS = 250;
 const READ_MS = 10_000;
 /** Limit for effects that the target writes after its response. */
 export const EFFECT_WITHIN_MS = 3_000;
+/** Limit for a worker to catch up with the jobs of a run. */
+const BACKLOG_MS = 60_000;
 /** A reading needs at least this much time. */
 const READ_MS_MIN = 500;
 /** The probe gives up when the ground truth has been unreadable for this long. */
@@ -120,12 +122,21 @@ export class GroundTruthProbe {
     }
   }
 
-  /** The last reading of a run. Waits until the ground truth is quiet and has the acknowledged effects. */
-  async readAtTheEnd(withinMs: number): Promise<GroundTruthReading> {
-    const end = performance.now() + EFFECT_WITHIN_MS;
+  /**
+   * The last reading of a run. Waits until the ground truth is quiet and has the acknowledged effects. `pauseMs`: how long
+   * a worker may take for its next job. It is not quiet while a worker still catches up.
+   */
+  async readAtTheEnd(withinMs: number, pauseMs = 0): Promise<GroundTruthReading> {
+    const waitMs = Math.max(EFFECT_WITHIN_MS, pauseMs);
+    const limit = performance.now() + BACKLOG_MS;
+    let end = performance.now() + waitMs;
     let last = await this.readWhenQuiet(withinMs);
     while (last.quiet && (this.#isLate || this.#lacks(last, this.#acknowledged)) && performance.now() < end) {
+      const before = last.effects?.length ?? 0;
       last = await this.readWhenQuiet(withinMs);
+      if ((last.effects?.length ?? 0) <= before || !this.#lacks(last, this.#acknowledged)) continue;
+      if (performance.now() > limit) return { ...last, quiet: false };
+      end = performance.now() + waitMs;
     }
     if (!this.#lacks(last, this.#seen)) return last;
     const failure =

@@ -1,4 +1,5 @@
 /** Decides the result for each harm: was it found, is a question open about it, and could the run have seen it? */
+import { counted } from "../core/counted.ts";
 import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant.ts";
 import type { Harm } from "../model/target/harm.ts";
 import type { Found } from "./found.ts";
@@ -89,6 +90,9 @@ function ofEffects(harm: "twice" | "lost", report: Report): Finding {
   const keys = report.reconciliation.counts[harm === "twice" ? "duplicated" : "lost"];
   // Earlier releases counted some keys as harmed without a violation.
   if (keys > 0) return { state: "inconclusive", reason: "no invariant explains the keys that are counted as harmed" };
+  const { undecided = 0 } = report.reconciliation.counts;
+  if (harm === "lost" && undecided > 0)
+    return { state: "partial", reason: `apart from ${counted(undecided, "operation")} that the run could not decide` };
   const { tables, queries, dependencies } = sourcesOf(report);
   if (tables.length + queries.length > 0) return { state: "held" };
   return dependencies.length === 0

@@ -77,6 +77,14 @@ export function rankOf({ usesStoreProxy, isLong, usesLinks, exercises, runsFirst
   return usesLinks ? 2 : 3;
 }
 
+/**
+ * Faults in jobs come first: no earlier job is in their way, and leases end while the other scenarios run. Without a sign
+ * of any job they come last, so that a slow worker has had the time to show itself.
+ */
+export function rankOfWork({ isLong }: Scenario, isExpected: boolean): number {
+  return isExpected ? (isLong ? 0.5 : -1) : Number.MAX_SAFE_INTEGER;
+}
+
 /** The rank under a budget: the interleavings, the core's checks for double effects, and then the rest by harm. */
 export function urgencyOf(scenario: Scenario, isCore: boolean): number {
   if (scenario.usesStoreProxy || scenario.runsFirst) return 0;

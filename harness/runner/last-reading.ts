@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
 import { recordCalls } from "./record-calls.ts";
 import type { Stage } from "./stage.ts";
+import { untilWorkIsBack } from "./work/settle.ts";
 
 /** The longest wait for the ground truth to stop changing. */
 const QUIET_WITHIN_MS = 10_000;
@@ -14,6 +15,7 @@ export async function readGroundTruth(stage: Stage): Promise<void> {
   // An interrupted run does not wait until the ground truth stops changing.
   if (signal.aborted) return;
   try {
+    await untilWorkIsBack(stage);
     await stage.jobs.finish(stage);
     await recordCalls(stage);
     const { tables } = stage.state;
@@ -22,7 +24,7 @@ export async function readGroundTruth(stage: Stage): Promise<void> {
     const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));
     await sleep(slowestMs, undefined, { signal });
     const readQueries = async (): Promise<void> => {
-      const last = await groundTruth.readAtTheEnd(QUIET_WITHIN_MS);
+      const last = await groundTruth.readAtTheEnd(QUIET_WITHIN_MS, 2 * (stage.running.workers?.delayMs ?? 0));
       journal.record({ type: "observed", at: now(), scenario: null, stage: name, books: last });
     };
     await settleAll([groundTruth.exists ? readQueries() : undefined, tables?.settle()]);

@@ -6,6 +6,7 @@ import { randomOf } from "../core/random.ts";
 import type { CallPlans } from "../environment/dependencies/call-plans.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { StatementFailpoints } from "../environment/statement-failpoints.ts";
+import type { Workers } from "../environment/work/workers.ts";
 import type { Barrier } from "../model/run/event.ts";
 import { FLOOR_MS_MAX, type InterleavingLimits } from "../model/run/interleaving.ts";
 import type { LoadLimits } from "../model/run/load.ts";
@@ -38,6 +39,7 @@ export interface EnvironmentParts
   extends Pick<RunningTarget, "urls" | "http2Urls" | "controls" | "links" | "databases"> {
   readonly storeProxies: { readonly length: number };
   readonly failpoints: object | null;
+  readonly workers?: Pick<Workers, "workOf">;
   readonly dependencies?: { readonly plans: Pick<CallPlans, "of"> };
   readonly statements: Pick<StatementFailpoints, "phasesOf" | "slowMsOf" | "canFail" | "habits"> | null;
 }
@@ -90,6 +92,7 @@ export function planContextOf(
       ({ unrecognised }) => unrecognised ?? [],
     )[0],
     interleavings: interleavingsOf(target, running, size),
+    comesBackMs: file.work?.comesBackMs,
     callers: nonEmpty(Object.keys(file.callers)),
     credentials: Object.fromEntries(
       Object.entries(file.callers).flatMap(([name, { also = [], login }]) => {
@@ -158,7 +161,7 @@ function endpointOf(
   name: string,
   operation: TargetOperation,
   { file, contract }: Target,
-  { failpoints, statements }: EnvironmentParts,
+  { failpoints, statements, workers }: EnvironmentParts,
 ): Endpoint {
   return {
     name,
@@ -185,6 +188,7 @@ function endpointOf(
           ? []
           : operation.failpoints.phases,
     isDownstream: operation.downstream,
+    work: workers?.workOf(name),
   };
 }
 

@@ -1,10 +1,12 @@
 /** What a run knows of its target when it begins, as the history keeps it. No secrets. */
 
 import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
+import type { PlainWrite } from "../model/run/plain-write.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import type { Contract } from "../model/target/contract.ts";
 import { redacted } from "../model/target/secrets.ts";
+import type { TargetOperation } from "../model/target/target.ts";
 import type { Calibration } from "./calibration/calibrate.ts";
 import { callFactsOf } from "./call-facts.ts";
 import type { Stage } from "./stage.ts";
@@ -19,7 +21,8 @@ export interface FactsOptions {
   readonly found?: Pick<Calibration, "notes" | "foreignColumns" | "totals" | "statements">;
 }
 
-export function runFactsOf({ runId, target, running, secrets, sessions }: Stage, options: FactsOptions): RunFacts {
+export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
+  const { runId, target, running, secrets, sessions, groundTruth } = stage;
   const { file, contract } = target;
   const { found } = options;
   const notes = [...sessions.notes, ...(found?.notes ?? [])];
@@ -42,6 +45,8 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
         invalidStatus: operation.invalidStatus,
         ...(operation.refused && { refused: operation.refused }),
         ...(operation.pending && { pending: operation.pending }),
+        ...(groundTruth.isLate && { isEffectLate: true }),
+        ...(hasQueue(stage, found?.statements?.byEndpoint.get(name)?.writes ?? [], operation) && { hasQueue: true }),
         ...(operation.setup && { hasSetup: true }),
         ...(target.deliveryContract && file.deliveries?.[name] && { deliveryContract: target.deliveryContract }),
         answer: operation.answer ?? null,
@@ -67,9 +72,16 @@ export function runFactsOf({ runId, target, running, secrets, sessions }: Stage,
     ...(file.deliveries && !target.deliveryContract && { isReceiver: true as const }),
     ...(file.limits && { limits: file.limits }),
     ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),
+    ...(file.work?.comesBackMs !== undefined && { comesBackMs: file.work.comesBackMs }),
     ...(file.tables?.undecided === "inconclusive" && { undecided: file.tables.undecided }),
     completedStates: file.records?.completed ?? [],
   };
+}
+
+/** A handler that responds before its own commit has none. `writes`: what a request commits before it responds. */
+function hasQueue({ target, running }: Stage, writes: readonly PlainWrite[], { success }: TargetOperation): boolean {
+  if (target.file.work !== undefined || running.workers?.all.length) return true;
+  return writes.length > 0 && (success.includes(202) || writes.some(({ isEffect }) => !isEffect));
 }
 
 function withoutPassword(url: URL): string {

@@ -9,12 +9,13 @@ import { Failure } from "../core/fail.ts";
 import type { Plan, Scenario } from "../model/run/scenario.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { Budget, harmRankOf } from "./budget.ts";
-import { byYield, FaultyQueue, rankOf, type Turn, urgencyOf } from "./faulty-queue.ts";
+import { byYield, FaultyQueue, rankOf, rankOfWork, type Turn, urgencyOf } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage } from "./stage.ts";
+import { WorkLesson } from "./work/work-lesson.ts";
 
 /** One of them is `calm`, unless every scenario is `faulty`. The others run the faulty scenarios. */
 export type Stages = readonly [Stage, ...Stage[]];
@@ -72,11 +73,14 @@ async function runWaiting(
   const scenarios = [...waiting].sort(byYield);
   const calm = stages.find(({ name }) => name === "calm") ?? stages[0];
   const faulty = stages.filter(({ name }) => name !== "calm");
+  const work = scenarios.some(({ usesWork }) => usesWork) ? await WorkLesson.begin(stages) : null;
   const planFor = ({ stage, scenario }: Turn): Plan =>
     planOf(scenario, planContextOf(stage.target, stage.running, size, scenario));
   const runEach = async (turns: Iterable<Turn> | AsyncIterable<Turn>): Promise<void> => {
     for await (const { stage: on, scenario } of turns) {
       waiting.delete(scenario);
+      if (scenario.usesWork)
+        await work?.learnIn(on).catch((error: unknown) => budget.signal.aborted || Promise.reject(error));
       const planned = planFor({ stage: on, scenario });
       const plan = budget.signal.aborted && !("skip" in planned) ? budget.skip : planned;
       if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
@@ -86,9 +90,9 @@ async function runWaiting(
   };
   const isCore = (scenario: Scenario): boolean =>
     !scenario.isLong || (scenario.isCore?.(planContextOf(calm.target, calm.running, size, scenario)) ?? false);
-  const queue = new FaultyQueue(scenarios, hasBudget ? (one) => urgencyOf(one, isCore(one)) : rankOf, (turn) =>
-    hasNetworkFault(planFor(turn)),
-  );
+  const rank = (one: Scenario): number =>
+    one.usesWork ? rankOfWork(one, work?.isExpected ?? false) : hasBudget ? urgencyOf(one, isCore(one)) : rankOf(one);
+  const queue = new FaultyQueue(scenarios, rank, (turn) => hasNetworkFault(planFor(turn)));
   const faultFree = scenarios.filter((scenario) => !scenario.faulty);
   const opening = watch?.bail ? faultFree.filter((scenario) => (scenario.yield ?? 0) >= OPENING_YIELD) : [];
   const background = faultFree.filter((scenario) => scenario.isBackground && !opening.includes(scenario));

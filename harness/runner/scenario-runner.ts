@@ -18,6 +18,7 @@ import { conditionAtStore, type Landed } from "./sending/message-record.ts";
 import { askUntilFinal, type RetryingClient } from "./sending/retrying-client.ts";
 import { Sender } from "./sending/sender.ts";
 import type { Again, Stage } from "./stage.ts";
+import { settle } from "./work/settle.ts";
 
 /** How often a burst that did not overlap is repeated before it counts as unable to overlap. */
 const BURST_TRIES = 5;
@@ -63,11 +64,13 @@ class Runner {
   readonly #faults: FaultRunner;
   readonly #placedFaults: PlacedFaults;
   readonly #sender: Sender;
+  readonly #isRepeat: boolean;
 
   /** `earlier`: the last try. The operations of this one get fresh names. */
   constructor(stage: Stage, scenario: string, earlier?: Runner) {
     this.#stage = stage;
     this.#scenario = scenario;
+    this.#isRepeat = earlier !== undefined;
     this.#builder = earlier === undefined ? new AttemptBuilder(stage, scenario) : earlier.#builder;
     if (earlier !== undefined) this.#builder.startAnew();
     this.#placedFaults = new PlacedFaults(stage.now);
@@ -158,6 +161,8 @@ class Runner {
       }
       case "until-fired":
         return this.#placedFaults.untilFired();
+      case "settle":
+        return settle(this.#stage, step, this.#isRepeat);
       case "observe":
         return this.#observe();
     }

@@ -38,6 +38,8 @@ interface StageState {
   readonly played: Map<string, Again>;
   /** By id: the steps of each scenario that has begun here, and the target with the links that they use. */
   readonly plans: Map<string, { readonly steps: readonly Step[]; readonly running: StageParts["running"] }>;
+  /** When the last fault was healed, by the clock of `performance.now`. */
+  healedAt?: number;
   /** A clean request failed while the tables were watched. */
   hasFailedSample?: true;
   /** Left out until the tables are watched, and if there is no database to watch. */

@@ -3,7 +3,7 @@
  * name are at the same position in an operation, no matter which request sends them.
  */
 
-import type { HeldSession, Step } from "./held-session.ts";
+import type { HeldSession, Step, StepResult } from "./held-session.ts";
 import type { StoreProxy } from "./store-proxy.ts";
 
 /** A statement on its way to the database. */
@@ -26,8 +26,10 @@ export interface WatchHooks {
   readonly ownerOf: (values: string) => string | null;
   /** A weaker guess, for a transaction without an owner so far. */
   readonly likelyOwnerOf: (values: string) => string | null;
+  /** Also what a process sends by itself is watched, such as a poll. */
+  readonly holdsBackground?: true;
   /** Resolves when the statement, or after it its response, may continue. Null: at once. */
-  readonly decide: (passing: Passing, position: Position) => Promise<Decision> | null;
+  readonly decide: (passing: Passing, position: Position, result?: StepResult) => Promise<Decision> | null;
 }
 
 interface Transaction {
@@ -46,7 +48,7 @@ export class StatementWatch {
   constructor(storeProxies: readonly StoreProxy[], hooks: WatchHooks) {
     this.#watch = storeProxies.map((proxy, replica) => {
       const watcher = (step: Step): void => void this.#accompany(step, replica);
-      return () => proxy.watch(watcher, (values) => hooks.ownerOf(values) !== null);
+      return () => proxy.watch(watcher, (values) => hooks.holdsBackground ?? hooks.ownerOf(values) !== null);
     });
     this.#hooks = hooks;
   }
@@ -74,10 +76,10 @@ export class StatementWatch {
       session.cut();
       return;
     }
-    const { hasFailed } = await (decision === "refuse" ? session.refuse() : session.release());
-    if (!hasFailed) {
+    const result = await (decision === "refuse" ? session.refuse() : session.release());
+    if (!result.hasFailed) {
       // What was executed can no longer be refused.
-      const after = (await this.#hooks.decide(passing, "after")) ?? "go";
+      const after = (await this.#hooks.decide(passing, "after", result)) ?? "go";
       if (after !== "go") session.cut();
     }
     if (session.isEnded) return;

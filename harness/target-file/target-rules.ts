@@ -15,12 +15,14 @@ import { operationNames, operationRules } from "./operation-rules.ts";
 import { unknownInHeaders } from "./placeholder-rules.ts";
 import { setupRules } from "./setup-rules.ts";
 import { startRules } from "./start-rules.ts";
+import { workRules } from "./work-rules.ts";
 
 export function brokenRules(file: unknown): readonly Mistake[] {
   if (!isMap(file)) return [];
   const operations = Object.entries(mapIn(file, ["operations"]));
   return [
     ...startRules(file),
+    ...workRules(file),
     ...dependencyRules(file),
     ...deliveryRules(file),
     ...callerFormRules(file),

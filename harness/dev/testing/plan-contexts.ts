@@ -11,6 +11,9 @@ export function contextFor(facts: TargetFacts, { id }: Scenario): PlanContext {
   return { ...facts, random: randomOf(facts.seed).fork(id) };
 }
 
+const STEP = { isPublished: false, isPoll: false, isCommit: false, isRead: false, hasRival: true };
+const COMMIT = { ...STEP, isPublished: true, isCommit: true };
+
 const order: Endpoint = {
   name: "create-order",
   fields: ["/amount", "/currency", "/item", "/reference"],
@@ -45,12 +48,20 @@ const order: Endpoint = {
     "replaying",
   ],
   isDownstream: false,
+  // A poller claims the job, reads the order, and marks the job as done.
+  work: {
+    delayMs: 100,
+    steps: [{ ...STEP, isPoll: true }, COMMIT, { ...STEP, isRead: true }, STEP, COMMIT],
+    commits: [COMMIT],
+    single: [],
+  },
 };
 
 const charge: Endpoint = {
   ...order,
   name: "create-charge",
   hasSetup: true,
+  work: undefined,
   delivery: null,
   phases: [
     "before-claim",
@@ -71,6 +82,7 @@ const charge: Endpoint = {
 /** The reference target with everything that Idemproof can add to it, in a run of ordinary length with few rounds. */
 export const richTarget: TargetFacts = {
   seed: 1,
+  comesBackMs: 3_000,
   rounds: 2,
   samples: 3,
   isCoreOnly: false,

@@ -3,6 +3,7 @@
 import type { FaultStep } from "../../model/run/fault.ts";
 import { phaseOfCall } from "../../model/run/outbound.ts";
 import type { AttemptPlan, Endpoint, Step } from "../../model/run/scenario.ts";
+import { isWorkFault } from "../../model/run/work.ts";
 import type { VariationName } from "../../model/target/payload-variation.ts";
 import type { TargetFacts } from "./plan-contexts.ts";
 
@@ -139,7 +140,7 @@ function mistakesOf({ fault, steps }: During, facts: TargetFacts, around: readon
   return [
     ...(steps.length === 0 && !RESTARTS.includes(fault.fault) ? [`${place}: has no steps`] : []),
     ...(fired !== null && attempt === undefined ? [`${place}: no attempt of ${fired} in its steps`] : []),
-    ...(at && endpoint && !phasesOf(endpoint).includes(at.phase)
+    ...(at && endpoint && !isWorkFault(fault.fault) && !phasesOf(endpoint).includes(at.phase)
       ? [`${place}: ${endpoint.name} has no such phase`]
       : []),
     // The target gets only one instruction for each pass of a phase.
@@ -180,6 +181,12 @@ function canInject(step: FaultStep, facts: TargetFacts): boolean {
     case "delay":
     case "throw":
     case "hang":
+    case "slow-commit":
+    case "commit-refused":
+    case "slow-worker":
+    case "worker-error":
+    case "kill-worker":
+    case "pause-worker":
       return step.at !== undefined;
     default:
       return facts.hasDatabase;

@@ -59,6 +59,8 @@ function stepText(step: Step, facts: TargetFacts): string {
       return step.lanes.map((lane) => `lane:\n${indented(stepsText(lane, facts))}`).join("\n");
     case "wait":
       return `wait ${step.ms} ms`;
+    case "settle":
+      return `settle${step.untilBack ? " when the job is back" : ""}, quiet for ${step.quietMs} ms`;
     case "join":
     case "until-fired":
     case "observe":

@@ -94,7 +94,7 @@ export class Containers {
     const relay = await this.relayOf(unit);
     const routes = unit.local.routes.map(({ at, service, port }) => {
       const store = this.#plan.stores.find((one) => one.service === service && one.port === port);
-      const proxy = unit.replica === null ? null : loopbackIn(names[store?.name ?? ""]);
+      const proxy = unit.replica === null && !unit.isWorker ? null : loopbackIn(names[store?.name ?? ""]);
       return proxy ? relay.leadOut(at, proxy) : relay.forward(at, { host: directNameOf(this.#plan, service), port });
     });
     // The URLs in `start.env` name loopback ports of this machine. The same ports work in the container.

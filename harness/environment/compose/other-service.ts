@@ -38,6 +38,7 @@ export class OtherService {
   #startedAt = performance.now();
   #failures = 0;
   #isUp = false;
+  #isKilled = false;
 
   constructor(
     context: DockerContext,
@@ -54,6 +55,17 @@ export class OtherService {
     this.#process = first;
     // A start fails when the environment is removed meanwhile.
     this.#supervise().catch(() => undefined);
+  }
+
+  get process(): KeptProcess {
+    return this.#process;
+  }
+
+  async kill(): Promise<void> {
+    const { process } = this;
+    this.#isKilled = true;
+    await process.signal("SIGKILL");
+    await process.exited;
   }
 
   get isDone(): boolean {
@@ -91,7 +103,9 @@ export class OtherService {
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const { code } = await this.#process.exited;
       if (this.isDone || this.#isFinal || this.#context.reaper.isEnding) return;
-      if (performance.now() - this.#startedAt > 10 * STABLE_MS) [this.#failures, pauseMs] = [0, PAUSE_MS.first];
+      if (this.#isKilled || performance.now() - this.#startedAt > 10 * STABLE_MS)
+        [this.#failures, pauseMs] = [0, PAUSE_MS.first];
+      this.#isKilled = false;
       if (code !== 0) this.#failures += 1;
       if (this.#isUp && this.#failures === 2 * FAILURES_MAX)
         warn(`the service ${this.#name} keeps ending (its output is in ${this.#process.log})`);

@@ -66,6 +66,7 @@ export async function makePlan(
     const dataPaths = [...Object.keys(configs[name]?.Volumes ?? {}), ...[store?.facts.env["PGDATA"] ?? []].flat()];
     return { role: store ? "store" : isOwn(name) ? "application" : "other", dataPaths };
   });
+  checkSeveral(target.file, project, compose.service);
   warnAboutLimits(project, mounts);
   const exposed = Object.keys(configs[compose.service]?.ExposedPorts ?? {});
   const port = start.ready === undefined ? undefined : (compose.port ?? onlyPort(project, compose.service, exposed));
@@ -89,6 +90,14 @@ function startedPart(project: Project, { service, without, stores }: ComposeStar
     throw new Failure("usage", `start.compose: \`${key}\` of ${name} uses something outside the stack: ${fix}`);
   }
   return { ...project, services: Object.fromEntries(started) };
+}
+
+function checkSeveral({ work, start }: Plan["file"], { services }: Project, tested: string): void {
+  const known = [...Object.keys(services).filter((name) => name !== tested), ...Object.keys(start?.beside ?? {})];
+  const unknown = work?.several?.find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  const note = unknown === tested ? ". Workers inside the replicas need no line" : "";
+  throw new Failure("usage", `work.several: found ${unknown}, expected one of ${known.join(", ")}${note}`);
 }
 
 function onlyPort({ services }: Project, name: string, exposed: readonly string[]): number {

@@ -2,6 +2,7 @@
  * The running stack of one environment. Stores start first, then the services that do not need the service under test,
  * then its replicas, then the rest. `depends_on` orders the services within each group.
  */
+
 import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Variables } from "../../model/run/controls.ts";
@@ -12,6 +13,7 @@ import type { ReplicaContainers } from "../replica.ts";
 import type { RunningServer } from "../server.ts";
 import { skewedClock } from "../skewed-clock.ts";
 import type { Names } from "../target-command.ts";
+import type { RoutedWorker, Worker, WorkerName } from "../worker.ts";
 import { Containers } from "./containers.ts";
 import type { DockerContext } from "./docker.ts";
 import { untilHealthy } from "./health.ts";
@@ -36,7 +38,9 @@ export class Stack implements ReplicaContainers {
   readonly #started = new Map<string, Promise<readonly OtherService[]>>();
   readonly #healthy = new Map<string, Promise<unknown>>();
   readonly #replicas = new Map<number, KeptProcess>();
+  readonly #others = new Map<string, OtherService>();
   #names: Names = {};
+  #namesOfWorkers: ReadonlyMap<string, Names> = new Map();
 
   private constructor(context: DockerContext, plan: Plan) {
     const { signal, orFail } = failingTogether(context.signal);
@@ -59,10 +63,23 @@ export class Stack implements ReplicaContainers {
     return restartsAfterFailure(this.plan.project.services[this.plan.compose.service] ?? {});
   }
 
+  get workerNames(): readonly WorkerName[] {
+    return this.#containers.units.flatMap(({ name, service, isWorker }) => (isWorker ? { name, given: service } : []));
+  }
+
+  /** Call it when all services have started. */
+  workersAmong(routed: readonly RoutedWorker[]): readonly Worker[] {
+    return routed.flatMap((worker) => {
+      const supervised = this.#others.get(worker.name);
+      return supervised === undefined ? [] : { ...worker, supervised };
+    });
+  }
+
   /** Starts what can run before the replicas, and waits for what they need. */
-  async startBeforeReplicas(names: Names): Promise<void> {
+  async startBeforeReplicas(names: Names, namesOfWorkers: ReadonlyMap<string, Names>): Promise<void> {
     const { project, compose } = this.plan;
     this.#names = names;
+    this.#namesOfWorkers = namesOfWorkers;
     const early = Object.keys(project.services).filter((name) => !this.#needs(name, compose.service));
     const oneOffs = early.filter((name) => looksOneOff(project, name));
     await this.#all([
@@ -133,8 +150,11 @@ export class Stack implements ReplicaContainers {
         return [];
       }
       this.#context.onStep(`starting ${name}`);
-      const start = (): Promise<KeptProcess> => containers.start(unit, this.#names);
-      return [new OtherService(this.#context, this.plan.project, name, await start(), start)];
+      const start = (): Promise<KeptProcess> =>
+        containers.start(unit, { ...this.#names, ...this.#namesOfWorkers.get(unit.name) });
+      const other = new OtherService(this.#context, this.plan.project, name, await start(), start);
+      this.#others.set(unit.name, other);
+      return [other];
     });
     return (await settleAll(started)).flat();
   }

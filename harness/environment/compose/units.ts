@@ -3,8 +3,9 @@
 import { namesIn } from "../../core/placeholder.ts";
 import { usesTls } from "../../model/target/target-dependencies.ts";
 import { type LocalRoutes, localRoutesOf } from "./local-routes.ts";
+import { looksOneOff } from "./other-service.ts";
 import { isApplication, type Plan, variablesFor } from "./plan.ts";
-import { portsOf } from "./project.ts";
+import { isAwaited, portsOf } from "./project.ts";
 
 export interface Unit {
   /** Its name in our compose file, such as `api.0`. */
@@ -12,6 +13,8 @@ export interface Unit {
   readonly service: string;
   /** Null: it is not a replica of the service under test. */
   readonly replica: number | null;
+  /** It may run jobs, so its statements pass a store proxy too. */
+  readonly isWorker: boolean;
   /** Its calls to a dependency with a fixed `host` go to our HTTPS proxy. */
   readonly usesProxy: boolean;
   readonly local: LocalRoutes;
@@ -25,21 +28,27 @@ export function unitsOf(plan: Plan): readonly Unit[] {
   return Object.entries(project.services).flatMap(([service, definition]) => {
     const isTested = service === compose.service;
     const isStore = stores.some((one) => one.service === service);
+    const isOwn = isApplication(plan, service) || images[service]?.isBuilt === true;
+    const isSeveral = file.work?.several?.includes(service) ?? false;
+    const isOneOff = looksOneOff(project, service) || isAwaited(project, service);
+    const isWorker = !isTested && !isStore && (isSeveral || (isOwn && !isOneOff));
     const ownPorts = isTested && plan.port !== undefined ? [plan.port] : [];
-    const local = localRoutesOf(project, service, stores, isTested ? stores : [], [
+    const local = localRoutesOf(project, service, stores, isTested || isWorker ? stores : [], [
       ...ownPorts,
       ...portsOf(definition),
     ]);
-    const usesProxy = hasProxy && !isStore && (isApplication(plan, service) || images[service]?.isBuilt === true);
+    const usesProxy = hasProxy && !isStore && isOwn;
     const usesNames = Object.values(variablesFor(plan, service)).some((text) => namesIn(text).length > 0);
     const hasRelay = isTested || (!isStore && (usesProxy || usesNames || local.routes.length > 0));
-    const length = isTested ? start.replicas : isStore ? 1 : (definition.deploy?.replicas ?? definition.scale ?? 1);
+    const copies = Math.max(definition.deploy?.replicas ?? definition.scale ?? 1, isSeveral ? 2 : 0);
+    const length = isTested ? start.replicas : isStore ? 1 : copies;
     return Array.from({ length }, (_, index) => {
       const name = `${service}.${index}`;
       return {
         name,
         service,
         replica: isTested ? index : null,
+        isWorker,
         usesProxy,
         local,
         relay: hasRelay ? `${name}.relay` : null,

@@ -5,20 +5,42 @@ import type { StartCommand } from "./reaper-messages.ts";
 
 const RESTART_AFTER_MS = 250;
 const RESTART_AFTER_MS_MAX = 5_000;
+/** A process that has run this long had started well. */
+const STABLE_MS = 2_000;
 
-/** Resolves at the first start, and keeps each process in `running`. The pause before each restart doubles. */
-export async function keepRunning(
-  reaper: Reaper,
-  command: StartCommand,
-  running: Set<KeptProcess>,
-  pauseMs = RESTART_AFTER_MS,
-): Promise<void> {
-  const started = await reaper.start(command);
-  running.add(started);
-  void started.exited.then(async () => {
-    running.delete(started);
-    await sleep(pauseMs, undefined, { ref: false });
-    if (reaper.isEnding) return;
-    await keepRunning(reaper, command, running, Math.min(pauseMs * 2, RESTART_AFTER_MS_MAX)).catch(() => undefined);
-  });
+export class SupervisedProcess {
+  process: KeptProcess;
+  #isKilled = false;
+
+  private constructor(first: KeptProcess) {
+    this.process = first;
+  }
+
+  /** Resolves at the first start. */
+  static async start(reaper: Reaper, command: StartCommand): Promise<SupervisedProcess> {
+    const supervised = new SupervisedProcess(await reaper.start(command));
+    // A start fails when the environment is removed meanwhile.
+    supervised.#supervise(reaper, command).catch(() => undefined);
+    return supervised;
+  }
+
+  async kill(): Promise<void> {
+    const { process } = this;
+    this.#isKilled = true;
+    await process.signal("SIGKILL");
+    await process.exited;
+  }
+
+  /** The pause doubles while the process keeps ending soon after its start. */
+  async #supervise(reaper: Reaper, command: StartCommand): Promise<void> {
+    for (let pauseMs = RESTART_AFTER_MS; ; pauseMs = Math.min(2 * pauseMs, RESTART_AFTER_MS_MAX)) {
+      const startedAt = performance.now();
+      await this.process.exited;
+      if (this.#isKilled || performance.now() - startedAt > STABLE_MS) pauseMs = RESTART_AFTER_MS;
+      if (!this.#isKilled) await sleep(pauseMs, undefined, { ref: false });
+      this.#isKilled = false;
+      if (reaper.isEnding) return;
+      this.process = await reaper.start(command);
+    }
+  }
 }

@@ -58,7 +58,9 @@ function factsOfOne(
   const { traits } = given;
   const isLate = traits.has("late");
   const isTied = !traits.has("untied") && (traits.size > 0 || uses.some(({ writes }) => writeOf(given, writes)));
-  const measure = bookings === null && isTied && isLeftOut(given, all, uses) ? { ...given, isOptional: true } : given;
+  // A job that names its operation in every sample has no choice: a control without it is lost.
+  const mayBeLeftOut = bookings === null && isTied && !(isLate && traits.has("named"));
+  const measure = mayBeLeftOut && isLeftOut(given, all, uses) ? { ...given, isOptional: true } : given;
   const isExcess = (use: WrittenUse): boolean =>
     use.isComparable && provedExecutions(measure, writeOf(measure, use.writes)) > 1;
   // A job may write now and then while an operation is retried. The first operation of a caller may create its account.
@@ -71,6 +73,7 @@ function factsOfOne(
   return {
     ...measure,
     bookings,
+    ...(!isQuiet && { finish: null }),
     isRestless: isLate && !isQuiet && !given.isOptional && !isOfOwnRows(measure, all),
     isBackground: (hasWindows && bookings === null && !isTied) || (isJobsOwn && !measure.isPerAttempt),
     isWrittenByRefused: uses.some(

@@ -1,9 +1,11 @@
 /** Learns the footprint of each operation from the watched tables, and gives each scenario its tallies. */
+
 import type { StageName } from "../../model/run/event.ts";
 import type { Footprints } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Sample, TableReading, Write } from "../../model/run/writes.ts";
 import { factsOf } from "./facts.ts";
+import { isQueriedLate } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount } from "./measures.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
 import { sharesOf } from "./shares.ts";
@@ -97,7 +99,8 @@ function talliesOf(
   const all = uses.map((use) => {
     const own = use.endpoints.flatMap((endpoint) => footprints.get(endpoint) ?? []);
     const count = effects.known ? (effects.value.get(use.reference)?.length ?? 0) : null;
-    return { use, tallies: tableTallies(use, own, { rules, effects: count, unstored }) };
+    const isQueryLate = own.some(({ parts }) => parts.some((part) => isQueriedLate(part, use, rules)));
+    return { use, isQueryLate, tallies: tableTallies(use, own, { rules, effects: count, unstored }) };
   });
   const mains = Object.keys(run.endpoints).map((endpoint) => footprints.get(endpoint)?.main);
   const executions = all.map(({ use, tallies }) => {
@@ -107,6 +110,7 @@ function talliesOf(
   return {
     tallies: new Map(all.map(({ use, tallies }) => [use.reference, tallies])),
     executions: effects.known || mains.includes(undefined) ? null : new Map(executions),
+    lateQueries: new Set(all.flatMap(({ use, isQueryLate }) => (isQueryLate ? use.reference : []))),
     isNamed: mains.every((main) => main?.traits.has("named")),
   };
 }

@@ -26,7 +26,8 @@ export function isLikelyOrder(measure: Measure): boolean {
 export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boolean {
   const { traits, table, column = "", kind, isPerAttempt, isTransient } = measure;
   const sense = senseOfTable(table);
-  if (!mayBeGuessed(measure) || traits.has("late") || sense === "maybe-log" || measure.isWrittenByRefused) return false;
+  if (!mayBeGuessed(measure) || sense === "maybe-log" || measure.isWrittenByRefused) return false;
+  if (traits.has("late")) return kind === "rows" && sense === "effect" && !isTransient && !isPerAttempt;
   const isWithMain = main !== undefined && areTogether(measure, main);
   if (kind === "sum")
     return isQuantity(measure) && (isWithMain || !isPerAttempt || senseOfColumn(column) === "quantity");

@@ -23,6 +23,8 @@ export interface Measure extends Site, RowStates {
   /** Its rows are deleted later, as those of an outbox are. Then inserts count. */
   readonly isTransient: boolean;
   readonly traits: ReadonlySet<Trait>;
+  /** How work after the response left the rows of all samples: the fewest updates, and the states. Null: it did not. */
+  readonly finish: { readonly updates: number; readonly states: ReadonlySet<string> } | null;
   /** In the first sample. */
   readonly transactions: readonly number[];
   /** A retry after a success wrote it again. */
@@ -40,7 +42,7 @@ export interface Measure extends Site, RowStates {
 /** One sample could be the exception. */
 const SAMPLES_MIN = 2;
 /** One sample is enough for these traits. All samples must have any other. */
-const OF_ANY_SAMPLE: readonly Trait[] = ["late", "request", "key"];
+const OF_ANY_SAMPLE: readonly Trait[] = ["late", "late-update", "request", "key"];
 /** Sums of floating-point numbers depend on their order. */
 export const TOLERANCE = 1e-6;
 
@@ -87,12 +89,19 @@ function measureOf({ table, column, kind }: Site, samples: readonly Sample[], us
     ...site,
     ...rowStatesOf({ ...site, unit, commits }, shown, uses),
     ...{ name: nameOfWrite(site), unit, commits, isOptional, isTransient, traits, isPerAttempt },
+    finish: finishOf(once),
     transactions: once[0]?.transactions ?? [],
     isOverwritten: isPerAttempt && kind === "state" && retried.every((one) => stateOf(one) === stateOf(once[0])),
     isByOthers: others.length > 0 && others.every((one) => one !== undefined),
     isRegular: [once, retried].every((some) => new Set(some.map((one) => one?.commits)).size <= 1),
     repeatsReference: unit !== null && amountOf({ isTransient }, again) / unit > 1 + TOLERANCE,
   };
+}
+
+function finishOf(samples: readonly (SampleWrite | undefined)[]): Measure["finish"] {
+  const updates = Math.min(...samples.map((one) => one?.updates ?? 0));
+  if (updates === 0 || !samples.some((one) => one?.traits.includes("late-update"))) return null;
+  return { updates, states: new Set(samples.flatMap((one) => Object.keys(one?.states ?? {}))) };
 }
 
 /** Null: clean operations disagree on how often they write it. */

@@ -151,7 +151,9 @@ function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean
 /** The response names it, or it follows the amount. A row may be a copy of the request, unless it is committed with the main write. */
 function isEffect(measure: Facts, main: Measure | undefined): boolean {
   const { traits, kind, isPerAttempt } = measure;
-  if (traits.has("late") || measure.isOptional) return false;
+  if (measure.isOptional) return false;
+  // A job library adds a row or a count for each try. Neither follows the amount.
+  if (traits.has("late")) return traits.has("amount") && !isPerAttempt && !measure.isTransient && !traits.has("key");
   // A service may note a time in a transaction of its own, and accept that a crash loses it.
   if (traits.has("stamp") && main !== undefined && !areTogether(measure, main)) return false;
   if (isResult(measure)) return !(isPerAttempt && traits.has("key") && main !== undefined && !main.isPerAttempt);

@@ -1,7 +1,9 @@
 /** Counts the executions of one operation at each place of its footprint. */
+
 import type { Tally } from "../../model/run/tally.ts";
 import { baseNameOf, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
 import { possibleExecutions, provedExecutions, settledAmountOf } from "./executions.ts";
+import { unfinishedAt } from "./late-writes.ts";
 import { amountOf, areTogether, isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
@@ -37,17 +39,26 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const found = isMain ? counted : besideMain(counted, part, use, footprint, context);
     const range = rowMayLack(use, part, footprint) ? { ...found, most: Infinity } : found;
     const booking = part.bookings?.get(use);
-    const isDoubtful = booking?.isDoubtful || (!isMain && range.most < use.due.length && isUnexplained(part, use));
+    const isLate = part.traits.has("late");
+    const isMissing = range.most < use.due.length;
+    const isDoubtful = booking?.isDoubtful || (!isMain && isMissing && isUnexplained(part, use));
+    // Whatever a job writes for every clean operation, it must write for this one.
+    const isDue = isLate && isMissing && !part.isPerAttempt && !isKeyRecord;
     return {
       ...siteOf(part, isMain),
       ...range,
-      isProof: part.isCounted || ((isMain || part.role === "effect") && !isDoubtful),
+      isProof: part.isCounted || ((isMain || part.role === "effect" || isDue) && !isDoubtful),
+      ...(isLate && { isLate }),
       amounts: amountsOf(part, use, counted),
       ...(booking && { window: booking.window }),
       ...(!isMain && { permit: lineFor("ignore", context.rules, part.name) }),
     };
   });
-  return [...tallies, ...footprint.parts.flatMap((part) => unstoredAt(part, use, context)).slice(0, 1)];
+  return [
+    ...tallies,
+    ...footprint.parts.flatMap((part) => unfinishedAt(part, use, context.rules)),
+    ...footprint.parts.flatMap((part) => unstoredAt(part, use, context)).slice(0, 1),
+  ];
 }
 
 function siteOf({ name }: Part, isMain: boolean): Pick<Tally, "source" | "site" | "isMain"> {
@@ -114,11 +125,11 @@ function besideMain(
   return { least, most: isPartial && part.bookings === null ? 0 : range.most };
 }
 
-/** Without a fault, a missing write may be the service's choice. A job may not have run yet, or may have cleaned up. */
-function isUnexplained(part: Part, { isDisturbed, writes }: WrittenUse): boolean {
-  return (
-    part.traits.has("late") || (!isDisturbed && (part.isTransient || writeOf(part, writes)?.deleted === undefined))
-  );
+/** Without a fault, the service may have chosen to write less. A job has no such choice, unless its call has failed. */
+function isUnexplained(part: Part, { isDisturbed, mayHaveFailed, writes }: WrittenUse): boolean {
+  const isGone = writeOf(part, writes)?.deleted !== undefined;
+  if (part.traits.has("late")) return mayHaveFailed || isGone || part.isRestless;
+  return !isDisturbed && (part.isTransient || !isGone);
 }
 
 function amountsOf(part: Part, use: WrittenUse, { least, most }: Range): NonNullable<Tally["amounts"]> {

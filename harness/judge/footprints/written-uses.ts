@@ -23,6 +23,8 @@ export interface WrittenUse extends ReferenceUse {
   readonly hasOwnKey: boolean;
   /** A fault or a failure may have interrupted it. */
   readonly isDisturbed: boolean;
+  /** A dependency failed or declined, so its job may rightly have given up. */
+  readonly mayHaveFailed: boolean;
   /** For each execution that was acknowledged: from the first attempt to the acknowledgement. */
   readonly due: readonly Span[];
   /** How many executions it may have. 0: it was refused. */
@@ -68,6 +70,9 @@ export function writtenUses(
       isComparable: isPlain && operations.length === 1 && remembered.has(use),
       hasOwnKey: valid.has(use) && kinds.every(({ key }) => FINDABLE_KEY.test(key ?? "")),
       isDisturbed: history.faults.length > 0 || attempts.some(hasFailed),
+      mayHaveFailed: history.faults.some(
+        (fault) => fault.fault === "processor" && operations.some(({ operation }) => operation === fault.operation),
+      ),
       due: (acknowledgementsByReference(history).get(reference)?.witnesses ?? []).map((one) => ({
         from,
         until: one.completedAt,

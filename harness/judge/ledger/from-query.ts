@@ -11,8 +11,20 @@ export function fromQuery(history: History, use: ReferenceUse): readonly Tally[]
   if (!history.effects.known) return [];
   const effects = history.effects.value.get(use.reference) ?? [];
   const unstored = unstoredOf(history, use, effects);
-  const count = { least: effects.length, most: effects.length, isProof: true, isMain: true };
+  const count = {
+    least: effects.length,
+    most: effects.length,
+    isProof: true,
+    isMain: true,
+    isLate: isQueryLate(history, use),
+  };
   return [{ source: "query", site: "effects", ...count, ...(unstored.length > 0 && { unstored }) }];
+}
+
+/** Work after the response writes what the queries read. */
+export function isQueryLate(history: History, { reference, attempts: [first] }: ReferenceUse): boolean {
+  const isLate = first !== undefined && endpointOf(history, first).isEffectLate === true;
+  return isLate || (history.footprints?.lateQueries?.has(reference) ?? false);
 }
 
 /** Successes whose `id` no effect has. Another success must show that responses and effects have the same ids. */

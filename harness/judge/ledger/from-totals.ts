@@ -1,4 +1,5 @@
 /** What the `totals` query counts of an operation, by comparison with one plain request. */
+
 import type { PlainTotals } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
@@ -6,6 +7,7 @@ import { requestWithoutNames } from "../../model/target/operation.ts";
 import { faultReach } from "../evidence/fault-reach.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
 import { isRejected } from "../evidence/responses.ts";
+import { isQueryLate } from "./from-query.ts";
 import { isSameTotal, variedTotal } from "./varied-totals.ts";
 
 export function fromTotals(history: History, use: ReferenceUse): readonly Tally[] {
@@ -31,7 +33,16 @@ export function fromTotals(history: History, use: ReferenceUse): readonly Tally[
         (count === 0 &&
           attempts.some((one) => isRejected(history, one) || faultReach(history).lastTouching(one) !== null));
       const amounts = { what: site, expected, found: found || "none" };
-      return { source: "total", site, least: count, most: count, isProof, isMain: false, amounts };
+      return {
+        source: "total",
+        site,
+        least: count,
+        most: count,
+        isProof,
+        isMain: false,
+        isLate: isQueryLate(history, use),
+        amounts,
+      };
     });
 }
 

@@ -1,4 +1,5 @@
 /** One entry for each marker of a scenario: what its client was told, what every source counted, and the harm. */
+
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { Harm } from "../../model/target/harm.ts";
@@ -11,6 +12,7 @@ import { fromCalls } from "./from-calls.ts";
 import { fromQuery } from "./from-query.ts";
 import { fromTotals } from "./from-totals.ts";
 import { type Account, harmsOf } from "./harm.ts";
+import { type AwaitedWork, withLateWork } from "./late-work.ts";
 import { finalRefusalOf, type Refusal } from "./told.ts";
 
 export interface Entry extends Account {
@@ -25,6 +27,8 @@ export interface Entry extends Account {
   /** Null: it is not a valid request that got a final refusal. */
   readonly refusal: Refusal | null;
   readonly harms: readonly Harm[];
+  /** Work after the response that is missing, and may still come. */
+  readonly awaited: AwaitedWork | undefined;
 }
 
 const NONE: readonly never[] = [];
@@ -43,13 +47,15 @@ export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
     const { rejections = NONE, allowed = 0 } = acceptanceByReference(history).get(use.reference) ?? {};
     const refusal = valid.has(use) ? finalRefusalOf(history, use) : null;
     const own = counted.get(use.reference) ?? NONE;
+    const all = references === undefined || references.size === 1 ? own : shared(history, own, references, counted);
+    const { tallies, awaited } = withLateWork(history, use, witnesses.length, all);
     const account = {
       told: refusal?.told ?? (rejections.length > 0 ? "rejection" : witnesses.length > 0 ? "success" : "open"),
       must: witnesses.length,
       // After the retention of its key, a retry may execute again.
       may: remembered.has(use) ? use.requests : Infinity,
       accepted: refusal === null ? allowed : 0,
-      tallies: references === undefined || references.size === 1 ? own : shared(history, own, references, counted),
+      tallies,
     } as const;
     const isAcknowledged = acknowledged.has(use.reference);
     // With a spread, V8 gives each entry a shape of its own, and all that reads them gets slow.
@@ -60,6 +66,7 @@ export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
       rejections,
       allowed,
       refusal,
+      awaited,
       harms: harmsOf(account),
     });
   });

@@ -29,11 +29,21 @@ export interface Controls {
     call?: string,
     nth?: number,
   ) => Promise<() => Promise<Injection>>;
+  readonly workers?: WorkerControls;
   readonly database?: DatabaseControls;
   /** For a SQLite file of the environment, if the target has no `database`. */
   readonly sqlite?: SqliteControls;
   /** The store in which a target keeps its keys, where that is not PostgreSQL. */
   readonly store?: StoreControls;
+}
+
+/** For the processes beside the replicas, by their names. */
+export interface WorkerControls {
+  /** Its supervisor starts it again. */
+  kill(name: string): Promise<void>;
+  untilBack(name: string): Promise<void>;
+  pause(name: string): Promise<void>;
+  resume(name: string): Promise<void>;
 }
 
 export interface StoreControls {

@@ -58,6 +58,8 @@ export interface RunFacts {
   readonly limits?: readonly Limit[];
   /** How long a key may stay in progress if no lease is documented. Left out if the target file does not say it. */
   readonly patienceMs?: number;
+  /** `work.comesBackMs`. The last reading came at least this long after the last fault. */
+  readonly comesBackMs?: number;
   /** `tables.undecided`. Left out if an open question leaves the verdict as it is. */
   readonly undecided?: "inconclusive";
   /** The states of a key record that mean completed. */
@@ -71,6 +73,10 @@ export interface EndpointFacts {
   readonly refused?: readonly ResponsePattern[];
   /** Left out if the operation is done when its response is sent. */
   readonly pending?: Pending;
+  /** Its effect was seen to come after its response. */
+  readonly isEffectLate?: true;
+  /** It may leave a job somewhere before it responds, so that work which a fault interrupts can come back. */
+  readonly hasQueue?: true;
   /** Columns of the effects that share only their name with a value of the response. */
   readonly foreignColumns?: readonly string[];
   /** Columns of the effects, and where a response has the same value. Null: under the same name, at the top. */

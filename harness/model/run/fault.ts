@@ -28,6 +28,8 @@ export interface Placement {
   readonly operation: string;
   /** The operation whose key it sends. Default: its own. */
   readonly keyOwner?: string;
+  /** Only for a fault in the work after the response. */
+  readonly endpoint?: string;
   readonly phase: string;
   /** From 1. */
   readonly pass: number;
@@ -90,6 +92,11 @@ export type FaultStep = (
   | { readonly fault: "delay"; readonly ms: number }
   | { readonly fault: "throw" }
   | { readonly fault: "hang" }
+  /** The same at a commit of a request, or at a statement of the work that follows its response. */
+  | { readonly fault: "slow-commit" | "slow-worker"; readonly ms: number }
+  | { readonly fault: "commit-refused" | "worker-error" }
+  /** The process that does this work is killed or paused, be it a replica or another one. */
+  | { readonly fault: "kill-worker" | "pause-worker" }
   /** The processor or a dependency misbehaves in the next calls for an operation. */
   | {
       readonly fault: "processor";

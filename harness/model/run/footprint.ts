@@ -11,6 +11,8 @@ export function requestShape(attempt: Attempt): string {
 
 /** What the watched tables add to the ground truth of a scenario. */
 export interface Footprints {
+  /** The markers of operations whose job writes what the queries read. */
+  readonly lateQueries?: ReadonlySet<string>;
   /** By marker. */
   readonly tallies: ReadonlyMap<string, readonly Tally[]>;
   /** By marker: how often each operation made its main write. Null: a query decides, or some operation has none. */

@@ -13,6 +13,8 @@ export interface Fault<Step extends FaultStep = FaultStep> {
 export interface Surroundings {
   readonly controls: Controls;
   readonly replica: number;
+  /** The process beside the replicas that has passed the phase. Left out if it was a replica. */
+  readonly worker?: string | undefined;
   /** Of the request that the fault is for. Default: every write counts. */
   readonly ownWrites?: OwnWrites | undefined;
   /** The text by which the run names an operation of the plan. */

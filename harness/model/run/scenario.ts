@@ -16,6 +16,7 @@ import type { LoadLimits } from "./load.ts";
 import type { CallPoint, CallSite } from "./outbound.ts";
 import type { Batch } from "./sequence.ts";
 import type { Skip } from "./skip-kind.ts";
+import type { Work } from "./work.ts";
 
 /** The only scenario of a bench. The bench runs it itself; `--only` does not know it. */
 export const BENCH_SCENARIO = "bench";
@@ -44,6 +45,8 @@ export interface Scenario {
   readonly usesLinks?: boolean;
   /** It holds statements at the store proxy. Only for scenarios that are `faulty`. */
   readonly usesStoreProxy?: boolean;
+  /** Its plan needs to know the work that follows a response. Only for scenarios that use the store proxy. */
+  readonly usesWork?: boolean;
   /** The defects of the zoo and the generator that it adds to the scenarios before it, per ten seconds. Higher runs first. */
   readonly yield?: number;
   /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
@@ -119,6 +122,8 @@ export interface PlanContext extends LoadLimits {
   readonly unrecognisedWrite?: string | undefined;
   /** How many interleavings to run, or why none can be run. */
   readonly interleavings: InterleavingLimits | Skip;
+  /** `work.comesBackMs` of the target file. */
+  readonly comesBackMs?: number | undefined;
   readonly callers: readonly [string, ...string[]];
   /** How many further credentials each caller has. Callers without any are left out. */
   readonly credentials: Readonly<Record<string, number>>;
@@ -172,6 +177,8 @@ export interface Endpoint {
   readonly callPoints?: readonly CallPoint[];
   /** The route that stands for the call to the processor. */
   readonly usualCall?: string;
+  /** What follows its response. Left out if nothing does, and until a scenario needs to know it. */
+  readonly work?: Work | undefined;
   /** With this payload, a second operation on one resource makes a call of its own. */
   readonly secondOperation?: Payload;
 }
@@ -234,6 +241,11 @@ export type Step =
   | { readonly do: "wait"; readonly ms: number; readonly sinceFault?: true }
   /** Waits until every fault around this step has fired. A fault that never fires ends the wait after a time limit. */
   | { readonly do: "until-fired" }
+  /**
+   * Waits until the work of the last operation has taken its last step, or none for `quietMs`. `untilBack`: its job first
+   * gets the time to come back.
+   */
+  | { readonly do: "settle"; readonly quietMs: number; readonly untilBack?: true }
   /** Reads the ground truth now. */
   | { readonly do: "observe" };
 

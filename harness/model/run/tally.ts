@@ -10,6 +10,8 @@ export interface Tally {
   readonly isProof: boolean;
   /** It stands for the whole operation, as its order or its charge does. */
   readonly isMain: boolean;
+  /** Work after the response makes it, so it may still come. */
+  readonly isLate?: boolean;
   /** For people: what was measured, its value after one clean request, and its value here. */
   readonly amounts?: { readonly what: string; readonly expected: string; readonly found: string };
   /** Only time ties the change to the operation. This many operations share its window. */

@@ -17,6 +17,8 @@ export interface Write {
   readonly commits: number;
   /** Inserted rows that were deleted again. Left out: none. */
   readonly deleted?: number;
+  /** How many later transactions updated the inserted rows. Left out: none, or an older release. */
+  readonly updates?: number;
   /** How many of the rows ended in each state, by a hash of the values on which the samples agree. Only for `rows` and `state`. */
   readonly states?: Readonly<Record<string, number>>;
 }
@@ -48,7 +50,9 @@ export type Trait =
   /** The column was set to the time of the write. */
   | "stamp"
   /** They were committed after the response. */
-  | "late";
+  | "late"
+  /** They were inserted, and updated after the response. */
+  | "late-update";
 
 export interface SampleWrite extends Write {
   readonly traits: readonly Trait[];

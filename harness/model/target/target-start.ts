@@ -73,7 +73,9 @@ export const start = z.strictObject({
     .record(text(/^[a-z0-9-]+$/, "a name of lower-case letters, digits and dashes"), z.string().min(1))
     .meta({ title: "a map of commands" })
     .default({})
-    .describe("Other processes of the target, such as a reconciler: a map from names to commands. Each runs once"),
+    .describe(
+      "Other processes of the target, such as a worker: a map from names to commands. One of each runs, and it is started again if it ends",
+    ),
   redeploy: z
     .strictObject({ env: variables.describe("The variables of the other version") })
     .optional()

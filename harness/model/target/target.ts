@@ -16,6 +16,7 @@ import { dependencies } from "./target-dependencies.ts";
 import { groundTruthKeys } from "./target-ground-truth.ts";
 import { operation, operationName, type variation } from "./target-operation.ts";
 import { start, variables } from "./target-start.ts";
+import { work } from "./target-work.ts";
 
 const url = z.url({ protocol: /^https?$/ }).meta({ title: "a URL such as http://localhost:3000" });
 
@@ -130,6 +131,7 @@ export const targetSchema = z
       .describe(
         "How large the bursts are, and how many keys a scenario uses. Default: measured before the first scenario",
       ),
+    work: work.optional().describe("Jobs that follow a response, and their workers"),
     patienceMs: z
       .int()
       .min(1_000)

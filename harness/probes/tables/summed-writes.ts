@@ -40,8 +40,12 @@ export function summedWrites(owned: readonly OwnedChange[], known: Knowledge): S
     const inserts = all.filter(({ change }) => change.kind === "insert");
     const own = new Set(inserts.map(({ change }) => known.lives.get(change)));
     const ofOthers = all.filter(({ change }) => !own.has(known.lives.get(change)));
+    const inserting = new Set(inserts.map(({ commit }) => commit));
+    const updates = all.filter(
+      ({ change, commit }) => change.kind === "update" && own.has(known.lives.get(change)) && !inserting.has(commit),
+    );
     return [
-      ...insertedRows(table, inserts, known),
+      ...insertedRows(table, inserts, updates, known),
       ...deletedRows(table, ofOthers),
       ...sums(table, all, known),
       ...changedStates(table, ofOthers, known),
@@ -49,13 +53,19 @@ export function summedWrites(owned: readonly OwnedChange[], known: Knowledge): S
   });
 }
 
-function insertedRows(table: TableShape, changes: readonly OwnedChange[], known: Knowledge): SummedWrite[] {
+function insertedRows(
+  table: TableShape,
+  changes: readonly OwnedChange[],
+  updates: readonly OwnedChange[],
+  known: Knowledge,
+): SummedWrite[] {
   if (changes.length === 0) return [];
   const left = changes.map(({ change }) => known.lives.get(change)?.last ?? null).filter((last) => last !== null);
   const deleted = changes.length - left.length;
   const states = statesOf(table, left, known.stateColumns);
   const write = { table: table.name, kind: "rows", net: left.length, commits: commitsOf(changes) } as const;
-  return [{ write: { ...write, ...(deleted > 0 && { deleted }), states }, changes }];
+  const later = { ...(deleted > 0 && { deleted }), ...(updates.length > 0 && { updates: commitsOf(updates) }) };
+  return [{ write: { ...write, ...later, states }, changes }];
 }
 
 function deletedRows(table: TableShape, all: readonly OwnedChange[]): SummedWrite[] {

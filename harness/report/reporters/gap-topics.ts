@@ -64,6 +64,19 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   bail: { topic: "scenarios after the first failure", fix: "run without --bail", rank: RANKS.leftOut },
   "no-time": { topic: "scenarios that had no time left", fix: "raise --budget", rank: RANKS.leftOut },
   quick: { topic: "the long scenarios", fix: "run without --quick", rank: RANKS.leftOut },
+  "no-comes-back": {
+    topic: "that a job comes back after a fault",
+    fix: "work.comesBackMs: 5s, and start the worker with a shorter lease",
+    entry: "work.comesBackMs",
+    rank: RANKS.seen,
+  },
+  "one-worker": {
+    topic: "two workers at one job",
+    fix: "work.several: [<the worker's name>], if several may run",
+    entry: "work.several",
+    rank: RANKS.seen,
+  },
+  "no-work": { topic: "faults in jobs" },
   "one-replica": {
     topic: "races between replicas",
     fix: "start.replicas: 2",

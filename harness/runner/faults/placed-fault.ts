@@ -5,12 +5,14 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
+import type { Injection } from "../../environment/failpoints.ts";
 import { inject, prepare } from "../../faults/list.ts";
 import type { Cure } from "../../model/run/controls.ts";
 import type { Event } from "../../model/run/event.ts";
 import { type FaultStep, LOSSY_FAULTS } from "../../model/run/fault.ts";
 import type { Directive, Injected, Surroundings } from "../../model/run/injection.ts";
 import { stretchedMs } from "../../model/run/load.ts";
+import { isPhaseOfWork, isWorkFault } from "../../model/run/work.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import type { OperationNames } from "../sending/operation-names.ts";
 import type { Stage } from "../stage.ts";
@@ -49,6 +51,7 @@ export class PlacedFault {
   #endWatch: ReturnType<typeof watchFault> = () => undefined;
   #takeBack: Cure = async () => undefined;
   #replica: number | null;
+  #worker: string | undefined;
   /** The statement at which it fired, in words. */
   #place: string | undefined;
   #disarm: () => void = () => undefined;
@@ -96,7 +99,8 @@ export class PlacedFault {
   async untilFired(): Promise<void> {
     // The client may have given up while its request was still on the way to the phase.
     const timer = new AbortController();
-    const tooLong = sleep(stretchedMs(INJECTION_MS, this.#options.stage.timeoutMs), undefined, {
+    const { timeoutMs, running } = this.#options.stage;
+    const tooLong = sleep(stretchedMs(INJECTION_MS, timeoutMs) + 2 * (running.workers?.delayMs ?? 0), undefined, {
       ref: false,
       signal: AbortSignal.any([timer.signal, this.#options.stage.signal]),
     }).catch(() => undefined);
@@ -123,11 +127,14 @@ export class PlacedFault {
     } finally {
       this.#endWatch();
       await this.#takeBack();
+      this.#options.stage.state.healedAt = performance.now();
     }
   }
 
   #wasForestalled(): boolean {
     const { stage, step, namesOf } = this.#options;
+    // A statement that a timer sent during both samples looks like a step of the work.
+    if (isWorkFault(step.fault)) return true;
     return step.at !== undefined && (stage.running.failpoints?.wasReconciled(namesOf(step.at.operation).uuid) ?? false);
   }
 
@@ -166,19 +173,27 @@ export class PlacedFault {
     return LOSSY_FAULTS.includes(step.fault) ? outcomes.some(({ kind }) => kind !== "responded") : outcomes.length > 0;
   }
 
-  #arm({ operation, keyOwner = operation, phase, pass }: NonNullable<FaultStep["at"]>): void {
-    const { failpoints, statements, dependencies } = this.#options.stage.running;
-    const sources = [failpoints, statements, dependencies?.faults ?? null].filter((source) => source !== null);
-    if (sources.length === 0) throw new Failure("usage", "the target has no failpoints");
-    if (!this.#options.mayMiss) this.#record("armed");
-    const placed = { key: this.#options.namesOf(keyOwner).uuid, phase, pass };
-    const disarm = sources.map((source) =>
-      source.arm(placed, async (replica, place) => {
-        this.#replica = this.#options.step.replica ?? replica;
-        this.#place = place;
-        return this.#inject();
-      }),
+  #arm({ operation, keyOwner = operation, endpoint = "", phase, pass }: NonNullable<FaultStep["at"]>): void {
+    const { stage, step, namesOf } = this.#options;
+    const { failpoints, statements, dependencies, workers } = stage.running;
+    const isInWork = isWorkFault(step.fault);
+    // A store proxy has one watcher at a time.
+    const sources = [failpoints, isInWork ? null : statements, dependencies?.faults ?? null].filter(
+      (one) => one !== null,
     );
+    if (sources.length === 0 && !isInWork) throw new Failure("usage", "the target has no failpoints");
+    if (!this.#options.mayMiss) this.#record("armed");
+    const placed = { key: namesOf(keyOwner).uuid, phase, pass };
+    const strike: Injection = async (replica, place, worker) => {
+      this.#replica = step.replica ?? replica;
+      this.#worker = isInWork ? worker : undefined;
+      this.#place = this.#worker === undefined ? place : `${place} in ${worker}`;
+      return this.#inject();
+    };
+    const disarm = [
+      ...(isPhaseOfWork(phase) ? [] : sources.map((source) => source.arm(placed, strike))),
+      ...(isInWork && workers ? [workers.arm(endpoint, phase, strike)] : []),
+    ];
     this.#disarm = () => {
       for (const end of disarm) end();
     };
@@ -207,6 +222,7 @@ export class PlacedFault {
       controls: stage.running.controls,
       ownWrites: this.#options.ownWrites,
       replica: this.#replica ?? 0,
+      worker: this.#worker,
       referenceOf: (operation) => namesOf(operation).reference,
     };
   }

@@ -21,6 +21,8 @@ const QUIET_MS = 250;
 /** Limits for writes that come after the response: for the pause between two, and for all. */
 const QUIET_MS_MAX = 6_000;
 const QUIET_WITHIN_MS = 15_000;
+/** A worker that was seen may need longer to catch up. */
+const BACKLOG_MS = 60_000;
 /** `Date.now()` cuts off a part of a millisecond, once for the start of the run and once for a commit. */
 const CLOCK_MS = 1;
 
@@ -87,11 +89,12 @@ export class TableWatch {
       let writtenAt = performance.now();
       const [lessons] = await Promise.all([(first ?? this).#lastLessons(), first && probe.collect()]);
       // The first reading can take long, and that is not the service's delay.
-      const until = performance.now() + QUIET_WITHIN_MS;
+      const until = performance.now() + (stage.running.workers?.patterns?.size ? BACKLOG_MS : QUIET_WITHIN_MS);
       const late = lessons?.lateness;
       // Without a query, nothing else waits for an effect that a worker writes.
       const leastMs = late?.kinds.size && !stage.target.file.effects ? EFFECT_WITHIN_MS : QUIET_MS;
-      const quietMs = Math.min(Math.max(leastMs, 1.5 * (late?.ms ?? 0)), QUIET_MS_MAX);
+      const delayMs = Math.max(late?.ms ?? 0, stage.running.workers?.delayMs ?? 0);
+      const quietMs = Math.min(Math.max(leastMs, 1.5 * delayMs), QUIET_MS_MAX);
       do {
         await sleep(Math.max(0, writtenAt + quietMs - performance.now()), undefined, { signal: stage.signal });
         this.#isQuiet = ![...(await probe.collect())].some((kind) => late?.kinds.has(kind));

@@ -1,0 +1,40 @@
+/** Starts the processes beside the replicas. Each has addresses of its own, so every statement and call shows its process. */
+
+import { join } from "node:path";
+import { withConfigFiles } from "../config-files.ts";
+import type { Reaper } from "../process/reaper.ts";
+import { SupervisedProcess } from "../process/supervised-process.ts";
+import type { ReplicaOptions } from "../replica.ts";
+import type { Servers } from "../servers.ts";
+import { proxiedRoute } from "../store-proxies.ts";
+import { targetCommand } from "../target-command.ts";
+import type { RoutedWorker, Worker, WorkerName } from "../worker.ts";
+
+export function routedWorkers(
+  workers: readonly WorkerName[],
+  { databases, dependencies }: Servers,
+  usesStoreProxy: boolean,
+): Promise<readonly RoutedWorker[]> {
+  return Promise.all(
+    workers.map(async (worker) => {
+      const { proxy, names } = await proxiedRoute(usesStoreProxy ? databases : [], {});
+      return { ...worker, proxy, names: { ...names, ...(await dependencies?.openFor(worker.name)) } };
+    }),
+  );
+}
+
+/** These processes have no ready path. A replica may need them to become ready. */
+export async function startBeside(
+  reaper: Reaper,
+  options: ReplicaOptions,
+  routed: readonly RoutedWorker[],
+): Promise<readonly Worker[]> {
+  const workers: Worker[] = [];
+  for (const worker of routed) {
+    const names = await withConfigFiles(reaper, options.start, { ...options.names, ...worker.names });
+    const log = join(options.logs, `${worker.name}.log`);
+    const command = targetCommand(options, options.start.beside[worker.given] ?? "", names, log);
+    workers.push({ ...worker, supervised: await SupervisedProcess.start(reaper, command) });
+  }
+  return workers;
+}

@@ -1,0 +1,123 @@
+/**
+ * Finds the work of an operation among all statements that passed while two clean operations ran alone. It knows no job
+ * library: a poll is a statement that finds nothing while there is no work, and a timer one that always finds something.
+ */
+import type { WorkStep } from "../../model/run/work.ts";
+
+export interface Sighting {
+  /** Equal for the same statement with other values. */
+  readonly name: string;
+  /** The number of its process. The replicas come first. */
+  readonly process: number;
+  readonly at: number;
+  readonly kind: "read" | "write" | "commit";
+  readonly isPublished: boolean;
+  /** It found or changed nothing. Also true for the commit that follows such a statement. */
+  readonly isEmpty: boolean;
+  /** The client's key is among its values. */
+  readonly hasKey: boolean;
+}
+
+export interface WorkSample {
+  readonly sightings: readonly Sighting[];
+  readonly respondedAt: number;
+  /** When the last call to a dependency came. Null: none came after the response. */
+  readonly calledAt: number | null;
+}
+
+export interface NamedStep extends Omit<WorkStep, "hasRival"> {
+  readonly process: number;
+  readonly name: string;
+  /** Which statement of this name since the request was sent, from 1. */
+  readonly pass: number;
+}
+
+export interface WorkPattern {
+  readonly delayMs: number;
+  readonly steps: readonly NamedStep[];
+  readonly commits: readonly NamedStep[];
+  /** Statements of these names count only if they find something. */
+  readonly polls: ReadonlySet<string>;
+}
+
+/** Both samples go to this process. */
+export const SAMPLED_REPLICA = 0;
+
+/** The names of statements that find or change something without any operation, such as a heartbeat. */
+export function timersIn(idle: readonly Sighting[]): ReadonlySet<string> {
+  return new Set(idle.flatMap(({ name, isEmpty }) => (isEmpty ? [] : name)));
+}
+
+/** Null: nothing but the request's own bookkeeping follows the response. */
+export function patternOf(idle: readonly Sighting[], first: WorkSample, second: WorkSample): WorkPattern | null {
+  const timers = timersIn(idle);
+  const isInBoth = (one: Sighting): boolean =>
+    !timers.has(one.name) && [first, second].every(({ sightings }) => sightings.some(({ name }) => name === one.name));
+  const polls = new Set(
+    [idle, ...[first, second].map((one) => outsideWork(one, timers))].flat().map(({ name }) => name),
+  );
+  const [earlier, later] = [first, second].map((sample) =>
+    numbered(sample.sightings.filter((one) => isInBoth(one) && counts(one, polls))).map((one) => ({
+      ...one,
+      isOfRequest: one.process === SAMPLED_REPLICA && one.at < sample.respondedAt && !polls.has(one.name),
+      afterMs: one.at - sample.respondedAt,
+    })),
+  );
+  const all = (later ?? []).flatMap((one) => {
+    const twin = earlier?.find(({ name, pass }) => name === one.name && pass === one.pass);
+    if (twin === undefined) return [];
+    const afterMs = Math.max(one.afterMs, twin.afterMs);
+    const isOfRequest = one.isOfRequest && twin.isOfRequest;
+    return { ...one, isOfRequest, afterMs };
+  });
+  const work = all.filter(({ isOfRequest }) => !isOfRequest);
+  const calls = [first, second].flatMap(({ calledAt, respondedAt }) =>
+    calledAt === null ? [] : calledAt - respondedAt,
+  );
+  if (calls.length < 2 && isBookkeeping(work, polls)) return null;
+  const stepOf = ({ name, pass, kind, process, isPublished }: Sighting & { readonly pass: number }): NamedStep => ({
+    name,
+    pass,
+    isPublished,
+    process,
+    isCommit: kind === "commit",
+    isRead: kind === "read",
+    isPoll: kind !== "commit" && polls.has(name),
+  });
+  return {
+    delayMs: Math.ceil(Math.max(0, ...calls, ...work.map(({ afterMs }) => afterMs))),
+    steps: work.map(stepOf),
+    commits: all.filter(({ isOfRequest, isPublished }) => isOfRequest && isPublished).map(stepOf),
+    polls,
+  };
+}
+
+export function counts({ name, isEmpty }: Pick<Sighting, "name" | "isEmpty">, polls: ReadonlySet<string>): boolean {
+  return !isEmpty || !polls.has(name);
+}
+
+/** What found nothing after the response, and came before or after all the work. */
+function outsideWork({ sightings, respondedAt }: WorkSample, timers: ReadonlySet<string>): readonly Sighting[] {
+  const late = sightings.filter(({ at, process }) => at >= respondedAt || process !== SAMPLED_REPLICA);
+  const isActive = ({ name, isEmpty }: Sighting): boolean => !isEmpty && !timers.has(name);
+  const [from, until] = [late.findIndex(isActive), late.findLastIndex(isActive)];
+  return late.filter(({ isEmpty }, index) => isEmpty && (index < from || index > until));
+}
+
+function numbered(all: readonly Sighting[]): readonly (Sighting & { readonly pass: number })[] {
+  const passes = new Map<string, number>();
+  return all.map((one) => {
+    const pass = (passes.get(one.name) ?? 0) + 1;
+    passes.set(one.name, pass);
+    return { ...one, pass };
+  });
+}
+
+/** Many handlers store their response under its key after they have sent it. Other scenarios have faults there. */
+function isBookkeeping(work: readonly Sighting[], polls: ReadonlySet<string>): boolean {
+  if (!work.some(({ isPublished }) => isPublished)) return true;
+  return work.every(
+    ({ process, name, kind, hasKey }) =>
+      process === SAMPLED_REPLICA && !polls.has(name) && (kind !== "write" || hasKey),
+  );
+}

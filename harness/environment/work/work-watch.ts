@@ -1,0 +1,177 @@
+/**
+ * Watches the statements of all processes of the target, also those of pollers, and fires faults at the steps of the work.
+ * A job's statements often name no operation, so one operation runs at a time.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Directive } from "../../model/run/injection.ts";
+import { phaseOfWork } from "../../model/run/work.ts";
+import { type HeldSession, mentions, rowsIn, type StepResult } from "../../store-proxy/held-session.ts";
+import {
+  type Decision,
+  type Passing,
+  type Position,
+  StatementWatch,
+  shortName,
+} from "../../store-proxy/statement-watch.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import type { Injection } from "../failpoints.ts";
+import { counts, type NamedStep, type Sighting, type WorkPattern } from "./work-pattern.ts";
+
+export interface WatchedProcess {
+  /** Null: it is the replica with this number. */
+  readonly worker: string | null;
+  readonly proxy: StoreProxy;
+}
+
+interface Armed {
+  readonly step: NamedStep;
+  readonly position: Position;
+  readonly strike: Injection;
+}
+
+/** What has passed since the last operation was sent. */
+interface Progress {
+  readonly pattern: WorkPattern;
+  readonly passes: Map<string, number>;
+  activeAt: number;
+  isComplete: boolean;
+}
+
+const LOOK_EVERY_MS = 20;
+/** Work that has taken its last step may still acknowledge its message. */
+const AFTER_WORK_MS = 60;
+
+export class WorkWatch {
+  readonly #processes: readonly WatchedProcess[];
+  readonly #watch: StatementWatch;
+  /** Sessions whose last statement found nothing. */
+  readonly #empty = new WeakSet<HeldSession>();
+  readonly #began = new WeakMap<Passing, number>();
+  #record: { readonly sightings: Sighting[]; readonly keyNames: readonly string[] } | null = null;
+  #progress: Progress | null = null;
+  #armed: Armed | null = null;
+
+  constructor(processes: readonly WatchedProcess[]) {
+    this.#processes = processes;
+    this.#watch = new StatementWatch(
+      processes.map(({ proxy }) => proxy),
+      {
+        ownerOf: () => null,
+        likelyOwnerOf: () => null,
+        holdsBackground: true,
+        decide: (passing, position, result) => this.#decide(passing, position, result),
+      },
+    );
+  }
+
+  /** `during` gets the list of what has passed so far. */
+  async record(
+    keyNames: readonly string[],
+    during: (sightings: readonly Sighting[]) => Promise<unknown>,
+  ): Promise<readonly Sighting[]> {
+    const sightings: Sighting[] = [];
+    this.#record = { sightings, keyNames };
+    const stop = this.#watch.begin();
+    try {
+      await during(sightings);
+    } finally {
+      stop();
+      this.#record = null;
+    }
+    return sightings;
+  }
+
+  /** Call it before the operation is sent. The function that it returns disarms the fault. */
+  arm(pattern: WorkPattern, phase: string, strike: Injection): () => void {
+    this.#progress = { pattern, passes: new Map(), activeAt: performance.now(), isComplete: false };
+    const places = (["before", "after"] as const).flatMap((position) => [
+      ...pattern.steps.map((step, index) => ({ step, position, phase: phaseOfWork(position, "work", index) })),
+      ...pattern.commits.map((step, index) => ({ step, position, phase: phaseOfWork(position, "commit", index) })),
+    ]);
+    const place = places.find((one) => one.phase === phase);
+    this.#armed = place === undefined ? null : { ...place, strike };
+    const stop = this.#watch.begin();
+    return () => {
+      this.#armed = null;
+      stop();
+    };
+  }
+
+  /** Resolves when the last step of the work has passed, or when none has come for `quietMs`. */
+  async untilSettled(quietMs: number, withinMs: number, signal: AbortSignal): Promise<void> {
+    const from = performance.now();
+    const isSettled = (): boolean => {
+      const { activeAt = from, isComplete = false } = this.#progress ?? {};
+      return performance.now() - Math.max(activeAt, from) >= (isComplete ? AFTER_WORK_MS : quietMs);
+    };
+    const stop = this.#watch.begin();
+    try {
+      while (!isSettled() && performance.now() - from < withinMs) await sleep(LOOK_EVERY_MS, undefined, { signal });
+    } finally {
+      stop();
+    }
+  }
+
+  #decide(passing: Passing, position: Position, result?: StepResult): Promise<Decision> | null {
+    const { session, statement, identity, publishes } = passing.step;
+    if (statement.kind === "rollback") return null;
+    const name = nameOf(passing);
+    const isCommit = statement.kind === "commit";
+    if (position === "before") this.#began.set(passing, performance.now());
+    if (result !== undefined && !isCommit) this.#empty[hasFoundNothing(result) ? "add" : "delete"](session);
+    const isEmpty = (isCommit || position === "after") && this.#empty.has(session);
+    if (position === "after") {
+      this.#record?.sightings.push({
+        name,
+        isEmpty,
+        process: passing.replica,
+        // A worker that waits in the store began to wait before the operation.
+        at: statement.waitsInStore ? performance.now() : (this.#began.get(passing) ?? 0),
+        kind: isCommit ? "commit" : statement.kind === "write" ? "write" : "read",
+        isPublished: publishes.length > 0 && !isEmpty,
+        hasKey: mentions(identity, this.#record.keyNames),
+      });
+    }
+    const pass = this.#count(name, isEmpty, position);
+    const armed = this.#armed;
+    if (armed?.position !== position || armed.step.name !== name || pass < armed.step.pass) return null;
+    this.#armed = null;
+    return this.#fire(armed, passing, name);
+  }
+
+  /** Which statement of its name this is. 0: it is not a step. */
+  #count(name: string, isEmpty: boolean, position: Position): number {
+    const progress = this.#progress;
+    if (progress === null || !counts({ name, isEmpty }, progress.pattern.polls)) return 0;
+    const pass = (progress.passes.get(name) ?? 0) + 1;
+    if (position === "before") return pass;
+    progress.passes.set(name, pass);
+    const { steps } = progress.pattern;
+    if (steps.some((step) => step.name === name)) progress.activeAt = performance.now();
+    progress.isComplete = steps.length > 0 && steps.every((step) => (progress.passes.get(step.name) ?? 0) >= step.pass);
+    return pass;
+  }
+
+  async #fire({ position, strike }: Armed, { replica }: Passing, name: string): Promise<Decision> {
+    const worker = this.#processes[replica]?.worker ?? undefined;
+    // The runner reports a fault that could not be injected.
+    const directive = await strike(
+      worker === undefined ? replica : null,
+      `${position} ${shortName(name)}`,
+      worker,
+    ).catch((): Directive => ({ do: "go" }));
+    if (directive.do === "delay") await sleep(directive.ms);
+    return directive.do !== "throw" ? "go" : position === "before" ? "refuse" : "cut";
+  }
+}
+
+/** A client sends a script as its text or as its hash, and all scripts look alike without their keys. */
+function nameOf({ name, step: { statement } }: Passing): string {
+  if (!statement.namesKeys || !/^(eval|fcall)/.test(name)) return name;
+  const [, , , key = "Redis"] = statement.text.split(" ");
+  return `script on ${key} with ${statement.writes.length} keys`;
+}
+
+function hasFoundNothing({ result, hasChangedNothing }: StepResult): boolean {
+  return hasChangedNothing === true || rowsIn(result) === 0 || ["null", "empty", "0"].includes(result);
+}

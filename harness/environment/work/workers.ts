@@ -1,0 +1,104 @@
+/** The processes of one environment that may do the work after a response, and what is known about that work. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { WorkerControls } from "../../model/run/controls.ts";
+import type { Work, WorkStep } from "../../model/run/work.ts";
+import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import type { Injection } from "../failpoints.ts";
+import type { Worker } from "../worker.ts";
+import type { NamedStep, WorkPattern } from "./work-pattern.ts";
+import { type WatchedProcess, WorkWatch } from "./work-watch.ts";
+
+/** A worker has no ready path. It counts as started when it has connected to a store, or after this time. */
+const START_MS = 20_000;
+const LOOK_EVERY_MS = 20;
+
+export class Workers implements WorkerControls, AsyncDisposable {
+  /** The processes beside the replicas. */
+  readonly all: readonly Worker[];
+  readonly watch: WorkWatch;
+  /** By endpoint. Null: the run has not looked yet. */
+  patterns: ReadonlyMap<string, WorkPattern> | null = null;
+  readonly #processes: readonly WatchedProcess[];
+  readonly #replicas: number;
+  /** The killed workers, and whether each had a connection to a store. */
+  readonly #wasConnected = new Map<string, boolean>();
+
+  constructor(storeProxies: readonly StoreProxy[], replicas: number, all: readonly Worker[]) {
+    this.all = all;
+    this.#replicas = replicas;
+    this.#processes = [
+      ...storeProxies.map((proxy) => ({ worker: null, proxy })),
+      ...all.flatMap(({ name, proxy }) => (proxy === null ? [] : { worker: name, proxy })),
+    ];
+    this.watch = new WorkWatch(this.#processes);
+  }
+
+  /** The longest time from a response to the end of its work. */
+  get delayMs(): number {
+    return Math.max(0, ...[...(this.patterns?.values() ?? [])].map(({ delayMs }) => delayMs));
+  }
+
+  workOf(endpoint: string): Work | undefined {
+    const pattern = this.patterns?.get(endpoint);
+    if (pattern === undefined) return undefined;
+    const stepOf = (step: NamedStep): WorkStep => ({ ...step, hasRival: this.#copiesOf(step.process) > 1 });
+    const steps = pattern.steps.map(stepOf);
+    const alone = pattern.steps.filter(({ process }) => this.#copiesOf(process) === 1);
+    const single = [...new Set(alone.flatMap(({ process }) => this.#givenNameOf(process) ?? []))];
+    return { delayMs: pattern.delayMs, steps, commits: pattern.commits.map(stepOf), single };
+  }
+
+  arm(endpoint: string, phase: string, strike: Injection): () => void {
+    const pattern = this.patterns?.get(endpoint);
+    return pattern === undefined ? () => undefined : this.watch.arm(pattern, phase, strike);
+  }
+
+  async kill(name: string): Promise<void> {
+    const worker = this.#named(name);
+    this.#wasConnected.set(name, isConnected(worker));
+    await worker.supervised.kill();
+  }
+
+  async untilBack(name: string): Promise<void> {
+    const worker = this.#named(name);
+    const end = performance.now() + START_MS;
+    const isBack = (): boolean =>
+      worker.supervised.process.exit === null && (!this.#wasConnected.get(name) || isConnected(worker));
+    do await sleep(LOOK_EVERY_MS);
+    while (!isBack() && performance.now() < end);
+  }
+
+  pause(name: string): Promise<void> {
+    return this.#named(name).supervised.process.signal("SIGSTOP");
+  }
+
+  resume(name: string): Promise<void> {
+    return this.#named(name).supervised.process.signal("SIGCONT");
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.all.map(({ proxy }) => proxy?.[Symbol.asyncDispose]()));
+  }
+
+  #copiesOf(process: number): number {
+    const given = this.#givenNameOf(process);
+    return given === null ? this.#replicas : this.all.filter((one) => one.given === given).length;
+  }
+
+  /** Null: it is a replica. */
+  #givenNameOf(process: number): string | null {
+    const name = this.#processes[process]?.worker ?? null;
+    return name === null ? null : this.#named(name).given;
+  }
+
+  #named(name: string): Worker {
+    const worker = this.all.find((one) => one.name === name);
+    if (worker === undefined) throw new Error(`there is no worker ${name}`);
+    return worker;
+  }
+}
+
+function isConnected({ proxy }: Worker): boolean {
+  return [...(proxy?.sessions ?? [])].length > 0;
+}

@@ -1,0 +1,55 @@
+/** What a scenario says about work that is missing and not called lost. */
+import { counted } from "../core/counted.ts";
+import type { History } from "../model/run/history.ts";
+import type { Reason } from "../model/run/repeat.ts";
+import { isUnderLoad } from "../model/run/shed-load.ts";
+import { isWorkFault } from "../model/run/work.ts";
+import { isInLastTry } from "./evidence/tries.ts";
+import type { Doubt } from "./ledger/late-work.ts";
+import { type Entry, ledgerOf } from "./ledger/ledger.ts";
+
+const SETTINGS =
+  "BullMQ: lockDuration and stalledInterval; pg-boss: expireInSeconds; Celery: visibility_timeout; Kafka: the session timeout";
+
+/** The same words for each scenario, so that a report has them once. */
+export function lateWorkNotes(history: History): readonly string[] {
+  const missing = "some work after the response is still missing after a fault, and is not decided";
+  const fix = isUnderLoad(history.scenario)
+    ? "a load does not wait for jobs to come back. `run` does, with work.comesBackMs"
+    : `a job may come back after its lease or its retry delay. Shorten these for the test (${SETTINGS}), and give their sum as work.comesBackMs`;
+  return [
+    ...(inDoubt(history, "no-limit").length > 0 ? [`${missing}: ${fix}`] : []),
+    ...(inDoubt(history, "store-lost").length > 0
+      ? [
+          `${missing}: the store lost data, and perhaps its job. Only a job in the request's own transaction survives that`,
+        ]
+      : []),
+  ];
+}
+
+export function lateWorkReasons(history: History): readonly Reason[] {
+  const { faults, forestalledFaults, scenario } = history;
+  const open = inDoubt(history, "met-again").filter(({ use }) =>
+    use.attempts.every((one) => isInLastTry(history, one)),
+  );
+  const since = scenario.repeats?.at(-1)?.at ?? -Infinity;
+  const fired = faults.filter(({ fault, from }) => isWorkFault(fault) && from >= since).length;
+  const missed = forestalledFaults.filter(isOfWork).length;
+  return [
+    ...(open.length > 0
+      ? [`the work of ${counted(open.length, "operation")} is missing, and may have met the fault of another one`]
+      : []),
+    ...(missed > fired
+      ? [`${missed} of ${missed + fired} faults never fired, because no worker came to their step`]
+      : []),
+  ].map((text) => ({ text, remedy: "run-again" }));
+}
+
+/** `words`: a fault that did not fire. They begin with its name. */
+export function isOfWork(words: string): boolean {
+  return isWorkFault(words.split(" ", 1).join());
+}
+
+function inDoubt(history: History, why: Doubt): readonly Entry[] {
+  return ledgerOf(history).filter(({ awaited }) => awaited?.why === why);
+}

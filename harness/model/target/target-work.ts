@@ -1,0 +1,19 @@
+/** The key `work` of a target file: what Idemproof cannot measure about jobs and their workers. */
+import { z } from "zod";
+
+export const work = z.strictObject({
+  comesBackMs: z
+    .int()
+    .min(0)
+    .max(1_800_000)
+    .optional()
+    .describe(
+      "How long a job may take to come back after its worker was killed or it has failed: the lease or the retry delay, plus the time between two checks for it. The run waits this long after its last fault. Without it, work that is missing after a fault is not decided",
+    ),
+  several: z
+    .array(z.string().min(1))
+    .optional()
+    .describe(
+      "The `start.beside` processes or compose services of which several may run. Idemproof starts two of each",
+    ),
+});

@@ -1,0 +1,36 @@
+/** Waits for the work that follows responses: within a scenario, and before the last reading. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { stretchedMs } from "../../model/run/load.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import type { Stage } from "../stage.ts";
+
+/** Job libraries try a failed job again within this time, or much later. */
+const RETRY_MS = 4_000;
+/** Work that keeps failing must not hold its scenario up. */
+const QUIET_TIMES_MAX = 4;
+
+/**
+ * A first try does not wait for a job to come back, so that all leases run at the same time. The job may then meet the
+ * next fault too. If that leaves anything open, the scenario is repeated, and then it waits.
+ */
+export async function settle(stage: Stage, step: Extract<Step, { do: "settle" }>, isRepeat: boolean): Promise<void> {
+  const { running, target, timeoutMs, signal } = stage;
+  const { comesBackMs = 0 } = target.file.work ?? {};
+  const backMs = isRepeat ? Math.max(comesBackMs, RETRY_MS) : step.untilBack ? comesBackMs : 0;
+  const quietMs = backMs + stretchedMs(step.quietMs, timeoutMs);
+  await running.workers?.watch.untilSettled(quietMs, backMs + QUIET_TIMES_MAX * (quietMs - backMs), signal);
+  // Only then do calls without a name belong to the next operation.
+  if (running.dependencies?.plans.late?.unnamed.size) await running.dependencies.late.settle(signal);
+}
+
+/** How long the jobs that a fault has met may still take to come back. */
+export function comesBackInMs({ target, running, state }: Stage): number {
+  const { comesBackMs } = target.file.work ?? {};
+  if (comesBackMs === undefined || state.healedAt === undefined) return 0;
+  return Math.max(0, state.healedAt + comesBackMs + (running.workers?.delayMs ?? 0) - performance.now());
+}
+
+export async function untilWorkIsBack(stage: Stage): Promise<void> {
+  const ms = comesBackInMs(stage);
+  if (ms > 0) await sleep(ms, undefined, { signal: stage.signal });
+}

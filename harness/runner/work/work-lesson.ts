@@ -1,0 +1,77 @@
+/**
+ * Decides whether a run looks for work after the response, and shares what it finds. A look takes seconds, so it needs a
+ * sign from the requests that the run sends anyway.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { isRepeatedByRetries, type Sample } from "../../model/run/writes.ts";
+
+import type { Stage } from "../stage.ts";
+import { learnWork } from "./learn-work.ts";
+
+type Stages = readonly [Stage, ...Stage[]];
+
+const ACCEPTED = 202;
+/** A slow poller gives its sign this long after the calibration. */
+const SECOND_LOOK_MS = 2_500;
+
+export class WorkLesson {
+  /** There was a sign before the first scenario. */
+  readonly isExpected: boolean;
+  readonly #stages: Stages;
+  readonly #endpoints: Promise<readonly string[]>;
+  #learning: Promise<void> | null = null;
+
+  private constructor(stages: Stages, signed: readonly string[]) {
+    const [first] = stages;
+    this.#stages = stages;
+    this.isExpected = signed.length > 0;
+    const isDecided =
+      first.state.tables === undefined || signed.length === Object.keys(first.target.file.operations).length;
+    this.#endpoints = isDecided
+      ? Promise.resolve(signed)
+      : sleep(SECOND_LOOK_MS, undefined, { signal: first.signal }).then(() => endpointsWithSign(first));
+    // `learnIn` throws its error, if a scenario needs it.
+    this.#endpoints.catch(() => undefined);
+  }
+
+  static async begin(stages: Stages): Promise<WorkLesson> {
+    return new WorkLesson(stages, await endpointsWithSign(stages[0]));
+  }
+
+  /** Learns in this environment, unless another one has begun to. */
+  learnIn(stage: Stage): Promise<void> {
+    this.#learning ??= this.#learn(stage);
+    return this.#learning;
+  }
+
+  async #learn(stage: Stage): Promise<void> {
+    const { workers } = stage.running;
+    if (workers === undefined || workers.patterns !== null) return;
+    const endpoints = await this.#endpoints;
+    const patterns = endpoints.length === 0 ? new Map() : await learnWork(stage, workers, endpoints);
+    for (const { running } of this.#stages) if (running.workers) running.workers.patterns = patterns;
+  }
+}
+
+async function endpointsWithSign({ target: { file }, running, groundTruth, state }: Stage): Promise<readonly string[]> {
+  if (running.workers === undefined) return [];
+  const { samples = [] } = (await state.tables?.readSoFar()) ?? {};
+  const calls = running.dependencies?.plans.lesson?.footprints() ?? {};
+  return Object.entries(file.operations).flatMap(([name, { pending, success }]) => {
+    const isDeclared = file.work !== undefined || pending !== undefined || success.includes(ACCEPTED);
+    const hasLateCall = calls[name]?.some(({ isAwaited }) => !isAwaited);
+    const own = samples.filter(({ endpoint }) => endpoint === name);
+    return isDeclared || groundTruth.isLate || hasLateCall || hasLateWrite(own) ? name : [];
+  });
+}
+
+/** A request log and a key record are often written just after the response. */
+function hasLateWrite(samples: readonly Sample[]): boolean {
+  return samples
+    .flatMap(({ writes }) => writes)
+    .filter(({ traits }) => !traits.includes("key-columns") && !traits.includes("request"))
+    .some(
+      (one) =>
+        one.traits.includes("late-update") || (one.traits.includes("late") && !isRepeatedByRetries(one, samples)),
+    );
+}

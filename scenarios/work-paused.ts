@@ -1,0 +1,47 @@
+/** A worker freezes in the middle of a job until another worker has taken the job over, and then continues. */
+import type { Scenario } from "../harness/model/run/scenario.ts";
+import { need } from "../harness/plan/need.ts";
+import { phasesAt, SEVERAL_WORKERS, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
+
+/** Each pause can take a whole lease. */
+const PAUSES_MAX = 4;
+const PAUSES_MS_MAX = 60_000;
+
+const scenario: Scenario = {
+  id: "work-paused",
+  title: "A paused worker continues after another has taken its job",
+  requirement: "A worker that has lost its lease repeats nothing that the other worker has done",
+  exercises: [],
+  faulty: true,
+  usesStoreProxy: true,
+  usesWork: true,
+  isLong: true,
+  needs: [
+    WORK,
+    need(
+      "`work.comesBackMs`",
+      ({ comesBackMs }) => comesBackMs !== undefined,
+      "the target file does not say when another worker takes a job over (work.comesBackMs)",
+      "no-comes-back",
+    ),
+    SEVERAL_WORKERS,
+  ],
+
+  plan(context) {
+    const most = Math.min(PAUSES_MAX, Math.max(2, Math.floor(PAUSES_MS_MAX / (context.comesBackMs ?? 1))));
+    return workPlan(
+      context,
+      ({ steps }) => {
+        // After a read, the worker acts on what it has read. After a commit, it holds no lock that stops the other.
+        const last = steps.findLastIndex(({ isPublished }) => isPublished);
+        const phases = phasesAt("after", "work", steps, (step, index) => {
+          return step.hasRival && index < last && (step.isPublished || step.isRead);
+        });
+        return spread(phases, most).map((phase) => ({ phase, fault: { fault: "pause-worker" } }));
+      },
+      "the work has no statement before its last commit",
+    );
+  },
+};
+
+export default scenario;

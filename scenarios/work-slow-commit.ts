@@ -1,0 +1,43 @@
+/**
+ * A job that is enqueued outside the request's transaction can run before its row exists, or without it. So each commit of
+ * the request is held until a worker has had its chance, and then each is refused.
+ */
+import type { Scenario } from "../harness/model/run/scenario.ts";
+import { quietMsOf } from "../harness/model/run/work.ts";
+import { phasesAt, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
+
+/** A longer commit would make the request time out. */
+const HOLD_MS_MAX = 3_500;
+const COMMITS_MAX = { quick: 3, usual: 8 };
+
+const scenario: Scenario = {
+  id: "work-slow-commit",
+  title: "The commit of a request is slow or refused while a worker waits for its job",
+  requirement: "The work of an operation happens once, and only after its request has committed",
+  exercises: [],
+  faulty: true,
+  usesStoreProxy: true,
+  usesWork: true,
+  yield: 3,
+  needs: [WORK],
+
+  plan(context) {
+    const most = COMMITS_MAX[context.isCoreOnly ? "quick" : "usual"];
+    return workPlan(
+      context,
+      (work) => {
+        const slow = { fault: "slow-commit", ms: Math.min(quietMsOf(work), HOLD_MS_MAX) } as const;
+        const commits = phasesAt("before", "commit", work.commits, ({ isCommit }) => isCommit);
+        // This includes the command that enqueues a job in Redis.
+        const all = phasesAt("before", "commit", work.commits, () => true);
+        return [
+          ...spread(commits, most).map((phase) => ({ phase, fault: slow })),
+          ...spread(all, most).map((phase) => ({ phase, fault: { fault: "commit-refused" } as const })),
+        ];
+      },
+      "no request commits anything in a store that Idemproof watches",
+    );
+  },
+};
+
+export default scenario;
