@@ -16,6 +16,7 @@ import { engineOptionsOf } from "./engine-options.ts";
 import { ExploreBudget } from "./explore-budget.ts";
 import { type FinishedRun, finish, type Observer } from "./finished-run.ts";
 import { forInterleavings, runInterleavingAgain } from "./interleaving-again.ts";
+import { withoutGroups } from "./part-scenarios.ts";
 import { withRepeatCalls } from "./repeat-calls.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
@@ -42,10 +43,11 @@ export interface ExploreChoices extends EnvironmentChoices, Omit<ShardChoices, "
 
 /** Explores the first part. */
 export async function exploreTarget(
-  [part, ...others]: TargetParts,
+  parts: TargetParts,
   choices: ExploreChoices,
   observer: Observer,
 ): Promise<FinishedRun> {
+  const [part, ...others] = withoutGroups(parts, "explore");
   const { target } = part;
   const { signal, progress } = observer;
   checkStart(target);

@@ -29,6 +29,8 @@ export interface Report extends SavedReport {
   warnings: string[];
   /** The second run of a target that has deliveries beside its operations. */
   deliveries?: Report;
+  /** The run of the groups of `related`, if the target has other parts before it. */
+  related?: Report;
 }
 
 /** The messages are for people, and may change between releases. */

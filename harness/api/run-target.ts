@@ -20,6 +20,7 @@ import { concluded, type FinishedRun, finish, type Observer } from "./finished-r
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { checkHosts } from "./hosts.ts";
 import { knownFiles, withKnown } from "./known-reports.ts";
+import { partsWithScenarios, scenariosOfPart } from "./part-scenarios.ts";
 import { runCall, withRepeatCalls } from "./repeat-calls.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
@@ -65,19 +66,21 @@ interface BegunWork extends Work {
 
 /** One for each part. After an abort, or a failure with `bail`, the remaining parts are missing. */
 export async function runTarget(
-  parts: TargetParts,
+  all: TargetParts,
   given: RunChoices,
   observer: RunObserver,
 ): Promise<readonly FinishedRun[]> {
   const choices = withSharedSeed(given);
-  const work = { ...(await workOf(parts, choices)), known: await knownFiles(choices.known) };
+  const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known) };
+  const parts = partsWithScenarios(all, work.scenarios);
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
   const shard = await beginRunShard(parts, work, choices);
   const finished: FinishedRun[] = [];
   for (const part of parts) {
     const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - finished.length) };
     const hasNext = part !== parts.at(-1);
-    const one = await runPart(part, { ...work, size, shard, hasNext }, choices, observer);
+    const scenarios = scenariosOfPart(part.target, work.scenarios);
+    const one = await runPart(part, { ...work, scenarios, size, shard, hasNext }, choices, observer);
     finished.push(one);
     if (observer.signal.aborted || (choices.bail && one.result === "fail")) break;
   }
@@ -120,7 +123,9 @@ export async function outlinesOf(
   choices: RunChoices,
 ): Promise<readonly ReturnType<typeof outlineOf>[]> {
   const work = await workOf(parts, withSharedSeed(choices));
-  return parts.map((part) => outlineOf(part.target, work.scenarios, work.size, ownIn(part, work, choices)));
+  return partsWithScenarios(parts, work.scenarios).map((part) =>
+    outlineOf(part.target, scenariosOfPart(part.target, work.scenarios), work.size, ownIn(part, work, choices)),
+  );
 }
 
 /** Says which scenarios this shard runs. Without `--shard`, it runs all. */
@@ -136,7 +141,14 @@ async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
   const size = sizeOf(choices, choices.only === undefined);
   const { shard } = choices;
   const divisions =
-    shard && parts.map((part) => [part.target, divideScenarios(part.target, scenarios, size, shard.count)] as const);
+    shard &&
+    parts.map(
+      (part) =>
+        [
+          part.target,
+          divideScenarios(part.target, scenariosOfPart(part.target, scenarios), size, shard.count),
+        ] as const,
+    );
   return { scenarios, size, divisions: new Map(divisions) };
 }
 

@@ -1,4 +1,4 @@
-/** A target can have deliveries beside its operations. They keep another contract, so each part gets its own run. */
+/** A target can have deliveries and related messages beside its operations. They have other rules, so each part gets its own run. */
 import { Failure } from "../core/fail.ts";
 import type { Source } from "../model/run/replay-settings.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
@@ -32,10 +32,16 @@ export function partsOfObject(description: unknown): TargetParts {
   return [{ target, source: null }, ...otherParts(target, null)];
 }
 
-function otherParts({ alsoHas, written, directory }: DescribedTarget, file: string | null): readonly TargetPart[] {
-  if (alsoHas === undefined) return [];
-  const source: Source | null = file === null ? null : { kind: "file", path: `${file}#${alsoHas}` };
-  return [{ target: parseTarget(written, directory, notATarget, alsoHas), source, folder: alsoHas }];
+function otherParts(target: DescribedTarget, file: string | null): readonly TargetPart[] {
+  return laterPartsOf(target).map((part) => ({
+    target: parseTarget(target.written, target.directory, notATarget, part),
+    source: file === null ? null : { kind: "file", path: `${file}#${part}` },
+    folder: part,
+  }));
+}
+
+export function laterPartsOf({ alsoHas, hasGroups }: DescribedTarget): readonly ("deliveries" | "related")[] {
+  return [...(alsoHas ? [alsoHas] : []), ...(hasGroups ? (["related"] as const) : [])];
 }
 
 function notATarget(mistakes: readonly { readonly message: string }[]): Failure {

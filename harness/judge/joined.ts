@@ -2,6 +2,7 @@
 import type { WatchedTables } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import { combine, type Invariant } from "../model/run/invariant.ts";
+import { invariantsOfRun } from "./applicable.ts";
 import { type Judgement, overall, type ScenarioVerdict } from "./judge.ts";
 import { joinedQuestions } from "./ledger/questions.ts";
 import { runReasons } from "./run-reasons.ts";
@@ -31,7 +32,7 @@ export function joined(
     result: hasFailed ? "fail" : combine(reasons.length > 0 ? ["inconclusive"] : results),
     reasons,
     scenarios,
-    invariants: invariants.map((invariant) => overall(invariant, scenarios)),
+    invariants: invariantsOfRun(whole.run, invariants).map((invariant) => overall(invariant, scenarios)),
   };
 }
 

@@ -17,6 +17,7 @@ import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
 import type { Limit } from "../model/target/harm.ts";
 import type { Micros } from "../model/target/operation.ts";
+import { invariantsOfRun, untestedOrder } from "./applicable.ts";
 import { abandonedNotes } from "./evidence/abandoned-keys.ts";
 import { endedNotes } from "./evidence/ended-replicas.ts";
 import { type Excuse, excusedCounts } from "./evidence/excuses.ts";
@@ -110,7 +111,7 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[]): J
   const isClockSet = Math.abs(history.clockSetMs) > CLOCK_SET_MS_MAX;
   if (result === "fail" && isClockSet) reasons.push(clockReason(history));
   const isUnreliable = history.hasGaps || history.ending === "failed" || isClockSet;
-  const verdicts = invariants.map((invariant) => overall(invariant, scenarios));
+  const verdicts = invariantsOfRun(history.run, invariants).map((invariant) => overall(invariant, scenarios));
   const violated = verdicts.filter((one) => one.result === "fail").map(({ invariant }) => invariant.id);
   announceVerdict({ name: history.run?.target ?? "", violated });
   return {
@@ -156,7 +157,7 @@ function judgeScenario(
   const { scenario } = history;
   if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
   const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
-  const checked = invariantsFor(history, invariants).map((invariant): Finding => {
+  const checked = invariantsFor(history, invariantsOfRun(history.run, invariants)).map((invariant): Finding => {
     const level = history.contract.levels[invariant.id] ?? invariant.level;
     const found = withoutExhaustion(
       history,
@@ -185,11 +186,12 @@ function judgeScenario(
   ];
   const reasons = found.length > 0 ? found : nothingTestedReasons(history);
   const result = combine([...findings.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
-  const isSkipped = result === "pass" && impossible !== null;
+  const untested = impossible ?? untestedOrder(history);
+  const isSkipped = result === "pass" && untested !== null;
   return {
     history,
     result: isSkipped ? "skip" : result,
-    reasons: isSkipped ? [impossible] : reasonTexts(history, reasons),
+    reasons: isSkipped ? [untested] : reasonTexts(history, reasons),
     repeat: result === "inconclusive" ? repeatFor(history, reasons, reconciliation) : undefined,
     excuse: excuseOf(history, findings) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
     notes: [

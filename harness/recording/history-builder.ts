@@ -66,6 +66,9 @@ export class HistoryBuilder {
       case "completed":
         if (!this.#attempts.completed(event.attemptId, event.outcome, event.at)) this.#orphans += 1;
         return;
+      case "related":
+        this.#draft(event.scenario).related.set(event.group.name, event.group);
+        return;
       case "released":
         this.#draft(event.receipt.scenario).receipts.push(event.receipt);
         return;

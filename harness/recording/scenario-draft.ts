@@ -4,6 +4,7 @@ import type { Event, GroundTruthReading, RaceReceipt, RunFacts, StageName } from
 import type { Explored, History, InterleavingStep, RunInterleaving, ScenarioFacts } from "../model/run/history.ts";
 import { olderSkipKind } from "../model/run/older-files.ts";
 import type { RecoveryCheck } from "../model/run/recovery.ts";
+import type { RelatedGroup } from "../model/run/related.ts";
 import type { Remedy } from "../model/run/repeat.ts";
 import type { Job } from "../model/target/job.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -19,6 +20,8 @@ export class ScenarioDraft {
   trace: History["trace"];
   /** By their first attempts. */
   readonly #jobs = new Map<string | undefined, Job>();
+  /** By name. A repeat replaces them. */
+  readonly related = new Map<string, RelatedGroup>();
   readonly recoveries: RecoveryCheck[] = [];
   readonly #interleavings: RunInterleaving[] = [];
   #explored: Explored[] = [];
@@ -155,6 +158,7 @@ export class ScenarioDraft {
       jobs: [...this.#jobs.values()],
       interleavings: this.#interleavings,
       explored: this.#explored,
+      ...(this.related.size > 0 && { related: [...this.related.values()] }),
       faults: this.faults.windows,
       ...around,
       recoveries: this.recoveries,

@@ -1,5 +1,6 @@
 /** Makes the finished report from a judgement. */
 
+import { UNTESTED_ORDER } from "../judge/applicable.ts";
 import type { Finding, Judgement } from "../judge/judge.ts";
 import { together } from "../judge/reconciliation.ts";
 import type { ScenarioFacts } from "../model/run/history.ts";
@@ -80,7 +81,9 @@ function withoutSummary(judgement: Judgement): Report {
         verdict,
         // The scenario passed, and the reader should know that it could not check everything that its title says.
         reasons: verdict === "pass" && excuse !== null ? [excuse] : [...reasons],
-        ...(verdict === "skip" && { skipKind: scenario.skipKind ?? skipKindOf(reasons[0], own) }),
+        ...(verdict === "skip" && {
+          skipKind: scenario.skipKind ?? (reasons[0] === UNTESTED_ORDER ? "no-related" : skipKindOf(reasons[0], own)),
+        }),
         ...(verdict === "pass" && excuse !== null && { skipKind: skipKindOf(excuse, own) }),
         attempts: attemptCount,
         failed: own.flatMap((finding) => (finding.verdict.result === "fail" ? [finding.invariant.id] : [])),

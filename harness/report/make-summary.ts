@@ -18,10 +18,12 @@ export interface Seen {
 
 type Finding = Pick<SummaryResult, "state" | "reason"> & Partial<Pick<SummaryResult, "scenarios">>;
 
+const OF_GROUPS = ["same-fact-counts-once", "any-order-same-state"] as const;
+
 /** For each harm, the invariants whose pass proves that a run checked for it. Any invariant can report the harm. */
 const LOOKED_FOR_BY: Readonly<Record<Harm, readonly InvariantId[]>> = {
-  twice: ["at-most-one-effect", "consumed-once", "one-downstream-operation", "totals-count-once"],
-  lost: ["acknowledged-effect-exists", "acknowledged-message-has-its-effect", "totals-count-once"],
+  twice: ["at-most-one-effect", "consumed-once", "one-downstream-operation", "totals-count-once", ...OF_GROUPS],
+  lost: ["acknowledged-effect-exists", "acknowledged-message-has-its-effect", "totals-count-once", ...OF_GROUPS],
   "wrong-answer": ["scopes-are-isolated", "no-replay-across-mismatch"],
   stuck: ["every-key-resolves"],
   "fails-for-good": ["every-key-resolves"],

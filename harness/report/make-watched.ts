@@ -1,5 +1,6 @@
 /** Collects from a judgement what the run watched, and its warnings. */
 import type { Judgement } from "../judge/judge.ts";
+import type { RelatedGroup } from "../model/run/related.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation.ts";
 import type { Report } from "./report.ts";
@@ -9,17 +10,25 @@ export function watchedIn({ history }: Judgement): Pick<Report, "watched" | "wea
   if (run === null) return {};
   const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
   const calls = watchedCalls(history);
+  const groups = history.scenarios.flatMap(({ related = [] }) => related);
   const warnings = [...ofTables, ...calls.warnings];
   return {
     watched: {
       tables: [...tables],
-      dependencies: [...calls.dependencies],
-      queries: (["effects", "totals"] as const).filter((name) => run.books[name]),
+      dependencies: [...new Set([...calls.dependencies, ...groups.flatMap((one) => one.dependencies)])],
+      queries: (["effects", "totals"] as const).filter((name) =>
+        run.isRelated ? groups.some(({ queries }) => queries.includes(name)) : run.books[name],
+      ),
       omitted: [...omitted, ...calls.omitted],
       ...(run.isReceiver && { isReceiver: true as const }),
-      ...firstOperationOnly(history),
+      ...(run.unrelated && { unrelated: [...run.unrelated] }),
+      ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),
       ...(footprints.length > 0 && { footprints: [...footprints] }),
     },
     ...(warnings.length > 0 && { weakEvidence: warnings.map((one) => ({ ...one, choices: [...one.choices] })) }),
   };
+}
+
+function watchedGroup({ name, trials, ignoredFields }: RelatedGroup) {
+  return { name, trials: trials.length, hasRead: ignoredFields !== null };
 }

@@ -14,6 +14,14 @@ export const watchedSchema = z.strictObject({
   /** The operations are deliveries of webhooks or messages. Left out for requests of clients. */
   isReceiver: z.literal(true).optional(),
   /** The first of several operations, and the scenarios that used no other. Left out if there are none. */
+  unrelated: z
+    .array(z.string())
+    .optional()
+    .describe("The deliveries that are in no group of `related`, if there are several"),
+  groups: z
+    .array(z.strictObject({ name: z.string(), trials: z.number(), hasRead: z.boolean() }))
+    .optional()
+    .describe("Only for the run of `related`: its groups, each with the number of its objects"),
   firstOperationOnly: z.strictObject({ operation: z.string(), scenarios: z.array(z.string()) }).optional(),
   /** What one fault-free operation writes, and how each write is judged. */
   footprints: z

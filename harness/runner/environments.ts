@@ -9,6 +9,7 @@ import { Preparation } from "../environment/preparation.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
+import { runsGroups } from "../plan/related.ts";
 import { STORES, sqliteControls } from "../stores/list.ts";
 import { needsStatements } from "./calibration/learn-statements.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
@@ -119,9 +120,11 @@ export async function openEnvironments(
 }
 
 /** Which proxies some environment gets. `needsProxy`: every one gets the store proxy. */
-export function proxiesOf({ file }: Target, scenarios: readonly Scenario[], isPlain = false) {
+export function proxiesOf({ file, isRelated }: Target, scenarios: readonly Scenario[], isPlain = false) {
   const apart = scenarios.filter(({ faulty }) => faulty);
-  const needsProxy = !isPlain && Object.values(file.operations).some(needsStatements);
+  const needsProxy = isRelated
+    ? scenarios.some((one) => runsGroups(one, ["same"]))
+    : !isPlain && Object.values(file.operations).some(needsStatements);
   const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
   return { usesLinks: apart.some((scenario) => scenario.usesLinks), needsProxy, usesStoreProxy };
 }
@@ -139,8 +142,8 @@ function mayGetOneMore({ file: { start } }: Target, most: number, backends?: Par
 }
 
 function stageNames(target: Target, scenarios: readonly Scenario[], faultyMax: number): readonly StageName[] {
-  // Two environments would take each other's messages.
-  if (usesGivenBroker(target.file)) return ["faulty-1"];
+  // Two environments would take each other's messages. A group needs the only requests in flight to be its own.
+  if (usesGivenBroker(target.file) || target.isRelated) return ["faulty-1"];
   const faulty = scenarios.filter((scenario) => scenario.faulty);
   // One environment runs all scenarios with links.
   const useful = Math.min(faulty.length, faulty.filter(({ usesLinks }) => !usesLinks).length + 1);

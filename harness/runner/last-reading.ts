@@ -14,6 +14,8 @@ export async function readGroundTruth(stage: Stage): Promise<void> {
   const { name, target, groundTruth, journal, signal, now } = stage;
   // An interrupted run does not wait until the ground truth stops changing.
   if (signal.aborted) return;
+  // Each group has read what its objects left behind.
+  if (target.isRelated) return;
   try {
     await untilWorkIsBack(stage);
     await stage.jobs.finish(stage);

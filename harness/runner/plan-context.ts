@@ -13,6 +13,7 @@ import type { LoadLimits } from "../model/run/load.ts";
 import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { otherSubscribers } from "../model/target/fan-out.ts";
 import { changeableFields, freeTexts, invalidListText, spellingsOf, variedFields } from "../model/target/payload.ts";
+import { groupOutlinesOf } from "../model/target/related.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 import { withCalls } from "./call-facts.ts";
 
@@ -106,6 +107,7 @@ export function planContextOf(
       ),
     ),
     contract,
+    ...(target.isRelated && { groups: groupOutlinesOf(file).map(({ kind }) => kind) }),
   };
 }
 

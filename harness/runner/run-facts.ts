@@ -5,6 +5,7 @@ import type { PlainWrite } from "../model/run/plain-write.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import type { Contract } from "../model/target/contract.ts";
+import { groupOutlinesOf } from "../model/target/related.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { TargetOperation } from "../model/target/target.ts";
 import type { Calibration } from "./calibration/calibrate.ts";
@@ -69,7 +70,9 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     },
     ...(running.dependencies?.plans.lesson && { dependencies: running.dependencies.facts }),
     ...(notes.length > 0 && { notes: notes.map((note) => redacted(note, secrets)) }),
-    ...(file.deliveries && !target.deliveryContract && { isReceiver: true as const }),
+    ...(target.isRelated
+      ? { isRelated: true as const }
+      : file.deliveries && !target.deliveryContract && receiverFactsOf(file)),
     ...(file.limits && { limits: file.limits }),
     ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),
     ...(file.work?.comesBackMs !== undefined && { comesBackMs: file.work.comesBackMs }),
@@ -82,6 +85,13 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
 function hasQueue({ target, running }: Stage, writes: readonly PlainWrite[], { success }: TargetOperation): boolean {
   if (target.file.work !== undefined || running.workers?.all.length) return true;
   return writes.length > 0 && (success.includes(202) || writes.some(({ isEffect }) => !isEffect));
+}
+
+function receiverFactsOf(file: Stage["target"]["file"]): Pick<RunFacts, "isReceiver" | "lacksOrder" | "unrelated"> {
+  const members = Object.values(file.related ?? {}).flatMap(({ same, inOrder }) => same ?? inOrder ?? []);
+  const unrelated = Object.keys(file.deliveries ?? {}).filter((name) => !members.includes(name));
+  const hasOrder = groupOutlinesOf(file).some(({ kind }) => kind === "inOrder");
+  return { isReceiver: true, ...(!hasOrder && { lacksOrder: true }), ...(unrelated.length > 1 && { unrelated }) };
 }
 
 function withoutPassword(url: URL): string {

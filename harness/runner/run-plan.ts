@@ -5,10 +5,13 @@ import type { InvariantId } from "../model/run/invariant.ts";
 import type { Plan, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
 import { NOT_IN_CORE } from "../plan/failpoints.ts";
 import { planIfPossible } from "../plan/need.ts";
+import { runsGroups } from "../plan/related.ts";
 import { withinLimit } from "../plan/within-limit.ts";
 import type { RunSize } from "./plan-context.ts";
 
 export function planOf(scenario: Scenario, context: PlanContext): Plan {
+  if (context.groups && !runsGroups(scenario, context.groups))
+    return { skip: "this part of the target file has only groups of related messages", kind: "no-such-group" };
   const plan = planIfPossible(scenario, context);
   const isLeftOut = context.isCoreOnly && scenario.isLong && !scenario.isCore?.(context);
   if (isLeftOut && !("skip" in plan)) return NOT_IN_CORE;

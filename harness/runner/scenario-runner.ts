@@ -13,6 +13,7 @@ import { FaultRunner } from "./faults/fault-runner.ts";
 import { PlacedFaults } from "./faults/placed-faults.ts";
 import { replicaWatch } from "./faults/replica-watch.ts";
 import { runInterleavings } from "./interleavings/interleavings.ts";
+import { runGroups } from "./related/run-groups.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./sending/attempt-builder.ts";
 import { conditionAtStore, type Landed } from "./sending/message-record.ts";
 import { askUntilFinal, type RetryingClient } from "./sending/retrying-client.ts";
@@ -146,6 +147,13 @@ class Runner {
         return;
       case "interleavings":
         return this.#interleavings(step);
+      case "related":
+        return runGroups(step, {
+          stage: this.#stage,
+          scenario: this.#scenario,
+          builder: this.#builder,
+          sender: this.#sender,
+        });
       case "burst":
         return this.#burst(step);
       case "persist":

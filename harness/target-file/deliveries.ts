@@ -6,23 +6,8 @@ import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";
 
-/** A file can describe the requests of clients, deliveries, or both. A run tests one part under its own contract. */
-export const PARTS = ["operations", "deliveries"] as const;
-export type Part = (typeof PARTS)[number];
-
 /** `written`: the file as its author wrote it, which shows whether it names a profile. */
-export function partOf(file: TargetFile, written: unknown, part: Part | null): TargetFile {
-  const { deliveries, ...others } = file;
-  if (deliveries === undefined) return file;
-  if (Object.keys(file.operations).length === 0) return withDeliveries(file, deliveries, written);
-  if (part !== "deliveries") return others;
-  // The callers, the contract, and the key records are those of the operations.
-  const { callers: _, records: __, ...shared } = file;
-  const own = { ...shared, name: `${file.name}-deliveries`, callers: { anyone: { headers: {} } }, contract: {} };
-  return withDeliveries(own, deliveries, null);
-}
-
-function withDeliveries(
+export function withDeliveries(
   file: TargetFile,
   deliveries: Readonly<Record<string, Delivery>>,
   written: unknown,
@@ -31,7 +16,8 @@ function withDeliveries(
   const { contract } = file;
   return {
     ...file,
-    operations: Object.fromEntries(Object.entries(deliveries).map(([name, one]) => [name, operationOf(one)])),
+    deliveries,
+    operations: operationsOf(deliveries),
     contract: {
       ...contract,
       extends: valueIn(written, ["contract", "extends"]) === undefined ? "webhook" : contract.extends,
@@ -40,13 +26,17 @@ function withDeliveries(
   };
 }
 
+export function operationsOf(deliveries: Readonly<Record<string, Delivery>>): TargetFile["operations"] {
+  return Object.fromEntries(Object.entries(deliveries).map(([name, one]) => [name, operationOf(one)]));
+}
+
 /** The property of a message that holds its id. */
 const MESSAGE_ID = { header: "message-id" };
 
 /** The beginning of a message whose rest is missing. No receiver can ever process it. */
 const UNREADABLE = '{"reference":';
 
-function operationOf({ webhook, queue = "", headers, body, sign, slow, fails }: Delivery): TargetOperation {
+function operationOf({ webhook, queue = "", headers, body, setup, sign, slow, fails }: Delivery): TargetOperation {
   return {
     request: { method: "POST", path: webhook?.slice("POST ".length) ?? queue, body, ...(headers && { headers }) },
     success: [...ACKNOWLEDGED],
@@ -56,6 +46,7 @@ function operationOf({ webhook, queue = "", headers, body, sign, slow, fails }: 
     invalid: { raw: UNREADABLE },
     invalidStatus: [400, 422],
     downstream: false,
+    ...(setup && { setup }),
     ...(sign && { sign }),
     ...(slow && { slow }),
     ...(fails && { fails }),

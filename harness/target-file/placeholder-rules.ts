@@ -3,6 +3,7 @@ import { namesIn } from "../core/placeholder.ts";
 import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";
+import { sharedStepsOf } from "./related-groups.ts";
 
 /** In headers and URLs an unknown name is a mistake. */
 export function unknownInHeaders(file: Json): readonly Mistake[] {
@@ -29,7 +30,7 @@ function namesForHeaders(file: Json, [section, operation = "", part]: Path): rea
 }
 
 function stepsOf(file: unknown, operation: Path[number]): readonly string[] {
-  return Object.keys(mapIn(file, ["operations", operation, "setup"]));
+  return [...Object.keys(mapIn(file, ["operations", operation, "setup"])), ...sharedStepsOf(file, String(operation))];
 }
 
 function stepsOfCallers(file: unknown): readonly string[] {

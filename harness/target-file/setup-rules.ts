@@ -1,13 +1,16 @@
-/** Rules for the steps of `setup` and the names that they give, for callers and for operations. */
+/** Rules for the steps of `setup` and the names that they give, for callers, operations, deliveries, and groups. */
 import { namesIn } from "../core/placeholder.ts";
 import { isMap, type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
+import { membersOf, pathOfMember } from "./related-groups.ts";
 
 const TAKEN: readonly string[] = ["operation", "key"];
 
 export function setupRules(file: Json): readonly Mistake[] {
   const callers = Object.keys(mapIn(file, ["callers"])).map((name) => ["callers", name]);
-  const operations = Object.keys(mapIn(file, ["operations"])).map((name) => ["operations", name]);
+  const [operations = [], deliveries = [], groups = []] = ["operations", "deliveries", "related"].map((section) =>
+    Object.keys(mapIn(file, [section])).map((name) => [section, name]),
+  );
   const ofCallers = callers.flatMap((caller) => stepsOf(file, caller));
   const needed = operations.flatMap((operation) =>
     usedAt(file, operation).filter((name) => ofCallers.includes(name) && !stepsOf(file, operation).includes(name)),
@@ -18,7 +21,8 @@ export function setupRules(file: Json): readonly Mistake[] {
       ...stepRules(file, caller, ofCallers, needed),
       ...loginAddress(file, caller),
     ]),
-    ...operations.flatMap((operation) => stepRules(file, operation, stepsOf(file, operation), [])),
+    ...[...operations, ...deliveries].flatMap((owner) => stepRules(file, owner, stepsOf(file, owner), [])),
+    ...groups.flatMap((group) => stepRules(file, group, stepsOf(file, group), usedByMembers(file, group))),
   ];
 }
 
@@ -28,6 +32,10 @@ function stepsOf(file: Json, owner: Path): readonly string[] {
 
 function usedAt(file: Json, path: Path): readonly string[] {
   return [...new Set(namesIn(JSON.stringify(mapIn(file, path))))].filter((name) => !TAKEN.includes(name));
+}
+
+function usedByMembers(file: Json, [, group]: Path): readonly string[] {
+  return membersOf(file, String(group)).flatMap((member) => usedAt(file, pathOfMember(file, member) ?? ["related"]));
 }
 
 function missing(file: Json, caller: Path, needed: readonly string[]): readonly Mistake[] {

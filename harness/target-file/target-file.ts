@@ -10,7 +10,6 @@ import { type Contract, extendContract } from "../model/target/contract.ts";
 import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
-import { PARTS, type Part, partOf } from "./deliveries.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";
@@ -19,6 +18,7 @@ import { otherKindOf } from "./foreign-text.ts";
 import { type Form, formOf } from "./form.ts";
 import { withForms } from "./forms.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
+import { PARTS, type Part, partOf } from "./parts.ts";
 import { withPendingStatuses } from "./pending-rules.ts";
 import { unknownInBodies } from "./placeholder-rules.ts";
 import { rowsOf } from "./rows/read-rows.ts";
@@ -33,8 +33,8 @@ import { type PlacedProblem, YamlSource } from "./yaml-source.ts";
 const MISTAKES_LISTED_MAX = 50;
 
 /**
- * Throws a `usage` failure that lists every mistake. For a folder, it reads the target.yaml in it. `#deliveries` after the path
- * chooses that part of a file that has operations too.
+ * Throws a `usage` failure that lists every mistake. For a folder, it reads the target.yaml in it. `#deliveries` or `#related`
+ * after the path chooses that part of the file.
  */
 export async function readTarget(path: string): Promise<DescribedTarget> {
   const part = PARTS.find((one) => path.endsWith(`#${one}`)) ?? null;
@@ -91,18 +91,16 @@ function check(
     ...brokenRules(value),
   ];
   if (!parsed.success || mistakes.length > 0) return { mistakes: withoutRepetitions(mistakes) };
-  const file = partOf(withPendingStatuses(parsed.data), value, part);
-  const profile = contracts.find(({ id }) => id === (file.contract.extends ?? "strict"));
-  if (profile === undefined) throw new Error(`there is no contract ${file.contract.extends}`);
+  const { file, setsUpAsClient, ...ofPart } = partOf(withPendingStatuses(parsed.data), value, part);
   const written = input as DescribedTarget["written"];
   const warnings = unknownInBodies(value);
-  const contract = extendContract(forProcessor(profile, file), file.contract);
-  const hasMore = part === null && parsed.data.deliveries !== undefined && file.deliveries === undefined;
   return {
     file,
     written,
     directory,
-    contract,
+    contract: contractIn(file),
+    ...ofPart,
+    ...(setsUpAsClient && { setupContract: contractIn(parsed.data) }),
     ...(rows && {
       rows: {
         ...rows,
@@ -110,9 +108,14 @@ function check(
         callers: Object.keys(file.callers).length > 1 ? rows.callers : null,
       },
     }),
-    ...(hasMore && { alsoHas: "deliveries" as const }),
     ...(warnings.length > 0 && { warnings }),
   };
+}
+
+function contractIn(file: DescribedTarget["file"]): Contract {
+  const profile = contracts.find(({ id }) => id === (file.contract.extends ?? "strict"));
+  if (profile === undefined) throw new Error(`there is no contract ${file.contract.extends}`);
+  return extendContract(forProcessor(profile, file), file.contract);
 }
 
 /** A processor that ignores keys charges again at every call, so the target must ask before it calls again. */

@@ -8,11 +8,13 @@ import { deliveryRules } from "./deliveries.ts";
 import { dependencyRules } from "./dependency-rules.ts";
 import { isMap, type Json, mapIn, type Path } from "./file-value.ts";
 import { copiedSpaces } from "./foreign-text.ts";
-import { callerFormRules } from "./forms.ts";
+import { callerFormRules, formRules } from "./forms.ts";
 import { groundTruthRules } from "./ground-truth-rules.ts";
 import type { Mistake } from "./mistake.ts";
 import { operationNames, operationRules } from "./operation-rules.ts";
 import { unknownInHeaders } from "./placeholder-rules.ts";
+import { isOnlyMember } from "./related-groups.ts";
+import { relatedRules } from "./related-rules.ts";
 import { setupRules } from "./setup-rules.ts";
 import { startRules } from "./start-rules.ts";
 import { workRules } from "./work-rules.ts";
@@ -25,6 +27,7 @@ export function brokenRules(file: unknown): readonly Mistake[] {
     ...workRules(file),
     ...dependencyRules(file),
     ...deliveryRules(file),
+    ...relatedRules(file),
     ...callerFormRules(file),
     ...setupRules(file),
     ...emptyMaps(file),
@@ -32,12 +35,17 @@ export function brokenRules(file: unknown): readonly Mistake[] {
     ...contractRules(file),
     ...groundTruthRules(file),
     ...operations.flatMap(([name, operation]) =>
-      isMap(operation) ? operationRules(file, operation).map((mistake) => under(["operations", name], mistake)) : [],
+      isMap(operation) ? rulesOf(file, name, operation).map((mistake) => under(["operations", name], mistake)) : [],
     ),
     ...unknownInHeaders(file),
     ...inexactNumbers(file, []),
     ...copiedSpaces(file),
   ];
+}
+
+/** An operation that only its group tests needs no key. */
+function rulesOf(file: Json, name: string, operation: Json): readonly Mistake[] {
+  return isOnlyMember(file, name) ? formRules(operation) : operationRules(file, operation);
 }
 
 function under(path: Path, mistake: Mistake): Mistake {

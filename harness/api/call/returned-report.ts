@@ -5,18 +5,21 @@ import type { Report } from "../public-types.ts";
 type Part = Omit<FinishedRun, "judgement">;
 
 export function returnedReport(parts: readonly Part[]): Report {
-  const [first, deliveries] = parts.map(reportOfPart);
+  const [first, ...others] = parts.map(reportOfPart);
   if (first === undefined) throw new Error("a call has at least one run");
-  if (deliveries === undefined) return first;
+  if (others.length === 0) return first;
   const result = worstOf(parts.map((part) => part.result));
-  const reasons = deliveries.verdict === "pass" ? [] : [`the deliveries have the verdict ${deliveries.verdict}`];
+  const named = others.map((one) => [one.watched?.groups ? "related" : "deliveries", one] as const);
+  const reasons = named.flatMap(([name, { verdict }]) =>
+    verdict === "pass" ? [] : `the ${name === "related" ? "related messages" : name} have the verdict ${verdict}`,
+  );
   return {
     ...first,
-    verdict: worstOf([first.verdict, deliveries.verdict]),
+    verdict: worstOf([first, ...others].map(({ verdict }) => verdict)),
     reasons: [...first.reasons, ...reasons],
     ...(first.known && { known: { ...first.known, result } }),
     passed: result === "pass",
-    deliveries,
+    ...Object.fromEntries(named),
   };
 }
 

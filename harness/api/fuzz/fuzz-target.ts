@@ -8,6 +8,7 @@ import { reportOf } from "../../report/make-report.ts";
 import { type EngineChoices, engineOptionsOf } from "../engine-options.ts";
 import { type FinishedRun, finish, type Observer } from "../finished-run.ts";
 import { checkHosts } from "../hosts.ts";
+import { withoutGroups } from "../part-scenarios.ts";
 import { withRepeatCalls } from "../repeat-calls.ts";
 import { sizeOf } from "../run-size.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
@@ -25,10 +26,11 @@ export interface FuzzChoices extends EngineChoices, ShardChoices {
 
 /** The parts share a given budget. After an abort, the remaining parts are missing. */
 export async function fuzzTarget(
-  parts: TargetParts,
+  all: TargetParts,
   given: FuzzChoices,
   observer: Observer,
 ): Promise<readonly FinishedRun[]> {
+  const parts = withoutGroups(all, "fuzz");
   const choices = withSharedSeed(given);
   if ((choices.budgetMs ?? 0) > BUDGET_MS_MAX) {
     throw new Failure("usage", "--budget: expected at most 1h. To search for longer, run `fuzz` several times");

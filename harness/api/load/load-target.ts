@@ -17,6 +17,7 @@ import type { Observer } from "../finished-run.ts";
 import { checkHosts } from "../hosts.ts";
 import { ownCommand } from "../own-command.ts";
 import { version } from "../package.ts";
+import { withoutGroups } from "../part-scenarios.ts";
 import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
 import type { TargetPart } from "../target-parts.ts";
 import { readBaseline } from "./baseline-file.ts";
@@ -37,7 +38,7 @@ export async function loadTarget(
   given: LoadChoices,
   { signal, progress, onConcluded }: LoadObserver,
 ): Promise<LoadReport> {
-  const [{ target }, ...others] = parts;
+  const [{ target }, ...others] = withoutGroups(parts, "load");
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);

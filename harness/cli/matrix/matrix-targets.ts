@@ -1,6 +1,7 @@
 /** The targets of a matrix. All are read before the first run, so that a mistake in the last file costs no time. */
 import { chosenTarget } from "../../api/chosen-target.ts";
 import { checkHosts } from "../../api/hosts.ts";
+import { laterPartsOf } from "../../api/target-parts.ts";
 import type { NamedTarget } from "../named-run.ts";
 
 /** The files in the folder of a matrix. */
@@ -16,7 +17,7 @@ export async function matrixTargets(
     const target = await chosenTarget(path);
     checkHosts(target.file, allowedHosts);
     found.push({ name: freeName(target.file.name, [...RESERVED, ...found.map(({ name }) => name)]), path, target });
-    if (target.alsoHas !== undefined) await add(`${path}#${target.alsoHas}`);
+    for (const part of laterPartsOf(target)) await add(`${path}#${part}`);
   };
   for (const path of paths) await add(path);
   return found;

@@ -4,7 +4,17 @@ import { targetFileSchema } from "../../target-file/target-file-schema.ts";
 import { allowedBy, code, sentence, table, text } from "./markdown.ts";
 
 /** These keys hold so much that each has a section of its own. */
-const SECTIONS = ["start", "callers", "operations", "deliveries", "dependencies", "effects", "totals", "records"];
+const SECTIONS = [
+  "start",
+  "callers",
+  "operations",
+  "deliveries",
+  "related",
+  "dependencies",
+  "effects",
+  "totals",
+  "records",
+];
 export const HEAD = ["key", "value", "default", "meaning"];
 
 export function targetFilePage(): string {

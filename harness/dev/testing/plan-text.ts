@@ -41,6 +41,8 @@ function stepText(step: Step, facts: TargetFacts): string {
         ],
         facts,
       );
+    case "related":
+      return `the trials of each group with ${step.kind}, ${step.rounds} rounds of each race`;
     case "interleavings":
       return step.cases
         .map(({ start, pair }) => {

@@ -102,6 +102,11 @@ export class Dependencies implements Disposable {
     return this.#names.get(caller) ?? {};
   }
 
+  /** The target is about to get this event of its target file. */
+  announce(body: string): void {
+    for (const { file, announced } of this.#standIns) if (file.preset === "stripe") announced.add(body);
+  }
+
   forgetBefore(time: number): void {
     for (const standIn of this.#standIns) standIn.forgetBefore(time);
   }

@@ -10,6 +10,7 @@ import { KeyStore, type KeyUse } from "../processor/key-store.ts";
 import { digestOf, unpacked, valueIn } from "../processor/keyed-request.ts";
 import type { Incoming, Reaction, Reply } from "../processor/processor-server.ts";
 import { withHeader } from "../processor/replies.ts";
+import { AnnouncedObjects } from "./announced-objects.ts";
 import { digestWithoutKey, likenessOf } from "./call-digest.ts";
 import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";
@@ -32,6 +33,7 @@ export class StandIn {
   readonly name: string;
   readonly file: DependencyFile;
   readonly keyPlace: KeyPlace | null;
+  readonly announced = new AnnouncedObjects();
   readonly #preset: Preset;
   readonly #keys = new KeyStore<Executed>();
   /** The last PUT or DELETE of each URL. To repeat it changes nothing (RFC 9110 section 9.2.2). */
@@ -64,7 +66,7 @@ export class StandIn {
     const { method, path, query, headers } = request;
     const text = unpacked(request.body, headers["content-encoding"]);
     const fields = bodyFields(text, headers["content-type"] ?? "");
-    const handler = handlerOf(this.file, this.#preset, request, text);
+    const handler = handlerOf(this.file, this.announced.over(this.#preset), request, text);
     const key = (this.keyPlace && valueIn(request, text, fields, this.keyPlace)) || null;
     const call = this.#log.add({
       dependency: this.name,

@@ -7,6 +7,7 @@ import type { Sample, TableReading, Write } from "../../model/run/writes.ts";
 import { factsOf } from "./facts.ts";
 import { isQueriedLate } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount } from "./measures.ts";
+import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
 import { sharesOf } from "./shares.ts";
 import { summaryOf } from "./summary.ts";
@@ -18,6 +19,7 @@ type Uses = ReadonlyMap<History, readonly WrittenUse[]>;
 export function withFootprints(history: RunHistory): RunHistory {
   const { run, tables = new Map<StageName, TableReading>() } = history;
   const [first] = tables.values();
+  if (run?.isRelated && history.watchedTables === undefined) return withGroups(history);
   if (first === undefined || run === null || history.watchedTables !== undefined) return history;
   const samples = [...tables.values()].flatMap((reading) => reading.samples);
   const uses = usesByScenario(history, samples);
@@ -38,6 +40,11 @@ export function withFootprints(history: RunHistory): RunHistory {
   const summary = summaryOf(run, footprints, [...tables.values()], first.rules);
   const shares = first.ofLoad && sharesOf(footprints, [...uses.values()].flat(), first.ofLoad.traced);
   return { ...history, scenarios, watchedTables: { ...summary, ...(shares && { shares }) } };
+}
+
+function withGroups(history: RunHistory): RunHistory {
+  const scenarios = history.scenarios.map((one) => extended(one, { footprints: relatedFootprints(one.related ?? []) }));
+  return { ...history, scenarios, watchedTables: relatedTables(scenarios.flatMap(({ related = [] }) => related)) };
 }
 
 /** Without the scenarios of environments whose stream was lost. */

@@ -3,6 +3,7 @@
 import { INVARIANT_IDS, type Invariant, type InvariantId } from "../../model/run/invariant.ts";
 import { acknowledgedEffectExists } from "./acknowledged-effect-exists.ts";
 import { acknowledgedMessageHasItsEffect } from "./acknowledged-message-has-its-effect.ts";
+import { anyOrderSameState } from "./any-order-same-state.ts";
 import { atMostOneEffect } from "./at-most-one-effect.ts";
 import { atomicRecordAndEffect } from "./atomic-record-and-effect.ts";
 import { conflictInvitesRetry } from "./conflict-invites-retry.ts";
@@ -13,6 +14,7 @@ import { duplicatesCauseNoServerError } from "./duplicates-cause-no-server-error
 import { duplicatesGetAPromisedAnswer } from "./duplicates-get-a-promised-answer.ts";
 import { effectMatchesAnswer } from "./effect-matches-answer.ts";
 import { equalRequestsReplay } from "./equal-requests-replay.ts";
+import { equalTimesSameState } from "./equal-times-same-state.ts";
 import { errorPolicyIsKept } from "./error-policy-is-kept.ts";
 import { everyKeyResolves } from "./every-key-resolves.ts";
 import { everyOutcomeFieldIsFingerprinted } from "./every-outcome-field-is-fingerprinted.ts";
@@ -30,6 +32,7 @@ import { refusalIsTrue } from "./refusal-is-true.ts";
 import { replayIsIdentical } from "./replay-is-identical.ts";
 import { replayIsMarked } from "./replay-is-marked.ts";
 import { retentionIsKept } from "./retention-is-kept.ts";
+import { sameFactCountsOnce } from "./same-fact-counts-once.ts";
 import { scopesAreIsolated } from "./scopes-are-isolated.ts";
 import { serviceRecovers } from "./service-recovers.ts";
 import { singleTakeover } from "./single-takeover.ts";
@@ -41,6 +44,9 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "consumed-once": consumedOnce,
   "acknowledged-message-has-its-effect": acknowledgedMessageHasItsEffect,
   "poison-does-not-block": poisonDoesNotBlock,
+  "same-fact-counts-once": sameFactCountsOnce,
+  "any-order-same-state": anyOrderSameState,
+  "equal-times-same-state": equalTimesSameState,
   "at-most-one-effect": atMostOneEffect,
   "totals-count-once": totalsCountOnce,
   "acknowledged-effect-exists": acknowledgedEffectExists,

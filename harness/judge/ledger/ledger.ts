@@ -13,6 +13,7 @@ import { fromQuery } from "./from-query.ts";
 import { fromTotals } from "./from-totals.ts";
 import { type Account, harmsOf } from "./harm.ts";
 import { type AwaitedWork, withLateWork } from "./late-work.ts";
+import { relatedEntriesOf } from "./related-entries.ts";
 import { finalRefusalOf, type Refusal } from "./told.ts";
 
 export interface Entry extends Account {
@@ -34,6 +35,17 @@ export interface Entry extends Account {
 const NONE: readonly never[] = [];
 
 export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
+  if (history.run.isRelated) {
+    const told = {
+      witnesses: NONE,
+      isAcknowledged: true,
+      rejections: NONE,
+      allowed: 1,
+      refusal: null,
+      awaited: undefined,
+    };
+    return relatedEntriesOf(history).map((entry) => ({ ...entry, ...told }));
+  }
   const remembered = new Set(rememberedReferences(history));
   const valid = new Set(validOperations(history));
   const acknowledged = new Set(

@@ -41,13 +41,14 @@ export function doubtsOf(entry: Entry): readonly Pick<Doubt, "tally" | "harm">[]
 export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): RunHistory {
   const { watchedTables, tables } = history;
   const [reading] = tables?.values() ?? [];
-  if (watchedTables === undefined || reading === undefined) return history;
+  const { rules } = reading ?? history.scenarios.flatMap(({ related = [] }) => related)[0] ?? {};
+  if (watchedTables === undefined || rules === undefined) return history;
   const found = [...grouped(doubts, ({ tally }) => tally.site)].map(
     ([name, same]): Question => ({
       name,
       harms: same.map(({ harm }) => harm),
       message: messageOf(same),
-      choices: choicesFor(name, reading.rules),
+      choices: choicesFor(name, rules),
     }),
   );
   return {
@@ -66,8 +67,8 @@ export function joinedQuestions(questions: readonly Question[]): readonly Questi
 function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
   const { tally, harm, attempts, scenario } = doubts.find((one) => one.harm === "twice") ?? doubts[0];
   const operations = counted(doubts.filter((one) => one.harm === harm).length, "operation");
-  const { what, found, expected } = tally.amounts ?? {};
-  const example = `${what} is ${found} after ${counted(attempts, "attempt")} in ${scenario}, and ${expected} after one success`;
+  const { what, found, expected, sent = counted(attempts, "attempt"), after = "one success" } = tally.amounts ?? {};
+  const example = `${what} is ${found} after ${sent} in ${scenario}, and ${expected} after ${after}`;
   return `${tally.site} ${DEEDS[harm] ?? "was written despite the refusal of"} ${operations}: ${example}`;
 }
 

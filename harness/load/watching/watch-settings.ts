@@ -9,7 +9,7 @@ import type { TargetFile } from "../../model/target/target.ts";
 import type { TableCalibration } from "../../probes/tables/table-probe.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { Watched } from "../../runner/tables/open-logs.ts";
-import { rulesOf } from "../../runner/tables/watch-tables.ts";
+import { rulesOf } from "../../runner/tables/table-rules.ts";
 
 export interface TableSettings extends Omit<Watched, "signal"> {
   readonly isOwnServer: boolean;

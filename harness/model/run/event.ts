@@ -14,6 +14,7 @@ import type { Minimised } from "./minimised.ts";
 import type { DependencyFacts, MainCall, Outbound } from "./outbound.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { RecoveryCheck } from "./recovery.ts";
+import type { RelatedGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
 import type { Batch } from "./sequence.ts";
@@ -54,6 +55,12 @@ export interface RunFacts {
   readonly notes?: readonly string[];
   /** The operations are deliveries of messages. Left out for requests of clients. */
   readonly isReceiver?: true;
+  /** The run has only the groups of related messages. */
+  readonly isRelated?: true;
+  /** For a receiver: no group of its file has `inOrder`. Left out by older releases. */
+  readonly lacksOrder?: true;
+  /** For a receiver with several deliveries that are in no group: their names. */
+  readonly unrelated?: readonly string[];
   /** Harms that the publisher documents. Left out if there are none. */
   readonly limits?: readonly Limit[];
   /** How long a key may stay in progress if no lease is documented. Left out if the target file does not say it. */
@@ -224,6 +231,7 @@ export type Event =
     }
   | { readonly type: "job"; readonly at: Micros; readonly scenario: string; readonly job: Job }
   | { readonly type: "setup"; readonly at: Micros; readonly scenario: string; readonly setup: LoadSetup }
+  | { readonly type: "related"; readonly at: Micros; readonly scenario: string; readonly group: RelatedGroup }
   | { readonly type: "released"; readonly at: Micros; readonly receipt: RaceReceipt }
   | {
       readonly type: "unraced";

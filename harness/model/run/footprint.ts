@@ -19,6 +19,8 @@ export interface Footprints {
   readonly executions: ReadonlyMap<string, number> | null;
   /** Every main write names its operation, so that `executions` needs no window. */
   readonly isNamed: boolean;
+  /** For related messages: why their trials cannot show a pass. */
+  readonly obstacles?: readonly string[];
 }
 
 /** A write that was repeated or missing, and that may not be an effect. */

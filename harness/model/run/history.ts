@@ -12,6 +12,7 @@ import type { Block } from "./lock-wait.ts";
 import type { Minimised } from "./minimised.ts";
 import type { Outbound, OutboundCall } from "./outbound.ts";
 import type { RecoveryCheck } from "./recovery.ts";
+import type { RelatedGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { Batch } from "./sequence.ts";
 import type { SkipKind } from "./skip-kind.ts";
@@ -159,6 +160,8 @@ export interface History {
   /** The interleavings that were run, and how many there are. */
   readonly interleavings: readonly RunInterleaving[];
   readonly explored: readonly Explored[];
+  /** The groups of related messages that it ran. Left out if there are none. */
+  readonly related?: readonly RelatedGroup[];
   readonly faults: readonly FaultWindow[];
   /** Faults of the other scenarios in the same environment. Their consequences may last for a while. */
   readonly otherFaults: readonly FaultWindow[];

@@ -8,6 +8,7 @@ import type { Contract } from "../target/contract.ts";
 import type { Subscriber } from "../target/fan-out.ts";
 import type { Condition, Payload, Spelling } from "../target/operation.ts";
 import type { FieldVariations } from "../target/payload.ts";
+import type { GroupKind } from "../target/related.ts";
 import type { Barrier } from "./event.ts";
 import type { FaultStep, LinkName } from "./fault.ts";
 import type { InterleavingLimits, InterleavingStart } from "./interleaving.ts";
@@ -129,6 +130,8 @@ export interface PlanContext extends LoadLimits {
   readonly credentials: Readonly<Record<string, number>>;
   readonly endpoints: readonly [Endpoint, ...Endpoint[]];
   readonly contract: Contract;
+  /** Only in the part of a file that runs related messages: the kinds of its groups. */
+  readonly groups?: readonly GroupKind[];
 }
 
 /**
@@ -227,6 +230,13 @@ export type Step =
   | { readonly do: "together"; readonly lanes: readonly (readonly Step[])[] }
   /** Runs the interleavings of the statements of two requests, those with the fewest switches first. */
   | { readonly do: "interleavings"; readonly cases: readonly InterleavingPair[]; readonly limits: InterleavingLimits }
+  /** Runs the trials of each group of this kind. `rounds`: how often a race is repeated. `withoutInterleavings`: why none can be run. */
+  | {
+      readonly do: "related";
+      readonly kind: GroupKind;
+      readonly rounds: number;
+      readonly withoutInterleavings: string | null;
+    }
   /** Clients that retry until they have a final response and obey Retry-After, all at the same time. */
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }
   | During

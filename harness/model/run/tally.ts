@@ -13,7 +13,14 @@ export interface Tally {
   /** Work after the response makes it, so it may still come. */
   readonly isLate?: boolean;
   /** For people: what was measured, its value after one clean request, and its value here. */
-  readonly amounts?: { readonly what: string; readonly expected: string; readonly found: string };
+  readonly amounts?: {
+    readonly what: string;
+    readonly expected: string;
+    readonly found: string;
+    /** For related messages: those that were sent here, and those that lead to the expected value. */
+    readonly sent?: string;
+    readonly after?: string;
+  };
   /** Only time ties the change to the operation. This many operations share its window. */
   readonly window?: number;
   /** The ids of attempts whose response names a row that it does not have. */

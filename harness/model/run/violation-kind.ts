@@ -6,6 +6,7 @@ export const VIOLATION_KINDS = [
   "several-payloads-executed",
   "missing-effect",
   "wrong-total",
+  "wrong-final-state",
   "effect-of-refused-request",
   "effect-of-failed-job",
   "response-without-its-effect",

@@ -10,6 +10,7 @@ import { namesIn } from "../../core/placeholder.ts";
 import type { Login } from "./caller.ts";
 import type { Headers, Outcome } from "./operation.ts";
 import { withHashesAt, withoutSeen } from "./personal-data.ts";
+import { requestsOfGroups } from "./related.ts";
 import type { TargetFile } from "./target.ts";
 import { webhooksOf } from "./target-dependencies.ts";
 import { noteTokenNews, withoutTokens } from "./tokens.ts";
@@ -53,9 +54,10 @@ export function keepToken(token: string, response = ""): void {
 }
 
 /** Does a request of an operation send this value of a `setup` as a credential? */
-export function isCredential({ operations }: TargetFile, name: string): boolean {
+export function isCredential({ operations, related }: TargetFile, name: string): boolean {
   return Object.values(operations)
     .flatMap((operation) => [operation, ...Object.values(operation.setup ?? {})])
+    .concat(requestsOfGroups(related))
     .flatMap(({ request }) => Object.entries(request.headers ?? {}))
     .some(
       ([header, value]) => SECRET_HEADER.test(header) && !PUBLIC_HEADER.test(header) && namesIn(value).includes(name),
@@ -131,6 +133,7 @@ function rawSecrets(file: TargetFile): readonly string[] {
     ...Object.values(callers).flatMap(({ login }) => (login === undefined ? [] : secretsOfLogin(login))),
     ...[...Object.values(callers), ...Object.values(operations)]
       .flatMap(({ setup = {} }) => Object.values(setup))
+      .concat(requestsOfGroups(file.related))
       .flatMap(({ request }) =>
         valuesOf(request.headers, (name) => SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name)),
       ),

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { signSchema } from "./delivery.ts";
 import { headers, jsonObject, pointer, text } from "./schema-text.ts";
+import { setup } from "./setup.ts";
 import { condition, slow } from "./target-operation.ts";
 
 export const delivery = z.strictObject({
@@ -22,6 +23,11 @@ export const delivery = z.strictObject({
   body: jsonObject.describe(
     "The message. ${message} becomes its id, and ${operation} a reference that is unique to the message",
   ),
+  setup: setup
+    .optional()
+    .describe(
+      "Requests that make what each message is about, as for an operation. A member of `related` has that of its group",
+    ),
   sign: signSchema.optional().describe("How the sender signs the message"),
   slow: slow.optional().describe("How to make the handler slow"),
   fails: condition.optional().describe("How to make the handler fail with a 5xx before it has any effect"),

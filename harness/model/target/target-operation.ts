@@ -32,7 +32,9 @@ export const operation = z.strictObject({
     ),
   request: z
     .strictObject({
-      method: z.enum(["POST", "PUT", "PATCH", "DELETE"]).describe("The method of the request"),
+      method: z
+        .enum(["POST", "PUT", "PATCH", "DELETE", "GET"])
+        .describe("The method of the request. `GET` only for a member of `related`"),
       path: path.describe("The path of the request. It may contain ${operation}, like the body"),
       headers: headers.optional().describe("Headers in addition to those of the caller"),
       body: z

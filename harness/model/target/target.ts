@@ -8,6 +8,7 @@ import { z } from "zod";
 import { caller } from "./caller.ts";
 import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
+import { group } from "./related.ts";
 import { data, type Rows } from "./rows.ts";
 import { field, text } from "./schema-text.ts";
 import { SIZE_NAMES } from "./size.ts";
@@ -92,6 +93,11 @@ export const targetSchema = z
       .describe(
         "Webhooks and messages that the target receives, beside `operations` or instead of them. Each message must take effect once",
       ),
+    related: z
+      .record(z.string(), group)
+      .meta({ title: "a map of groups" })
+      .optional()
+      .describe("Groups of operations and deliveries that are about one object, each under a name that you choose"),
     data: data
       .optional()
       .describe(
@@ -158,6 +164,12 @@ export interface Target {
   readonly contract: Contract;
   /** Only in a load that mixes deliveries with operations: the contract of those in `file.deliveries`. */
   readonly deliveryContract?: Contract;
+  /** For deliveries beside operations: the contract of their `setup`. Only that is sent as the caller. */
+  readonly setupContract?: Contract;
+  /** It is the part of its file that runs the groups of `related`, and nothing else. */
+  readonly isRelated?: true;
+  /** In that part: the members that no other part tests. */
+  readonly onlyMembers?: readonly string[];
   /** The rows of `data`. `file` has the values of the first. */
   readonly rows?: Rows;
 }
@@ -172,6 +184,8 @@ export interface DescribedTarget extends Target {
   readonly written: Readonly<Record<string, unknown>>;
   /** The file has deliveries beside these operations. `#deliveries` after its path chooses them. */
   readonly alsoHas?: "deliveries";
+  /** The file has groups of related messages too. `#related` after its path chooses them. */
+  readonly hasGroups?: true;
   /** What is probably a mistake, one line for each. */
   readonly warnings?: readonly string[];
 }

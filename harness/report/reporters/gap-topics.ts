@@ -195,6 +195,13 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     rank: RANKS.minor,
   },
   "no-faketime": { topic: "clock skew", fix: "apt-get install faketime", rank: RANKS.minor },
+  "no-related": {
+    topic: "several messages about one object",
+    fix: "related.<name>.same: [<member>, <member>], or inOrder",
+    entry: "related",
+  },
+  "no-such-group": { topic: "other kinds of groups" },
+  "no-timestamps": { topic: "equal timestamps" },
   "no-deliveries": { topic: "webhooks and queues" },
   "no-late-calls": { topic: "calls after the response" },
   "only-processor": { topic: "other dependencies" },

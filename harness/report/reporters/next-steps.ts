@@ -6,7 +6,7 @@ import { type Gap, gapsOf, gapText } from "./gaps.ts";
 const STEPS_MAX = 3;
 
 /** Steps that no skipped check leads to. Return one only if the report has evidence that it fits the service. */
-const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [leaseSteps];
+const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [relatedSteps, leaseSteps];
 
 /** `isNarrowed`: the user chose only some scenarios. */
 export function nextSteps(report: Report, isNarrowed = false): readonly string[] {
@@ -25,4 +25,10 @@ function leaseSteps({ scenarios, invariants }: Report): readonly Gap[] {
   if (!hasLease || !isUnnamed) return [];
   const topic = "its lease, since a retry took over the key of a lost request";
   return [{ topic, fix: "contract.leaseMs: 2s, and start the service with that lease", rank: RANKS.seen }];
+}
+
+function relatedSteps({ watched }: Report): readonly Gap[] {
+  if (watched?.unrelated === undefined) return [];
+  const fix = `related: { payment: { same: [${watched.unrelated.join(", ")}] } }, or inOrder for an old and a new state`;
+  return [{ topic: "deliveries that are about one object", fix, rank: RANKS.blind }];
 }

@@ -12,6 +12,7 @@
  * No two phases overlap, so a sample never has a request of another phase in flight beside it.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
 import type { Sizing, Speed } from "../../model/run/load.ts";
@@ -73,6 +74,7 @@ export interface Fit extends FittedLoad {
 export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): Promise<Calibration> {
   await watchBackground(given[0]);
   await Promise.all(given.map(({ sessions }) => sessions.open()));
+  if (given[0].target.isRelated) return forGroups(given, run);
   const { contract, notes } = await keyFormOf(given[0]);
   const stages = changed(given, ({ target }) => ({ target: { ...target, contract } }));
   teachSetups(stages, await learnSetups(stages[0]));
@@ -91,6 +93,15 @@ export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): 
     await close();
     throw error;
   }
+}
+
+/** Each group of related messages has clean trials of its own. */
+function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefined): Calibration {
+  const { name } = stages[0].target.file;
+  if (run === undefined || "isShared" in run)
+    throw new Failure("usage", `${name}: found only groups of related messages, which only \`idemproof run\` tests`);
+  const found = { repeatsReference: true, notes: [], foreignColumns: {}, totals: {}, bestMs: {} };
+  return { ...found, stages, [Symbol.asyncDispose]: async () => undefined };
 }
 
 /** Before the first request, a replica sends only what it sends by itself. */

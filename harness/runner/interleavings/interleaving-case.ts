@@ -110,7 +110,10 @@ export class InterleavingCase {
     );
     this.#excuse(pair, scheduled, from);
     if (interleaving !== null) this.#learn(interleaving, scheduled);
-    recordInterleaving(this.#tools, this.#case, pair, { ...scheduled, number: this.coverage.runs + 1 });
+    recordInterleaving(this.#tools, { start: this.#case.start, endpoint: pair[0].attempt.endpoint }, pair, {
+      ...scheduled,
+      number: this.coverage.runs + 1,
+    });
     await this.#retryRequests(operation);
     this.coverage.add(scheduled, performance.now() - begunAt);
   }

@@ -21,11 +21,7 @@ export async function runInterleavings(
 ): Promise<void> {
   const { running, signal, habits } = given.stage;
   await using waits = await running.lockWaits(signal);
-  // Without a catalogue no interleavings are merged, which costs time and hides nothing.
-  const catalogues = await waits.catalogues().catch(() => null);
-  const catalogueOf = (database: string) =>
-    catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
-  const tools: CaseTools = { ...given, habits, catalogueOf, blockersOf: oneAtATime(waits.blockersOf) };
+  const tools: CaseTools = { ...given, habits, ...(await schedulerPartsOf(waits)) };
   const all = cases.map((one) => {
     const isFloorOnly = !limits.isWhole && one.pair[0].endpoint !== cases[0]?.pair[0].endpoint;
     return new InterleavingCase(one, isFloorOnly ? { ...limits, switchesMax: FLOOR_SWITCHES } : limits, tools);
@@ -42,6 +38,17 @@ export async function runInterleavings(
     else if (!(await advance(all, limits, endsAt, heldUntil))) break;
   }
   for (const one of all) await one.finish();
+}
+
+/** What the scheduler asks of the databases. */
+export async function schedulerPartsOf(
+  waits: Awaited<ReturnType<Stage["running"]["lockWaits"]>>,
+): Promise<Pick<CaseTools, "catalogueOf" | "blockersOf">> {
+  // Without a catalogue no interleavings are merged, which costs time and hides nothing.
+  const catalogues = await waits.catalogues().catch(() => null);
+  const catalogueOf = (database: string) =>
+    catalogues === null ? UNKNOWN_CATALOGUE : (catalogues.get(database) ?? EMPTY_CATALOGUE);
+  return { catalogueOf, blockersOf: oneAtATime(waits.blockersOf) };
 }
 
 /**

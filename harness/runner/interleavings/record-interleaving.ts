@@ -7,8 +7,8 @@ import type { InterleavingTools } from "./interleaving-tools.ts";
 import type { Scheduled } from "./scheduler.ts";
 
 export function recordInterleaving(
-  { stage: { journal, now }, scenario }: InterleavingTools,
-  { start, pair: [{ endpoint }] }: InterleavingPair,
+  { stage: { journal, now }, scenario }: Pick<InterleavingTools, "stage" | "scenario">,
+  { start, endpoint }: Pick<InterleavingPair, "start"> & { readonly endpoint: string },
   pair: readonly [BuiltAttempt, BuiltAttempt],
   { steps, moves, isCutShort, number }: Scheduled & { readonly number: number },
 ): void {

@@ -170,7 +170,7 @@ export class AttemptBuilder {
       waitsUntilFired: plan.waitsUntilFired ?? false,
       isMessage,
       isThroughLink: plan.throughLink ?? false,
-      token: this.#stage.sessions.tokenFor(plan.caller, plan.credential),
+      token: this.#stage.target.setupContract ? null : this.#stage.sessions.tokenFor(plan.caller, plan.credential),
       isAfterJob: plan.afterJob ?? false,
     };
   }

@@ -89,11 +89,12 @@ export class AttemptHeaders {
   }
 
   #newTemplate({ plan, key, phases, hasBody, values }: HeaderFacts): Template {
-    const { file, deliveryContract } = this.#target;
+    const { file, deliveryContract, setupContract } = this.#target;
     const contract = contractOf(this.#target, plan.endpoint);
     const operation = file.operations[plan.endpoint];
     // The callers belong to the operations.
-    const own = contract === deliveryContract ? {} : this.#sessions.headersOf(plan.caller, plan.credential);
+    const own =
+      contract === deliveryContract || setupContract ? {} : this.#sessions.headersOf(plan.caller, plan.credential);
     const { placement } = contract.key;
     const name = key !== null && "header" in placement ? placement.header.toLowerCase() : null;
     const sent: Headers = {

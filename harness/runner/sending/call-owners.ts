@@ -10,8 +10,13 @@ import type { BuiltAttempt } from "./attempt-builder.ts";
 /** Call it before the attempt is sent, and the returned function when it has ended. */
 export function expectCalls(
   { running, target }: Pick<Stage, "running" | "target">,
-  { attempt, isMessage }: BuiltAttempt,
+  { attempt, request, isMessage }: BuiltAttempt,
 ): ((outcome: Outcome) => void) | undefined {
+  const { deliveries, related } = target.file;
+  // A group says itself which of its events have happened.
+  const isAboutObject =
+    !target.isRelated && deliveries?.[attempt.endpoint] && (related ?? deliveries[attempt.endpoint]?.setup);
+  if (isAboutObject) running.dependencies?.announce(request.body);
   const land = running.dependencies?.log.owners.request(attempt, isMessage ? null : attempt.replica);
   return land && ((outcome) => land(landingOf(target.contract, outcome)));
 }

@@ -82,12 +82,16 @@ export class OperationSetups {
   }
 
   /** A step that failed may have taken effect, such as a deposit. So each try starts at the first step. */
-  async run({ reference, endpoint, caller }: WantedSetup, steps: Setup): Promise<Values> {
+  async run(
+    { reference, endpoint, caller }: WantedSetup,
+    steps: Setup,
+    place = this.#placeOf(endpoint),
+  ): Promise<Values> {
     const { setUp, urls, signal, owners } = this.#options;
     const end = performance.now() + RECOVERS_WITHIN_MS;
     for (let tries = 1; ; tries += 1) {
       this.#turn += 1;
-      const how = { place: `operations.${endpoint}.setup`, url: urls[this.#turn % urls.length], tries: 1 };
+      const how = { place, url: urls[this.#turn % urls.length], tries: 1 };
       const land = owners?.setup(reference, endpoint, this.#turn % urls.length);
       try {
         const values = await setUp(caller, steps, how, { operation: reference });
@@ -99,6 +103,14 @@ export class OperationSetups {
       }
       await sleep(BETWEEN_TRIES_MS, undefined, { signal });
     }
+  }
+
+  #placeOf(endpoint: string): string {
+    const { deliveries, related = {} } = this.#options.target.file;
+    if (deliveries?.[endpoint] === undefined) return `operations.${endpoint}.setup`;
+    const [group] =
+      Object.entries(related).find(([, one]) => one.setup && (one.same ?? one.inOrder)?.includes(endpoint)) ?? [];
+    return group === undefined ? `deliveries.${endpoint}.setup` : `related.${group}.setup`;
   }
 
   async #runAll(queue: WantedSetup[]): Promise<void> {

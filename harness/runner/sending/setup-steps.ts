@@ -43,7 +43,8 @@ export async function runSteps(steps: Setup, options: StepOptions): Promise<Valu
 }
 
 /** Many targets require a key for every write, also for those of `setup`. */
-function newKey({ contract }: Target): { readonly key: string; readonly headers: Headers } {
+function newKey(target: Target): { readonly key: string; readonly headers: Headers } {
+  const contract = target.setupContract ?? target.contract;
   const { placement } = contract.key;
   const key = fittedKey(randomUUID(), contract);
   return { key, headers: "header" in placement ? { [placement.header]: placement.quoted ? quoted(key) : key } : {} };

@@ -2,16 +2,16 @@
 import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
-import { isListed, type TableRules } from "../../model/run/writes.ts";
+import { isListed } from "../../model/run/writes.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { type ChangeLog, MESSAGE_TABLE } from "../../probes/tables/change-log.ts";
 import { OperationNames } from "../../probes/tables/operation-names.ts";
 import { type SharedNames, TableProbe } from "../../probes/tables/table-probe.ts";
-import { readStatement } from "../../store-proxy/statement.ts";
 import { sendSamples } from "../calibration/footprint-samples.ts";
 import type { Stages } from "../running-order.ts";
 import { type Logs, openLogs } from "./open-logs.ts";
+import { rulesOf } from "./table-rules.ts";
 import { TableWatch } from "./table-watch.ts";
 
 /** Call it after the first plain requests, which may write more than later ones. Dispose of it after the last reading. */
@@ -76,17 +76,6 @@ function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcom
   const bodies = successes.get(reference) ?? new Map();
   if (!bodies.has(body))
     successes.set(reference, bodies.set(body, { attempt: id, operation, reference, endpoint, body, atMs: Date.now() }));
-}
-
-export function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {
-  const readBy = (source: TargetFile["effects" | "records"]): readonly string[] =>
-    source !== undefined && "sql" in source ? readStatement(source.sql).reads : [];
-  return {
-    count: tables?.count ?? [],
-    ignore: tables?.ignore ?? [],
-    queried: [...readBy(effects), ...readBy(totals)],
-    records: readBy(records),
-  };
 }
 
 /** A name with a typing error would leave its table unjudged. */

@@ -14,11 +14,11 @@ export function slotsIn(file: unknown): { readonly slots: readonly Slot[]; reado
 }
 
 /** The slots as they are in one part of the file, in which deliveries have become operations. */
-export function slotsOfPart(slots: readonly Slot[], { deliveries, callers }: TargetFile): readonly Slot[] {
+export function slotsOfPart(slots: readonly Slot[], { operations, deliveries, callers }: TargetFile): readonly Slot[] {
   return slots.flatMap((slot): Slot | [] => {
     const [section, name = "", key = "", ...rest] = slot.path;
     if (section === "callers") return valueIn(callers, slot.path.slice(1)) === undefined ? [] : slot;
-    if ((section === "deliveries") !== (deliveries !== undefined)) return [];
+    if ((section === "deliveries") !== (deliveries !== undefined) || !(name in operations)) return [];
     if (section !== "deliveries") return slot;
     const request = ["operations", name, "request"];
     if (key !== "webhook") return { ...slot, path: [...request, key, ...rest] };

@@ -12,6 +12,11 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "consumed-once": (_, { thing, effectCount }) => `One ${thing} was recorded ${timesOf(effectCount)}`,
   "acknowledged-message-has-its-effect": lost,
   "poison-does-not-block": "One bad message holds up the others",
+  "same-fact-counts-once": ({ harm }) =>
+    harm === "twice" ? "Messages about one fact took effect twice" : "Together, messages did less than each does alone",
+  "any-order-same-state": ({ harm }) =>
+    harm === "twice" ? "A repeated event took effect again" : "Events in another order left a wrong state",
+  "equal-times-same-state": "Events with equal timestamps left a wrong state",
   "at-most-one-effect": duplicated,
   "totals-count-once": ({ harm }, { thing }) =>
     harm === "lost" ? `One ${thing} was not counted` : `One ${thing} left a wrong total`,

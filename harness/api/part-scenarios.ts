@@ -1,0 +1,45 @@
+/** Says which scenarios belong to which part of a target file, and which commands leave out its groups. */
+import { Failure } from "../core/fail.ts";
+import { warn } from "../core/warning.ts";
+import type { Scenario } from "../model/run/scenario.ts";
+import { groupOutlinesOf } from "../model/target/related.ts";
+import type { Target } from "../model/target/target.ts";
+import { runsGroups } from "../plan/related.ts";
+
+type Parts<Part> = readonly [Part, ...Part[]];
+
+export function scenariosOfPart({ file, isRelated }: Target, all: readonly Scenario[]): readonly Scenario[] {
+  const kinds = groupOutlinesOf(file).map(({ kind }) => kind);
+  if (isRelated) return all.filter((scenario) => runsGroups(scenario, kinds));
+  // Only a receiver has something else to do in the scenario of a group.
+  const isMoot = (scenario: Scenario): boolean =>
+    runsGroups(scenario, kinds) && (file.deliveries === undefined || runsGroups(scenario, ["same"]));
+  return all.filter((scenario) => !isMoot(scenario));
+}
+
+/** The parts for which one of the chosen scenarios is left. */
+export function partsWithScenarios<Part extends { readonly target: Target }>(
+  parts: Parts<Part>,
+  chosen: readonly Scenario[],
+): Parts<Part> {
+  const [first, ...others] = parts.filter(({ target }) => scenariosOfPart(target, chosen).length > 0);
+  if (first !== undefined) return [first, ...others];
+  const ids = chosen.map(({ id }) => id).join(", ");
+  throw new Failure("usage", `${parts[0].target.file.name}: no part of the target file has a use for ${ids}`);
+}
+
+/** For a command that sends each message about an object of its own. */
+export function withoutGroups<Part extends { readonly target: Target }>(
+  parts: Parts<Part>,
+  command: string,
+): Parts<Part> {
+  const [first, ...others] = parts.filter(({ target }) => !target.isRelated);
+  const [related] = parts.flatMap(({ target }) => (target.isRelated ? target : []));
+  if (related === undefined) return parts;
+  const names = groupOutlinesOf(related.file).map(({ name }) => name);
+  const text = `\`${command}\` does not test related messages (${names.join(", ")}): \`idemproof run\` does`;
+  if (first === undefined) throw new Failure("usage", `${related.file.name} has nothing but groups, and ${text}`);
+  const unsent = related.onlyMembers?.length ? `. It never sends ${related.onlyMembers.join(", ")}` : "";
+  warn(`${text}${unsent}`);
+  return [first, ...others];
+}

@@ -1,0 +1,58 @@
+/**
+ * The objects that the Stripe events of a target file announce. Stripe sends an event after its object has changed, so a
+ * receiver or a return page that fetches the object must find it in that state.
+ */
+import { parseJson, valueAt } from "../../core/json.ts";
+import { jsonReply } from "../processor/processor-server.ts";
+import { routeOf } from "./declared-routes.ts";
+import type { Executed, Handler, Preset } from "./preset.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** What the type of an event says about its object. A target file need not repeat it. */
+const IMPLIED: Readonly<Record<string, Fields>> = {
+  "payment_intent.succeeded": { status: "succeeded" },
+  "payment_intent.processing": { status: "processing" },
+  "payment_intent.canceled": { status: "canceled" },
+  "payment_intent.payment_failed": { status: "requires_payment_method" },
+  "charge.succeeded": { status: "succeeded", paid: true },
+  "checkout.session.completed": { status: "complete", payment_status: "paid" },
+  "checkout.session.async_payment_succeeded": { status: "complete", payment_status: "paid" },
+  "checkout.session.expired": { status: "expired" },
+  "invoice.paid": { status: "paid" },
+  "invoice.payment_succeeded": { status: "paid" },
+  "customer.subscription.deleted": { status: "canceled" },
+};
+
+export class AnnouncedObjects {
+  readonly #byId = new Map<string, Fields>();
+
+  /** `body`: that of a delivery. Anything but a Stripe event is ignored. */
+  add(body: string): void {
+    const event = parseJson(body);
+    const [type, object] = [valueAt(event, "/type"), valueAt(event, "/data/object")];
+    const id = valueAt(object, "/id");
+    if (typeof type !== "string" || typeof id !== "string") return;
+    const kind = type.replace(/^customer\.(?=.*\.)|\.[^.]*$/g, "");
+    this.#byId.set(id, { object: kind, ...this.#byId.get(id), ...IMPLIED[type], ...(object as Fields) });
+  }
+
+  /** The preset, with the announced fields in each object that a call retrieves. */
+  over(preset: Preset): Preset {
+    if (this.#byId.size === 0) return preset;
+    const handlerFor: Preset["handlerFor"] = (request, text) => {
+      const own = preset.handlerFor(request, text);
+      const fields = request.method === "GET" ? this.#byId.get(request.path.replace(/.*\//, "")) : undefined;
+      if (fields === undefined) return own;
+      const execute: Handler["execute"] = async (lookup): Promise<Executed> => {
+        const { reply } = (await own?.execute(lookup)) ?? {};
+        const known = (reply?.status === 200 ? parseJson(String(reply.body)) : {}) as Fields;
+        // An expanded object stays.
+        const changed = Object.entries(fields).filter(([name, value]) => valueAt(known[name], "/id") !== value);
+        return { result: "executed", reply: jsonReply(200, { ...known, ...Object.fromEntries(changed) }) };
+      };
+      return { route: routeOf(request), noun: null, ...own, execute };
+    };
+    return { ...preset, handlerFor };
+  }
+}

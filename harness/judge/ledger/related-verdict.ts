@@ -1,0 +1,53 @@
+/** Turns the ledger of related messages into the verdict of an invariant. */
+import type { History } from "../../model/run/history.ts";
+import { type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import type { GroupKind } from "../../model/target/related.ts";
+import { type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
+
+const OTHERS_NAMED_MAX = 3;
+
+/** `hasEqualTimes`: it judges only the trials with equal timestamps, and otherwise all others. */
+export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes = false): Verdict {
+  if (!history.related?.some((group) => group.kind === kind))
+    return { result: "skip", excused: true, kind: "no-such-group", reason: `no group of \`related\` has \`${kind}\`` };
+  const entries = relatedEntriesOf(history).filter(({ trial }) => (trial.kind === "equal-times") === hasEqualTimes);
+  if (hasEqualTimes && entries.length === 0)
+    return {
+      result: "skip",
+      excused: true,
+      kind: "no-timestamps",
+      reason: "the events have no timestamps that differ",
+    };
+  const violations = entries.flatMap((entry) => accuse(entry) ?? []);
+  const reason = history.footprints?.obstacles?.join("; ");
+  if (violations.length === 0 && reason) return { result: "inconclusive", reason };
+  return verdictOf(entries.length, violations, "no trial was run");
+}
+
+function accuse({ group, trial, tallies, harms: [harm], use }: RelatedEntry): Violation | null {
+  const isWrong = ({ isProof, least }: Tally): boolean => isProof && (harm === "twice" ? least > 1 : least === 0);
+  const [worst, ...others] = tallies.filter(isWrong).sort((one, other) => rankOf(one) - rankOf(other));
+  if (worst?.amounts === undefined) return null;
+  const { what, found, expected, after } = worst.amounts;
+  const also = others.slice(0, OTHERS_NAMED_MAX).map(({ site }) => site);
+  const refused = Object.entries(trial.refused).map(([member, last]) => `. ${member} got only ${last}`);
+  return {
+    ...violation(use.attempts, {
+      ...(harm && { harm }),
+      kind: harm === "twice" ? "extra-effect" : group.kind === "same" ? "missing-effect" : "wrong-final-state",
+      message: `${group.name}: after ${trial.words}, ${what} is ${found}. After ${after} it is ${expected}${also.length > 0 ? `. Also wrong: ${also.join(", ")}` : ""}${refused.join("")}`,
+      expected: `${what}: ${expected}`,
+      actual: `${what}: ${found}`,
+      markers: [trial.reference],
+      ...(worst.permit && { permit: worst.permit }),
+    }),
+    key: null,
+  };
+}
+
+/** A state says more than a count, unless something was made twice. The user's own sources come first. */
+function rankOf({ source, amounts, least }: Tally): number {
+  const isTelling = least > 1 ? amounts?.what.startsWith("the number") : amounts?.found.startsWith('"');
+  return (isTelling ? 0 : 2) + Number(source === "table");
+}

@@ -1,0 +1,83 @@
+/** What the trials of a group of related messages left behind. Each trial has an object of its own. */
+import type { GroupKind } from "../target/related.ts";
+import type { TableRules } from "./writes.ts";
+
+/** The scenario that runs the groups of each kind. */
+export const GROUP_SCENARIOS: Readonly<Record<GroupKind, string>> = { same: "same-fact", inOrder: "out-of-order" };
+
+/** One thing that can be counted or read for an object, such as its rows in a table or the value of a column. */
+export interface RelatedMeasure {
+  readonly source: "table" | "query" | "total" | "call" | "read";
+  /** `count`: rows, items, or calls. `step`: what was added to a row that objects share. `value`: a column of its own rows. */
+  readonly kind: "count" | "step" | "value";
+  /** A table, a route, or a list of a response. A `value` belongs to the `count` of this name. */
+  readonly place: string;
+  readonly column?: string;
+  readonly traits: readonly RelatedTrait[];
+}
+
+export type RelatedTrait =
+  /** A row holds the id of a message. */
+  | "message-id"
+  /** Beside that id, a row holds something about the object, such as its customer or an amount. */
+  | "substance"
+  /** It repeats the type, the time, or the whole of a message. */
+  | "envelope"
+  /** It changed while no request about its object was in flight. */
+  | "late"
+  /** A row was changed or deleted by later work, as a job is. */
+  | "consumed"
+  /** A change names its object. Others are booked by their time. */
+  | "named"
+  /** Its numbers are hours from now. */
+  | "hours"
+  | "money";
+
+export type TrialKind =
+  /** The members come in the declared order, one at a time. Some or all may be left out. */
+  | "clean"
+  /** One event, with a type that no receiver knows. */
+  | "unknown-type"
+  | "order"
+  | "repeat"
+  | "at-once"
+  | "interleaving"
+  | "timing"
+  | "equal-times";
+
+export interface RelatedTrial {
+  /** The marker of its object. */
+  readonly reference: string;
+  readonly kind: TrialKind;
+  /** The members in the order in which they were first sent, with their planned repeats. */
+  readonly sent: readonly string[];
+  /** Such as `return-page and payment-succeeded at once`. */
+  readonly words: string;
+  /** The members that were never accepted, each with its last response. */
+  readonly refused: Readonly<Record<string, string>>;
+  /** A sender would go on delivering one of these. */
+  readonly isUnfinished: boolean;
+  /** By the name of the measure, with what the setup wrote. Ids are masked, and long texts are hashed. */
+  readonly values: Readonly<Record<string, number | string>>;
+}
+
+export interface RelatedGroup {
+  readonly name: string;
+  readonly kind: GroupKind;
+  readonly members: readonly string[];
+  readonly measures: Readonly<Record<string, RelatedMeasure>>;
+  readonly trials: readonly RelatedTrial[];
+  readonly rules: TableRules;
+  /** What was watched. */
+  readonly tables: readonly string[];
+  readonly dependencies: readonly string[];
+  readonly queries: readonly ("effects" | "totals")[];
+  /** The fields of the read request that are left out. Null: the group has no such request. */
+  readonly ignoredFields: readonly string[] | null;
+  /** What was not watched or not sent, in sentences. */
+  readonly omitted: readonly string[];
+  /** Why the trials cannot show a pass, in sentences. */
+  readonly obstacles: readonly string[];
+  /** Work after the responses had stopped. */
+  readonly isQuiet: boolean;
+}

@@ -1,0 +1,29 @@
+/** Plans for groups of related messages. The runner knows their members, and makes the trials. */
+import { GROUP_SCENARIOS } from "../model/run/related.ts";
+import type { Need, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
+import type { GroupKind } from "../model/target/related.ts";
+
+/** The interleavings find races between statements, so a few bursts are enough. */
+const ROUNDS = { least: 3, most: 12 };
+
+export function groupNeed(kind: GroupKind): Need {
+  return {
+    text: `\`related.*.${kind}\``,
+    unmet({ groups, endpoints }) {
+      if (groups?.includes(kind)) return null;
+      const hasDeliveries = endpoints.some(({ delivery }) => delivery !== null);
+      const skip = `the target file relates no messages (related.<name>.${kind})`;
+      return { skip, kind: hasDeliveries ? "no-related" : "no-deliveries" };
+    },
+  };
+}
+
+export function groupSteps(kind: GroupKind, { rounds, interleavings }: PlanContext): readonly Step[] {
+  const withoutInterleavings = "skip" in interleavings ? interleavings.skip : null;
+  const fitted = Math.min(Math.max(rounds, ROUNDS.least), ROUNDS.most);
+  return [{ do: "related", kind, rounds: fitted, withoutInterleavings }];
+}
+
+export function runsGroups({ id }: Scenario, kinds: readonly GroupKind[]): boolean {
+  return kinds.some((kind) => GROUP_SCENARIOS[kind] === id);
+}

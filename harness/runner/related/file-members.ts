@@ -1,0 +1,107 @@
+/** Turns the operations and deliveries of a target file into the members of a group. */
+import { parseJson, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
+import { fittedKey } from "../../model/target/contract.ts";
+import { signatureOf } from "../../model/target/delivery.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { plainText, withKeyInBody } from "../../model/target/payload.ts";
+import { formText } from "../../model/target/payload-form.ts";
+import { contentTypeOf, filledBody, filledPath } from "../../model/target/payload-format.ts";
+import type { GroupKind } from "../../model/target/related.ts";
+import type { TargetOperation } from "../../model/target/target.ts";
+import { signAsRead } from "../calibration/signing-secret.ts";
+import { lowerCased, quoted } from "../sending/attempt-headers.ts";
+import { namesFor } from "../sending/operation-names.ts";
+import type { Stage } from "../stage.ts";
+import { isTypeHeader, timeFieldsIn, typeFieldIn, UNKNOWN_TYPE } from "./envelope.ts";
+import type { Member, Message, RelatedObject, Variant } from "./group.ts";
+
+interface Described {
+  readonly name: string;
+  readonly operation: TargetOperation;
+  readonly way: Member["way"];
+}
+
+export function membersOf(stage: Stage, names: readonly string[], kind: GroupKind): readonly Member[] {
+  const { operations, deliveries, callers } = stage.target.file;
+  const all = names.map((name): Described => {
+    const [operation, delivery] = [operations[name], deliveries?.[name]];
+    if (operation === undefined) throw new Error(`the target file has no member ${name}`);
+    return { name, operation, way: delivery === undefined ? "request" : delivery.queue ? "queue" : "webhook" };
+  });
+  const events = all.filter(({ way }) => way !== "request");
+  // In a file with operations, the callers are clients and not senders.
+  const hasClients = Object.keys(operations).some((name) => deliveries?.[name] === undefined);
+  const [caller = ""] = Object.keys(callers);
+  /** How many members have happened at the sender, by marker. */
+  const happened = new Map<string, number>();
+  return all.map((member, index) => ({
+    name: member.name,
+    way: member.way,
+    ...((member.way === "request" || !hasClients) && { caller }),
+    message(object, variant) {
+      const count = Math.max(happened.get(object.marker) ?? 0, kind === "same" ? all.length : index + 1);
+      for (const event of all.slice(happened.get(object.marker) ?? 0, count).filter((one) => events.includes(one))) {
+        stage.running.dependencies?.announce(messageOf(stage, event, object, plainOf(event)).request.body);
+      }
+      happened.set(object.marker, count);
+      const template = templateOf(member, events, variant);
+      return template && messageOf(stage, member, object, template);
+    },
+  }));
+}
+
+interface Template {
+  readonly body: string;
+  readonly headers: Headers;
+}
+
+function plainOf({ operation }: Described): Template {
+  return { body: plainText(operation), headers: operation.request.headers ?? {} };
+}
+
+function templateOf(member: Described, events: readonly Described[], variant: Variant): Template | null {
+  const plain = plainOf(member);
+  if (variant === "plain") return plain;
+  if (!events.includes(member)) return null;
+  const own = member.operation.request.body;
+  if (variant === "unknown-type") {
+    const [field, header] = [typeFieldIn(own), Object.keys(plain.headers).find(isTypeHeader)];
+    if (header !== undefined) return { ...plain, headers: { ...plain.headers, [header]: UNKNOWN_TYPE } };
+    return field === undefined ? null : { ...plain, body: withValue(plain.body, field, UNKNOWN_TYPE) };
+  }
+  const bodies = events.map((one) => parseJson(plainOf(one).body));
+  const fields = timeFieldsIn(own).filter((field) => {
+    const times = bodies.map((body) => valueAt(body, field));
+    return !times.includes(undefined) && new Set(times).size > 1;
+  });
+  const body = fields.reduce((text, field) => withValue(text, field, valueAt(bodies.at(-1), field)), plain.body);
+  return fields.length === 0 ? null : { ...plain, body };
+}
+
+function messageOf(stage: Stage, member: Described, object: RelatedObject, template: Template): Message {
+  const { name, way, operation } = member;
+  const { method, path, form } = operation.request;
+  const { contract, file, onlyMembers } = stage.target;
+  const id = fittedKey(namesFor(stage.runId, object.marker, name, 1).uuid, contract);
+  const ofCaller = stage.sessions.valuesOf(Object.keys(file.callers)[0] ?? "");
+  const values = { key: id, message: id, ...ofCaller, ...object.values, operation: object.marker };
+  const { placement } = contract.key;
+  const isKeyed = way === "request" && method !== "GET";
+  // A member that needs no key may refuse a field that it does not know.
+  const ofContract = isKeyed && "body" in placement && !onlyMembers?.includes(name) ? placement.body : undefined;
+  const field = file.deliveries?.[name]?.id ?? ofContract;
+  const filled = filledBody(template.body, values);
+  const json = field === undefined ? filled : withKeyInBody(filled, field, id);
+  const body = form === undefined ? json : formText(json);
+  const at = Math.floor(Date.now() / 1000);
+  const headers = {
+    ...(body !== "" && { "content-type": contentTypeOf(operation.request) }),
+    ...(isKeyed && "header" in placement && { [placement.header.toLowerCase()]: placement.quoted ? quoted(id) : id }),
+    ...lowerCased(template.headers, values),
+    ...(way === "queue" && { timestamp: String(at), ...(field === undefined && { "message-id": id }) }),
+    ...(operation.sign && signatureOf(signAsRead(operation.sign), id, body, at)),
+  };
+  const request = { method: way === "queue" ? "PUBLISH" : method, path: filledPath(path, values), headers, body };
+  return { request, id: method === "GET" ? null : id };
+}

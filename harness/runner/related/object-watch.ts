@@ -1,0 +1,184 @@
+/**
+ * Books every change and every call to the object of a trial: by a name if it has one, and otherwise by its time. Only
+ * one object has requests in flight at any moment.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { grouped } from "../../core/grouped.ts";
+import { namesInText } from "../../environment/dependencies/names.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
+import { differencesOf } from "../../probes/tables/differences.ts";
+import { OperationNames } from "../../probes/tables/operation-names.ts";
+import { changesByOperation } from "../../probes/tables/row-owners.ts";
+import type { Stage } from "../stage.ts";
+import type { Trial } from "./trial.ts";
+
+/** A handler may write its log just after the response. */
+const AFTER_RESPONSE_MS = 5;
+const LOOK_EVERY_MS = 50;
+/** Limit for one wait. A worker may take one job every two seconds. */
+const QUIET_WITHIN_MS = 120_000;
+/** Work that names no object, and goes on for this long, is the service's own. */
+const BACKGROUND_MS = 6_000;
+/** The first object seems to own a row that it inserted for all. Then its changes come during many other trials. */
+const SHARED_FROM = 5;
+
+/** It lasts until the next one begins. */
+interface Window {
+  readonly trial: Trial | null;
+  readonly isInFlight: boolean;
+  /** Where each log stood at its beginning. */
+  readonly positions: readonly bigint[];
+  readonly at: number;
+}
+
+export interface Booking {
+  /** Null: it names no object, and came while no trial was running. */
+  readonly trial: Trial | null;
+  readonly isNamed: boolean;
+  /** No request about its object was in flight. */
+  readonly isLate: boolean;
+  /** It came when its trial was over. */
+  readonly isOverdue: boolean;
+  /** By the clock of `performance.now`. */
+  readonly at: number;
+}
+
+export type BookedChange = Booking & { readonly change: RowChange; readonly commit: Commit };
+export type BookedCall = Booking & { readonly call: SeenCall };
+
+export class ObjectWatch {
+  /** Tables and routes that change all the time. What names no object there is left out. */
+  readonly background = new Set<string>();
+  readonly #stage: Stage;
+  readonly #logs: readonly { readonly log: ChangeLog; readonly commits: Commit[] }[];
+  readonly #trials: Trial[] = [];
+  readonly #windows: Window[] = [];
+  readonly #firstCall: number;
+
+  constructor(stage: Stage, logs: readonly ChangeLog[]) {
+    this.#stage = stage;
+    this.#logs = logs.map((log) => ({ log, commits: [] }));
+    this.#firstCall = stage.running.dependencies?.log.calls.length ?? 0;
+  }
+
+  get objectCount(): number {
+    return this.#trials.length;
+  }
+
+  get commits(): readonly (readonly Commit[])[] {
+    return this.#logs.map(({ commits }) => commits);
+  }
+
+  add(trial: Trial): void {
+    this.#trials.push(trial);
+  }
+
+  /** What follows the work belongs to the trial too, until another one has its turn. */
+  async during<Value>(trial: Trial, work: () => Promise<Value>): Promise<Value> {
+    await this.#open(trial, true);
+    const value = await work();
+    await this.#open(trial, false);
+    return value;
+  }
+
+  afterResponse(): Promise<void> {
+    return sleep(AFTER_RESPONSE_MS);
+  }
+
+  /** From now on, only a name ties a change to an object. */
+  idle(): Promise<void> {
+    return this.#open(null, false);
+  }
+
+  /** Waits until nothing has happened for this long. False: the work did not stop. */
+  async untilQuiet(quietMs: number): Promise<boolean> {
+    const from = performance.now();
+    for (;;) {
+      const now = performance.now();
+      const recent = (await this.activity()).filter(({ at }) => at > now - quietMs);
+      if (recent.length === 0 && now - from >= quietMs) return true;
+      if (now - from > QUIET_WITHIN_MS) return false;
+      const namedAt = Math.max(from, this.#namedAt);
+      if (now - namedAt > BACKGROUND_MS + quietMs) for (const { place } of recent) this.background.add(place);
+      await sleep(Math.max(LOOK_EVERY_MS, quietMs / 10), undefined, { signal: this.#stage.signal });
+    }
+  }
+
+  #namedAt = 0;
+
+  /** The changes and calls that are work. A new timestamp and a cleanup are none. */
+  async activity(): Promise<readonly (Booking & { readonly place: string })[]> {
+    for (const { log, commits } of this.#logs) for await (const batch of log.read()) commits.push(...batch);
+    const isWork = ({ change, commit, isNamed }: BookedChange): boolean =>
+      isNamed || differencesOf(change, commit.atMs).length > 0;
+    const all = [
+      ...this.changes().flatMap((one) => (isWork(one) ? { ...one, place: one.change.table.name } : [])),
+      ...this.calls().map((one) => ({ ...one, place: one.call.route })),
+    ];
+    this.#namedAt = all.reduce((last, { at, isNamed }) => (isNamed ? Math.max(last, at) : last), 0);
+    return all;
+  }
+
+  /** In the order of each log. */
+  changes(): readonly BookedChange[] {
+    const names = new OperationNames(this.#stage.runId);
+    for (const { marker, values, messages } of this.#trials) {
+      for (const name of [...Object.values(values), ...messages.flatMap(({ id }) => id ?? [])])
+        names.noteSetup(marker, String(name));
+    }
+    const byMarker = new Map(this.#trials.map((trial) => [trial.marker, trial]));
+    const clockMs = Date.now() - performance.now();
+    return this.#logs.flatMap(({ commits }, index) => {
+      const windowOf = ({ position }: Commit) =>
+        this.#windows.findLast((one) => (one.positions[index] ?? 0n) < position);
+      const owners = new Map<RowChange, Trial | undefined>();
+      for (const [marker, owned] of changesByOperation(commits, names, new Map())) {
+        const trial = byMarker.get(marker);
+        for (const same of grouped(owned, ({ change }) => change.table.name).values()) {
+          const others = new Set(same.map(({ commit }) => windowOf(commit)?.trial));
+          const isShared = trial === this.#trials[0] && others.size >= SHARED_FROM;
+          if (!isShared) for (const { change } of same) owners.set(change, trial);
+        }
+      }
+      return commits.flatMap((commit) => {
+        const window = windowOf(commit);
+        return commit.changes.flatMap((change) => {
+          const owner = owners.get(change);
+          // It is the work of an earlier group, or of the service itself.
+          if (owner === undefined && (owners.has(change) || this.background.has(change.table.name))) return [];
+          return { ...bookingOf(owner, window, commit.atMs - clockMs), change, commit };
+        });
+      });
+    });
+  }
+
+  /** The calls that asked for an effect. */
+  calls(): readonly BookedCall[] {
+    const named = this.#trials.flatMap((trial) => {
+      const texts = [trial.marker, ...Object.values(trial.values), ...trial.messages.map(({ id }) => id)];
+      return namesInText(texts.join(" ")).map((name) => ({ name, trial }));
+    });
+    const owners = grouped(named, ({ name }) => name);
+    const calls = this.#stage.running.dependencies?.log.calls.slice(this.#firstCall) ?? [];
+    return calls.flatMap((call) => {
+      const [owner] = call.names.flatMap((name) => (owners.get(name)?.length === 1 ? (owners.get(name) ?? []) : []));
+      const isWork = call.noun !== null || call.result === "undeclared";
+      if (!isWork || (owner === undefined && this.background.has(call.route))) return [];
+      const window = this.#windows.findLast(({ at }) => at <= call.at);
+      return { ...bookingOf(owner?.trial, window, call.at), call };
+    });
+  }
+
+  async #open(trial: Trial | null, isInFlight: boolean): Promise<void> {
+    const at = performance.now();
+    const positions = await Promise.all(this.#logs.map(({ log }) => log.position()));
+    this.#windows.push({ trial, isInFlight, positions, at });
+  }
+}
+
+function bookingOf(owner: Trial | undefined, window: Window | undefined, at: number): Booking {
+  const trial = owner ?? window?.trial ?? null;
+  const isOverdue = window !== undefined && (trial === null || trial !== window.trial);
+  return { trial, isNamed: owner !== undefined, isLate: isOverdue || !window?.isInFlight, isOverdue, at };
+}

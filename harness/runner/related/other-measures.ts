@@ -1,0 +1,102 @@
+/** Measures each object outside the change streams: its calls, its rows in the user's queries, and its read request. */
+import { parseJson, pointerTo } from "../../core/json.ts";
+import { movesMoney, siteOf } from "../../model/run/outbound.ts";
+import { describe, type Outcome } from "../../model/target/operation.ts";
+import { ROW_SOURCES } from "../sending/setup-rows.ts";
+import { allRowsOf, type Stage } from "../stage.ts";
+import type { Cell, CellReader } from "./cell-reader.ts";
+import type { Read } from "./group.ts";
+import type { Measures } from "./measures.ts";
+import type { ObjectWatch } from "./object-watch.ts";
+import type { Trial } from "./trial.ts";
+
+type Readers = ReadonlyMap<Trial, CellReader>;
+
+const READ = "the read request";
+const READ_BYTES_MAX = 1024 * 1024;
+
+export function measureCalls(watch: ObjectWatch, measures: Measures): void {
+  for (const { trial, call, isNamed: named, isLate: late } of watch.calls()) {
+    if (trial === null || call.noun === null || call.result !== "executed") continue;
+    const traits = { named, late, money: movesMoney({ noun: call.noun }) };
+    measures.add(trial, { source: "call", kind: "count", place: siteOf(call) }, 1, traits);
+    if (call.likeness !== undefined)
+      measures.add(trial, { source: "call", kind: "value", place: siteOf(call), column: "texts" }, call.likeness);
+  }
+}
+
+/** Resolves to the queries that show an object, or to why they cannot be read. */
+export async function measureQueries(
+  stage: Stage,
+  measures: Measures,
+  readers: Readers,
+): Promise<readonly (typeof ROW_SOURCES)[number][] | string> {
+  if (ROW_SOURCES.every((source) => stage.target.file[source] === undefined)) return [];
+  const reading = await allRowsOf(stage).read();
+  if (reading.failure !== null) return `the ground truth cannot be read: ${reading.failure}`;
+  const ownerOf = ownersAmong([...readers.keys()]);
+  return ROW_SOURCES.filter((name) => {
+    const site = { source: name === "effects" ? "query" : "total", place: `\`${name}\`` } as const;
+    const rows = (reading[name] ?? []).flatMap(({ operation, columns }) => {
+      const trial = ownerOf(operation);
+      const reader = trial && readers.get(trial);
+      if (trial === undefined || reader === undefined) return [];
+      const cells = Object.entries(columns).map(([column, text]) => [column, reader.read(column, text)] as const);
+      return { trial, cells: new Map(cells) };
+    });
+    for (const { trial, cells } of rows) measures.addRow(trial, site, cells);
+    return rows.length > 0;
+  });
+}
+
+/** Two tables may assign the same ids. Then a short id could name the wrong object, and none is used. */
+function ownersAmong(trials: readonly Trial[]): (name: string) => Trial | undefined {
+  const named = trials.flatMap((trial) =>
+    [...new Set(Object.values(trial.values).map(String))].map((name) => ({ name, trial })),
+  );
+  const shared = new Set(
+    named.filter((one) => named.some((other) => other.name === one.name && other !== one)).map(({ name }) => name),
+  );
+  const isNumber = (name: string): boolean => /^\d+$/.test(name);
+  const hasClash = [...shared].some(isNumber);
+  const usable = named.filter(({ name }) => !shared.has(name) && !(hasClash && isNumber(name)));
+  const byValue = new Map(usable.map(({ name, trial }) => [name, trial]));
+  return (name) => trials.find(({ marker }) => name.includes(marker)) ?? byValue.get(name);
+}
+
+/** Resolves to why the responses cannot be compared, or to null. */
+export async function measureReads(
+  stage: Stage,
+  read: Read,
+  measures: Measures,
+  readers: Readers,
+): Promise<string | null> {
+  const { sessions, running, timeoutMs, signal } = stage;
+  const [url] = running.urls;
+  if (url === undefined) throw new Error("the target has no URL");
+  const outcomes: Outcome[] = [];
+  for (const [trial, reader] of readers) {
+    const options = { timeoutMs, signal, bytesMax: READ_BYTES_MAX };
+    const outcome = await sessions.send(read.caller, url, read.request(trial), options);
+    if (outcome.kind !== "responded") return `the read request got ${describe(outcome)}`;
+    outcomes.push(outcome);
+    const document = outcome.status < 300 ? (parseJson(outcome.body.text) ?? outcome.body.text) : null;
+    const addRow = (value: unknown, pointer: string, cells = new Map<string, Cell>()): void => {
+      const place = `${READ}${pointer && ` at ${pointer}`}`;
+      const add = (inner: unknown, path: string): void => {
+        if (inner === null || read.ignore.includes(pointer + path)) return;
+        if (Array.isArray(inner)) for (const item of inner) addRow(item, pointer + path || "/");
+        else if (typeof inner !== "object") cells.set(path, reader.read(path, String(inner)));
+        else for (const [name, one] of Object.entries(inner)) add(one, path + pointerTo(name));
+      };
+      add(value, "");
+      measures.addRow(trial, { source: "read", place }, cells);
+    };
+    addRow(document, "", new Map([["status", reader.read("status", `HTTP ${outcome.status}`)]]));
+  }
+  const last = outcomes.at(-1);
+  const hasWorked = outcomes.some((one) => one.kind === "responded" && one.status < 300);
+  return hasWorked || last === undefined
+    ? null
+    : `the read request got ${describe(last)} for every object, expected a 2xx`;
+}

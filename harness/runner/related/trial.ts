@@ -1,0 +1,148 @@
+/** One object of a group, and the messages that are sent about it. */
+import type { RelatedTrial, TrialKind } from "../../model/run/related.ts";
+import { type Attempt, describe, excerpt, type Outcome } from "../../model/target/operation.ts";
+import type { Values } from "../../model/target/payload-format.ts";
+import { withHashesAt } from "../../model/target/personal-data.ts";
+import { redacted, redactedHeaders, redactedOutcome } from "../../model/target/secrets.ts";
+import type { AttemptBuilder, BuiltAttempt } from "../sending/attempt-builder.ts";
+import { lowerCased } from "../sending/attempt-headers.ts";
+import type { OperationNames } from "../sending/operation-names.ts";
+import type { Sender } from "../sending/sender.ts";
+import type { Stage } from "../stage.ts";
+import type { Member, Message, RelatedObject, Variant } from "./group.ts";
+
+/** What the trials get from the scenario around them. */
+export interface TrialTools {
+  readonly stage: Stage;
+  readonly scenario: string;
+  readonly builder: Pick<AttemptBuilder, "namesOf" | "nextId">;
+  readonly sender: Pick<Sender, "send" | "checkTarget">;
+}
+
+export interface TrialFacts {
+  readonly kind: TrialKind;
+  readonly words: string;
+  readonly variant: Variant;
+}
+
+export class Trial implements RelatedObject {
+  readonly marker: string;
+  values: Values = {};
+  readonly messages: Message[] = [];
+  readonly #tools: TrialTools;
+  readonly #operation: string;
+  readonly #facts: TrialFacts;
+  readonly #sent: string[] = [];
+  /** The members that were not accepted yet, with their last outcomes. */
+  readonly #refused = new Map<Member, Outcome>();
+  readonly #accepted = new Set<Member>();
+
+  constructor(tools: TrialTools, names: OperationNames, facts: TrialFacts) {
+    this.#tools = tools;
+    this.marker = names.reference;
+    this.#operation = names.operation;
+    this.#facts = facts;
+  }
+
+  /** The members that a sender or a client would send again. */
+  get open(): readonly Member[] {
+    return [...this.#refused].flatMap(([member, outcome]) => (isSentAgain(member, outcome) ? member : []));
+  }
+
+  /** A member got a server error or no response. */
+  get hasFailed(): boolean {
+    return [...this.#refused.values()].some((outcome) => outcome.kind !== "responded" || outcome.status >= 500);
+  }
+
+  get isAccepted(): boolean {
+    return this.#refused.size === 0;
+  }
+
+  /** Sends the members at once, each to the replica that `replicaOf` names. */
+  async send(members: readonly Member[], replicaOf: (index: number) => number): Promise<readonly Outcome[]> {
+    const built = members.map((member, index) => this.build(member, replicaOf(index)));
+    return this.sendBuilt(members, built);
+  }
+
+  /** For a member that was refused. */
+  async sendAgain(member: Member, replica: number): Promise<void> {
+    await this.sendBuilt([member], [this.#built(member, replica)]);
+  }
+
+  build(member: Member, replica: number): BuiltAttempt {
+    this.#sent.push(member.name);
+    return this.#built(member, replica);
+  }
+
+  async sendBuilt(members: readonly Member[], built: readonly BuiltAttempt[]): Promise<readonly Outcome[]> {
+    const { sender, stage } = this.#tools;
+    stage.signal.throwIfAborted();
+    const landed = await sender.send(built, built.length > 1 ? "last-header-byte" : "none");
+    sender.checkTarget();
+    for (const [index, member] of members.entries()) {
+      const outcome = landed[index]?.outcome;
+      if (outcome !== undefined && isAccepted(member, outcome)) this.#accepted.add(member);
+      if (this.#accepted.has(member)) this.#refused.delete(member);
+      else if (outcome !== undefined) this.#refused.set(member, outcome);
+    }
+    return landed.map(({ outcome }) => outcome);
+  }
+
+  record(values: RelatedTrial["values"]): RelatedTrial {
+    const { secrets, target } = this.#tools.stage;
+    const { kind, words } = this.#facts;
+    const refused = [...this.#refused].map(([{ name }, last]) => {
+      const outcome = redactedOutcome(last, secrets, target.file.redact);
+      return [name, `${describe(outcome)} ${outcome.kind === "responded" ? excerpt(outcome.body.text) : ""}`.trim()];
+    });
+    const isUnfinished = this.open.length > 0;
+    return {
+      reference: this.marker,
+      kind,
+      words,
+      sent: this.#sent,
+      refused: Object.fromEntries(refused),
+      isUnfinished,
+      values,
+    };
+  }
+
+  #built(member: Member, replica: number): BuiltAttempt {
+    const { stage, scenario, builder } = this.#tools;
+    const { sessions, secrets, target, running } = stage;
+    const { variant } = this.#facts;
+    const message = member.message(this, variant) ?? member.message(this, "plain");
+    if (message === null) throw new Error(`${member.name} has no plain message`);
+    this.messages.push(message);
+    const own = member.caller === undefined ? {} : lowerCased(sessions.headersOf(member.caller));
+    // A `setup` may create an account with its own token.
+    const request = { ...message.request, headers: { ...own, ...message.request.headers } };
+    const ofCaller = Object.fromEntries(Object.entries(own).filter(([name, value]) => request.headers[name] === value));
+    const caller = member.caller ?? "the sender";
+    const attempt: Attempt = {
+      ...{ id: builder.nextId(), scenario, operation: `${this.#operation}/${member.name}`, reference: this.marker },
+      ...{ endpoint: member.name, key: message.id, caller, query: "", replica: replica % running.urls.length },
+      ...{ payload: { kind: "original" }, fingerprint: `${this.marker} ${member.name}`, condition: null },
+      ...{ malformed: null, forged: false, persistent: false },
+      request: {
+        method: request.method,
+        body: redacted(withHashesAt(request.body, target.file.redact ?? []), secrets),
+        path: redacted(request.path, secrets),
+        headers: redactedHeaders(request.headers, ofCaller, caller, secrets),
+      },
+    };
+    const hasLogin = member.caller !== undefined && sessions.loginOf(member.caller)?.isIn(request.headers);
+    return {
+      ...{ attempt, request, isMessage: member.way === "queue", token: hasLogin ? "present" : null },
+      ...{ abortAfterMs: null, waitsUntilFired: false, isThroughLink: false, isAfterJob: false },
+    };
+  }
+}
+
+function isAccepted({ way }: Member, outcome: Outcome): boolean {
+  return outcome.kind === "responded" && outcome.status < (way === "request" ? 400 : 300);
+}
+
+function isSentAgain({ way }: Member, outcome: Outcome): boolean {
+  return way !== "request" || outcome.kind !== "responded" || outcome.status >= 500 || outcome.status === 429;
+}

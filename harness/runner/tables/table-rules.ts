@@ -1,0 +1,15 @@
+/** What a target file says about its tables. */
+import type { TableRules } from "../../model/run/writes.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import { readStatement } from "../../store-proxy/statement.ts";
+
+export function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {
+  const readBy = (source: TargetFile["effects" | "records"]): readonly string[] =>
+    source !== undefined && "sql" in source ? readStatement(source.sql).reads : [];
+  return {
+    count: tables?.count ?? [],
+    ignore: tables?.ignore ?? [],
+    queried: [...readBy(effects), ...readBy(totals)],
+    records: readBy(records),
+  };
+}

@@ -1,0 +1,83 @@
+/** A file can describe the requests of clients, deliveries, and groups of related messages. A run tests one part. */
+import { groupOutlinesOf } from "../model/target/related.ts";
+import type { Setup } from "../model/target/setup.ts";
+import type { Delivery, DescribedTarget, TargetFile } from "../model/target/target.ts";
+import { operationsOf, withDeliveries } from "./deliveries.ts";
+import { isOnlyMember, setupOfDelivery, setupOfGroup } from "./related-groups.ts";
+
+export const PARTS = ["operations", "deliveries", "related"] as const;
+export type Part = (typeof PARTS)[number];
+
+export type FilePart = Pick<DescribedTarget, "file" | "alsoHas" | "hasGroups" | "isRelated" | "onlyMembers"> & {
+  /** The file has operations too, and a setup of the deliveries is sent as they are. */
+  readonly setsUpAsClient?: boolean;
+};
+
+/**
+ * The part that is asked for, or else the first one. `written`: the file as its author wrote it, which shows whether it
+ * names a profile.
+ */
+export function partOf(whole: TargetFile, written: unknown, asked: Part | null): FilePart {
+  const operations = Object.entries(whole.operations).filter(([name]) => !isOnlyMember(written, name));
+  const deliveries = deliveriesAlone(whole);
+  const has = {
+    operations: operations.length > 0,
+    deliveries: Object.keys(deliveries).length > 0,
+    related: groupOutlinesOf(whole).length > 0,
+  };
+  const parts = PARTS.filter((part) => has[part]);
+  const part = parts.find((one) => one === asked) ?? parts[0];
+  const later = asked === null ? parts.slice(1) : [];
+  const others = {
+    ...(later.includes("deliveries") && { alsoHas: "deliveries" as const }),
+    ...(later.includes("related") && { hasGroups: true as const }),
+  };
+  const name = part === parts[0] ? whole.name : `${whole.name}-${part}`;
+  if (part === "related") {
+    const alone = [...operations.map(([one]) => one), ...Object.keys(deliveries)];
+    const file = { ...withGroups(whole), name };
+    const onlyMembers = Object.keys(file.operations).filter((one) => !alone.includes(one));
+    return { file, isRelated: true, onlyMembers };
+  }
+  if (part !== "deliveries") {
+    const { deliveries: _, ...file } = whole;
+    return { file: { ...file, operations: Object.fromEntries(operations) }, ...others };
+  }
+  if (Object.keys(whole.operations).length === 0)
+    return { file: withDeliveries(whole, deliveries, written), ...others };
+  // The callers, the contract, and the key records are those of the operations. Only a setup needs the first two.
+  const { callers, records: _, ...shared } = whole;
+  const hasSetup = Object.values(deliveries).some(({ setup }) => setup !== undefined);
+  const first = hasSetup ? Object.fromEntries(Object.entries(callers).slice(0, 1)) : { anyone: { headers: {} } };
+  const file = withDeliveries({ ...shared, name, callers: withoutOthers(first), contract: {} }, deliveries, null);
+  return { file, ...others, setsUpAsClient: hasSetup };
+}
+
+function withoutOthers(callers: TargetFile["callers"]): TargetFile["callers"] {
+  return Object.fromEntries(Object.entries(callers).map(([name, { also: _, ...caller }]) => [name, caller]));
+}
+
+/** The deliveries that can be tested alone, each with the setup of its group. */
+function deliveriesAlone(whole: TargetFile): Readonly<Record<string, Delivery>> {
+  const entries = Object.entries(whole.deliveries ?? {}).flatMap(([name, delivery]) => {
+    const setup = setupOfDelivery(whole, name) as Setup | null;
+    if (setup === null) return [];
+    return [[name, Object.keys(setup).length > 0 ? { ...delivery, setup } : delivery] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Every member is an operation there, so that its secrets are known. The groups wait for jobs themselves. */
+function withGroups(whole: TargetFile): TargetFile {
+  const { records: _, ...file } = whole;
+  const all = Object.entries({ ...operationsOf(whole.deliveries ?? {}), ...whole.operations });
+  const related = Object.entries(whole.related ?? {}).map(([name, group]) => [
+    name,
+    { ...group, setup: setupOfGroup(whole, name) },
+  ]);
+  return {
+    ...file,
+    operations: Object.fromEntries(all.map(([name, { pending: __, ...operation }]) => [name, operation])),
+    related: Object.fromEntries(related),
+  };
+}

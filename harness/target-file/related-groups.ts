@@ -1,0 +1,56 @@
+/** What the groups of `related` mean for their members. It reads the file as written, so that the rules can use it too. */
+import { namesIn } from "../core/placeholder.ts";
+import { GROUP_KINDS } from "../model/target/related.ts";
+import { isMap, type Json, listIn, mapIn, type Path, valueIn } from "./file-value.ts";
+
+export const SECTIONS = ["operations", "deliveries"] as const;
+
+export function groupNamesIn(file: unknown): readonly string[] {
+  return Object.keys(mapIn(file, ["related"]));
+}
+
+export function membersOf(file: unknown, group: string): readonly string[] {
+  return GROUP_KINDS.flatMap((kind) => listIn(file, ["related", group, kind])).filter((one) => typeof one === "string");
+}
+
+export function groupsWith(file: unknown, member: string): readonly string[] {
+  return groupNamesIn(file).filter((group) => membersOf(file, group).includes(member));
+}
+
+/** Undefined: the file has no operation or delivery of this name. */
+export function pathOfMember(file: unknown, member: string): Path | undefined {
+  return SECTIONS.map((section) => [section, member]).find((path) => isMap(valueIn(file, path)));
+}
+
+/** The steps of the group, then those that only a member has. */
+export function setupOfGroup(file: unknown, group: string): Json {
+  const owners = [["related", group], ...membersOf(file, group).map((member) => pathOfMember(file, member) ?? [])];
+  const steps = owners.flatMap((owner) => Object.entries(mapIn(file, [...owner, "setup"])));
+  return Object.fromEntries(steps.filter(([name], index) => steps.findIndex(([first]) => first === name) === index));
+}
+
+/** The names of the steps that a member gets from its groups. */
+export function sharedStepsOf(file: unknown, member: string): readonly string[] {
+  return groupsWith(file, member).flatMap((group) => Object.keys(setupOfGroup(file, group)));
+}
+
+/** An operation is also tested alone if it has its own `setup`, or if it needs none and the file names a contract for its key. */
+export function isOnlyMember(file: unknown, operation: string): boolean {
+  if (groupsWith(file, operation).length === 0) return false;
+  const own = Object.keys(mapIn(file, ["operations", operation, "setup"]));
+  const request = mapIn(file, ["operations", operation, "request"]);
+  const shared = sharedStepsOf(file, operation);
+  if (request["method"] === "GET") return true;
+  if (own.length === 0) return shared.length > 0 || valueIn(file, ["contract"]) === undefined;
+  return namesIn(JSON.stringify(request)).some((name) => shared.includes(name) && !own.includes(name));
+}
+
+/**
+ * The steps with which a delivery is tested alone. Null: it needs an older event before it, so only its group tests it.
+ */
+export function setupOfDelivery(file: unknown, delivery: string): Json | null {
+  const groups = groupsWith(file, delivery);
+  if (groups.length === 0) return mapIn(file, ["deliveries", delivery, "setup"]);
+  const group = groups.find((one) => listIn(file, ["related", one, "inOrder"]).indexOf(delivery) <= 0);
+  return group === undefined ? null : setupOfGroup(file, group);
+}
