@@ -15,9 +15,10 @@ import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
 import { shardNote } from "./shard-report.ts";
+import { withTraces } from "./trace/with-traces.ts";
 
 export function reportOf(judgement: Judgement): Report {
-  const report = withoutSummary(judgement);
+  const report = withTraces(withoutSummary(judgement), judgement.history);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
   return { ...report, summary: summaryOf(report, { found: foundIn(judgement), abandoned }) };
 }

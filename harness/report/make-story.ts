@@ -1,19 +1,15 @@
-/** Builds the story of each cause: its requests, their effects in the database, and the faults that hit them. */
+/** Builds the story of each cause: its requests and their effects. */
 
 import { mainCallsOf } from "../judge/evidence/calls-of.ts";
 import type { Judgement } from "../judge/judge.ts";
-import type { FaultWindow, GroundTruth, History, Recorded } from "../model/run/history.ts";
+import type { GroundTruth, History, Recorded } from "../model/run/history.ts";
 import { describe } from "../model/target/operation.ts";
 import { hasOtherCredential, isInvalid } from "./advice/attempts.ts";
-import { faultsAround } from "./advice/faults.ts";
 import { subjectOf } from "./advice/incident.ts";
-import { curlOf } from "./curl.ts";
-import { keysAlike } from "./keys-alike.ts";
 import type { Report, ReportedViolation } from "./report.ts";
-import { orderOf } from "./reported-interleaving.ts";
 import { resourceNameOf } from "./resource-name.ts";
 import { shownEffects } from "./shown-effects.ts";
-import type { Story, StoryFault, StoryRequest } from "./story.ts";
+import type { Story, StoryRequest } from "./story.ts";
 import { callStoryOf } from "./story-calls.ts";
 import { callsOf, chargesOf, effectsOf } from "./story-effects.ts";
 
@@ -45,9 +41,8 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
   const last = shown.at(-1);
   if (last === undefined) return null;
   const { reference, key, request } = last.attempt;
-  const order = orderOf(history, violation);
   const thing = resourceNameOf(request.path);
-  const requests = shown.map((one) => requestOf(one, history));
+  const requests = shown.map((one) => requestOf(one, violation.trace?.labels[one.attempt.id] ?? one.attempt.id));
   const references = shown.map(({ attempt }) => attempt.reference);
   return {
     violation: violation.id,
@@ -55,22 +50,13 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
     isMessage: history.run.isReceiver === true,
     requests,
     hasOtherCredential: first !== undefined && second !== undefined && hasOtherCredential(first, second),
-    likeness: keysAlike(shown[0]?.attempt.key ?? null, shown[1]?.attempt.key ?? null),
     more: history.attempts.filter((one) => subjectOf(one) === subjectOf(last) && !shown.includes(one)).length,
-    effects: effectsOf(shownEffects(history, references), thing, requests),
+    effects: effectsOf(shownEffects(history, references), thing, shown),
     effectCount: shownEffects(history, references)?.length ?? 0,
-    charges: chargesOf(mainCallsOf(history, reference), requests),
+    charges: chargesOf(mainCallsOf(history, reference), shown),
     calls: callsOf(mainCallsOf(history, reference)),
-    ...callStoryOf(history, violation, requests),
+    ...callStoryOf(history, violation, shown),
     records: key === null ? null : (known(history.records)?.get(key) ?? null),
-    faults: faultsAround(history, shown).map(faultOf),
-    steps: (order?.steps ?? []).map(({ attemptId, at, text, result, hasWaited = false }) => ({
-      request: attemptId,
-      at,
-      text,
-      result,
-      hasWaited,
-    })),
   };
 }
 
@@ -78,12 +64,13 @@ function known<Value>(truth: GroundTruth<Value>): Value | null {
   return truth.known ? truth.value : null;
 }
 
-function requestOf(recorded: Recorded, { run }: History): StoryRequest {
+function requestOf(recorded: Recorded, label: string): StoryRequest {
   const { attempt, invokedAt, completedAt, outcome } = recorded;
   const { id, caller, replica, request, key } = attempt;
   const hasResponse = outcome.kind === "responded";
   return {
     id,
+    label,
     key,
     caller,
     replica,
@@ -93,7 +80,6 @@ function requestOf(recorded: Recorded, { run }: History): StoryRequest {
     body: request.body,
     fingerprint: attempt.fingerprint,
     isInvalid: isInvalid(recorded),
-    curl: curlOf(attempt, run),
     invokedAt,
     completedAt: Number.isFinite(completedAt) ? completedAt : null,
     answer: {
@@ -104,8 +90,4 @@ function requestOf(recorded: Recorded, { run }: History): StoryRequest {
       bytes: hasResponse ? outcome.body.bytes : 0,
     },
   };
-}
-
-function faultOf({ fault, replica, link, phase, firedAt: from, until, struck }: FaultWindow): StoryFault {
-  return { fault, replica, link, phase, from, until: Number.isFinite(until) ? until : null, struck: struck ?? null };
 }

@@ -13,6 +13,7 @@ import { reportedRecipe } from "./reported-recipe.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { mergedShards } from "./shard-report.ts";
 import { summarySchema } from "./summary.ts";
+import { reportedTrace } from "./reported-trace.ts";
 import { TRIGGERS } from "./trigger.ts";
 import { warningSchema, watchedSchema } from "./watched.ts";
 
@@ -106,6 +107,8 @@ const violation = z.strictObject({
   attempts: z.array(z.string()),
   /** The few attempts that prove it. */
   witnesses: z.array(witness),
+  /** What happened, step by step. Only for the violation that shows a cause. */
+  trace: reportedTrace.optional(),
   /** Left out if no interleaving shows it. */
   order: order.optional(),
   /** Only for `fuzz`: the generated sequence that shows it. */

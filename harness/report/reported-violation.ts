@@ -79,7 +79,7 @@ function witnessOf(recorded: Recorded, { run }: History): ReportedViolation["wit
   const { attempt, invokedAt, completedAt, outcome } = recorded;
   return {
     id: attempt.id,
-    request: `${attempt.request.method} ${attempt.request.path} by ${attempt.caller} on replica ${attempt.replica}${spacesIn(attempt.key)}`,
+    request: `${attempt.request.method} ${attempt.request.path}${attempt.caller === "anyone" ? "" : ` by ${attempt.caller}`} on replica ${attempt.replica}${spacesIn(attempt.key)}`,
     invokedAt,
     completedAt: Number.isFinite(completedAt) ? completedAt : null,
     outcome: describe(outcome),

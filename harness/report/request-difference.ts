@@ -8,7 +8,10 @@ export interface ChangedField {
 }
 
 /** The fields at the top of two JSON bodies that differ. Null: the bodies are not JSON objects. */
-export function changedFields(one: HttpRequest, other: HttpRequest): readonly ChangedField[] | null {
+export function changedFields(
+  one: Pick<HttpRequest, "body">,
+  other: Pick<HttpRequest, "body">,
+): readonly ChangedField[] | null {
   const [before, after] = [fieldsOf(one.body), fieldsOf(other.body)];
   if (before === null || after === null) return null;
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) => {

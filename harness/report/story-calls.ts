@@ -1,15 +1,15 @@
 /** The part of a story that is about one route of a dependency. */
 import { findingOf } from "../judge/evidence/call-findings.ts";
-import type { History } from "../model/run/history.ts";
+import type { History, Recorded } from "../model/run/history.ts";
 import type { ReportedViolation } from "./report.ts";
-import type { Story, StoryRequest } from "./story.ts";
+import type { Story } from "./story.ts";
 import { EFFECTS_MAX, namedBy } from "./story-effects.ts";
 
 /** Null: the violation is about something else. */
 export function callStoryOf(
   history: History,
   { call, attempts }: ReportedViolation,
-  requests: readonly StoryRequest[],
+  requests: readonly Recorded[],
 ): Pick<Story, "charges" | "calls" | "route"> | null {
   const finding = call && findingOf(history, { call, attempts });
   if (finding === undefined) return null;

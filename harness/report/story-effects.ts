@@ -1,7 +1,9 @@
 /** The stored effects of one operation, and which response names which effect. */
+import { bodyFields, fieldText } from "../model/client/request-fields.ts";
 import type { Effect } from "../model/run/event.ts";
+import type { Recorded } from "../model/run/history.ts";
 import { type OutboundCall, resultWordOf } from "../model/run/outbound.ts";
-import type { StoryCall, StoryEffect, StoryRequest } from "./story.ts";
+import type { StoryCall, StoryEffect } from "./story.ts";
 
 /** Further effects are only counted by the page. */
 export const EFFECTS_MAX = 60;
@@ -9,20 +11,20 @@ export const EFFECTS_MAX = 60;
 export function effectsOf(
   effects: readonly Effect[] | null,
   thing: string,
-  requests: readonly StoryRequest[],
+  requests: readonly Recorded[],
 ): readonly StoryEffect[] | null {
   if (effects === null) return null;
   const rows = effects.map(({ columns }) => columns);
   const telling = columnThatDiffers(rows);
   return rows.slice(0, EFFECTS_MAX).map((columns, index) => {
     const value = telling === null ? null : (columns[telling] ?? null);
-    return { name: `${thing} ${value ?? index + 1}`, request: namedBy(value, requests), columns };
+    return { name: `${thing} ${value ?? index + 1}`, request: namedBy(value, requests, telling ?? ""), columns };
   });
 }
 
 export function chargesOf(
   calls: readonly OutboundCall[],
-  requests: readonly StoryRequest[],
+  requests: readonly Recorded[],
 ): readonly StoryEffect[] | null {
   const charges = calls.filter(({ result }) => result === "executed" || result === "declined");
   if (charges.length === 0) return null;
@@ -47,19 +49,18 @@ function columnThatDiffers(rows: readonly Readonly<Record<string, string>>[]): s
   return names.find((name) => new Set(rows.map((row) => row[name])).size === rows.length) ?? null;
 }
 
-/** The first request whose response has the value as a whole JSON value. */
-export function namedBy(value: string | null, requests: readonly StoryRequest[]): string | null {
-  if (value === null || value === "") return null;
-  const named = requests.find(({ answer }) => valuesIn(answer.body).has(value));
-  return named?.id ?? null;
-}
+/** A shorter value may be in a response by chance, as an amount or a count. */
+const DISTINCT_CHARACTERS = 8;
 
-function valuesIn(body: string): ReadonlySet<string> {
-  try {
-    const value: unknown = JSON.parse(body);
-    const values = typeof value === "object" && value !== null ? Object.values(value) : [];
-    return new Set(values.filter((one) => ["string", "number"].includes(typeof one)).map(String));
-  } catch {
-    return new Set();
-  }
+/** The first request whose response has the value. A short value must also be in a field with the column's name. */
+export function namedBy(value: string | null, requests: readonly Recorded[], column = "id"): string | null {
+  if (value === null || value === "") return null;
+  const plain = (name: string): string => name.replace(/[\W_]/g, "").toLowerCase();
+  const isField = (pointer: string): boolean =>
+    value.length >= DISTINCT_CHARACTERS || plain(pointer.replace(/^\/(data|result)\b/, "")) === plain(column);
+  const named = requests.find(({ outcome }) => {
+    const fields = bodyFields(outcome.kind === "responded" ? outcome.body.text : "", "");
+    return [...fields.keys()].some((pointer) => isField(pointer) && fieldText(fields, pointer) === value);
+  });
+  return named?.attempt.id ?? null;
 }

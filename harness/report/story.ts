@@ -1,6 +1,5 @@
-/** A story describes what happened around one violation, in reading order. Pages and pictures are built from it. */
+/** A story describes what happened around one violation, in reading order. Headlines and the evidence of a page are built from it. */
 import type { Headers, Micros } from "../model/target/operation.ts";
-import type { Likeness } from "./keys-alike.ts";
 
 export type { InvariantId } from "../model/run/invariant.ts";
 
@@ -15,8 +14,6 @@ export interface Story {
   readonly requests: readonly StoryRequest[];
   /** The second request came with another credential of the same caller. */
   readonly hasOtherCredential: boolean;
-  /** Why a service could confuse the keys of the first two requests. Null: they are equal, or not alike. */
-  readonly likeness: Likeness | null;
   /** Further requests with the same key. */
   readonly more: number;
   /** The effects of this operation in the database. Null: they are not known. */
@@ -31,12 +28,6 @@ export interface Story {
   readonly route?: StoryRoute;
   /** States of the key's record at the end of the run. Null: not known. */
   readonly records: readonly string[] | null;
-  /** The faults that hit these requests. */
-  readonly faults: readonly StoryFault[];
-  /**
-   * The statements of these requests, in the order in which the store received them. Empty if that was not recorded.
-   */
-  readonly steps: readonly StoryStep[];
 }
 
 export interface StoryRoute {
@@ -56,19 +47,10 @@ export interface StoryCall {
   readonly result: string;
 }
 
-export interface StoryStep {
-  /** The id of the request. */
-  readonly request: string;
-  readonly at: Micros;
-  /** Without values, or `commit`. */
-  readonly text: string;
-  /** Such as `INSERT 0 1`, or the error. */
-  readonly result: string;
-  readonly hasWaited: boolean;
-}
-
 export interface StoryRequest {
   readonly id: string;
+  /** Its name in the trace, such as `A2`. */
+  readonly label: string;
   /** Null: it was sent without a key. */
   readonly key: string | null;
   readonly caller: string;
@@ -81,8 +63,6 @@ export interface StoryRequest {
   readonly fingerprint: string;
   /** The target must refuse its payload. */
   readonly isInvalid: boolean;
-  /** The request as a command to paste. */
-  readonly curl: string;
   readonly invokedAt: Micros;
   /** Null: it got no response, and the client did not give up either. */
   readonly completedAt: Micros | null;
@@ -109,17 +89,4 @@ export interface StoryEffect {
   /** The request whose response names it. Null: none of the story's requests. */
   readonly request: string | null;
   readonly columns: Readonly<Record<string, string>>;
-}
-
-export interface StoryFault {
-  readonly fault: string;
-  /** Null: it did not hit a single replica. */
-  readonly replica: number | null;
-  readonly link: string | null;
-  readonly phase: string | null;
-  readonly from: Micros;
-  /** Null: it was never healed. */
-  readonly until: Micros | null;
-  /** What it hit, in words. */
-  readonly struck: string | null;
 }

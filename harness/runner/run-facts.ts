@@ -37,6 +37,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     ...(options.recipe && { recipe: options.recipe }),
     ...(options.shard && { shard: options.shard }),
     urls: running.urls.map((url) => redacted(withoutPassword(url), secrets)),
+    ...(file.start === undefined && { outlivesRun: true }),
     callers: Object.keys(file.callers),
     callerHeaders: mapValues(file.callers, (_, name) => Object.keys(sessions.headersOf(name))),
     endpoints: mapValues(

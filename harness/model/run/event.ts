@@ -37,6 +37,8 @@ export interface RunFacts {
   /** Only with `--shard`. */
   readonly shard?: ShardStart;
   readonly urls: readonly string[];
+  /** Idemproof did not start the target, so `urls` still lead to it after the run. Left out by older releases. */
+  readonly outlivesRun?: true;
   readonly callers: readonly string[];
   /** The names of each caller's headers, for curl lines. Their values are secrets. */
   readonly callerHeaders: Readonly<Record<string, readonly string[]>>;

@@ -44,6 +44,10 @@ export interface TracedStatement extends Step {
   /** Such as `INSERT 0 1`, or the error. */
   readonly result: string;
   readonly hasFailed?: true;
+  /** The idempotency key of a request is among its values. */
+  readonly hasKey?: true;
+  /** The scheduler saw it wait for a lock. */
+  readonly hasWaited?: true;
   /** Its transaction was still open after it. */
   readonly staysOpen?: true;
   /** The commit of a write outside of a transaction. The service did not send it as a statement. */

@@ -55,13 +55,4 @@ export function isDuring({ from, until }: FaultWindow, { invokedAt, completedAt 
   return from <= completedAt && until >= invokedAt;
 }
 
-/** Such as "kill-replica on replica 0 (after `insert into orders`)". */
-export function faultWords({ fault, replica, link, phase, struck }: FaultWindow): string {
-  const place = struck ?? (phase === null ? null : `at ${phase}`);
-  return [
-    fault === "processor" ? "a fault of the payment provider" : fault,
-    ...(link === null ? [] : [`of the ${link} link`]),
-    ...(replica === null ? [] : [`on replica ${replica}`]),
-    ...(place === null ? [] : [`(${place})`]),
-  ].join(" ");
-}
+export { faultWords } from "../fault-words.ts";

@@ -1,5 +1,4 @@
-/** The statements of an interleaving side by side, and how many interleavings were run. */
-import { shortStatement } from "../../core/short-statement.ts";
+/** Names an interleaving, and says how many were run. */
 import type { Report, ReportedViolation } from "../report.ts";
 import { counted } from "./counted.ts";
 
@@ -19,20 +18,6 @@ export function interleavingTitle({ number, of, switches, start, again }: Interl
   return `${which} (${counted(switches, "switch", "switches")})${times}`;
 }
 
-/** Two columns, one for each request. `width`: of the first column. */
-export function sideBySide({ steps, moreSteps }: Interleaving, width: number): readonly string[] {
-  const replicas = [0, 1].map((request) => steps.find((step) => step.request === request)?.replica ?? request);
-  const texts = steps.map(({ request, text, result, hasWaited }) => {
-    const after = `${hasWaited ? " → waited for a lock" : ""}${resultText(result)}`;
-    return { request, text: shortStatement(text, width - after.length - 2) + after };
-  });
-  return [
-    `${`replica ${replicas[0]}`.padEnd(width)}replica ${replicas[1]}`,
-    ...texts.map(({ request, text }) => (request === 0 ? text : " ".repeat(width) + text)),
-    ...(moreSteps === undefined ? [] : [`and ${counted(moreSteps, "more statement")}; history.ndjson has them all`]),
-  ];
-}
-
 /** Such as `create-order, a fresh key`. */
 export function caseText({ endpoint, start }: Pick<Interleaving, "endpoint" | "start">): string {
   return `${endpoint}, ${STARTS[start]}`;
@@ -49,11 +34,4 @@ export function scenariosRunText({ endpoint, start, played, left, switches, reas
       ? counted(played, "interleaving")
       : `all interleavings with at most ${counted(switches, "switch", "switches")}`;
   return `${name}: ${whole}; ${left} left${warning}`;
-}
-
-/** `INSERT 0 1` becomes ` → 1 row`. Errors stay as they are. */
-function resultText(result: string): string {
-  const [, count] = /^(?:INSERT \d+|SELECT|UPDATE|DELETE|MERGE) (\d+)$/.exec(result) ?? [];
-  if (count !== undefined) return ` → ${count === "0" ? "no row" : counted(Number(count), "row")}`;
-  return /^[A-Z ]*$/.test(result) ? "" : ` → ${result}`;
 }

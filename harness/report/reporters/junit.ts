@@ -5,15 +5,18 @@
 
 import library, { type Builder, type TestSuite } from "junit-report-builder";
 import type { Report, ReportedViolation } from "../report.ts";
-import { adviceLines } from "./advice-lines.ts";
+import { adviceLines, triggerLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
+import { storyLines } from "./failure-text.ts";
 import { resultOf, stateOf } from "./known-text.ts";
 import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
+import { commandLines, type Line, shownFailure } from "./shown-failure.ts";
 import { summaryRows } from "./summary-rows.ts";
+import { type ToldCause, toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
 /** The types declare a default export, but this CommonJS module exports the builder itself. */
@@ -35,13 +38,17 @@ export function junitReport(given: Report): string {
   junit.name(`idemproof ${report.target}`);
   const scenarios = junit.testSuite().name("scenarios");
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
+  const causes = toldCauses(report);
   for (const { id, title, verdict, reasons, failed, durationMs = 0 } of report.scenarios) {
     addCase(scenarios, `${report.target}.scenarios`, {
       name: `${id}: ${title}`,
       verdict: verdictIn(report, stateOf(report, verdict, "scenario", id)),
       message: failed.join(", "),
       reasons: verdict === "fail" ? report.reasons : reasons,
-      text: textOf(violations.filter(({ scenario }) => scenario === id)),
+      text: textOf(
+        violations.filter(({ scenario }) => scenario === id),
+        causes,
+      ),
       seconds: durationMs / 1000,
     });
   }
@@ -66,7 +73,7 @@ export function junitReport(given: Report): string {
       verdict: isAdvice ? "pass" : verdictIn(report, stateOf(report, verdict, "invariant", id)),
       message: verdict === "fail" ? `${counted(violationCount, "violation")}: ${violations[0]?.message ?? ""}` : "",
       reasons: verdict === "fail" ? report.reasons : reasons,
-      text: textOf(violations),
+      text: textOf(violations, causes),
       // Judging takes no time that matters to a reader.
       seconds: 0,
     });
@@ -136,20 +143,21 @@ function addCase(suite: TestSuite, className: string, one: Case): void {
   }
 }
 
-function textOf(violations: readonly ReportedViolation[]): string {
-  return violations.map(evidence).join("\n\n");
-}
-
-function evidence(violation: ReportedViolation): string {
-  const { id, message, expected, actual, witnesses, repeat, replay } = violation;
-  return [
-    `${id}: ${message}`,
-    `expected ${expected}`,
-    `actual ${actual}`,
-    `picture: report.html#${id}`,
-    ...witnesses.map(({ request, outcome, curl }) => curl || `${request}: ${outcome}`),
-    ...adviceLines(violation).map(([label, text]) => `${label}: ${text}`),
-    `again: ${repeat}`,
-    ...(replay === "" ? [] : [`replay: ${replay}`]),
-  ].join("\n");
+/** A violation that leads a cause is explained as that cause. */
+function textOf(violations: readonly ReportedViolation[], causes: readonly ToldCause[]): string {
+  const texts = violations.map((violation) => {
+    const cause = causes.find(({ lead }) => lead.id === violation.id);
+    const shown = cause === undefined ? violation : shownFailure(cause);
+    const labelled = (lines: readonly Line[]): string[] => lines.map(([label, text]) => `${label}: ${text}`);
+    return [
+      `${violation.id}: ${shown.message}`,
+      `expected ${shown.expected}`,
+      `actual ${shown.actual}`,
+      ...labelled(cause === undefined ? [] : triggerLines(cause)),
+      ...storyLines(shown),
+      ...labelled([...adviceLines(shown), ...commandLines(violation, cause?.target ?? null)]),
+      `page: report.html#${violation.id}`,
+    ].join("\n");
+  });
+  return texts.join("\n\n");
 }

@@ -1,11 +1,11 @@
 /** The report for pull requests and job summaries. */
 
-import type { Report, ReportedViolation } from "../report.ts";
-import { adviceLines } from "./advice-lines.ts";
+import type { Report } from "../report.ts";
 import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf, stateOf } from "./known-text.ts";
+import { causeMarkdown } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
 import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
@@ -134,13 +134,14 @@ function keys(found: Report["reconciliation"]): string[] {
 
 function failures(report: Report): string[] {
   const limits = (report.limits ?? []).map((limit) => `- ${limit.harm}, ${limit.when}: ${cell(limitText(limit))}`);
-  const causes = toldCauses(report).flatMap(({ title, lead, others, isAdvice, isKnown }) => {
+  const causes = toldCauses(report).flatMap((cause) => {
+    const { title, lead, others, isAdvice, isKnown } = cause;
     return [
       `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${title}`,
       "",
       ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
       ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),
-      ...failure(lead),
+      ...causeMarkdown(cause),
       ...(permitText(lead) === "" ? [] : [`${cell(permitText(lead))}.`, ""]),
       ...(others.length === 0 ? [] : ["The same cause also shows here:", ""]),
       ...others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`),
@@ -148,31 +149,4 @@ function failures(report: Report): string[] {
     ];
   });
   return [...causes, ...(limits.length === 0 ? [] : ["## Documented limits that were seen", "", ...limits, ""])];
-}
-
-function failure(violation: ReportedViolation): string[] {
-  const curls = violation.witnesses.map(
-    ({ id, request, outcome, curl }) => `# ${id}: ${outcome}\n${curl || `#   ${request}`}`,
-  );
-  const lines = [...curls, ...commands(violation)].flatMap((line) => line.split("\n").map((part) => `  ${part}`));
-  return [
-    `- \`${violation.id}\` **${cell(violation.message)}** (in \`${violation.scenario}\`: ${cell(violation.requirement)})`,
-    `  - expected: ${cell(violation.expected)}`,
-    `  - actual: ${cell(violation.actual)}`,
-    ...adviceLines(violation).map(([label, text]) => `  - ${label}: ${cell(text)}`),
-    `  - picture: \`report.html#${violation.id}\``,
-    "",
-    "  ```sh",
-    ...lines,
-    "  ```",
-    "",
-  ];
-}
-
-function commands({ repeat, replay }: ReportedViolation): string[] {
-  return [
-    "# run it again",
-    repeat,
-    ...(replay === "" ? [] : ["# run it several times and count how often it fails", replay]),
-  ];
 }

@@ -79,7 +79,7 @@ function failureLines(report: Report, options: TerminalOptions, colors: Colors):
   return [
     ...causes.slice(0, CAUSES_IN_FULL_MAX).flatMap((cause) => causeLines(cause, options, colors)),
     ...(others.length > 0 ? [...others, ""] : []),
-    ...secretLines(options, colors),
+    ...secretLines(report, options, colors),
   ];
 }
 

@@ -108,7 +108,7 @@ export function failures(report: Report, options: TerminalOptions, colors: Color
   return [
     ...causes.flatMap((cause) => causeLines(cause, options, colors)),
     ...(limits.length === 0 ? [] : [...limits, ""]),
-    ...(causes.length === 0 ? [] : secretLines(options, colors)),
+    ...(causes.length === 0 ? [] : secretLines(report, options, colors)),
   ];
 }
 

@@ -16,6 +16,8 @@ export interface ToldCause extends Minimising {
   readonly isKnown: boolean;
   /** Every scenario that shows it. */
   readonly scenarios: readonly string[];
+  /** The name by which `again` knows it. Null: `again` keeps only the failures that fail a run. */
+  readonly target: string | null;
 }
 
 export function toldCauses(report: Report): readonly ToldCause[] {
@@ -36,6 +38,7 @@ export function toldCauses(report: Report): readonly ToldCause[] {
         scenarios: scenarios ?? [...new Set([lead, ...others].map(({ scenario }) => scenario))],
         isKnown: [lead, ...others].every((one) => isKnown(report, one)),
         isAdvice: invariant.level !== "must",
+        target: invariant.level === "must" && report.verdict === "fail" && !report.shards ? report.target : null,
       },
     ];
   });
@@ -52,7 +55,7 @@ export function standingText(cause: ToldCause): string {
   return cause.isAdvice ? " (a recommendation)" : cause.isKnown ? " (known)" : "";
 }
 
-/** The headline for a client, whose causes have no picture. */
+/** The headline for a client, whose causes have no story. */
 export function plainHeadline({ title, lead }: ToldCause): string {
   return lead.harm === undefined ? sentence(lead.message) : title;
 }

@@ -42,8 +42,13 @@ export function keptSteps<Scenario extends TracedScenario>(
 function namedSteps({ all }: HeardSteps, scenarios: readonly TracedScenario[]): readonly TracedStep[] {
   const requests = scenarios.flatMap(({ senders }) => [...senders]);
   const names = requests.map(([id, sender]) => [id, distinctNamesOf(sender)] as const);
+  const keys = requests.flatMap(([, { key, endpoint }]) => distinctNamesOf({ key, endpoint, reference: "" }));
   return all
-    .map(({ step, values }) => ({ ...step, names: names.flatMap(([id, own]) => (mentions(values, own) ? id : [])) }))
+    .map(({ step, values }) => ({
+      ...step,
+      names: names.flatMap(([id, own]) => (mentions(values, own) ? id : [])),
+      ...(step.type === "statement" && mentions(values, keys) && { hasKey: true as const }),
+    }))
     .sort((one, other) => one.at - other.at);
 }
 

@@ -19,9 +19,3 @@ export function callEnding({ finding, dependency, route, effects, allowed }: Sto
     ? `${dependency} executed ${route} ${timesOf(effects)}, instead of ${allowed === 1 ? "once" : timesOf(allowed)}`
     : null;
 }
-
-export function callReason({ finding, noun, effects }: StoryRoute): string {
-  if (finding === "shared-key") return "two operations, one provider key";
-  if (finding === "twice") return `one operation, ${counted(effects, noun)}`;
-  return `one operation, two ${finding === "changed-key" ? "provider keys" : "payloads"}`;
-}

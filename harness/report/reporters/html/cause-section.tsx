@@ -1,51 +1,68 @@
-/** One cause: the harm, the requests that prove it, what to repair, and how to see it fail again. */
+/** One cause: the harm, the trace that shows it, its recipe, what to repair, and how to see it fail again. */
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import type { Story } from "../../story.ts";
+import { triggerLines } from "../advice-lines.ts";
 import { counted } from "../counted.ts";
+import { commandLines, shownFailure } from "../shown-failure.ts";
 import { standingText, type ToldCause } from "../told-causes.ts";
 import { Consequences } from "./consequences.tsx";
 import { Counts } from "./counts.tsx";
-import { curlsOf, Evidence } from "./evidence.tsx";
+import { Evidence } from "./evidence.tsx";
 import { headlineOf } from "./headline.ts";
 import { Lead } from "./lead.tsx";
-import { NarrowPicture } from "./narrow-picture.tsx";
-import { RacePicture } from "./race-picture.tsx";
 import { Repair } from "./repair.tsx";
-import { RequestTable } from "./request-table.tsx";
+import { Logs, TraceView } from "./trace-view.tsx";
+import { capitalized } from "./words.ts";
 
 export interface CauseProps {
   readonly cause: ToldCause;
   readonly story: Story | null;
   readonly report: Report;
   readonly isFirst: boolean;
-  /** The cause that follows, for the line at the end of the first screen. */
+  /** The cause that follows, for the line at the end of this one. */
   readonly next: { readonly id: string; readonly headline: string } | null;
 }
 
+type Heading = "h2" | "h3";
+
+const COMMANDS: Readonly<Record<string, string>> = {
+  debug: "Debug it: the service stays up, with curl lines",
+  replay: "See it fail again, ten times from the same seed",
+  rerun: "See it fail again, from the same seed",
+};
+
 export function CauseSection({ cause, story, report, isFirst, next }: CauseProps): VNode {
   const { lead } = cause;
-  const Heading = isFirst ? "h1" : "h2";
+  const shown = shownFailure(cause);
+  const Title = isFirst ? "h1" : "h2";
+  const Heading = isFirst ? "h2" : "h3";
   return (
     <section class={isFirst ? "cause first" : "cause"} id={lead.id} aria-labelledby={`${lead.id}-says`}>
       <div class="head">
         <div>
-          <Heading id={`${lead.id}-says`}>{headlineOf(lead, story)}</Heading>
-          <Lead violation={lead} story={story} />
+          <Title id={`${lead.id}-says`}>{headlineOf(shown, story)}</Title>
+          <Lead violation={shown} story={story} />
         </div>
-        <Counts violation={lead} story={story} />
+        <Counts violation={shown} story={story} />
       </div>
-      {story !== null && (
-        <figure>
-          <RacePicture violation={lead} story={story} />
-          <NarrowPicture violation={lead} story={story} />
-          <RequestTable violation={lead} story={story} />
-        </figure>
-      )}
-      <Next cause={cause} story={story} isFirst={isFirst} />
+      <div class={shown.trace ? "explained" : "explained plain"}>
+        {shown.trace && (
+          <div>
+            <Heading>What happened</Heading>
+            <TraceView trace={shown.trace} />
+            <Logs trace={shown.trace} />
+          </div>
+        )}
+        <div class="beside">
+          <Recipe cause={cause} Heading={Heading} />
+          <Repair violation={shown} Heading={Heading} />
+          <Commands cause={cause} Heading={Heading} />
+        </div>
+      </div>
       <p class="rest">
         <span>
-          {`Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}.`}
+          {`Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}, such as ${lead.scenario}.`}
           {report.causes?.length === 1 && " Nothing else failed."}
         </span>
         {next !== null && (
@@ -54,42 +71,49 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
           </span>
         )}
       </p>
-      <Evidence violation={lead} story={story} />
+      <Evidence violation={shown} story={story} />
       <Consequences cause={cause} />
     </section>
   );
 }
 
-function Next({ cause: { lead }, story, isFirst }: Pick<CauseProps, "cause" | "story" | "isFirst">): VNode {
-  const Heading = isFirst ? "h2" : "h3";
-  const again = lead.replay === "" ? lead.repeat : lead.replay;
-  const commands = curlsOf(lead, story);
-  const replayId = `${lead.id}-replay`;
+function Recipe({ cause, Heading }: { cause: ToldCause; Heading: Heading }): VNode | null {
+  const lines = triggerLines(cause);
+  if (lines.length === 0) return null;
   return (
-    <div class="next">
-      <Repair violation={lead} story={story} Heading={Heading} />
-      <div>
-        <Heading>
-          {lead.replay === ""
-            ? "See it fail again, from the same seed"
-            : "See it fail again, ten times from the same seed"}{" "}
-          <button type="button" data-copy={replayId} hidden>
-            Copy
-          </button>
-        </Heading>
-        <pre class="code" id={replayId}>
-          {again}
-        </pre>
-        <p>
-          {lead.replay === "" ? "" : "Once repaired: “failed again in 0 of 10”. "}
-          {commands.length > 0 && (
-            <>
-              {story?.faults.length ? "The requests, without the fault: " : "Or send the requests yourself: "}
-              <a href={`#${lead.id}-curl`}>{counted(commands.length, "curl line")}</a>
-            </>
-          )}
-        </p>
-      </div>
+    <div>
+      <Heading>When it happens</Heading>
+      <dl class="recipe">
+        {lines.flatMap(([label, text]) => [
+          <dt key={`${label} ${text}`} class={label === "fails" ? "harm" : label === "is fine" ? "held" : "soft"}>
+            {capitalized(label)}
+          </dt>,
+          <dd key={text}>{text}</dd>,
+        ])}
+      </dl>
     </div>
+  );
+}
+
+function Commands({ cause, Heading }: { cause: ToldCause; Heading: Heading }): VNode {
+  const commands = commandLines(cause.lead, cause.target).filter(
+    ([label]) => label !== "rerun" || cause.lead.replay === "",
+  );
+  return (
+    <>
+      {commands.map(([label, command]) => (
+        <div key={label}>
+          <Heading>
+            {`${COMMANDS[label]} `}
+            <button type="button" data-copy={`${cause.lead.id}-${label}`} hidden>
+              Copy
+            </button>
+          </Heading>
+          <pre class="code" id={`${cause.lead.id}-${label}`}>
+            {command}
+          </pre>
+        </div>
+      ))}
+    </>
   );
 }

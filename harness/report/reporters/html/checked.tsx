@@ -22,10 +22,9 @@ const WORDS: Readonly<Record<Verdict, string>> = {
 export function Checked({ report }: { report: Report }): VNode {
   const { invariants, scenarios, notes } = report;
   const held = invariants.filter(({ verdict }) => verdict === "pass").length;
-  const open = invariants.filter(({ verdict }) => verdict === "skip" || verdict === "inconclusive").length;
   return (
     <section id="checked" aria-labelledby="checked-says">
-      <h2 id="checked-says">{`${held} invariants held, ${open} not checked`}</h2>
+      <h2 id="checked-says">{`What was checked: ${counted(held, "promise")} held`}</h2>
       {toldCauses(report).length > 0 && (
         <>
           <Summary report={report} />
@@ -47,8 +46,8 @@ export function Checked({ report }: { report: Report }): VNode {
         </details>
       )}
       <details>
-        <summary>{`All ${invariants.length} invariants`}</summary>
-        <Scrollable label="Invariants">
+        <summary>{`All ${invariants.length} promises that Idemproof knows`}</summary>
+        <Scrollable label="Promises">
           <table>
             <thead>
               <tr>

@@ -2,13 +2,11 @@
 
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
-import type { Story } from "../../story.ts";
+import type { Story, StoryEffect } from "../../story.ts";
 import { counted } from "../counted.ts";
 import { MarkShape } from "./marks.tsx";
 import { pluralOf } from "./nouns.ts";
-import { countedIn, nounOf } from "./picture-parts.ts";
 import { promisedFound } from "./promised-found.ts";
-import { shortened } from "./text-width.ts";
 
 /** A reader could not count more diamonds at a glance. */
 const MARKS_MAX = 5;
@@ -33,16 +31,20 @@ export function Counts({ violation, story }: { violation: ReportedViolation; sto
       </dd>
       <dd>
         <strong>{`${effects === story.effects ? story.effectCount : (route?.effects ?? effects.length)} ${pluralOf(thing)}`}</strong>
-        {namesOf(effects.map(({ name }) => name.slice(thing.length + 1)))}
       </dd>
     </dl>
   );
 }
 
-function namesOf(names: readonly string[]): string {
-  const [one, other] = [...names].sort((first, second) => first.localeCompare(second, "en", { numeric: true }));
-  if (names.length !== 2 || one === undefined || other === undefined) return "";
-  return `: ${shortened(one, 12)} and ${shortened(other, 12)}`;
+/** The effects that this violation is about: those at a provider, or those in the service's database. */
+function countedIn({ invariant }: ReportedViolation, { charges, effects }: Story): readonly StoryEffect[] {
+  const isCharged = /downstream|reexecution/.test(invariant) && charges !== null;
+  return (isCharged ? charges : effects) ?? [];
+}
+
+/** What one of these effects is called. */
+function nounOf(violation: ReportedViolation, story: Story): string {
+  return story.route?.noun ?? (countedIn(violation, story) === story.charges ? "charge" : story.thing);
 }
 
 function Words({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
@@ -70,12 +72,7 @@ function Diamonds({ count }: { count: number }): VNode {
   return (
     <svg viewBox={`-12 -12 ${28 * shown} 24`} width={23 * shown} height={20} aria-hidden="true">
       {Array.from({ length: shown }, (_, index) => (
-        <MarkShape
-          key={index}
-          mark={{ kind: index === 0 ? "effect" : "excess", at: null, verb: "", name: "" }}
-          x={28 * index}
-          y={0}
-        />
+        <MarkShape key={index} kind={index === 0 ? "effect" : "excess"} x={28 * index} y={0} />
       ))}
     </svg>
   );

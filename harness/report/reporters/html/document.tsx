@@ -22,7 +22,15 @@ export function documentOf(title: string, content: VNode, moreStyle = ""): strin
       </body>
     </html>
   );
-  return `<!doctype html>\n${renderToString(page)}\n`;
+  return `<!doctype html>\n${withCode(renderToString(page))}\n`;
+}
+
+/** An element whose text must stay as it is, a tag, or the text between tags. */
+const PARTS = /<(pre|code|style|script|svg|title)\b.*?<\/\1>|<(?:[^>"]|"[^"]*")*>|[^<]+/gs;
+
+/** Messages put names into backticks, as in a terminal. Their text is already escaped. */
+function withCode(html: string): string {
+  return html.replace(PARTS, (part) => (part.startsWith("<") ? part : part.replace(/`([^`\n]+)`/g, "<code>$1</code>")));
 }
 
 /** Only our own style and script are allowed, by their hashes. Nothing can be loaded or sent. */

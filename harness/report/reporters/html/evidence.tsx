@@ -1,18 +1,15 @@
-/** The evidence for a cause: statements, responses, database rows, and curl commands. */
+/** The evidence for a cause: whole requests and responses, and database rows. */
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { counted } from "../counted.ts";
 import { Exchanges } from "./exchanges.tsx";
 import { GroundTruthReading } from "./ground-truth.tsx";
-import { Statements } from "./statements.tsx";
 
 export function Evidence({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
-  const { id, scenario, requirement } = violation;
-  const commands = curlsOf(violation, story);
+  const commands = violation.trace?.curl ?? [];
   return (
     <>
-      {story !== null && story.steps.length > 0 && <Statements story={story} />}
       {story !== null && (
         <details>
           <summary>The requests, their responses, and the database</summary>
@@ -21,19 +18,14 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
         </details>
       )}
       {commands.length > 0 && (
-        <details id={`${id}-curl`}>
+        <details id={`${violation.id}-curl`}>
           <summary>{`The requests as ${counted(commands.length, "curl line")}`}</summary>
           <p class="soft">
-            Names that begin with <code>$</code> stand for the callers’ secrets. Found in {scenario}: {requirement}
+            Names that begin with <code>$</code> stand for the callers’ secrets. The run has used these keys.
           </p>
           <pre class="code">{commands.join("\n\n")}</pre>
         </details>
       )}
     </>
   );
-}
-
-/** One command for each request of the picture, so that sending them reproduces the failure. */
-export function curlsOf({ witnesses }: ReportedViolation, story: Story | null): readonly string[] {
-  return (story?.requests ?? witnesses).map(({ curl }) => curl);
 }

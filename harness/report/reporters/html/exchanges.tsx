@@ -2,17 +2,17 @@
 import type { VNode } from "preact";
 import type { Story, StoryRequest } from "../../story.ts";
 import { anchorOf } from "./anchor.ts";
-import { letterOf, responseDetail, responseText } from "./words.ts";
+import { responseDetail, responseText } from "./words.ts";
 
 export function Exchanges({ story: { requests } }: { story: Story }): VNode {
   const [first] = requests;
   return (
     <div class="two">
-      {requests.map((request, index) => {
+      {requests.map((request) => {
         const other = request === first ? requests[1] : first;
         return (
           <article key={request.id} id={anchorOf(request.id)}>
-            <h3>{`Request ${letterOf(index)}`}</h3>
+            <h3>{`Request ${request.label}`}</h3>
             <p class="soft">{`${request.id}${placeText(request)}`}</p>
             <pre class="code">{requestText(request)}</pre>
             <p class="soft">{responseDetail(request)}</p>

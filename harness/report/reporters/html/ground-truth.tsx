@@ -3,7 +3,6 @@ import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
 import type { Story, StoryEffect } from "../../story.ts";
 import { Scrollable } from "./scrollable.tsx";
-import { letterOf } from "./words.ts";
 
 const ROWS_MAX = 20;
 
@@ -74,6 +73,6 @@ function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffec
 }
 
 function toldBy(request: string | null, { requests }: Story): string {
-  const index = requests.findIndex(({ id }) => id === request);
-  return index < 0 ? "by no response above" : `by the response to ${letterOf(index)}`;
+  const label = requests.find(({ id }) => id === request)?.label;
+  return label === undefined ? "by no response above" : `by the response to ${label}`;
 }

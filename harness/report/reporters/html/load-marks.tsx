@@ -157,7 +157,7 @@ function HarmMarks({ report, frame: { x, top, right } }: MarksProps): VNode | nu
 export function HarmMark({ x, y }: { x: number; y: number }): VNode {
   return (
     <g transform={`translate(${Math.round(x)} ${Math.round(y)}) scale(0.7)`}>
-      <MarkShape mark={{ kind: "excess", at: null, verb: "", name: "" }} x={0} y={0} />
+      <MarkShape kind="excess" x={0} y={0} />
     </g>
   );
 }

@@ -8,7 +8,7 @@ import { counted } from "../counted.ts";
 import { callEnding } from "./call-words.ts";
 import { pluralOf } from "./nouns.ts";
 import { nameOf, senderOf } from "./sender.tsx";
-import { capitalized, durationText, letterOf, responseText } from "./words.ts";
+import { capitalized, durationText, responseText } from "./words.ts";
 
 /** The sentence after the requests. Null: use the message of the violation. */
 type Ending = ((violation: ReportedViolation, story: Story) => string | null) | null;
@@ -61,14 +61,14 @@ export function narrativeOf(violation: ReportedViolation, story: Story): Compone
   const ending = ENDINGS[violation.invariant as InvariantId]?.(violation, story);
   const [first, ...others] = story.requests;
   if (!ending || first === undefined) return null;
-  const later = others.map((one, index) => {
+  const later = others.map((one) => {
     const when = durationText(one.invokedAt - first.invokedAt);
-    return `${letterOf(index + 1)} came ${when} after A with ${differenceOf(first, one, story)}, and got ${responseText(one)}. `;
+    return `${one.label} came ${when} after ${first.label} with ${differenceOf(first, one, story)}, and got ${responseText(one)}. `;
   });
   return (
     <>
       {senderOf(first, story)} {first.isInvalid && "invalid "}
-      {nameOf(first)} (A) got {responseText(first)}. {later.join("")}
+      {nameOf(first)} ({first.label}) got {responseText(first)}. {later.join("")}
       <strong>{ending}</strong>.
     </>
   );

@@ -36,7 +36,9 @@ function special(
     case "distinct-keys-stay-distinct":
       return { promised: "a separate response for each key", found: responseText(last) };
     case "no-replay-across-mismatch":
-      return harm === undefined ? null : { promised: "a refusal", found: `${responseText(last)}, the response to A` };
+      return harm === undefined
+        ? null
+        : { promised: "a refusal", found: `${responseText(last)}, the response to ${first.label}` };
     case "no-blind-reexecution":
       return { promised: "a status query before the second call", found: "a second call without a query" };
     case "one-downstream-operation":
@@ -55,7 +57,7 @@ function special(
           found: `only ${second.answer.bytes} bytes`,
         };
       }
-      return { promised: "the response to A again", found: "a different response" };
+      return { promised: `the response to ${first.label} again`, found: "a different response" };
     }
     default:
       return null;
@@ -72,7 +74,7 @@ function fromFigures({ kind, count, durationMs, expected }: ReportedViolation, t
   const shown = noun === "effect" ? thing : noun;
   return {
     promised: `${found > due && due > 0 ? "at most " : ""}${countedText(due, shown)}`,
-    found: `${countedText(found, shown)} ${noun === "charge" ? "at the processor" : "in the database"}`,
+    found: `${countedText(found, shown)} ${noun === "charge" ? "at the provider" : "in the database"}`,
   };
 }
 

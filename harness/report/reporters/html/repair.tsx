@@ -1,18 +1,15 @@
 /** The repair of a cause with the facts that support it, or the statement that the history proves none. */
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../report.ts";
-import type { Story } from "../../story.ts";
 import { NO_DIAGNOSIS } from "../advice-lines.ts";
-import { capitalized, withLetters } from "./words.ts";
 
 interface RepairProps {
   readonly violation: ReportedViolation;
-  readonly story: Story | null;
   readonly Heading: "h2" | "h3";
 }
 
-export function Repair({ violation: { advice, permit, faults = [] }, story, Heading }: RepairProps): VNode {
-  const facts = advice?.facts.map((fact) => withLetters(fact, story).replace(/^request/, capitalized));
+export function Repair({ violation: { advice, permit }, Heading }: RepairProps): VNode {
+  const facts = advice?.facts;
   return (
     <div>
       <Heading>{advice === undefined ? "No diagnosis" : `Repair: ${advice.title}`}</Heading>
@@ -23,7 +20,6 @@ export function Repair({ violation: { advice, permit, faults = [] }, story, Head
           <strong>Evidence:</strong> {facts.join(" ")}
         </p>
       )}
-      {advice === undefined && faults.length > 0 && <p>{`Injected: ${faults.join("; ")}.`}</p>}
       {permit !== undefined && (
         <p>
           If your API means this, permit it in the target file: <code>{permit}</code>

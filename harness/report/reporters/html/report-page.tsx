@@ -1,6 +1,7 @@
 /** The whole report as one HTML file. It works without a network and without scripts. */
 import type { Report } from "../../report.ts";
 import type { Story } from "../../story.ts";
+import { shownFailure } from "../shown-failure.ts";
 import { toldCauses } from "../told-causes.ts";
 import { CauseSection } from "./cause-section.tsx";
 import { Checked } from "./checked.tsx";
@@ -34,7 +35,7 @@ interface PageProps {
 function pageOf({ report, stories }: PageProps): string {
   const causes = toldCauses(report).map((cause) => {
     const story = stories.find(({ violation }) => violation === cause.lead.id) ?? null;
-    return { cause, story, headline: headlineOf(cause.lead, story) };
+    return { cause, story, headline: headlineOf(shownFailure(cause), story) };
   });
   const title = causes[0]?.headline ?? report.verdict;
   return documentOf(

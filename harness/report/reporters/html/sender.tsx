@@ -9,5 +9,5 @@ export function nameOf({ method, path }: StoryRequest): VNode {
 
 /** Targets without callers, such as receivers of webhooks, get a general name for the sender. */
 export function senderOf({ caller }: StoryRequest, { isMessage }: Story): string {
-  return isMessage || caller === "anyone" ? "The sender’s" : `${capitalized(caller)}’s`;
+  return isMessage ? "The sender’s" : caller === "anyone" ? "The client’s" : `${capitalized(caller)}’s`;
 }

@@ -62,7 +62,6 @@ section > h2 + p { color: var(--soft); max-width: 110ch; margin-top: 2px; }
 .count svg { display: block; }
 .count.plain { grid-template-columns: auto minmax(0, 1fr); }
 .count.plain dd { white-space: normal; overflow-wrap: anywhere; }
-.work.unanswered { stroke-dasharray: 5 4; }
 .missing { fill: var(--bg); stroke: var(--harm); stroke-width: 1.5; stroke-dasharray: 3 2; }
 /* The picture. */
 figure { margin-top: 24px; position: relative; }
@@ -83,9 +82,44 @@ figure { margin-top: 24px; position: relative; }
 .bolt { fill: var(--fault); }
 .broken { fill: none; stroke: var(--fault); stroke-width: 1.5; }
 .pic .halo { paint-order: stroke; stroke: var(--bg); stroke-width: 16px; stroke-linejoin: round; }
-.narrow { display: none; }
-figure .true { display: none; }
 .pic code { font: inherit; }
+/* The trace, beside its recipe and its repair. */
+.explained { display: grid; grid-template-columns: minmax(0, 1.9fr) minmax(0, 1fr); gap: 24px 40px; margin-top: 20px; align-items: start; }
+.explained.plain { grid-template-columns: minmax(0, 760px); }
+.explained h2, .explained h3 { font-size: 14px; line-height: 20px; letter-spacing: 0; margin-bottom: 6px; display: flex; justify-content: space-between; gap: 12px; }
+.explained figure { margin-top: 0; }
+.explained figcaption { margin-top: 8px; font-size: 13px; }
+.beside { display: grid; grid-template-columns: minmax(0, 1fr); gap: 18px; }
+.beside p { color: var(--soft); margin-top: 6px; }
+.recipe { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: 4px 12px; }
+.recipe dt { font-weight: 560; white-space: nowrap; }
+.trace { border-block: 1px solid var(--line); padding-block: 4px; }
+.trace details { margin-top: 0; }
+.trace summary { width: auto; list-style: none; }
+.trace summary .what { text-decoration: underline dotted; }
+.row { display: grid; grid-template-columns: 28px auto 68px minmax(0, 1fr) 56px; column-gap: 8px; }
+.row > :not(.bars) { padding-block: 1px; }
+.number, .time { color: var(--soft); font-size: 12px; text-align: end; font-variant-numeric: tabular-nums; }
+.by { font-weight: 620; font-size: 13px; overflow-wrap: anywhere; }
+.what { overflow-wrap: anywhere; }
+.what .text { font: 12.5px/20px var(--mono); }
+.statement-row .what, .call-row .what, .missing-row .what, summary .what { padding-inline-start: 16px; }
+.request-row .text, .response-row .text, .call-row .text { font-weight: 650; }
+.result, .remark { color: var(--soft); font-size: 13px; }
+.why, .remark { display: block; }
+.why { color: var(--harm); font-weight: 620; }
+.marked { background: var(--harm-tint); }
+.missing-row { outline: 1px dashed var(--harm); outline-offset: -1px; }
+.fault-row { background: var(--fault-tint); color: var(--fault); }
+.fault-row .text { font: inherit; }
+.bars { display: flex; gap: 4px; }
+.bars i { position: relative; width: 11px; }
+.bars .begins::before, .bars .runs::before, .bars .ends::before { content: ""; position: absolute; inset: 0; background: var(--work-tint); border: solid var(--work); border-width: 0 1px; }
+.bars .begins::before { top: 4px; border-top-width: 1px; border-radius: 6px 6px 0 0; }
+.bars .ends::before { height: 18px; border-bottom-width: 1px; border-radius: 0 0 6px 6px; }
+.bars .acts::after { content: ""; position: absolute; top: 8px; left: 3px; width: 5px; height: 5px; border-radius: 50%; background: var(--work); }
+.marked .acts::after { top: 6px; left: 1px; width: 9px; height: 9px; background: var(--harm); }
+.log { margin-top: 6px; }
 /* What to do next. */
 .next { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1.3fr); gap: 24px 40px; margin-top: 24px; }
 .next table { margin-top: 4px; }
@@ -99,10 +133,8 @@ caption { text-align: start; color: var(--soft); font-size: 12px; padding-top: 1
 td.n, th.n { text-align: end; }
 .nowrap { white-space: nowrap; }
 td.fail { color: var(--harm); }
-.steps { table-layout: fixed; }
-.steps th.n { width: 44px; }
-.steps td { overflow-wrap: anywhere; }
 .after { margin-top: 14px; }
+#checked > div { margin-top: 20px; }
 .lead { font-size: 16px; line-height: 24px; color: var(--soft); margin-top: 6px; }
 .reasons { margin-top: 16px; padding: 10px 14px; background: var(--fault-tint); border-radius: 4px; }
 .facts { margin-top: 8px; }
@@ -121,14 +153,14 @@ th, td { text-align: start; vertical-align: baseline; padding: 7px 20px 7px 0; b
 thead th { color: var(--soft); font-size: 12px; line-height: 16px; border-bottom-color: var(--edge); }
 td:last-child, th:last-child { padding-inline-end: 0; }
 .wide { overflow-x: auto; margin-top: 14px; }
-.wide table:not(.small, .steps) { min-width: 660px; }
+.wide table:not(.small) { min-width: 660px; }
 tr:target, article:target, li:target { background: var(--work-tint); }
 mark { background: none; color: inherit; font-weight: 650; text-decoration: underline 2px var(--harm); text-underline-offset: 3px; }
 details { margin-top: 14px; }
 summary { cursor: pointer; color: var(--soft); width: fit-content; }
 summary:hover { color: var(--ink); }
 details[open] > summary { color: var(--ink); }
-/* Statements, side by side. */
+/* Requests, side by side. */
 .two { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 24px 40px; margin-top: 16px; }
 .two pre { margin-top: 6px; }
 footer { color: var(--soft); padding-block: 20px 48px; border-top: 1px solid var(--line); }
@@ -136,8 +168,7 @@ footer dl { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: 2px 
 footer dd { overflow-wrap: anywhere; }
 [hidden] { display: none !important; }
 @media (max-width: 1040px) {
-.wide-pic { display: none !important; }
-.narrow { display: block; max-width: 460px; }
+.explained { grid-template-columns: minmax(0, 1fr); }
 .next { grid-template-columns: minmax(0, 1fr); }
 .head { grid-template-columns: minmax(0, 1fr); }
 }
@@ -149,6 +180,8 @@ h1 { font-size: 25px; line-height: 30px; }
 .head p { font-size: 15px; line-height: 22px; }
 .head { gap: 10px; }
 .two { grid-template-columns: minmax(0, 1fr); }
+.row { grid-template-columns: 20px auto 44px minmax(0, 1fr); column-gap: 6px; }
+.time { display: none; }
 }
 @media (prefers-reduced-motion: no-preference) { html { scroll-behavior: smooth; } }
 @media (forced-colors: active) {
@@ -163,7 +196,7 @@ body { font-size: 9.5pt; line-height: 13pt; }
 button, summary { display: none; }
 details::details-content { content-visibility: visible; block-size: auto; }
 main > section { break-inside: auto; padding-block: 16pt; }
-figure, .next > div, tr, pre { break-inside: avoid; }
+.row, .next > div, tr, pre { break-inside: avoid; }
 h2 { break-after: avoid; }
 }
 `;

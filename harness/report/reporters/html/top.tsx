@@ -34,8 +34,7 @@ export function Top({ report }: { report: Report }): VNode {
           {first && (
             <a href={`#${first.lead.id}`}>{counted(causes.length, first.isKnown ? "known problem" : "problem")}</a>
           )}
-          <a href="#checked">{`${count("pass")} of ${counted(invariants.length, "promise")} held`}</a>
-          <a href="#checked">{`${count("skip") + count("inconclusive")} not checked`}</a>
+          <a href="#checked">{`${counted(count("pass"), "promise")} held`}</a>
         </nav>
       </div>
     </header>

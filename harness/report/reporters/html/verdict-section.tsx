@@ -12,6 +12,7 @@ import { Questions, Summary } from "./summary.tsx";
 export function VerdictSection({ report }: { report: Report }): VNode {
   const { reasons, orders = [] } = report;
   const ran = orders.filter((one) => one.played > 0);
+  const titleOf = (id: string): string => report.scenarios.find((one) => one.id === id)?.title ?? id;
   return (
     <section class="first" aria-labelledby="says">
       <h1 id="says">{headlineOf(report)}</h1>
@@ -28,10 +29,14 @@ export function VerdictSection({ report }: { report: Report }): VNode {
         <div>
           <h2>What this run proves</h2>
           <Summary report={report} />
-          <Facts facts={[...provedBy(report), ...ran.map((one) => scenariosRunText(one))]} />
+          <Facts
+            facts={[...provedBy(report), ...ran.map((one) => `${titleOf(one.scenario)}. ${scenariosRunText(one)}`)]}
+          />
+        </div>
+        <div>
+          <Coverage report={report} />
           <Remarks report={report} />
         </div>
-        <Coverage report={report} />
       </div>
     </section>
   );
@@ -54,7 +59,7 @@ function leadOf({ verdict, invariants, attempts, scenarios }: Report): string {
   const held = invariants.filter((one) => one.verdict === "pass").length;
   const ran = scenarios.filter((one) => one.verdict !== "skip").length;
   const found = verdict === "pass" ? "No request broke a promise" : "No violation was found";
-  return `${found}: ${held} of ${invariants.length} invariants held in ${counted(attempts, "request")} of ${counted(ran, "scenario")}.`;
+  return `${found}: ${counted(held, "promise")} held in ${counted(attempts, "request")} of ${counted(ran, "scenario")}.`;
 }
 
 function provedBy(report: Report): readonly string[] {

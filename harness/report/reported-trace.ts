@@ -1,0 +1,37 @@
+/** The trace of a failure as a report has it: what happened, step by step, in words that every format only lays out. */
+import { z } from "zod";
+
+const row = z.strictObject({
+  /** `missing`: a step of a clean request that did not happen here. */
+  kind: z.enum(["request", "response", "statement", "call", "fault", "missing"]),
+  /** A request such as `A2`, several that cannot be told apart, or a process. Empty for a fault, and if it is unknown. */
+  by: z.string(),
+  /** Since the first request. Left out if it is unknown. */
+  atMs: z.number().optional(),
+  text: z.string(),
+  result: z.string().optional(),
+  /** Why this step is wrong. */
+  mark: z.string().optional(),
+  /** Further facts, such as how a call differs from an earlier one. */
+  notes: z.array(z.string()).optional(),
+  /** A reader of a long trace can skip it. */
+  isFolded: z.literal(true).optional(),
+});
+
+export const reportedTrace = z.strictObject({
+  /** The short name of each attempt and marker, by its id. Requests of one operation share a letter: A1, A2. */
+  labels: z.record(z.string(), z.string()),
+  /** In their order in time. Texts refer to a row by its place in this list, from 1. */
+  rows: z.array(row),
+  /** What the trace leaves out. */
+  omissions: z.array(z.string()),
+  /** The requests as commands. Left out if the service ended with the run. */
+  curl: z.array(z.string()).optional(),
+  /** What the processes logged meanwhile. `file` is in the folder of the run. */
+  logs: z.array(
+    z.strictObject({ process: z.string(), lines: z.array(z.string()), omitted: z.int(), file: z.string() }),
+  ),
+});
+
+export type ReportedTrace = z.output<typeof reportedTrace>;
+export type TraceRow = z.output<typeof row>;

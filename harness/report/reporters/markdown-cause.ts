@@ -1,0 +1,37 @@
+/** One cause of a failure in Markdown. */
+import { adviceLines, triggerLines } from "./advice-lines.ts";
+import { storyLines } from "./failure-text.ts";
+import { cell } from "./markdown-cell.ts";
+import { commandLines, type Line, shownFailure } from "./shown-failure.ts";
+import type { ToldCause } from "./told-causes.ts";
+
+export function causeMarkdown(cause: ToldCause): readonly string[] {
+  const { lead, target } = cause;
+  const shown = shownFailure(cause);
+  const facts: readonly Line[] = [
+    ["expected", shown.expected],
+    ["actual", shown.actual],
+    ...triggerLines(cause),
+    ...adviceLines(shown),
+  ];
+  return [
+    `- \`${lead.id}\` **${cell(shown.message)}** (in \`${lead.scenario}\`: ${cell(lead.requirement)})`,
+    ...facts.map(([label, text]) => `  - ${label}: ${cell(text)}`),
+    `  - page: \`report.html#${lead.id}\``,
+    "",
+    ...block("text", storyLines(shown)),
+    ...block(
+      "sh",
+      commandLines(lead, target).flatMap(([label, command]) => [`# ${label}`, command]),
+    ),
+  ];
+}
+
+/** The fence is longer than any run of backticks in the text, which may come from the service. */
+function block(language: string, given: readonly string[]): readonly string[] {
+  if (given.length === 0) return [];
+  const runs = given.flatMap((line) => line.match(/`+/g) ?? []).map(({ length }) => length);
+  const fence = "`".repeat(Math.max(2, ...runs) + 1);
+  const lines = [`${fence}${language}`, ...given.flatMap((line) => line.split("\n")), fence];
+  return [...lines.map((line) => `  ${line}`.trimEnd()), ""];
+}

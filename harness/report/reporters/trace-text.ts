@@ -1,0 +1,94 @@
+/** A trace as lines of text, for the terminal, Markdown, and JUnit. */
+import { shortStatement } from "../../core/short-statement.ts";
+import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
+import { counted } from "./counted.ts";
+
+export interface NumberedRow extends TraceRow {
+  /** From 1. Other rows refer to it. */
+  readonly number: number;
+}
+
+export interface Paint {
+  readonly mark: (text: string) => string;
+  readonly fault: (text: string) => string;
+  readonly dim: (text: string) => string;
+}
+
+const PLAIN: Paint = { mark: String, fault: String, dim: String };
+const STATEMENT_CHARACTERS = 100;
+/** The reader must be able to find a marked statement in the code. */
+const MARKED_CHARACTERS = 200;
+const LOG_LINES_MAX = 8;
+const LOG_CHARACTERS_MAX = 160;
+
+const ARROWS: Readonly<Record<TraceRow["kind"], string>> = {
+  request: "→ ",
+  response: "← ",
+  statement: "    ",
+  call: "    ",
+  fault: "",
+  missing: "    ",
+};
+
+/** Each row that stays, and each run of folded rows as one list. */
+export function rowGroups({ rows }: ReportedTrace): readonly (NumberedRow | NumberedRow[])[] {
+  const groups: (NumberedRow | NumberedRow[])[] = [];
+  for (const [index, row] of rows.entries()) {
+    const [last, numbered] = [groups.at(-1), { ...row, number: index + 1 }];
+    if (!row.isFolded) groups.push(numbered);
+    else if (Array.isArray(last)) last.push(numbered);
+    else groups.push([numbered]);
+  }
+  return groups;
+}
+
+/** What a row shows in the column of its maker. */
+export function makerOf({ kind, by }: TraceRow): string {
+  return kind === "fault" || kind === "missing" ? kind : by;
+}
+
+export function foldText(rows: readonly NumberedRow[]): string {
+  return `${counted(rows.length, "more statement")}`;
+}
+
+export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN): readonly string[] {
+  const digits = String(trace.rows.length).length;
+  const width = Math.max(...trace.rows.map((row) => makerOf(row).length));
+  const indent = " ".repeat(2 + digits + 2 + width + 1);
+  const lines = rowGroups(trace).flatMap((row) => {
+    if (Array.isArray(row)) return paint.dim(`${indent}    … ${foldText(row)}`);
+    const line = `${row.mark ? "✗" : " "} ${String(row.number).padStart(digits)}  ${makerOf(row).padEnd(width)} ${rowText(row)}`;
+    return [
+      row.mark ? paint.mark(line) : row.kind === "fault" ? paint.fault(line) : line,
+      ...(row.mark ? [paint.mark(`${indent}      ^ ${row.mark}`)] : []),
+      ...(row.notes ?? []).map((note) => `${indent}        ${note}`),
+    ];
+  });
+  return [...lines, ...trace.omissions.map((omission) => paint.dim(`  ${omission}`))];
+}
+
+function rowText({ kind, text, result, mark, notes }: TraceRow): string {
+  const isSql = kind === "statement" || kind === "missing";
+  const shown = isSql ? shortStatement(text, mark || notes ? MARKED_CHARACTERS : STATEMENT_CHARACTERS) : text;
+  const after =
+    result === undefined
+      ? ""
+      : kind === "request"
+        ? `  (${result})`
+        : kind === "response"
+          ? ` ${result}`
+          : `  → ${result}`;
+  return `${ARROWS[kind]}${shown}${after}`;
+}
+
+/** The ends of a long log: an error is at one of them. */
+export function logLines({ logs }: ReportedTrace): readonly string[] {
+  return logs.flatMap(({ process, lines, omitted, file }) => {
+    const isLong = lines.length > LOG_LINES_MAX;
+    const shown = isLong ? [...lines.slice(0, LOG_LINES_MAX / 2), "…", ...lines.slice(-LOG_LINES_MAX / 2)] : lines;
+    return [
+      `${process} logged${isLong || omitted > 0 ? ` (more in ${file})` : ""}:`,
+      ...shown.map((line) => `  ${line.length > LOG_CHARACTERS_MAX ? `${line.slice(0, LOG_CHARACTERS_MAX)}…` : line}`),
+    ];
+  });
+}

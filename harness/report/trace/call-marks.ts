@@ -1,0 +1,89 @@
+/** Marks the call that a violation is about, and says how each repeated call differs from the first. */
+import { grouped } from "../../core/grouped.ts";
+import { findingOf } from "../../judge/evidence/call-findings.ts";
+import type { TracedCall } from "../../model/run/trace.ts";
+import type { Case } from "./case.ts";
+import { isCall, isWrite, mark, note, placeOf, type Remark } from "./timeline.ts";
+
+const FIELDS_MAX = 5;
+
+export function wrongCalls({ own, deeds, violation, history }: Case): readonly Remark[] {
+  const isAbout = ({ route, dependency }: TracedCall): boolean =>
+    violation.call === undefined || (violation.call.route === route && violation.call.dependency === dependency);
+  const routes = [...grouped(own.filter(isCall).filter(isWrite), placeOf).values()];
+  const allowed =
+    findingOf(history, { ...(violation.call && { call: violation.call }), attempts: violation.attempts })?.allowed ?? 1;
+  const others = deeds.filter(isCall).flatMap((deed) => (own.includes(deed) ? [] : deed.step));
+  const marks = routes
+    .map((all) => all.map(({ step }) => step))
+    .flatMap((calls) => (calls.every(isAbout) ? (markOf(calls, allowed, others, violation.kind) ?? []) : []));
+  return marks.slice(0, 1);
+}
+
+function markOf(
+  calls: readonly TracedCall[],
+  allowed: number,
+  others: readonly TracedCall[],
+  kind = "",
+): Remark | null {
+  const [first, ...later] = calls;
+  if (first === undefined) return null;
+  const effects = calls.filter(({ result }) => result === "executed");
+  const [earlier, extra] = [effects[0], effects[allowed]];
+  if (earlier !== undefined && extra !== undefined) {
+    const what =
+      allowed === 1 ? `a second ${extra.noun === "call" ? "effect" : extra.noun}` : `one ${extra.noun} too many`;
+    return mark(extra, (stepOf) => `${what}: ${stepOf(earlier)} made the first`);
+  }
+  if (kind === "shared-provider-key") {
+    const other = others.find(({ key }) => key !== null && key === first.key);
+    return mark(first, (stepOf) => `another operation uses this key too${other ? `, in ${stepOf(other)}` : ""}`);
+  }
+  const refused = later.find(({ result }) => result === "mismatch");
+  if (refused !== undefined) return mark(refused, () => "the key of an earlier call, with another payload");
+  const rekeyed = later.slice(allowed - 1).find(({ key }) => key !== first.key);
+  if (rekeyed !== undefined && kind === "changed-provider-key")
+    return mark(rekeyed, (stepOf) => `it repeats ${stepOf(first)} under another key`);
+  if (kind === "missing-provider-key" && first.key === null)
+    return mark(first, () => "the call has no idempotency key");
+  const again = later[allowed - 1];
+  return again === undefined ? null : mark(again, (stepOf) => `it repeats the call of ${stepOf(first)}`);
+}
+
+export function callDifferences({ own }: Case): readonly Remark[] {
+  return [...grouped(own.filter(isCall).filter(isWrite), placeOf).values()].flatMap(([{ step: first }, ...later]) =>
+    later.flatMap(({ step }) => {
+      const fields = changedFields(first, step);
+      const more = fields.length - FIELDS_MAX;
+      return [
+        note(
+          step,
+          (stepOf) => `compared with ${stepOf(first)}: ${keyWords(first, step)}${payloadWords(first, step, fields)}`,
+        ),
+        ...fields.slice(0, FIELDS_MAX).map((field) => note(step, () => field)),
+        ...(more > 0 ? [note(step, () => `and ${more} more`)] : []),
+      ];
+    }),
+  );
+}
+
+function keyWords({ key: before }: TracedCall, { key }: TracedCall): string {
+  if (before === key) return key === null ? "neither has an idempotency key" : "the same key";
+  return "another key";
+}
+
+function payloadWords(first: TracedCall, { digest }: TracedCall, fields: readonly string[]): string {
+  if (digest === undefined) return "";
+  if (digest === first.digest) return ", the same payload";
+  return fields.some((field) => !field.startsWith("key: ")) ? ", another payload" : ", another account or payload";
+}
+
+function changedFields(first: TracedCall, second: TracedCall): readonly string[] {
+  const [before = {}, after = {}] = [first.payload, second.payload];
+  const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
+  const pairs = [
+    ["key", first.key ?? undefined, second.key ?? undefined],
+    ...names.map((name) => [name, before[name], after[name]]),
+  ];
+  return pairs.flatMap(([name, from, to]) => (from === to ? [] : `${name}: ${from ?? "(none)"} → ${to ?? "(none)"}`));
+}

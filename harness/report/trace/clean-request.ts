@@ -1,0 +1,35 @@
+/** What one plain request does when nothing disturbs it. A failure's trace is compared with it. */
+import { isSuccess } from "../../judge/evidence/responses.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { TracedStep } from "../../model/run/trace.ts";
+import { deedsOf } from "./deeds.ts";
+import { belongsTo, type Deed } from "./timeline.ts";
+
+/** Null: no trial has such a request. */
+export function cleanDeedsOf(trials: readonly History[], endpoint: string): readonly Deed[] | null {
+  const calm = trials
+    .filter(({ trace, faults }) => trace !== undefined && !trace.isCut && faults.length === 0)
+    .sort((one, other) => one.attemptCount - other.attemptCount);
+  for (const trial of calm) {
+    const [first, second] = trial.attempts;
+    if (first === undefined || first.attempt.endpoint !== endpoint || !isClean(trial, first, second)) continue;
+    const deeds = deedsOf(trial, trial.trace?.steps ?? [], trial.attempts);
+    return deeds.filter((deed) => deed.step.at >= first.invokedAt && belongsTo(deed, [first]));
+  }
+  return null;
+}
+
+function isClean(trial: History, first: Recorded, second: Recorded | undefined): boolean {
+  const { payload, condition, key, malformed } = first.attempt;
+  const isPlain = payload.kind === "original" && condition === null && key !== null && malformed === null;
+  return isPlain && isSuccess(trial, first) && (second?.invokedAt ?? Infinity) > first.completedAt;
+}
+
+/** Says whether a clean request makes such a step only after its response. */
+export function latenessIn(clean: readonly Deed[] | null): (step: TracedStep) => boolean {
+  const textOf = (step: TracedStep): string => (step.type === "call" ? step.route : "text" in step ? step.text : "");
+  const textsOf = (isOwn: boolean) =>
+    new Set(clean?.filter(({ makers }) => makers.length > 0 === isOwn).map(({ step }) => textOf(step)));
+  const [own, late] = [textsOf(true), textsOf(false)];
+  return (step) => late.has(textOf(step)) && !own.has(textOf(step));
+}

@@ -1,0 +1,72 @@
+/** Chooses the requests, steps, and faults that a trace shows, and puts them in their order. */
+import type { FaultWindow, Recorded } from "../../model/run/history.ts";
+import { describe } from "../../model/target/operation.ts";
+import { faultsAround } from "../advice/faults.ts";
+import type { Case } from "./case.ts";
+import { type Deed, type Entry, isChange, isLasting, isStatement, isWrite, type Subject } from "./timeline.ts";
+
+/** Beyond this, requests that add nothing are only counted. */
+const REQUESTS_MAX = 5;
+const FAULTS_MAX = 6;
+/** They hit one moment, so their end says nothing. */
+const MOMENTARY = new Set(["throw", "processor", "write-refused", "sessions-ended", "lost-holder", "store-evicts"]);
+
+/** `subjects`: what the remarks are about, or refer to. */
+export function shownRequests(
+  { requests, witnesses, deeds }: Case,
+  subjects: ReadonlySet<Subject>,
+): readonly Recorded[] {
+  if (requests.length <= REQUESTS_MAX) return requests;
+  const telling = deeds.filter((deed) => subjects.has(deed.step) || (isLasting(deed) && deed.makers.length === 1));
+  const makers = telling.flatMap((deed) => deed.makers.slice(0, 2)).slice(0, 2 * REQUESTS_MAX);
+  const kinds = new Set<string>();
+  return requests.filter((one) => {
+    const kind = `${one.attempt.operation} ${describe(one.outcome)}`;
+    const isNew = !kinds.has(kind) && kinds.size < REQUESTS_MAX;
+    kinds.add(kind);
+    return isNew || witnesses.includes(one) || subjects.has(one) || makers.includes(one);
+  });
+}
+
+export function entriesOf(found: Case, shown: readonly Recorded[], missing: readonly Deed[]): readonly Entry[] {
+  const { history, victims } = found;
+  const deeds = found.deeds.filter((deed) => isShown(deed, shown));
+  const faults = (history.trace === undefined ? faultsAround(history, shown) : history.faults).slice(0, FAULTS_MAX);
+  const events: Entry[] = [
+    ...faults.map((fault): Entry => ({ type: "fault", at: fault.from, fault })),
+    ...shown.map((request): Entry => ({ type: "request", at: request.invokedAt, request })),
+    ...deeds.map((deed): Entry => ({ type: "deed", at: deed.step.at, deed })),
+    ...shown.map((request): Entry => ({ type: "response", at: request.completedAt, request })),
+  ];
+  const ends = faults.flatMap((fault): Entry[] =>
+    endMatters(fault, events) ? [{ type: "healed", at: fault.until, fault }] : [],
+  );
+  const timed = [...events, ...ends].sort((one, other) => (one.at === other.at ? 0 : one.at - other.at));
+  // A missing step has no time. It stands after the last step of its operation.
+  const last = timed.findLastIndex((one) =>
+    one.type === "deed" ? found.own.includes(one.deed) : "request" in one && victims.includes(one.request),
+  );
+  const absent = missing.map((deed): Entry => ({ type: "missing", at: Infinity, deed }));
+  return timed.toSpliced(last + 1, 0, ...absent).filter((one, index, all) => !isImplied(one, all[index - 1]));
+}
+
+/** Outside of the requests, a read that names none of them is a probe, or another job. */
+function isShown(deed: Deed, shown: readonly Recorded[]): boolean {
+  const { step, makers, names } = deed;
+  if (makers.length > 0) return makers.some((maker) => shown.includes(maker));
+  if (step.at < (shown[0]?.invokedAt ?? 0)) return false;
+  if (names.length > 0) return shown.some(({ attempt }) => names.includes(attempt.id));
+  return step.type === "call" || (isWrite(deed) && isChange(deed));
+}
+
+function endMatters({ fault, from, until }: FaultWindow, events: readonly Entry[]): boolean {
+  const isFelt = events.some(({ at, type }) => type !== "fault" && at > from && at < until);
+  return !MOMENTARY.has(fault) && isFelt && events.some(({ at }) => at > until && at < Infinity);
+}
+
+/** The automatic commit of a write needs no row if nothing came between them. */
+function isImplied(entry: Entry, before: Entry | undefined): boolean {
+  if (entry.type !== "deed" || before?.type !== "deed" || !isStatement(entry.deed)) return false;
+  const { step } = entry.deed;
+  return step.isAutocommit === true && entry.deed.fate === "committed" && before.deed.end === step;
+}

@@ -1,0 +1,50 @@
+/** Short names for requests. Those of one operation share a letter, and are numbered if there are several: A1, A2, B. */
+import { grouped } from "../../core/grouped.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { ReportedViolation } from "../report.ts";
+
+/** By the name of the operation in the run. */
+export type Letters = Readonly<Record<string, string>>;
+
+export interface Cast {
+  /** In order of invocation. */
+  readonly requests: readonly Recorded[];
+  /** Those that prove the violation. */
+  readonly witnesses: readonly Recorded[];
+  /** The requests of the operation that suffered. */
+  readonly victims: readonly Recorded[];
+  readonly labelOf: (request: Recorded) => string;
+  readonly letterOf: (request: Recorded) => string;
+}
+
+/** `letters`: those of a recipe. Without them, the requests are those of the witnesses' operations and markers. */
+export function castOf(history: History, violation: ReportedViolation, letters?: Letters): Cast {
+  const ids = new Set(violation.witnesses.map(({ id }) => id));
+  const witnesses = history.attempts.filter(({ attempt }) => ids.has(attempt.id));
+  const isRelated = ({ attempt }: Recorded): boolean =>
+    witnesses.some((one) => one.attempt.operation === attempt.operation || one.attempt.reference === attempt.reference);
+  const requests = history.attempts.filter((one) => letters?.[one.attempt.operation] !== undefined || isRelated(one));
+  const operations = grouped(requests, ({ attempt }) => attempt.operation);
+  const chosen = new Map(Object.entries(letters ?? {}));
+  for (const operation of operations.keys()) if (!chosen.has(operation)) chosen.set(operation, freeLetter(chosen));
+  const letterOf = ({ attempt }: Recorded): string => chosen.get(attempt.operation) ?? "?";
+  const sharing = grouped(requests, letterOf);
+  const named = requests.findLast(({ attempt }) => violation.attempts.includes(attempt.id)) ?? witnesses.at(-1);
+  return {
+    requests,
+    witnesses,
+    victims: requests.filter(
+      ({ attempt }) => attempt.operation === named?.attempt.operation || attempt.reference === named?.attempt.reference,
+    ),
+    letterOf,
+    labelOf(request) {
+      const same = sharing.get(letterOf(request)) ?? [request];
+      return same.length === 1 ? letterOf(request) : `${letterOf(request)}${same.indexOf(request) + 1}`;
+    },
+  };
+}
+
+function freeLetter(chosen: ReadonlyMap<string, string>): string {
+  const used = new Set(chosen.values());
+  return [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"].find((letter) => !used.has(letter)) ?? `Z${chosen.size}-`;
+}

@@ -1,0 +1,142 @@
+/** Makes the trace of one violation from the history of its scenario. A scenario without recorded steps gives a shorter one. */
+import { counted } from "../../core/counted.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import { curlOf } from "../curl.ts";
+import type { ReportedViolation } from "../report.ts";
+import type { Case } from "./case.ts";
+import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
+import { deedsOf } from "./deeds.ts";
+import { entriesOf, shownRequests } from "./entries.ts";
+import { foldedIn } from "./folding.ts";
+import { castOf, type Letters } from "./labels.ts";
+import { recordedDeedsOf } from "./recorded-steps.ts";
+import { remarksOn } from "./remarks.ts";
+import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
+import { rowOf } from "./row-words.ts";
+import { belongsTo, type Entry, type Remark, type Subject } from "./timeline.ts";
+
+/** The history has the others. */
+const LABELS_MAX = 60;
+/** Shorter steps overlap by chance. */
+const WAIT_MICROS_MIN = 3_000;
+
+export interface Experiment {
+  readonly letters: Letters;
+  /** They may have a clean request to compare with. */
+  readonly trials: readonly History[];
+}
+
+/** Null: the violation names no request. */
+export function traceOf(history: History, violation: ReportedViolation, experiment?: Experiment): ReportedTrace | null {
+  const found = caseOf(history, violation, experiment);
+  if (found.requests.length === 0) return null;
+  const { remarks, missing } = remarksOn(found);
+  const subjects = subjectsOf(remarks);
+  const shown = shownRequests(found, subjects);
+  const entries = entriesOf(found, shown, missing);
+  return {
+    labels: labelsOf(found, shown),
+    rows: rowsOf(found, shown, entries, remarks, foldedIn(entries, subjects)),
+    omissions: omissionsOf(found, shown),
+    ...(history.run.outlivesRun && { curl: [...new Set(shown.map(({ attempt }) => curlOf(attempt, history.run)))] }),
+    logs: (history.trace?.logs ?? []).map((log) => ({ ...log, lines: [...log.lines] })),
+  };
+}
+
+function caseOf(history: History, violation: ReportedViolation, experiment: Experiment | undefined): Case {
+  const cast = castOf(history, violation, experiment?.letters);
+  const clean = cleanDeedsOf(experiment?.trials ?? [], cast.victims[0]?.attempt.endpoint ?? "");
+  const deeds =
+    history.trace === undefined
+      ? recordedDeedsOf(history, cast.requests)
+      : deedsOf(history, history.trace.steps, history.attempts, latenessIn(clean));
+  const from = cast.requests[0]?.invokedAt ?? 0;
+  // What came before the first request belongs to its setup.
+  const own = deeds.filter((deed) => deed.step.at >= from && belongsTo(deed, cast.victims));
+  return { ...cast, history, violation, deeds, own, clean };
+}
+
+function subjectsOf(remarks: readonly Remark[]): ReadonlySet<Subject> {
+  const subjects = new Set(remarks.map(({ about }) => about));
+  for (const { words } of remarks) words((subject) => `${subjects.add(subject).size}`);
+  return subjects;
+}
+
+function rowsOf(
+  found: Case,
+  shown: readonly Recorded[],
+  entries: readonly Entry[],
+  remarks: readonly Remark[],
+  folded: ReadonlySet<Entry>,
+): TraceRow[] {
+  const subjectOf = (entry: Entry): Subject | null =>
+    "deed" in entry ? entry.deed.step : entry.type === "response" ? entry.request : null;
+  const numbers = new Map(entries.map((entry, index) => [subjectOf(entry), index + 1]));
+  const stepOf = (subject: Subject): string =>
+    numbers.has(subject) ? `step ${numbers.get(subject)}` : "a step that is left out";
+  const began = shown[0]?.invokedAt ?? 0;
+  return entries.map((entry, index) => {
+    const { notes: facts = [], ...row } = rowOf(entry, found, shown);
+    const own = remarks.filter(({ about }) => about === subjectOf(entry));
+    const [mark, ...marks] = own.flatMap(({ isMark, words }) => (isMark ? words(stepOf) : []));
+    const notes = [
+      ...marks,
+      ...waitOf(entries, index),
+      ...facts,
+      ...own.flatMap(({ isMark, words }) => (isMark ? [] : words(stepOf))),
+    ];
+    return {
+      ...row,
+      ...(Number.isFinite(entry.at) && { atMs: Math.round((entry.at - began) / 100) / 10 }),
+      ...(mark !== undefined && { mark }),
+      ...(notes.length > 0 && { notes }),
+      ...(folded.has(entry) && { isFolded: true as const }),
+    };
+  });
+}
+
+/** A row stands where its step began. One that outlasts a commit, a response, or a fault may have waited for it. */
+function waitOf(entries: readonly Entry[], index: number): readonly string[] {
+  const entry = entries[index];
+  const endedAt = entry?.type === "deed" ? (entry.deed.step.endedAt ?? 0) : 0;
+  if (entry === undefined || endedAt - entry.at < WAIT_MICROS_MIN) return [];
+  const isEnd = (other: Entry): boolean =>
+    other.type === "deed" ? other.deed.end === other.deed.step : other.type !== "request";
+  const last = entries.findLastIndex((other, place) => place > index && other.at < endedAt && isEnd(other));
+  return last < 0 ? [] : [`its result comes only after step ${last + 1}`];
+}
+
+/** Markers that several operations share get no letter. */
+function labelsOf({ requests, labelOf, letterOf }: Case, shown: readonly Recorded[]): Record<string, string> {
+  const labelled = [...new Set([...shown, ...requests])].slice(0, LABELS_MAX);
+  const markers = labelled.filter((one) =>
+    labelled.every((other) => other.attempt.reference !== one.attempt.reference || letterOf(other) === letterOf(one)),
+  );
+  return Object.fromEntries([
+    ...labelled.map((one) => [one.attempt.id, labelOf(one)]),
+    ...markers.map((one) => [one.attempt.reference, `operation ${letterOf(one)}`]),
+  ]);
+}
+
+function omissionsOf({ history: { trace }, requests, deeds }: Case, shown: readonly Recorded[]): string[] {
+  const more = requests.length - shown.length;
+  const hasStatements = trace?.hasStatements ?? deeds.some(({ step }) => step.type === "statement");
+  const isShared = deeds.some(({ makers }) => makers.length > 1 && makers.some((maker) => shown.includes(maker)));
+  return [
+    ...(more > 0
+      ? [`${counted(more, "more request")} of these operations ${more === 1 ? "is" : "are"} left out.`]
+      : []),
+    ...(hasStatements
+      ? []
+      : [
+          trace === undefined
+            ? "The statements of these requests were not recorded."
+            : "No store proxy saw the statements of this service.",
+        ]),
+    ...(isShared ? ["Several requests were at work at once, so the record cannot tie every step to one of them."] : []),
+    ...(deeds.some(({ step }) => step.at === Infinity)
+      ? ["The calls to the processor are in their own order. Their times were not recorded."]
+      : []),
+    ...(trace?.isCut ? ["The service made more steps than a trace keeps."] : []),
+  ];
+}

@@ -1,0 +1,55 @@
+/** The steps that a scenario without a trace still has: the calls of some operations, and the statements of an interleaving. */
+import { callsOf } from "../../judge/evidence/calls-of.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
+import { PROCESSOR } from "../../model/run/outbound.ts";
+import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
+import { orderOf } from "../reported-interleaving.ts";
+import { deedsOf } from "./deeds.ts";
+import type { Deed } from "./timeline.ts";
+
+/** A call without a time has `Infinity`. */
+export function recordedDeedsOf(history: History, requests: readonly Recorded[]): readonly Deed[] {
+  const calls = callStepsOf(history, requests);
+  const untimed = calls.filter(({ at }) => at === Infinity);
+  return [
+    ...deedsOf(
+      history,
+      calls.filter((call) => !untimed.includes(call)),
+      requests,
+    ),
+    ...untimed.map((step): Deed => ({ step, makers: [], names: step.names, fate: "committed" })),
+    ...interleavedDeedsOf(history, requests),
+  ];
+}
+
+function callStepsOf(history: History, requests: readonly Recorded[]): readonly TracedCall[] {
+  return [...new Set(requests.map(({ attempt }) => attempt.reference))].flatMap((reference) => {
+    const names = requests.flatMap(({ attempt }) => (attempt.reference === reference ? attempt.id : []));
+    return callsOf(history, reference).map(({ at, dependency, route, noun, key, result, id, status }): TracedCall => {
+      const isProcessor = dependency === PROCESSOR;
+      return {
+        ...{ type: "call", at: isProcessor ? Infinity : at, endedAt: null, names, route, key, result },
+        ...{ dependency: isProcessor ? "processor" : dependency, noun: result === "read" ? null : noun },
+        ...(id !== undefined && { id }),
+        ...(status !== undefined && { says: { "/status": status } }),
+      };
+    });
+  });
+}
+
+/** The scheduler knows the request of each statement. It records no transactions. */
+function interleavedDeedsOf(history: History, requests: readonly Recorded[]): readonly Deed[] {
+  const order = orderOf(history, { attempts: requests.map(({ attempt }) => attempt.id), key: null });
+  return (order?.steps ?? []).map(({ attemptId, at, replica, text, result, hasWaited }, index) => {
+    const [, written] = /\b(?:insert into|update|delete from) ([\w.]+)/.exec(text) ?? [];
+    const step: TracedStatement = {
+      ...{ type: "statement", at, endedAt: at, replica, names: [], connection: 0, transaction: index, text, result },
+      kind: text === "commit" || text === "rollback" ? text : written === undefined ? "read" : "write",
+      reads: /\bfrom ([\w.]+)/.exec(text)?.slice(1) ?? [],
+      writes: written === undefined ? [] : [written],
+      ...(result.startsWith("error") && { hasFailed: true }),
+      ...(hasWaited && { hasWaited }),
+    };
+    return { step, makers: requests.filter(({ attempt }) => attempt.id === attemptId), names: [], fate: "unknown" };
+  });
+}

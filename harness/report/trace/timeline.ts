@@ -1,0 +1,89 @@
+/** A trace while it is being made: requests, steps, and faults on one time line. */
+import type { FaultWindow, Recorded } from "../../model/run/history.ts";
+import type { TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
+
+/** A step of the service, with what the record proves about it. */
+export interface Deed<Step extends TracedStep = TracedStep> {
+  readonly step: Step;
+  /** The requests that may have made it. Empty: a process made it outside of any request. */
+  readonly makers: readonly Recorded[];
+  /** The ids of the requests that it, or its transaction, names. */
+  readonly names: readonly string[];
+  /** What became of its transaction. */
+  readonly fate: "committed" | "undone" | "unknown";
+  /** The step that ended its transaction. */
+  readonly end?: TracedStep | undefined;
+}
+
+export type Entry = { readonly at: number } & (
+  | { readonly type: "request" | "response"; readonly request: Recorded }
+  | { readonly type: "deed" | "missing"; readonly deed: Deed }
+  | { readonly type: "fault" | "healed"; readonly fault: FaultWindow }
+);
+
+/** What a remark can be about. A request stands for its response. */
+export type Subject = TracedStep | Recorded;
+
+/** The number of a row is known only when the trace is complete. `stepOf` gives words such as `step 4`. */
+export type Words = (stepOf: (subject: Subject) => string) => string;
+
+export interface Remark {
+  readonly about: Subject;
+  /** It says what is wrong. Other remarks only help to read the trace. */
+  readonly isMark: boolean;
+  readonly words: Words;
+}
+
+export function mark(about: Subject, words: Words): Remark {
+  return { about, isMark: true, words };
+}
+
+export function note(about: Subject, words: Words): Remark {
+  return { about, isMark: false, words };
+}
+
+export function isStatement(deed: Deed): deed is Deed<TracedStatement> {
+  return deed.step.type === "statement";
+}
+
+export function isCall(deed: Deed): deed is Deed<TracedCall> {
+  return deed.step.type === "call";
+}
+
+/** Null: the result does not say how many rows the statement found or changed. */
+export function rowsOf({ result }: Pick<TracedStatement, "result">): number | null {
+  // Redis has no value under the key, or did not set it.
+  if (result === "null" || result === "empty") return 0;
+  const [, tagged, counted] = /^[A-Z]+(?: \d+)? (\d+)$|^(\d+) rows/.exec(result) ?? [];
+  const rows = tagged ?? counted;
+  return rows === undefined ? null : Number(rows);
+}
+
+/** It asks a store or a dependency to change something. */
+export function isWrite({ step }: Deed): boolean {
+  return step.type === "call" ? step.noun !== null : step.type === "statement" && step.writes.length > 0;
+}
+
+/** It changed something, at least until its transaction ended. */
+export function isChange(deed: Deed): boolean {
+  const { step } = deed;
+  if (step.type !== "statement") return step.type === "call" && step.result === "executed";
+  return isWrite(deed) && step.endedAt !== null && !step.hasFailed && rowsOf(step) !== 0;
+}
+
+export function isLasting(deed: Deed): boolean {
+  return isChange(deed) && deed.fate === "committed";
+}
+
+/** Equal for steps that do the same kind of thing at the same place. */
+export function placeOf({ step }: Deed): string {
+  if (step.type !== "statement") return step.type === "call" ? `${step.route} at ${step.dependency}` : "";
+  const [verb = step.text.split(" ")[0]] = /\b(insert|update|delete|merge|replace)\b/.exec(step.text) ?? [];
+  return `${verb} ${step.writes.join(" ")}`;
+}
+
+/** Does the record tie the step to these requests, and to no others? */
+export function belongsTo({ makers, names }: Deed, requests: readonly Recorded[]): boolean {
+  if (makers.length > 0) return makers.every((maker) => requests.includes(maker));
+  return requests.some(({ attempt }) => names.includes(attempt.id));
+}

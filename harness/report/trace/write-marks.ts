@@ -1,0 +1,83 @@
+/** Compares the writes of an operation with those of a clean request, and marks the one too many or the one that is missing. */
+import { grouped } from "../../core/grouped.ts";
+import { isSuccess } from "../../judge/evidence/responses.ts";
+import { resourceNameOf } from "../resource-name.ts";
+import type { Case } from "./case.ts";
+import { type Deed, isChange, isLasting, isStatement, mark, placeOf, type Remark } from "./timeline.ts";
+
+/** More marks would hide the first. */
+const MARKS_MAX = 3;
+
+export function secondWrites(found: Case): readonly Remark[] {
+  const clean = grouped((found.clean ?? []).filter(isLasting), placeOf);
+  const places = [...grouped(found.own.filter(isStatement).filter(isLasting), placeOf)];
+  const repeated = places.flatMap(([place, all]) => {
+    const second = all[clean.get(place)?.length ?? 1];
+    return second === undefined ? [] : [{ ...second, first: all[0] }];
+  });
+  // The clean request may have the defect too.
+  const always = places.flatMap(([, [first, ...later]]) => {
+    const second = later.find(({ step }) => step.text === first.step.text);
+    return second !== undefined && isJudged(found, second) ? [{ ...second, first }] : [];
+  });
+  return likeliest(found, repeated.length > 0 ? repeated : always).map(({ step, first }) =>
+    mark(step, (stepOf) => `written a second time: ${stepOf(first.step)} did the same, and both were committed`),
+  );
+}
+
+interface Losses {
+  readonly remarks: readonly Remark[];
+  /** Steps of the clean request that were never tried. */
+  readonly missing: readonly Deed[];
+}
+
+export function lostWrites(found: Case): Losses {
+  const { own, clean, history, victims, labelOf } = found;
+  // Only a whole trace proves that a step did not happen. Some steps may be tied to no operation.
+  const isWhole = history.trace?.isCut === false;
+  const mayBeDone = (place: string): boolean =>
+    found.deeds.some(
+      (deed) =>
+        placeOf(deed) === place &&
+        (isChange(deed) || deed.step.endedAt === null) &&
+        deed.fate !== "undone" &&
+        (own.includes(deed) || (deed.names.length === 0 && deed.makers.length !== 1)),
+    );
+  const due = [...(clean ?? []).filter(isLasting), ...own.filter((deed) => isChange(deed) && deed.fate === "undone")];
+  const lacking = [...grouped(due, placeOf)].flatMap(([place, [first]]) => (isWhole && !mayBeDone(place) ? first : []));
+  const success = victims.find((one) => isSuccess(history, one));
+  const although = success === undefined ? "" : `, although ${labelOf(success)} succeeds`;
+  const remarks = new Map<Remark["about"], Remark>();
+  const missing: Deed[] = [];
+  for (const deed of likeliest(found, lacking)) {
+    const tried = own.findLast((one) => placeOf(one) === placeOf(deed));
+    const remark =
+      tried === undefined
+        ? mark(deed.step, () => `a clean request has this step. Here it never happens${although}`)
+        : isChange(tried) && tried.end !== undefined
+          ? mark(tried.end, (stepOf) => `this undoes ${stepOf(tried.step)}, and nothing writes it again${although}`)
+          : mark(tried.step, () => `this takes effect in a clean request. Here it does not${although}`);
+    if (tried === undefined) missing.push(deed);
+    if (!remarks.has(remark.about)) remarks.set(remark.about, remark);
+  }
+  return { remarks: [...remarks.values()], missing };
+}
+
+/** The writes that the violation is about, as far as that is known. A key record or a log may be repeated too. */
+function likeliest<One extends Deed>(found: Case, deeds: readonly One[]): readonly One[] {
+  const thing = resourceNameOf(found.victims[0]?.attempt.request.path ?? "");
+  const tests = [
+    (deed: Deed) => isJudged(found, deed),
+    (deed: Deed) => isStatement(deed) && deed.step.writes.some((table) => table.includes(thing)),
+    (deed: Deed) => isStatement(deed) && deed.step.names.length > 0 && !deed.step.hasKey,
+    (deed: Deed) => isStatement(deed) && !deed.step.hasKey,
+  ];
+  return (tests.map((test) => deeds.filter(test)).find((some) => some.length > 0) ?? deeds).slice(0, MARKS_MAX);
+}
+
+/** The violation names the table or the route. */
+function isJudged({ violation: { call, message, kind } }: Case, { step }: Deed): boolean {
+  if (step.type === "call") return call === undefined ? /charge|call/.test(kind ?? "") : call.route === step.route;
+  const words = message.split(/[^\w$]+/);
+  return call === undefined && step.type === "statement" && step.writes.some((table) => words.includes(table));
+}
