@@ -2,6 +2,7 @@
 
 import { mainCallsOf } from "../judge/evidence/calls-of.ts";
 import type { Judgement } from "../judge/judge.ts";
+import { historyNamed } from "../judge/trials.ts";
 import type { GroundTruth, History, Recorded } from "../model/run/history.ts";
 import { describe } from "../model/target/operation.ts";
 import { hasOtherCredential, isInvalid } from "./advice/attempts.ts";
@@ -18,12 +19,11 @@ const STORIES_MAX = 12;
 
 /** One story for each cause, in the order of the report. */
 export function storiesOf({ history }: Judgement, { causes = [], invariants }: Report): readonly Story[] {
-  const scenarios = new Map(history.scenarios.map((scenario) => [scenario.scenario.id, scenario]));
   const violations = new Map(invariants.flatMap((one) => one.violations).map((one) => [one.id, one]));
   const leads = causes.length > 0 ? causes.map((cause) => cause.violation) : firstOfEach(invariants);
   return leads.slice(0, STORIES_MAX).flatMap((id) => {
-    const violation = violations.get(id);
-    const scenario = violation && scenarios.get(violation.scenario);
+    const violation = causes.find((cause) => cause.violation === id)?.recipe?.failure ?? violations.get(id);
+    const scenario = violation && historyNamed(history, violation.scenario);
     return violation && scenario ? (storyOf(violation, scenario) ?? []) : [];
   });
 }

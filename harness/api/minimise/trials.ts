@@ -1,5 +1,6 @@
 /** Runs recipes one at a time, judges them, and writes them into the history apart from the run. */
 import { devNull } from "node:os";
+import { dirname } from "node:path";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
 import { withTrialFootprints } from "../../judge/trials.ts";
@@ -14,6 +15,7 @@ import { watchMachine } from "../../runner/machine-watch.ts";
 import { runRecipe } from "../../runner/run-recipe.ts";
 import { manyListeners } from "../../runner/running-order.ts";
 import type { Stage } from "../../runner/stage.ts";
+import { recordTraces, traced } from "../../runner/trace/recorder.ts";
 
 export interface Trial {
   readonly id: string;
@@ -61,9 +63,10 @@ export class Trials implements AsyncDisposable {
     const stage = { ...given, journal: this.#journal };
     const endMachineWatch = watchMachine(stage);
     const begun = await this.#play(stage, batch, until - this.#judgingMs).finally(endMachineWatch);
-    if (begun.length === 0) return;
+    if (begun.length === 0) return recordTraces(stage);
     const from = performance.now();
     await readGroundTruth(stage);
+    await recordTraces(stage);
     stage.signal.throwIfAborted();
     const history = this.history();
     const scenarios = history.scenarios.filter(({ scenario }) => begun.some(({ id }) => id === scenario.id));
@@ -96,9 +99,11 @@ export class Trials implements AsyncDisposable {
         const from = performance.now();
         if (from + lastMs > until || stage.state.isBroken) break;
         const id = this.#nextId();
-        await runRecipe({ ...stage, signal }, id, steps).catch((error: unknown) => {
-          if (!signal.aborted) throw error;
-        });
+        await traced(stage, id, dirname(this.#history.path), () => runRecipe({ ...stage, signal }, id, steps)).catch(
+          (error: unknown) => {
+            if (!signal.aborted) throw error;
+          },
+        );
         if (signal.aborted) return begun;
         lastMs = performance.now() - from;
         spentMs += lastMs;

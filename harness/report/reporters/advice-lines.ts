@@ -1,5 +1,6 @@
 /** What triggers a cause and how to repair it, as labelled lines for every format. */
 
+import { recipeLines } from "../recipe-lines.ts";
 import type { ReportedViolation } from "../report.ts";
 import { sequenceLines } from "../sequence-report.ts";
 import { TRIGGER_WORDS } from "../trigger.ts";
@@ -11,7 +12,9 @@ export const NO_DIAGNOSIS = "The history shows what happened, but does not prove
 
 export function triggerLines(cause: ToldCause): readonly Line[] {
   const { trigger, faults = [], sequence, order, trace } = cause.lead;
+  if (cause.recipe !== undefined) return recipeLines(cause);
   return [
+    ...recipeLines(cause),
     ...sequenceLines(sequence),
     ...(trigger === undefined ? [] : [["trigger", TRIGGER_WORDS[trigger]] as const]),
     ...(order === undefined ? [] : [["order", interleavingTitle(order)] as const]),

@@ -7,7 +7,7 @@ export type Line = readonly [label: string, text: string];
 
 /** Its texts call requests as its trace does: `A2`, and not `duplicates-at-once#7`. */
 export function shownFailure(cause: ToldCause): ReportedViolation {
-  const violation = cause.lead;
+  const violation = cause.recipe?.failure ?? cause.lead;
   const labels = new Map(Object.entries(violation.trace?.labels ?? {}));
   if (labels.size === 0) return violation;
   const names = [...labels.keys()]

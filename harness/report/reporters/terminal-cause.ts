@@ -27,7 +27,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
   const story = storyLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
   return [
     colors.bold(headline(cause, options)),
-    `${markOf(cause, colors)} ${lead.invariant}  ${title}${standingText(cause)}`,
+    `${markOf(cause, colors)} ${shown.invariant}  ${title}${standingText(cause)}`,
     `    ${shown.message}`,
     ...labelled([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)]),
     ...(shown.trace === undefined

@@ -1,6 +1,8 @@
-/** Adds a trace to the violation that shows each cause. */
+/** Adds a trace to the violation that shows each cause: that of its recipe, or else the one that leads it. */
+import { historyNamed, trialsOf } from "../../judge/trials.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Report, ReportedViolation } from "../report.ts";
+import type { Letters } from "./labels.ts";
 import { traceOf } from "./make-trace.ts";
 
 /** Further causes are listed without a trace. */
@@ -8,15 +10,20 @@ const TRACES_MAX = 12;
 
 export function withTraces(report: Report, run: RunHistory): Report {
   if (report.causes === undefined) return report;
-  const leads = new Set(report.causes.slice(0, TRACES_MAX).map(({ violation }) => violation));
-  const traced = (violation: ReportedViolation): ReportedViolation => {
-    const history = run.scenarios.find(({ scenario }) => scenario.id === violation.scenario);
-    const trace = history && traceOf(history, violation);
+  const told = report.causes.slice(0, TRACES_MAX);
+  const traced = (violation: ReportedViolation, letters?: Letters): ReportedViolation => {
+    const history = historyNamed(run, violation.scenario);
+    const trace = history && traceOf(history, violation, letters && { letters, trials: trialsOf(run) });
     return trace ? { ...violation, trace } : violation;
   };
+  const causes = report.causes.map((cause) => {
+    const { recipe } = cause;
+    return recipe ? { ...cause, recipe: { ...recipe, failure: traced(recipe.failure, recipe.labels) } } : cause;
+  });
+  const leads = new Set(told.flatMap(({ violation, recipe }) => (recipe ? [] : violation)));
   const invariants = report.invariants.map((one) => ({
     ...one,
     violations: one.violations.map((violation) => (leads.has(violation.id) ? traced(violation) : violation)),
   }));
-  return { ...report, invariants };
+  return { ...report, causes, invariants };
 }

@@ -44,12 +44,13 @@ function callOf(
   { call, reaction }: ServedCall,
   hidden: Hidden,
 ): Omit<TracedCall, "at" | "endedAt"> {
-  const { dependency, route, noun, key, result, made, replica } = call;
+  const { dependency, route, noun, key, result, made, replica, worker } = call;
   const clean = (text: string): string => redacted(text, hidden.secrets).slice(0, KEY_CHARACTERS_MAX);
   const isDelivered = typeof reaction === "object" && !reaction.isTruncated && !left.aborted;
   return {
     ...{ type: "call", names: [], dependency, route, noun, result },
     ...(replica !== null && { replica }),
+    ...(worker !== undefined && { worker }),
     // Two keys may differ only in a secret.
     key: key === null || clean(key) === key ? key : `${clean(key)} [hash ${saltedHashOf(key)}]`,
     ...(made.id !== undefined && { id: clean(made.id) }),

@@ -2,7 +2,7 @@
  * Records what a service does while a few small scenarios run one after another: its statements, its calls, and its logs.
  * The recorder only listens. It holds nothing back, and it costs nothing while no trace is being recorded.
  */
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Event } from "../../model/run/event.ts";
 import type { TracedLog } from "../../model/run/trace.ts";
@@ -30,14 +30,20 @@ interface Recording {
 /** By environment. */
 const recordings = new WeakMap<Stage["state"], Recording>();
 
-/** No other scenario may run in the environment meanwhile. The recorder goes on listening until `recordTraces`. */
-export async function traced(stage: Stage, scenario: string, play: () => Promise<unknown>): Promise<void> {
+/**
+ * No other scenario may run in the environment meanwhile. The recorder goes on listening until `recordTraces`.
+ * `directory`: the folder of the run, which has its logs.
+ */
+export async function traced(
+  stage: Stage,
+  scenario: string,
+  directory: string,
+  play: () => Promise<unknown>,
+): Promise<void> {
   const recording = recordings.get(stage.state) ?? startRecording(stage);
   recordings.set(stage.state, recording);
   await recording.endLogs();
-  const logs = await followLogs(dirname(stage.journal.path), logSourcesOf(stage), (text) =>
-    redacted(text, stage.secrets),
-  );
+  const logs = await followLogs(directory, logSourcesOf(stage), (text) => redacted(text, stage.secrets));
   recording.endLogs = logs.end;
   recording.scenarios.push({ id: scenario, from: stage.now(), senders: new Map(), log: logs.read });
   await play();
@@ -66,8 +72,7 @@ function startRecording(stage: Stage): Recording {
   const statements = new StatementListener(heard, now, (text) => redacted(text, secrets));
   const hidden = { secrets, pointers: target.file.redact ?? [] };
   const taps = [running.dependencies?.tap, running.processor?.tap].filter((tap) => tap !== undefined);
-  const noteRequest = (given: Event): void => {
-    const event = "event" in given ? (given.event as Event) : given;
+  const noteRequest = (event: Event): void => {
     if (event.type !== "invoked") return;
     const { attempt } = event;
     scenarios.find(({ id }) => id === attempt.scenario)?.senders.set(attempt.id, withIds(stage, attempt));
