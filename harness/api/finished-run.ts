@@ -1,6 +1,7 @@
 /** The end of a run: its result for the caller, and the files that it leaves. */
 import type { Judgement } from "../judge/judge.ts";
 import type { Result } from "../model/run/invariant.ts";
+import { storiesOf } from "../report/make-story.ts";
 import type { Report } from "../report/report.ts";
 import { resultOf } from "../report/reporters/known-text.ts";
 import type { Progress } from "../runner/progress.ts";
@@ -28,7 +29,7 @@ export async function finish(finished: FinishedRun, { onJudged, onSaved }: Obser
   const { report, judgement, directory } = finished;
   onJudged?.(finished);
   await saveReports(report, judgement, directory);
-  await keepFailures(report, directory);
+  await keepFailures(report, directory, storiesOf(judgement, report));
   await onSaved?.(finished);
   return finished;
 }

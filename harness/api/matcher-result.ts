@@ -43,7 +43,7 @@ function causeLines(report: Report): readonly string[] | null {
     lead.message,
     `expected  ${lead.expected}`,
     `actual    ${lead.actual}`,
-    `again     ${lead.repeat}`,
+    `rerun     ${lead.repeat}`,
     pageLine(report),
   ];
 }

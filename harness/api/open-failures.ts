@@ -13,7 +13,10 @@ import { Failure, messageOf } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import type { Report } from "../report/report.ts";
+import { headlineOf } from "../report/reporters/html/headline.ts";
+import { shownFailure } from "../report/reporters/shown-failure.ts";
 import { toldCauses } from "../report/reporters/told-causes.ts";
+import type { Story } from "../report/story.ts";
 
 const ROOT = join(".idemproof", "failures");
 const LIST = "open.json";
@@ -25,6 +28,8 @@ const openFailure = z.strictObject({
   violation: z.string(),
   invariant: z.string(),
   message: z.string(),
+  /** As the report's first line. Left out by older releases. */
+  headline: z.string().optional(),
   /** Its repair, or else its invariant and trigger. Left out by older releases. */
   cause: z.string().optional(),
   /** The copy's folder, beside the list. */
@@ -40,14 +45,14 @@ export interface FailureList {
 }
 
 /** An error must not change the verdict of the run, so it is only a warning. */
-export async function keepFailures(report: Report, reports: string): Promise<void> {
-  await keep(report, reports).catch((error: unknown) => {
+export async function keepFailures(report: Report, reports: string, stories: readonly Story[] = []): Promise<void> {
+  await keep(report, reports, stories).catch((error: unknown) => {
     warn(`the failures were not kept for \`again\` (${messageOf(error)})`);
   });
 }
 
 /** Copies the evidence of a failed run, and puts its causes on the list. A later run of the same cause replaces it. */
-async function keep(report: Report, reports: string): Promise<void> {
+async function keep(report: Report, reports: string, stories: readonly Story[]): Promise<void> {
   const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
   if (report.verdict !== "fail" || report.recipe === null || causes.length === 0) return;
   const directory = join(ROOT, folderNameOf(report.target));
@@ -57,13 +62,11 @@ async function keep(report: Report, reports: string): Promise<void> {
   await Promise.all(
     FILES.map((name) => copyFile(join(reports, name), join(directory, run, name), constants.COPYFILE_FICLONE)),
   );
-  const found = causes.map(({ lead: { id, invariant, message, advice, trigger } }) => ({
-    violation: id,
-    invariant,
-    message,
-    cause: advice?.id ?? `${invariant} ${trigger}`,
-    run,
-  }));
+  const found = causes.map((cause) => {
+    const { id, invariant, message, advice, trigger } = cause.lead;
+    const headline = headlineOf(shownFailure(cause), stories.find(({ violation }) => violation === id) ?? null);
+    return { violation: id, invariant, message, headline, cause: advice?.id ?? `${invariant} ${trigger}`, run };
+  });
   await using _ = await lock(directory);
   const before = await listIn(directory);
   const failures = [...found, ...before.filter((old) => !found.some((one) => replaces(one, old)))];

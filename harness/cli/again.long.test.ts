@@ -22,14 +22,14 @@ test("a failure stays open until its replay passes, and its files stay after tha
   await writeFile(join(directory, "target.yaml"), described.replace(/exec node \S+/, "exec node server.mjs"));
   await serve("zoo/check-then-act");
   const found = await idemproof(["run", "target.yaml", "--quick", "--only", "orders-of-equal-requests"], { directory });
-  expect(found.stdout).toContain("picture   reports/latest/report.html#at-most-one-effect.1");
+  expect(found.stdout).toContain("page      reports/latest/report.html#at-most-one-effect.1");
   await rm(join(directory, "reports"), { recursive: true });
   const again = ["again", "--times", "1"];
   const failed = await idemproof(again, { directory });
   expect(failed).toMatchObject({ code: 1, stdout: expect.stringMatching(/^x FAILED /) });
   await serve("reference");
   const fixed = await idemproof(again, { directory });
-  expect(fixed).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\+ FIXED /) });
+  expect(fixed).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\+ FIXED +One order was created twice\n/) });
   expect((await idemproof(again, { directory })).stdout).toBe("no failure is open\n");
   const kept = join(directory, ".idemproof", "failures", "check-then-act");
   const [run = ""] = (await readdir(kept)).filter((name) => name !== "open.json");

@@ -4,11 +4,14 @@ import { Command } from "commander";
 import type { EnvironmentChoices } from "../api/backends.ts";
 import { closeFailure, type OpenFailure, openFailures } from "../api/open-failures.ts";
 import { recordedViolation } from "../api/recorded-violation.ts";
+import { readReport } from "../api/report-file.ts";
 import type { GivenAgain } from "../api/target-source.ts";
 import { escaped, escapedLines } from "../core/escaped.ts";
 import { Failure } from "../core/fail.ts";
+import { shellWord } from "../core/shell-word.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
+import { debugFailure } from "./again-keep.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
@@ -21,6 +24,8 @@ const TIMES_MAX = 1_000;
 
 interface Options extends EnvironmentChoices, Pick<GivenAgain, "header"> {
   readonly times: number;
+  /** The id of a violation. True: the first open failure. */
+  readonly keep?: string | true;
   readonly allowHost?: readonly string[];
 }
 
@@ -44,10 +49,11 @@ export function againCommand(): Command {
       upTo(TIMES_MAX),
       TIMES,
     )
+    .option("--keep [violation]", "set up one failure, leave the service running, and print curl lines that continue it")
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--header <line>", "for runs with --url: their headers again, 'name: value' (repeatable)", collect)
     .action(async (target: string | undefined, options: Options) => {
-      process.exitCode = await replayOpen(target, options);
+      process.exitCode = await (options.keep === undefined ? replayOpen : keepOpen)(target, options);
     });
 }
 
@@ -63,13 +69,34 @@ async function replayOpen(target: string | undefined, options: Options): Promise
       if (outcome === null) continue;
       results.push(outcome.result);
       process.stdout.write(
-        `${MARKS[outcome.result].padEnd(13)}  ${escaped(failure.message)}\n               ${escapedLines(outcome.because)}\n`,
+        `${MARKS[outcome.result].padEnd(13)}  ${escaped(failure.headline ?? failure.message)}\n               ${escapedLines(outcome.because)}\n`,
       );
       if (outcome.result === "pass") await closeFailure(directory, failure);
     }
   }
   if (results.length === 0) process.stdout.write("no failure is open\n");
   return exitCodeOf(results.includes("fail") ? "fail" : results.includes("inconclusive") ? "inconclusive" : "pass");
+}
+
+async function keepOpen(target: string | undefined, options: Options): Promise<number> {
+  const { keep, header } = options;
+  const open = (await openFailures()).flatMap(({ directory, failures }) =>
+    failures.map(({ run, violation }) => ({ violation, path: join(directory, run, "report.json") })),
+  );
+  const named = await Promise.all(open.map(async (one) => ({ ...one, target: (await readReport(one.path)).target })));
+  // `again --keep shop` names a target.
+  const chosen = named.find((one) => (target ?? one.target) === one.target && [true, one.violation, one.target].includes(keep ?? true));
+  if (chosen === undefined) {
+    const wanted = [target, keep].filter((word) => typeof word === "string").join(" ");
+    const others = [...new Set(named.map((one) => `again ${shellWord(one.target)} --keep ${one.violation}`))];
+    const remedy = others.length === 0 ? "Call it in the folder in which a run has failed" : `These are open: ${others.join(", ")}`;
+    throw new Failure("usage", `found no open failure${wanted && ` for ${wanted}`}. ${remedy}`);
+  }
+  const replay = await recordedViolation(chosen.path, chosen.violation, header === undefined ? {} : { header });
+  const reportDir = join(".idemproof", "keep");
+  await using _ = await ReportDirectory.claim(reportDir);
+  await debugFailure(replay, { ...options, reportDir }, interruption());
+  return exitCodeOf("pass");
 }
 
 /** Null: the failure belongs to another target than the user chose. */

@@ -21,11 +21,16 @@ export async function keepUntilStopped(
   signal: AbortSignal,
 ): Promise<void> {
   const failed = failedOn(judgement);
-  const lines = [...copies].flatMap(([name, copy]) =>
-    failed.has(name) ? copyLines(name, copy, failed.get(name) ?? [], directory) : [],
-  );
+  const lines = [...copies].flatMap(([name, copy]) => {
+    const scenarios = failed.get(name);
+    return scenarios ? [`  the environment that failed in ${scenarios.join(", ")}`, ...placeLines(name, copy, directory)] : [];
+  });
   const stop = `To stop them, press Ctrl-C or run: kill ${process.pid}`;
   console.error(withoutEnvironment(["Still running after the failure:", ...lines, stop].join("\n")));
+  await untilStopped(signal);
+}
+
+export async function untilStopped(signal: AbortSignal): Promise<void> {
   // A signal alone does not keep the process alive.
   const alive = setInterval(() => undefined, 60_000);
   if (!signal.aborted) await once(signal, "abort");
@@ -43,15 +48,10 @@ function failedOn({ history, invariants }: Judgement): ReadonlyMap<StageName, re
   return byStage;
 }
 
-function copyLines(
-  name: StageName,
-  { urls, databases }: RunningTarget,
-  scenarios: readonly string[],
-  directory: string,
-): readonly string[] {
+/** Where the replicas, the databases, and the logs of an environment are. */
+export function placeLines(name: StageName, { urls, databases }: RunningTarget, directory: string): readonly string[] {
   const logs = join(shownPath(directory), "logs", name === "calm" ? "" : name);
   return [
-    `  the environment that failed in ${scenarios.join(", ")}`,
     ...urls.map((url, replica) => `    replica ${replica}  ${url.origin}`),
     ...databasesIn(STORES, databases).map((database) => `    ${database.name}   ${clientLine(database)}`),
     `    logs       ${logs}`,

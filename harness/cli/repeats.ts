@@ -18,7 +18,7 @@ import { writeReports } from "./output/run-reports.ts";
 const OTHER_STATEMENTS =
   "the target now sends other statements than in the report; `explore` runs all their interleavings";
 
-interface Repeating extends EnvironmentChoices {
+export interface Repeating extends EnvironmentChoices {
   readonly times: number;
   readonly reportDir: string;
   readonly allowHost?: readonly string[];
@@ -105,7 +105,7 @@ async function runOnce(
 }
 
 /** As in the run that found the violation. */
-function runOptionsOf(
+export function runOptionsOf(
   { report, recipe, target }: RecordedViolation,
   { options, ...given }: Pick<RunOptions, "directory" | "signal" | "progress"> & { readonly options: Repeating },
 ): RunOptions {

@@ -28,6 +28,6 @@ export function variableOf(caller: string, header: string): string {
   return `${caller}_${header}`.toUpperCase().replace(/[^A-Z0-9]/g, "_");
 }
 
-function quoted(text: string): string {
+export function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -95,6 +95,7 @@ class Runner {
       await this.#faults.prepare(steps);
       await this.run(steps);
       await this.join();
+      await this.#stage.afterSteps?.();
       await this.#faults.checkRecovery();
     } finally {
       await this.join();

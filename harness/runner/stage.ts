@@ -23,6 +23,8 @@ export interface Stage extends StageParts {
   /** All scenarios send the same requests, so each interleaving reuses what earlier ones have learned. */
   readonly habits: RequestHabits;
   readonly state: StageState;
+  /** Called after the steps of a scenario, and before the check that the target has recovered from its faults. */
+  readonly afterSteps?: () => Promise<void>;
 }
 
 /** Repeats a scenario that has run, in the same environment. `stage` may have another signal and timeout. */

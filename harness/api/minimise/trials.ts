@@ -99,7 +99,7 @@ export class Trials implements AsyncDisposable {
         const from = performance.now();
         if (from + lastMs > until || stage.state.isBroken) break;
         const id = this.#nextId();
-        await traced(stage, id, dirname(this.#history.path), () => runRecipe({ ...stage, signal }, id, steps)).catch(
+        await traced({ ...stage, signal }, id, dirname(this.#history.path), (one) => runRecipe(one, id, steps)).catch(
           (error: unknown) => {
             if (!signal.aborted) throw error;
           },

@@ -27,27 +27,26 @@ test("every report is in the published format", () => {
 
 test("a violation is printed with everything that is needed to understand and repeat it", () => {
   const text = terminalReport(failed, { color: false, callerHeaders: { alice: ["authorization"] } });
-  expect(text).toContain("in tested: It works");
+  expect(text).toContain("found in  tested: It works");
   expect(text).toContain("expected  at most 1 effect");
   expect(text).toContain("actual    2 effects in the database");
-  expect(text).toContain("key       key");
-  expect(text).toMatch(/a1 {2}POST \/orders by alice on replica 0 {2}201/);
-  expect(text).toContain("curl -i -X POST 'http://127.0.0.1:1/orders'");
-  expect(text).toContain("again     idemproof run --seed 1 --only tested");
+  expect(text).toContain('A1 → POST /orders  (key "key", to replica 0)');
+  expect(text).toContain("2 effects of operation A after 2 attempts: A1 (201), A2 (201)");
+  expect(text).toContain("rerun     idemproof run --seed 1 --only tested");
   expect(text).not.toMatch(/^ +replay /m);
-  expect(text).toContain("ALICE_AUTHORIZATION");
   expect(text.trimEnd().split("\n").at(-1)).toMatch(/^FAIL/);
 });
 
-test("the two curl commands of a violation show different requests, if there are any", () => {
-  const sketch = new HistorySketch()
-    .attempt({}, 0, 20, answer(201, { id: "1" }))
-    .attempt({ replica: 1 }, 1, 21, answer(201, { id: "1" }))
-    .attempt({ body: '{"other":1}' }, 1, 21, answer(201, { id: "2" }))
-    .books([effect("op"), effect("op")]);
-  const text = terminalReport(reportOn(sketch), { color: false, callerHeaders: {} });
-  const curls = text.split("\n").filter((line) => line.startsWith("    curl"));
-  expect(curls.slice(0, 2).map((line) => line.includes("other"))).toEqual([false, true]);
+test("curl lines are printed only for a service that still runs after the run", () => {
+  const options = { color: false, callerHeaders: { alice: ["authorization"] } };
+  const views = (report: typeof failed) => [terminalReport(report, options), markdownReport(report), junitReport(report)];
+  for (const text of views(failed)) expect(text).not.toMatch(/curl|ALICE_AUTHORIZATION/);
+  const events = twice()
+    .events()
+    .map((one) => (one.type === "run" ? { ...one, run: { ...one.run, outlivesRun: true as const } } : one));
+  const running = views(reportOf(judge(historyOf(events), invariants)));
+  for (const text of running) expect(text).toContain("curl -i -X POST 'http://127.0.0.1:1/orders'");
+  expect(running[0]).toContain("ALICE_AUTHORIZATION");
 });
 
 test("every violation has a unique id, and a command that replays it if the run recorded replay settings", () => {
@@ -63,6 +62,7 @@ test("every violation has a unique id, and a command that replays it if the run 
   expect(reportSchema.parse(JSON.parse(jsonReport(report)))).toEqual(report);
   const line = "idemproof replay report.json at-most-one-effect.1";
   expect(terminalReport(report, { color: false, callerHeaders: {} })).toContain(`replay    ${line}`);
+  expect(markdownReport(report)).toContain("idemproof again sketch --keep at-most-one-effect.1");
   expect(markdownReport(report)).toContain(line);
   expect(junitReport(report)).toContain(line);
 });
@@ -166,17 +166,17 @@ test("responses with ends of CDATA, control characters, or Markdown break no rep
   const [violation] = invariant?.violations ?? [];
   if (invariant === undefined || violation === undefined) throw new Error("the report has a violation");
   const curl = "curl --data-raw '\n```\n'";
-  const witnesses = violation.witnesses.map((witness) => ({ ...witness, curl }));
+  const trace = violation.trace && { ...violation.trace, curl: [curl] };
   const report = {
     ...failed,
-    invariants: [{ ...invariant, violations: [{ ...violation, actual: strange, witnesses }] }],
+    invariants: [{ ...invariant, violations: [{ ...violation, actual: strange, trace }] }],
   };
   const junit = junitReport(report);
   // What is left outside of CDATA is markup.
   expect(junit.replace(/<!\[CDATA\[.*?\]\]>/gs, "")).not.toContain("]]>");
   const markdown = markdownReport(report);
   expect(markdown).toContain("\\`x\\` \\*\\*y\\*\\* \\[z](");
-  expect(markdown).toContain("\n  curl --data-raw $'\\n```\\n'\n");
+  expect(markdown).toContain("curl --data-raw $'\\n```\\n'\n  ````\n");
   for (const text of [junit, markdown, terminalReport(report, { color: false, callerHeaders: {} })]) {
     expect(text).not.toMatch(/[^\P{Cc}\n]/u);
   }

@@ -50,6 +50,13 @@ function markOf(
   return again === undefined ? null : mark(again, (stepOf) => `it repeats the call of ${stepOf(first)}`);
 }
 
+/** A retry that makes a call with another payload is wrong, whatever the violation is about. */
+export function changedCalls({ own, victims }: Case): readonly Remark[] {
+  if (new Set(victims.map(({ attempt }) => attempt.fingerprint)).size > 1) return [];
+  const refused = own.filter(isCall).find(({ step }) => step.result === "mismatch");
+  return refused === undefined ? [] : [mark(refused.step, () => "the requests are equal, but their calls have different payloads")];
+}
+
 export function callDifferences({ own }: Case): readonly Remark[] {
   return [...grouped(own.filter(isCall).filter(isWrite), placeOf).values()].flatMap(([{ step: first }, ...later]) =>
     later.flatMap(({ step }) => {

@@ -1,5 +1,5 @@
 /** Chooses what a trace points out. Each remark states a fact of the record, and never a guess about the code. */
-import { callDifferences, wrongCalls } from "./call-marks.ts";
+import { callDifferences, changedCalls, wrongCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
 import { earlyResponses, fruitlessReads, leftovers, namedEffects, wrongResponse } from "./response-marks.ts";
 import type { Deed, Remark } from "./timeline.ts";
@@ -14,7 +14,7 @@ export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; r
     () => (isAboutCalls ? wrongCalls(found) : []),
     () => (harm === "twice" && !isAboutCalls ? secondWrites(found) : []),
     () => (harm === "twice" && !isAboutCalls ? namedEffects(found) : []),
-    () => wrongResponse(found),
+    () => [...changedCalls(found), ...wrongResponse(found)],
   ];
   const marks = searches.reduce<readonly Remark[]>((some, search) => (some.length > 0 ? some : search()), []);
   const isBlocked = harm === "stuck" || harm === "fails-for-good";

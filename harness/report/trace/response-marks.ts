@@ -19,8 +19,9 @@ export function earlyResponses({ requests, deeds, history, violation }: Case): r
         deed.step.at < request.completedAt &&
         (deed.end?.at ?? 0) > request.completedAt,
     );
-    if (open === undefined) return [];
-    return (isMark ? mark : note)(request, (stepOf) => `the response leaves before ${stepOf(open.step)} is committed`);
+    const end = open?.end;
+    if (end === undefined) return [];
+    return (isMark ? mark : note)(request, (stepOf) => `the response leaves while its transaction is open. That ends only in ${stepOf(end)}`);
   });
 }
 

@@ -154,8 +154,9 @@ const CALL_RESULTS: Readonly<Record<OutboundResult, string>> = {
 function callResult({ result, id, response, says = {} }: TracedCall): string {
   const effect = `${CALL_RESULTS[result]}${id !== undefined && result === "executed" ? ` (${cut(id)})` : ""}`;
   const fields = Object.entries(says).map(([name, value]) => `${name.slice(1)}: ${cut(value)}`);
-  const got = [response && `the service gets ${response}`, fields.length > 0 && `{${fields.join(", ")}}`];
-  return [effect, got.filter(Boolean).join(" ")].filter(Boolean).join("; ");
+  const got = [response ?? "", fields.length > 0 ? `{${fields.join(", ")}}` : ""].filter(Boolean).join(" ");
+  if (result === "executed" && response !== undefined && !response.startsWith("2")) return `${effect}, but the service gets ${got}`;
+  return [got, effect].filter(Boolean).join(", ");
 }
 
 /** Two texts that are alike often differ at their ends. */

@@ -14,11 +14,11 @@ const LINE_CHARACTERS_MAX = 300;
 
 /** A frame of a stack trace in a library or in the runtime. The service's own frames stay. */
 const FOREIGN_FRAME =
-  /^\s+(at |File "|from )(.*(node_modules|node:|site-packages|\/lib\/python|<frozen|\/gems\/|<anonymous>\)?$)|(java|jdk|org\.(apache|springframework))\.)/;
+  /^\s+(at |File "|from )(.*(node_modules|node:|site-packages|\.pyx"|\/lib\/python|<frozen|\/gems\/|<anonymous>\)?$)|(java|jdk|org\.(apache|springframework))\.)/;
 
 export interface FollowedLogs {
-  /** What is written after this is left out. */
-  end(): Promise<void>;
+  /** What these processes write from now on is left out. Default: all that have not ended yet. */
+  end(isEnded?: (source: LogSource) => boolean): Promise<void>;
   read(): Promise<readonly TracedLog[]>;
 }
 
@@ -29,10 +29,11 @@ export async function followLogs(
 ): Promise<FollowedLogs> {
   const sizes = (): Promise<number[]> => Promise.all(sources.map(({ file }) => sizeOf(join(directory, file))));
   const starts = await sizes();
-  let ends = starts;
+  let ends: readonly (number | undefined)[] = [];
   return {
-    async end() {
-      ends = await sizes();
+    async end(isEnded = () => true) {
+      const now = await sizes();
+      ends = sources.map((source, index) => ends[index] ?? (isEnded(source) ? now[index] : undefined));
     },
     async read() {
       const logs = sources.map(async (source, index) => {

@@ -38,7 +38,7 @@ export async function traced(
   stage: Stage,
   scenario: string,
   directory: string,
-  play: () => Promise<unknown>,
+  play: (stage: Stage) => Promise<unknown>,
 ): Promise<void> {
   const recording = recordings.get(stage.state) ?? startRecording(stage);
   recordings.set(stage.state, recording);
@@ -46,8 +46,12 @@ export async function traced(
   const logs = await followLogs(directory, logSourcesOf(stage), (text) => redacted(text, stage.secrets));
   recording.endLogs = logs.end;
   recording.scenarios.push({ id: scenario, from: stage.now(), senders: new Map(), log: logs.read });
-  await play();
-  await untilQuiet(recording.heard);
+  const afterSteps = async (): Promise<void> => {
+    await untilQuiet(recording.heard);
+    // The requests of a recovery check follow, and would fill the logs of the replicas.
+    if (stage.name !== "calm") await logs.end(({ process }) => process.startsWith("replica "));
+  };
+  await play({ ...stage, afterSteps });
 }
 
 /** Writes the trace of each scenario into the history. Call it when their work has settled. */

@@ -48,9 +48,9 @@ describe("report.html in Chromium", { tags: "chromium" }, () => {
     return { page, requests };
   }
 
-  test("the first screen has the harm, the picture, the repair, and the replay, without scripts", async () => {
+  test("the first screen has the harm, the trace, the repair, and the replay, without scripts", async () => {
     const { page } = await opened({ javaScriptEnabled: false });
-    for (const part of ["h1", "svg.wide-pic", "text=Repair: let only one", "text=See it fail again"]) {
+    for (const part of ["h1", "ol.trace", "text=Repair: let only one", "text=See it fail again"]) {
       const box = await page.locator(part).first().boundingBox();
       expect((box?.y ?? Infinity) + (box?.height ?? 0), part).toBeLessThan(FIRST_SCREEN.height);
     }

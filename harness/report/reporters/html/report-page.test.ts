@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { h } from "preact";
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
 import { invariants } from "../../../judge/invariants/list.ts";
@@ -6,6 +7,7 @@ import { judge } from "../../../judge/judge.ts";
 import { historyOf } from "../../../recording/history-builder.ts";
 import { reportOf } from "../../make-report.ts";
 import { storiesOf } from "../../make-story.ts";
+import { documentOf } from "./document.tsx";
 import { htmlReport } from "./report-page.tsx";
 
 function pageOf(sketch: HistorySketch): string {
@@ -23,32 +25,31 @@ const twice = (body = "{}"): HistorySketch =>
 test("a page names the harm, the requests that raced, the repair, and the command that repeats it", () => {
   const page = pageOf(twice());
   expect(page).toContain("One order was created twice</h1>");
-  expect(page).toMatch(/Request A<.*order 1<.*Request B<.*order 2</s);
-  expect(page).toContain("both in flight for 19 ms");
+  expect(page).toMatch(/>A1<.*>A2<.*>A1<.*marked.*>A2<.*it names order 2, and step 3 names order 1/s);
   expect(page).toContain("Repair: let only one of several concurrent duplicates do the work");
   expect(page).toContain("idemproof run --seed 1 --only tested");
   expect(page).toContain('id="at-most-one-effect.1"');
 });
 
-test("a refused key is shown and sent beside the key that it was confused with, and its response is red", () => {
+test("a refused key is shown beside the key that it was confused with, and its response is marked", () => {
   const page = pageOf(
     new HistorySketch()
       .attempt({ key: "order-abc", operation: "one" }, 0, 20, answer(201, { reference: "one" }))
       .attempt({ key: "order-ABC", operation: "two" }, 30, 50, answer(422, { code: "key-reused" }))
       .books([effect("one", { id: "1" })]),
   );
-  expect(page).toMatch(/key order-abc<.*key order-ABC<.*class="b h">422 Unprocessable</s);
-  expect(page).toContain("The requests as 2 curl lines");
+  expect(page).toMatch(/key &quot;order-abc.*key &quot;order-ABC.*response-row marked.*← 422/s);
 });
 
-test("effects that no response names are drawn below the requests, and not in them", () => {
+test("effects that no response names are drawn at no request", () => {
   const page = pageOf(
     new HistorySketch()
       .attempt({}, 0, 20, answer(201))
       .attempt({}, 1, 21, answer(201))
       .books([effect("op", { id: "1" }), effect("op", { id: "2" })]),
   );
-  expect(page).toMatch(/>Database<.*the first:<.*order 1<.*one too many:<.*order 2</s);
+  expect(page).toContain("<strong>2 orders</strong>");
+  expect(page).not.toMatch(/-row marked|names order/);
 });
 
 test("the calls of the processor are drawn in their order", () => {
@@ -62,7 +63,7 @@ test("the calls of the processor are drawn in their order", () => {
       ])
       .books([effect("op", { id: "1" })]),
   );
-  expect(page).toMatch(/>Processor<.*call 1<.*declined<.*call 2<.*charged</s);
+  expect(page).toMatch(/call to processor.*→ declined<.*call-row marked.*→ takes effect/s);
   expect(page).toContain("A declined order was tried again</h1>");
 });
 
@@ -74,6 +75,11 @@ test("what was found is shown in words beside the headline, without the response
       .books([]),
   );
   expect(page).toMatch(/Found<.*?<strong>2 server errors<\/strong>/s);
+});
+
+test("names in backticks become code, and a body keeps its backticks", () => {
+  const page = documentOf("`title`", h("main", null, h("p", null, "set `a<b`"), h("pre", null, "`raw`")));
+  expect(page).toContain("<p>set <code>a&lt;b</code></p><pre>`raw`</pre>");
 });
 
 test("a page allows no script and no style but its own", () => {

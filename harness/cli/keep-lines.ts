@@ -1,0 +1,48 @@
+/** The requests of a recipe as lines of a shell script. Whatever has a secret is in a variable, and is not printed. */
+import { escapedCommand } from "../core/escaped.ts";
+import { quoted, variableOf } from "../report/curl.ts";
+import type { ManualStep } from "../runner/debug-recipe.ts";
+import { AttemptBuilder, type BuiltAttempt } from "../runner/sending/attempt-builder.ts";
+import type { Stage } from "../runner/stage.ts";
+
+export interface Script {
+  readonly lines: readonly string[];
+  /** A file for the shell's `.` command. Empty: the lines need no variable. */
+  readonly secrets: string;
+}
+
+/** Runs the `setup` of the operations first. `scenario`: the one that played the steps before these. */
+export async function scriptOf(stage: Stage, scenario: string, steps: readonly ManualStep[]): Promise<Script> {
+  const builder = new AttemptBuilder(stage, scenario);
+  await builder.prepare(steps.flatMap((step) => ("waitMs" in step ? [] : step)));
+  const variables = new Map<string, string>();
+  const lines = steps.flatMap((step) => {
+    if ("waitMs" in step) return `sleep ${Math.ceil(step.waitMs) / 1000}`;
+    const curls = step.map((plan) => escapedCommand(curlLine(builder.build(plan), stage, variables)));
+    return curls.length === 1 ? curls : [...curls.map((curl) => `${curl} &`), "wait"];
+  });
+  return { lines, secrets: [...variables].map(([name, value]) => `${name}=${quoted(value)}\n`).join("") };
+}
+
+function curlLine({ attempt, request }: BuiltAttempt, { running }: Stage, variables: Map<string, string>): string {
+  const recorded = attempt.request;
+  /** One word for the shell. The history's form of a value differs from the real one if it has a secret. */
+  const word = (before: string, value: string, shown: string | undefined, name: string): string => {
+    if (value === shown) return quoted(before + value);
+    const free = (variables.get(name) ?? value) === value ? name : `${name}_${variables.size}`;
+    variables.set(free, value);
+    return `${before === "" ? "" : quoted(before)}"$${free}"`;
+  };
+  const base = String(running.urls[attempt.replica] ?? running.urls[0]).replace(/\/$/, "");
+  const hasLogin = new URL(base).password !== "";
+  const headers = Object.entries(request.headers).map(([name, value]) =>
+    // curl leaves out a header that ends with its colon.
+    value === "" ? `-H ${quoted(`${name};`)}` : `-H ${word(`${name}: `, value, recorded.headers[name], variableOf(attempt.caller, name))}`,
+  );
+  return [
+    `curl -sSig -w '\\n' -X ${request.method}`,
+    hasLogin ? word("", base + request.path, undefined, "REQUEST_URL") : word(base, request.path, recorded.path, "REQUEST_PATH"),
+    ...headers,
+    ...(request.body === "" ? [] : [`--data-raw ${word("", request.body, recorded.body, "REQUEST_BODY")}`]),
+  ].join(" ");
+}
