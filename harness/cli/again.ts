@@ -49,7 +49,10 @@ export function againCommand(): Command {
       upTo(TIMES_MAX),
       TIMES,
     )
-    .option("--keep [violation]", "set up one failure, leave the service running, and print curl lines that continue it")
+    .option(
+      "--keep [violation]",
+      "set up one failure, leave the service running, and print curl lines that continue it",
+    )
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--header <line>", "for runs with --url: their headers again, 'name: value' (repeatable)", collect)
     .action(async (target: string | undefined, options: Options) => {
@@ -85,11 +88,14 @@ async function keepOpen(target: string | undefined, options: Options): Promise<n
   );
   const named = await Promise.all(open.map(async (one) => ({ ...one, target: (await readReport(one.path)).target })));
   // `again --keep shop` names a target.
-  const chosen = named.find((one) => (target ?? one.target) === one.target && [true, one.violation, one.target].includes(keep ?? true));
+  const chosen = named.find(
+    (one) => (target ?? one.target) === one.target && [true, one.violation, one.target].includes(keep ?? true),
+  );
   if (chosen === undefined) {
     const wanted = [target, keep].filter((word) => typeof word === "string").join(" ");
     const others = [...new Set(named.map((one) => `again ${shellWord(one.target)} --keep ${one.violation}`))];
-    const remedy = others.length === 0 ? "Call it in the folder in which a run has failed" : `These are open: ${others.join(", ")}`;
+    const remedy =
+      others.length === 0 ? "Call it in the folder in which a run has failed" : `These are open: ${others.join(", ")}`;
     throw new Failure("usage", `found no open failure${wanted && ` for ${wanted}`}. ${remedy}`);
   }
   const replay = await recordedViolation(chosen.path, chosen.violation, header === undefined ? {} : { header });

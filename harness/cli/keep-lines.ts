@@ -37,11 +37,15 @@ function curlLine({ attempt, request }: BuiltAttempt, { running }: Stage, variab
   const hasLogin = new URL(base).password !== "";
   const headers = Object.entries(request.headers).map(([name, value]) =>
     // curl leaves out a header that ends with its colon.
-    value === "" ? `-H ${quoted(`${name};`)}` : `-H ${word(`${name}: `, value, recorded.headers[name], variableOf(attempt.caller, name))}`,
+    value === ""
+      ? `-H ${quoted(`${name};`)}`
+      : `-H ${word(`${name}: `, value, recorded.headers[name], variableOf(attempt.caller, name))}`,
   );
   return [
     `curl -sSig -w '\\n' -X ${request.method}`,
-    hasLogin ? word("", base + request.path, undefined, "REQUEST_URL") : word(base, request.path, recorded.path, "REQUEST_PATH"),
+    hasLogin
+      ? word("", base + request.path, undefined, "REQUEST_URL")
+      : word(base, request.path, recorded.path, "REQUEST_PATH"),
     ...headers,
     ...(request.body === "" ? [] : [`--data-raw ${word("", request.body, recorded.body, "REQUEST_BODY")}`]),
   ].join(" ");

@@ -23,7 +23,9 @@ export async function keepUntilStopped(
   const failed = failedOn(judgement);
   const lines = [...copies].flatMap(([name, copy]) => {
     const scenarios = failed.get(name);
-    return scenarios ? [`  the environment that failed in ${scenarios.join(", ")}`, ...placeLines(name, copy, directory)] : [];
+    return scenarios
+      ? [`  the environment that failed in ${scenarios.join(", ")}`, ...placeLines(name, copy, directory)]
+      : [];
   });
   const stop = `To stop them, press Ctrl-C or run: kill ${process.pid}`;
   console.error(withoutEnvironment(["Still running after the failure:", ...lines, stop].join("\n")));

@@ -10,10 +10,10 @@ import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { reportedRecipe } from "./reported-recipe.ts";
+import { reportedTrace } from "./reported-trace.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { mergedShards } from "./shard-report.ts";
 import { summarySchema } from "./summary.ts";
-import { reportedTrace } from "./reported-trace.ts";
 import { TRIGGERS } from "./trigger.ts";
 import { warningSchema, watchedSchema } from "./watched.ts";
 

@@ -17,8 +17,10 @@ export function dividedRecipe(steps: readonly Step[]): DividedRecipe {
   if (fault === undefined || after.some((step) => !("waitMs" in step))) return { played: before, manual: after };
   // The fault hits the first try of a client that retries. The retry is the request to debug.
   const first = fault.do === "during" ? withoutRetries(fault) : fault;
-  const [retry] = attemptsIn(before).slice(-1);
-  return { played: before.with(last, first), manual: retry === undefined ? [] : [[{ ...retry, condition: null }]] };
+  const retries = attemptsIn(before)
+    .slice(-1)
+    .map(({ condition: _, ...retry }) => [retry]);
+  return { played: before.with(last, first), manual: retries };
 }
 
 function needsIdemproof(step: Step): boolean {

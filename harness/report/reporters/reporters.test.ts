@@ -39,7 +39,11 @@ test("a violation is printed with everything that is needed to understand and re
 
 test("curl lines are printed only for a service that still runs after the run", () => {
   const options = { color: false, callerHeaders: { alice: ["authorization"] } };
-  const views = (report: typeof failed) => [terminalReport(report, options), markdownReport(report), junitReport(report)];
+  const views = (report: typeof failed) => [
+    terminalReport(report, options),
+    markdownReport(report),
+    junitReport(report),
+  ];
   for (const text of views(failed)) expect(text).not.toMatch(/curl|ALICE_AUTHORIZATION/);
   const events = twice()
     .events()

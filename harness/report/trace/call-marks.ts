@@ -54,7 +54,9 @@ function markOf(
 export function changedCalls({ own, victims }: Case): readonly Remark[] {
   if (new Set(victims.map(({ attempt }) => attempt.fingerprint)).size > 1) return [];
   const refused = own.filter(isCall).find(({ step }) => step.result === "mismatch");
-  return refused === undefined ? [] : [mark(refused.step, () => "the requests are equal, but their calls have different payloads")];
+  return refused === undefined
+    ? []
+    : [mark(refused.step, () => "the requests are equal, but their calls have different payloads")];
 }
 
 export function callDifferences({ own }: Case): readonly Remark[] {

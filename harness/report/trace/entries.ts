@@ -3,13 +3,22 @@ import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import { describe } from "../../model/target/operation.ts";
 import { faultsAround } from "../advice/faults.ts";
 import type { Case } from "./case.ts";
-import { type Deed, type Entry, isChange, isLasting, isStatement, isWrite, type Subject } from "./timeline.ts";
+import { type Deed, type Entry, isChange, isLasting, isStatement, type Subject } from "./timeline.ts";
 
 /** Beyond this, requests that add nothing are only counted. */
 const REQUESTS_MAX = 5;
 const FAULTS_MAX = 6;
 /** They hit one moment, so their end says nothing. */
-const MOMENTARY = new Set(["throw", "processor", "write-refused", "sessions-ended", "lost-holder", "store-evicts"]);
+const MOMENTARY = new Set([
+  "throw",
+  "processor",
+  "write-refused",
+  "sessions-ended",
+  "lost-holder",
+  "commit-refused",
+  "worker-error",
+  "store-evicts",
+]);
 
 /** `subjects`: what the remarks are about, or refer to. */
 export function shownRequests(
@@ -30,7 +39,9 @@ export function shownRequests(
 
 export function entriesOf(found: Case, shown: readonly Recorded[], missing: readonly Deed[]): readonly Entry[] {
   const { history, victims } = found;
-  const deeds = found.deeds.filter((deed) => isShown(deed, shown));
+  const unitOf = ({ step }: Deed): unknown => (step.type === "call" ? step : step.transaction);
+  const units = new Set(found.deeds.filter((deed) => isShown(deed, shown)).map(unitOf));
+  const deeds = found.deeds.filter((deed) => units.has(unitOf(deed)));
   const faults = (history.trace === undefined ? faultsAround(history, shown) : history.faults).slice(0, FAULTS_MAX);
   const events: Entry[] = [
     ...faults.map((fault): Entry => ({ type: "fault", at: fault.from, fault })),
@@ -50,13 +61,13 @@ export function entriesOf(found: Case, shown: readonly Recorded[], missing: read
   return timed.toSpliced(last + 1, 0, ...absent).filter((one, index, all) => !isImplied(one, all[index - 1]));
 }
 
-/** Outside of the requests, a read that names none of them is a probe, or another job. */
+/** Outside of the requests, a read that names none of them is a probe of the ground truth. */
 function isShown(deed: Deed, shown: readonly Recorded[]): boolean {
   const { step, makers, names } = deed;
   if (makers.length > 0) return makers.some((maker) => shown.includes(maker));
   if (step.at < (shown[0]?.invokedAt ?? 0)) return false;
   if (names.length > 0) return shown.some(({ attempt }) => names.includes(attempt.id));
-  return step.type === "call" || (isWrite(deed) && isChange(deed));
+  return step.type !== "statement" || step.worker !== undefined || step.isBackground === true || isChange(deed);
 }
 
 function endMatters({ fault, from, until }: FaultWindow, events: readonly Entry[]): boolean {

@@ -3,6 +3,7 @@ import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { curlOf } from "../curl.ts";
 import type { ReportedViolation } from "../report.ts";
+import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
 import type { Case } from "./case.ts";
 import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
 import { deedsOf } from "./deeds.ts";
@@ -11,7 +12,6 @@ import { foldedIn } from "./folding.ts";
 import { castOf, type Letters } from "./labels.ts";
 import { recordedDeedsOf } from "./recorded-steps.ts";
 import { remarksOn } from "./remarks.ts";
-import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
 import { rowOf } from "./row-words.ts";
 import { belongsTo, type Entry, type Remark, type Subject } from "./timeline.ts";
 

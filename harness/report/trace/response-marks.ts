@@ -21,7 +21,10 @@ export function earlyResponses({ requests, deeds, history, violation }: Case): r
     );
     const end = open?.end;
     if (end === undefined) return [];
-    return (isMark ? mark : note)(request, (stepOf) => `the response leaves while its transaction is open. That ends only in ${stepOf(end)}`);
+    return (isMark ? mark : note)(
+      request,
+      (stepOf) => `the response leaves while its transaction is open. That ends only in ${stepOf(end)}`,
+    );
   });
 }
 

@@ -5,9 +5,9 @@ import type { OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
 import type { IndeterminateReason } from "../../model/target/operation.ts";
 import { faultWords } from "../fault-words.ts";
+import type { TraceRow } from "../reported-trace.ts";
 import { addedHeaders, changedFields } from "../request-difference.ts";
 import type { Cast } from "./labels.ts";
-import type { TraceRow } from "../reported-trace.ts";
 import { type Deed, type Entry, rowsOf } from "./timeline.ts";
 
 const BODY_CHARACTERS_MAX = 100;
@@ -155,7 +155,8 @@ function callResult({ result, id, response, says = {} }: TracedCall): string {
   const effect = `${CALL_RESULTS[result]}${id !== undefined && result === "executed" ? ` (${cut(id)})` : ""}`;
   const fields = Object.entries(says).map(([name, value]) => `${name.slice(1)}: ${cut(value)}`);
   const got = [response ?? "", fields.length > 0 ? `{${fields.join(", ")}}` : ""].filter(Boolean).join(" ");
-  if (result === "executed" && response !== undefined && !response.startsWith("2")) return `${effect}, but the service gets ${got}`;
+  if (result === "executed" && response !== undefined && !response.startsWith("2"))
+    return `${effect}, but the service gets ${got}`;
   return [got, effect].filter(Boolean).join(", ");
 }
 

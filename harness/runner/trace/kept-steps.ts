@@ -15,6 +15,9 @@ export interface TracedScenario {
 
 /** A large application sends some hundred statements for one request. */
 const STEPS_MAX = 900;
+/** How far the steps of one job lie apart, in their order and in time. */
+const NEIGHBOURS = 3;
+const JOB_MICROS = 200_000;
 
 /** A transaction belongs to the scenario whose request it names, even if a worker runs it later. Others go by time. */
 export function keptSteps<Scenario extends TracedScenario>(
@@ -22,14 +25,19 @@ export function keptSteps<Scenario extends TracedScenario>(
   scenarios: readonly Scenario[],
 ): ReadonlyMap<Scenario, Pick<Trace, "steps" | "isCut">> {
   const all = namedSteps(heard, scenarios);
-  const units = grouped(all, (step) => (step.type === "call" ? step : step.transaction));
+  const units = [...grouped(all, (step) => (step.type === "call" ? step : step.transaction)).values()];
   const owners = new Map<TracedStep, Scenario | undefined>();
-  for (const steps of units.values()) {
-    if (!steps.some(isWork)) continue;
-    const names = steps.flatMap((step) => step.names);
-    const begun = scenarios.filter(({ from }) => from <= (steps[0]?.at ?? 0));
-    const owner = begun.findLast(({ senders }) => names.some((id) => senders.has(id))) ?? begun.at(-1);
-    for (const step of steps) owners.set(step, owner);
+  for (const own of grouped(units, ([{ worker, replica }]) => worker ?? replica).values()) {
+    // A poll that has found rows is worth keeping if work follows it.
+    const kept = own.filter(
+      (unit, index) => unit.some(isWork) || (unit.some(hasFound) && own[index + 1]?.some(isWork)),
+    );
+    for (const [index, unit] of kept.entries()) {
+      const names = (unit.some(isOfJob) ? nearestNamed(kept, index) : unit).flatMap((step) => step.names);
+      const begun = scenarios.filter(({ from }) => from <= unit[0].at);
+      const owner = begun.findLast(({ senders }) => names.some((id) => senders.has(id))) ?? begun.at(-1);
+      for (const step of unit) owners.set(step, owner);
+    }
   }
   return new Map(
     scenarios.map((scenario) => {
@@ -37,6 +45,28 @@ export function keptSteps<Scenario extends TracedScenario>(
       return [scenario, { steps: steps.slice(0, STEPS_MAX), isCut: heard.isCut || steps.length > STEPS_MAX }];
     }),
   );
+}
+
+/** A transaction, or a call. */
+type Unit = readonly [TracedStep, ...TracedStep[]];
+
+/** The steps around a job have only its id. They go with the nearest step of their process that has a name. */
+function nearestNamed(units: readonly Unit[], index: number): readonly TracedStep[] {
+  const distanceOf = ([{ at }]: Unit): number => Math.abs(at - (units[index]?.[0].at ?? 0));
+  const near = units.slice(Math.max(0, index - NEIGHBOURS), index + NEIGHBOURS + 1);
+  const named = near.filter((unit) => distanceOf(unit) < JOB_MICROS && unit.some(({ names }) => names.length > 0));
+  return named.sort((one, other) => distanceOf(one) - distanceOf(other))[0] ?? [];
+}
+
+function isOfJob(step: TracedStep): boolean {
+  return (
+    step.worker !== undefined ||
+    (step.type === "statement" && step.kind !== "begin" && step.kind !== "commit" && step.isBackground === true)
+  );
+}
+
+function hasFound(step: TracedStep): boolean {
+  return step.type === "statement" && (rowsIn(step.result) ?? 0) > 0;
 }
 
 function namedSteps({ all }: HeardSteps, scenarios: readonly TracedScenario[]): readonly TracedStep[] {
@@ -58,5 +88,5 @@ function isWork(step: TracedStep): boolean {
   if (step.kind === "begin" || step.kind === "none") return false;
   if (step.names.length > 0 || step.hasFailed) return true;
   if (step.kind === "commit" || step.kind === "rollback") return false;
-  return (!step.isBackground && step.worker === undefined) || (step.kind === "write" && (rowsIn(step.result) ?? 0) > 0);
+  return (!step.isBackground && step.worker === undefined) || (step.kind === "write" && hasFound(step));
 }

@@ -84,6 +84,9 @@ function startRecording(stage: Stage): Recording {
   const stops = [
     journal.listen(noteRequest),
     ...running.storeProxies.map((proxy, replica) => statements.listen(proxy, { replica })),
+    ...(running.workers?.all ?? []).flatMap(({ name, proxy }) =>
+      proxy ? statements.listen(proxy, { worker: name }) : [],
+    ),
     ...taps.map((tap) => listenToCalls(tap, heard, now, hidden)),
   ];
   return { heard, scenarios, stops, endLogs: async () => undefined };
@@ -92,9 +95,14 @@ function startRecording(stage: Stage): Recording {
 function logSourcesOf({ name, target: { file }, running }: Stage): readonly LogSource[] {
   if (file.start === undefined) return [];
   const pathOf = (log: string): string => join("logs", name === "calm" ? "" : name, `${log}.log`);
+  const { beside } = file.start;
+  // The copies of a compose service share a log.
+  const workers = (running.workers?.all ?? []).map(({ name: process, given }) =>
+    given in beside ? { process, file: pathOf(process) } : { process: given, file: pathOf(`service-${given}`) },
+  );
   return [
     ...running.urls.map((_, replica) => ({ process: `replica ${replica}`, file: pathOf(`replica-${replica}`) })),
-    ...Object.keys(file.start.beside).map((worker) => ({ process: worker, file: pathOf(worker) })),
+    ...new Map(workers.map((one) => [one.file, one])).values(),
   ];
 }
 

@@ -5,62 +5,65 @@
       <failure message="at-most-one-effect, replay-is-identical, once-completed-always-completed"><![CDATA[at-most-one-effect.1: 2 effects of ip70ffa29e-dc88d9a7c6c2b1d4 after 4 attempt(s): duplicates-at-once#1 (201), duplicates-at-once#2 (201), duplicates-at-once#3 (201), duplicates-at-once#4 (201)
 expected at most 1 effect(s)
 actual 2 effects in the books
-picture: report.html#at-most-one-effect.1
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
+0.4326 s to 0.4787 s  duplicates-at-once#2  POST /orders by alice on replica 1  201
+0.4818 s to 0.4887 s  duplicates-at-once#3  POST /orders by alice on replica 0  201
+0.4892 s to 0.4965 s  duplicates-at-once#4  POST /orders by alice on replica 1  201
+debug: node dist/harness/cli/main.js again check-then-act --keep at-most-one-effect.1
 replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.1
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#at-most-one-effect.1
 
 at-most-one-effect.2: 4 effects of ip70ffa29e-6139a152c48d80d1 after 6 attempt(s): duplicates-at-once#5 (201), duplicates-at-once#6 (201), duplicates-at-once#7 (201), duplicates-at-once#8 (201), duplicates-at-once#9 (201), duplicates-at-once#10 (201)
 expected at most 1 effect(s)
 actual 4 effects in the books
-picture: report.html#at-most-one-effect.2
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
+0.4970 s to 0.5471 s  duplicates-at-once#6  POST /orders by alice on replica 1  201
+0.4971 s to 0.5429 s  duplicates-at-once#7  POST /orders by alice on replica 0  201
+0.4973 s to 0.5501 s  duplicates-at-once#8  POST /orders by alice on replica 1  201
+0.5508 s to 0.5563 s  duplicates-at-once#9  POST /orders by alice on replica 0  201
+0.5568 s to 0.5614 s  duplicates-at-once#10  POST /orders by alice on replica 1  201
 replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.2
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#at-most-one-effect.2
 
 replay-is-identical.1: duplicates-at-once#1 (201) and duplicates-at-once#2 (201) answered one key with another body at /id
 expected "8"
 actual "9"
-picture: report.html#replay-is-identical.1
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
+0.4326 s to 0.4787 s  duplicates-at-once#2  POST /orders by alice on replica 1  201
+debug: node dist/harness/cli/main.js again check-then-act --keep replay-is-identical.1
 replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.1
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#replay-is-identical.1
 
 replay-is-identical.2: duplicates-at-once#5 (201) and duplicates-at-once#6 (201) answered one key with another body at /id
 expected "10"
 actual "12"
-picture: report.html#replay-is-identical.2
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
+0.4970 s to 0.5471 s  duplicates-at-once#6  POST /orders by alice on replica 1  201
 replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.2
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#replay-is-identical.2
 
 once-completed-always-completed.1: duplicates-at-once#1 (201) had completed the request, and the later duplicates-at-once#3 (201) got another body at /id
 expected "8"
 actual "9"
-picture: report.html#once-completed-always-completed.1
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
+0.4818 s to 0.4887 s  duplicates-at-once#3  POST /orders by alice on replica 0  201
+debug: node dist/harness/cli/main.js again check-then-act --keep once-completed-always-completed.1
 replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.1
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#once-completed-always-completed.1
 
 once-completed-always-completed.2: duplicates-at-once#5 (201) had completed the request, and the later duplicates-at-once#9 (201) got another body at /id
 expected "10"
 actual "13"
-picture: report.html#once-completed-always-completed.2
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
-replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.2]]></failure>
+0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
+0.5508 s to 0.5563 s  duplicates-at-once#9  POST /orders by alice on replica 0  201
+replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.2
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#once-completed-always-completed.2]]></failure>
     </testcase>
   </testsuite>
   <testsuite name="invariants" tests="29" failures="3" errors="0" skipped="20">
@@ -68,26 +71,27 @@ replay: node dist/harness/cli/main.js replay reports/latest/report.json once-com
       <failure message="2 violations: 2 effects of ip70ffa29e-dc88d9a7c6c2b1d4 after 4 attempt(s): duplicates-at-once#1 (201), duplicates-at-once#2 (201), duplicates-at-once#3 (201), duplicates-at-once#4 (201)"><![CDATA[at-most-one-effect.1: 2 effects of ip70ffa29e-dc88d9a7c6c2b1d4 after 4 attempt(s): duplicates-at-once#1 (201), duplicates-at-once#2 (201), duplicates-at-once#3 (201), duplicates-at-once#4 (201)
 expected at most 1 effect(s)
 actual 2 effects in the books
-picture: report.html#at-most-one-effect.1
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
+0.4326 s to 0.4787 s  duplicates-at-once#2  POST /orders by alice on replica 1  201
+0.4818 s to 0.4887 s  duplicates-at-once#3  POST /orders by alice on replica 0  201
+0.4892 s to 0.4965 s  duplicates-at-once#4  POST /orders by alice on replica 1  201
+debug: node dist/harness/cli/main.js again check-then-act --keep at-most-one-effect.1
 replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.1
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#at-most-one-effect.1
 
 at-most-one-effect.2: 4 effects of ip70ffa29e-6139a152c48d80d1 after 6 attempt(s): duplicates-at-once#5 (201), duplicates-at-once#6 (201), duplicates-at-once#7 (201), duplicates-at-once#8 (201), duplicates-at-once#9 (201), duplicates-at-once#10 (201)
 expected at most 1 effect(s)
 actual 4 effects in the books
-picture: report.html#at-most-one-effect.2
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
-replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.2]]></failure>
+0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
+0.4970 s to 0.5471 s  duplicates-at-once#6  POST /orders by alice on replica 1  201
+0.4971 s to 0.5429 s  duplicates-at-once#7  POST /orders by alice on replica 0  201
+0.4973 s to 0.5501 s  duplicates-at-once#8  POST /orders by alice on replica 1  201
+0.5508 s to 0.5563 s  duplicates-at-once#9  POST /orders by alice on replica 0  201
+0.5568 s to 0.5614 s  duplicates-at-once#10  POST /orders by alice on replica 1  201
+replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.2
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#at-most-one-effect.2]]></failure>
     </testcase>
     <testcase classname="check-then-act.invariants" name="acknowledged-effect-exists: An operation that was answered with a success took effect" time="0"/>
     <testcase classname="check-then-act.invariants" name="no-effect-without-acceptance: An operation that was rejected in the end has no effect" time="0">
@@ -105,20 +109,21 @@ replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-
       <failure message="2 violations: duplicates-at-once#1 (201) and duplicates-at-once#2 (201) answered one key with another body at /id"><![CDATA[replay-is-identical.1: duplicates-at-once#1 (201) and duplicates-at-once#2 (201) answered one key with another body at /id
 expected "8"
 actual "9"
-picture: report.html#replay-is-identical.1
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
+0.4326 s to 0.4787 s  duplicates-at-once#2  POST /orders by alice on replica 1  201
+debug: node dist/harness/cli/main.js again check-then-act --keep replay-is-identical.1
 replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.1
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#replay-is-identical.1
 
 replay-is-identical.2: duplicates-at-once#5 (201) and duplicates-at-once#6 (201) answered one key with another body at /id
 expected "10"
 actual "12"
-picture: report.html#replay-is-identical.2
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18001/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
-replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.2]]></failure>
+0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
+0.4970 s to 0.5471 s  duplicates-at-once#6  POST /orders by alice on replica 1  201
+replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.2
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#replay-is-identical.2]]></failure>
     </testcase>
     <testcase classname="check-then-act.invariants" name="replay-is-marked: A replayed answer carries the promised marker, and a first answer does not" time="0">
       <skipped><![CDATA[no key was answered with a success whose kind is known]]></skipped>
@@ -162,20 +167,21 @@ replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-i
       <failure message="2 violations: duplicates-at-once#1 (201) had completed the request, and the later duplicates-at-once#3 (201) got another body at /id"><![CDATA[once-completed-always-completed.1: duplicates-at-once#1 (201) had completed the request, and the later duplicates-at-once#3 (201) got another body at /id
 expected "8"
 actual "9"
-picture: report.html#once-completed-always-completed.1
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: 3329dc09-6738-434c-9327-e13826bc010c' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-dc88d9a7c6c2b1d4"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
+0.4818 s to 0.4887 s  duplicates-at-once#3  POST /orders by alice on replica 0  201
+debug: node dist/harness/cli/main.js again check-then-act --keep once-completed-always-completed.1
 replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.1
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#once-completed-always-completed.1
 
 once-completed-always-completed.2: duplicates-at-once#5 (201) had completed the request, and the later duplicates-at-once#9 (201) got another body at /id
 expected "10"
 actual "13"
-picture: report.html#once-completed-always-completed.2
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-curl -i -X POST 'http://127.0.0.1:18000/orders' -H 'content-type: application/json' -H "authorization: $ALICE_AUTHORIZATION" -H 'idempotency-key: aa5217a1-e375-4aab-93f0-9c3edf7c8098' --data-raw '{"amount":1999,"currency":"usd","item":"book","reference":"ip70ffa29e-6139a152c48d80d1"}'
-again: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
-replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.2]]></failure>
+0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
+0.5508 s to 0.5563 s  duplicates-at-once#9  POST /orders by alice on replica 0  201
+replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.2
+rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
+page: report.html#once-completed-always-completed.2]]></failure>
     </testcase>
     <testcase classname="check-then-act.invariants" name="every-key-resolves: A client that obeys Retry-After reaches a final answer within lease plus margin" time="0">
       <skipped><![CDATA[no client repeated a request until it had a final answer]]></skipped>
