@@ -16,8 +16,9 @@ import type { Values } from "../model/target/payload-format.ts";
 import { redactedOutcome, secretsOf } from "../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 import { AttemptBuilder, type BuiltAttempt } from "../runner/sending/attempt-builder.ts";
-import { CallerSessions } from "../runner/sending/caller-sessions.ts";
+import type { CallerSessions } from "../runner/sending/caller-sessions.ts";
 import { SentNames } from "../runner/sending/sent-names.ts";
+import { SharedSessions } from "./shared-sessions.ts";
 import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "./traffic.ts";
 
 /** How often a new operation is tried while it gets server errors. */
@@ -78,7 +79,7 @@ export class Client {
   /** For the first operation of the target. Its callers log in, and run their `setup`. */
   static async open(traffic: Traffic, target: Target): Promise<Client> {
     const { urls, signal } = traffic;
-    const sessions = new CallerSessions({
+    const sessions = new SharedSessions(traffic.madeByCallers, {
       target,
       url: urls[0],
       secrets: secretsOf(target.file),
@@ -209,7 +210,7 @@ export class Client {
     const success = status >= 200 && status < 300 ? [status] : this.operation.success;
     const rules = { success, invalidStatus: [], refused: this.operation.refused ?? [] };
     const isSuccess = meaningOf(this.target.contract, rules, answer).success;
-    const text = isSuccess ? "" : oneLine(reasonIn(body.text)).slice(0, SHOWN_CHARACTERS);
+    const text = isSuccess ? "" : shortened(oneLine(reasonIn(body.text)));
     return {
       operation,
       key: attempt.key ?? "",
@@ -235,13 +236,20 @@ export class Client {
   }
 }
 
+function shortened(text: string): string {
+  return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
+}
+
 /** The sentence in an error, without its JSON. */
 function reasonIn(body: string): string {
   const error = parseJson(body);
+  // FastAPI names the field apart from the sentence.
+  const place = valueAt(error, "/detail/0/loc");
   return (
-    ["/detail", "/message", "/error/message", "/error", "/title"]
+    (Array.isArray(place) ? `${place.at(-1)}: ` : "") +
+    (["/detail", "/detail/0/msg", "/message", "/message/0", "/error/message", "/error", "/errors/0/message", "/title"]
       .map((pointer) => valueAt(error, pointer))
-      .find((one) => typeof one === "string") ?? body
+      .find((one) => typeof one === "string") ?? body)
   );
 }
 

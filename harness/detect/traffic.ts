@@ -2,6 +2,7 @@
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
 import { Failure } from "../core/fail.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
+import type { Values } from "../model/target/payload-format.ts";
 import { newRunId } from "../runner/stage.ts";
 
 /** The first request may have to load much of an application. Later ones get a multiple of the slowest response. */
@@ -20,10 +21,13 @@ export interface Traffic {
   slowestMs: number;
   /** Server errors of valid requests: an equal request succeeded right after each. */
   readonly sporadicErrors: string[];
+  /** The values of the steps of callers' setups that have run. */
+  readonly madeByCallers: Map<string, Values>;
 }
 
 export function trafficTo(urls: readonly URL[], signal: AbortSignal): Traffic {
-  return { urls, signal, runId: newRunId(), sent: 0, repeats: 0, errorRepeats: 0, slowestMs: 0, sporadicErrors: [] };
+  const counts = { sent: 0, repeats: 0, errorRepeats: 0, slowestMs: 0 };
+  return { urls, signal, runId: newRunId(), ...counts, sporadicErrors: [], madeByCallers: new Map() };
 }
 
 export function timeoutOf({ slowestMs }: Traffic): number {

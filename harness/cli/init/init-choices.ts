@@ -1,6 +1,7 @@
 /** What the options of `init` say about the requests, and what becomes of it together with a document or a curl command. */
 import type { KeyPlace } from "../../detect/key-place.ts";
 import type { Candidate, Sample, Written } from "../../detect/sample.ts";
+import type { SignedUp } from "../../detect/sign-up.ts";
 import type { Headers } from "../../model/target/operation.ts";
 
 export interface InitChoices {
@@ -20,6 +21,11 @@ export interface InitSource {
   readonly notes: readonly string[];
   /** Paths of a document that may show when the service is ready. */
   readonly readyPaths?: readonly string[];
+  /** The caller that a document asks for, with `${env:NAME}` for its credentials. */
+  readonly askedCaller?: Written | undefined;
+  /** `init` found the operations by itself: in a document, or as a guess from the code. */
+  readonly found?: "served" | "guessed";
+  readonly users?: SignedUp | null;
   /** Why nothing can be tried. The candidates are then only for a draft. */
   readonly problem?: string;
 }

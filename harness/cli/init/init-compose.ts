@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { type Variable, variablesFor } from "../../detect/project/variables.ts";
 import type { Written } from "../../detect/sample.ts";
 import { findStores } from "../../environment/compose/find-stores.ts";
 import { builderOf } from "../../environment/compose/images.ts";
@@ -20,6 +21,9 @@ export interface ComposeProposal {
   /** The keys of `start`. */
   readonly start: Written;
   readonly notes: readonly string[];
+  readonly workers: readonly string[];
+  /** Those that lead the service to the stand-ins for Stripe and mail. */
+  readonly variables: readonly Variable[];
 }
 
 const API_NAME = /api|backend|server|app|web|service/;
@@ -51,7 +55,17 @@ export async function proposeCompose(
   const stores = (await storesFor(service)).map((one) => `${one.service} (${one.title}, named ${one.name} here)`);
   const rest = Object.keys(project.services).filter((name) => name !== service && !storeServices.includes(name));
   const rivals = others.filter((name) => chosen === undefined && portsOf(project.services[name] ?? {}).length > 0);
+  const assignments = Object.entries(variablesOf(definition)).map(([name, value]) => ({
+    name,
+    value,
+    file: "the compose file",
+    mayBeLoaded: true,
+  }));
   return {
+    workers: rest.filter((name) => /worker|consumer/.test(name)),
+    variables: variablesFor([], assignments, { libraries: "" }, true).filter(({ value }) =>
+      /^(sk_test|whsec)_|dependency\.(stripe|smtp)/.test(value),
+    ),
     start: {
       compose: { file: paths.length === 1 ? paths[0] : paths, service, ...(port !== undefined && { port }) },
       ...(path !== undefined && { ready: `GET ${path}` }),

@@ -1,11 +1,12 @@
 /** What `init` asks on a terminal. With `--yes`, or without a terminal, its proposals stand. */
 import { createInterface, type Interface } from "node:readline";
+import { headerOf } from "../../api/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { withBody, withoutKey } from "../../detect/given-request.ts";
 import type { ProposedOperation, ProposedTables, Question } from "../../detect/proposal/proposal.ts";
 import { questionText } from "../../detect/proposal/table-lines.ts";
-import type { Candidate } from "../../detect/sample.ts";
+import type { Candidate, Written } from "../../detect/sample.ts";
 
 const ANSWERS = ["count", "ignore", "open"] as const;
 
@@ -74,13 +75,53 @@ export class Dialog implements Disposable {
     return { ...tables, count: namesIn(sorted.count), ignore: namesIn(sorted.ignore), open: sorted.open };
   }
 
-  /** Prints what is about to be sent, and throws unless the user allows it. */
-  async allow(announcement: string): Promise<void> {
-    if (!this.#isAccepted && this.#terminal === null)
-      throw new Failure("usage", `${announcement}: add --yes if it may`);
+  /** There is a terminal, or `--yes`. */
+  get mayAllow(): boolean {
+    return this.#isAccepted || this.#terminal !== null;
+  }
+
+  /** Prints what is about to happen, and asks. Throws if it cannot ask. */
+  async allows(announcement: string): Promise<boolean> {
+    if (!this.mayAllow) throw new Failure("usage", `${announcement}. To allow this without a terminal, add --yes`);
     process.stderr.write(`${announcement}\n`);
-    const isAllowed = await this.#ask("Continue? [y/N]", this.#isAccepted, (response) => /^y(es)?$/i.test(response));
-    if (!isAllowed) throw new Failure("usage", "nothing was sent");
+    return this.#isAccepted || this.confirm("Continue?");
+  }
+
+  /** Only a person says yes. */
+  confirm(question: string): Promise<boolean> {
+    return this.#ask(`${question} [y/N]`, false, (response) => /^y(es)?$/i.test(response));
+  }
+
+  text(question: string, proposed: string): Promise<string> {
+    return this.#ask(`${question} [${proposed}]`, proposed, (response) => response);
+  }
+
+  /** After a refusal. `asked`: a login with `${env:NAME}` for each answer. Null: the user gave no credentials. */
+  async caller(refusal: string, asked: Written | undefined): Promise<Written | null> {
+    if (this.#lines === undefined) return null;
+    process.stderr.write(`${oneLine(refusal.replace(/, expected a 2xx.*/, ""))}\n`);
+    process.stderr.write("the file will hold your answers as they are. For a real secret, write ${env:NAME}\n");
+    if (asked?.["login"] === undefined) {
+      return this.#ask(
+        "Which header identifies a caller, such as authorization: Bearer abc? [none]",
+        null,
+        (response) => {
+          const line =
+            response.includes(":") && !response.startsWith("Bearer ")
+              ? response
+              : `authorization: Bearer ${response.replace(/^Bearer /, "")}`;
+          const [name, value] = headerOf(line);
+          return { headers: { [name.toLowerCase()]: value } } as Written | null;
+        },
+      );
+    }
+    let text = JSON.stringify(asked);
+    for (const name of new Set(text.match(/(?<=\$\{env:IDEMPROOF_AUTH_)\w+/g))) {
+      const answer = await this.#ask(`Which ${name.toLowerCase().replace("_", " ")} for the login? [none]`, "", String);
+      if (answer === "") return null;
+      text = text.replaceAll(`\${env:IDEMPROOF_AUTH_${name}}`, () => JSON.stringify(answer).slice(1, -1));
+    }
+    return JSON.parse(text) as Written;
   }
 
   /** Asks again while `read` throws a `Failure`. */

@@ -3,10 +3,11 @@ import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { callerHeaders, withBody, withoutKey } from "../../detect/given-request.ts";
 import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
+import { loginRequest } from "../../detect/openapi/accounts.ts";
 import { candidateOf } from "../../detect/openapi/candidate.ts";
-import { mapOf, readDocument } from "../../detect/openapi/document.ts";
+import { type ApiDocument, mapOf } from "../../detect/openapi/document.ts";
 import { isDestructive } from "../../detect/openapi/meaning.ts";
-import { healthPathsOf, hintAtKeys, lineOf, type Write, writesOf } from "../../detect/openapi/operations.ts";
+import { healthPathsOf, hintAtKeys, lineOf, successOf, type Write, writesOf } from "../../detect/openapi/operations.ts";
 import { type Credentials, credentialsOf } from "../../detect/openapi/security.ts";
 import { needlessByMethod } from "../../detect/proposal/key-need.ts";
 import { type Candidate, openParameter, type Sample, type Written } from "../../detect/sample.ts";
@@ -29,13 +30,12 @@ interface Known {
 }
 
 export async function fromDocument(
-  file: string,
+  { root, unread, title }: ApiDocument & { readonly title: string },
   choices: InitChoices,
   known: Known,
   dialog: Dialog,
 ): Promise<InitSource> {
   const { isStarted, urls, hasCallers } = known;
-  const { root, unread } = await readDocument(file);
   // Every request begins with the path of `--url`.
   const hasBase = urls.some((one) => /\/\/[^/]+\/[^?#]/.test(one));
   const writes = writesOf(root).map((write) => (hasBase ? { ...write, path: write.ownPath } : write));
@@ -72,6 +72,7 @@ export async function fromDocument(
   const source = {
     candidates,
     caller: first === undefined || hasCallers ? { headers } : callerOf(credentialsOf(root, first), headers, isTried),
+    askedCaller: first === undefined ? undefined : askedCaller(root, first, writes),
     origin: null,
     readyPaths: healthPathsOf(root),
     notes: [
@@ -87,7 +88,7 @@ export async function fromDocument(
   if (candidates.length > 0) return source;
   const drafted =
     harmless === undefined ? [] : [{ ...candidateOf(harmless, USUAL_PLACE, writes, isStarted), isKeyAssumed: true }];
-  return { ...source, candidates: drafted, problem: oneLine(`${file}: ${whyNone(writes, offers, hint)}`) };
+  return { ...source, candidates: drafted, problem: oneLine(`${title}: ${whyNone(writes, offers, hint)}`) };
 }
 
 /** The document gives an operation of the partial file its `setup` and its body, if it lacks them. */
@@ -129,6 +130,17 @@ function candidateFor(offer: Offer, writes: readonly Write[], choices: InitChoic
   const distinct = new Map([first, ...others].map(changed).map((one) => [JSON.stringify(one), one]));
   const isKeyAssumed = write.key === null && choices.key === null && !("path" in key);
   return { ...candidate, isGuess, isKeyAssumed, samples: [changed(first), ...[...distinct.values()].slice(1)] };
+}
+
+/** A token for a service with an empty database can only come from its login. */
+function askedCaller(root: Written, write: Write, writes: readonly Write[]): Written | undefined {
+  const { caller, variables } = credentialsOf(root, write);
+  const user = "${env:IDEMPROOF_AUTH_USER}";
+  const request = loginRequest(writes, { user, email: user, password: "${env:IDEMPROOF_AUTH_PASSWORD}" });
+  if ("login" in caller || request === undefined) return variables.length > 0 ? caller : undefined;
+  const login = writes.find(({ path }) => path === request.path) ?? write;
+  const token = successOf(login, 2).fields.find(({ pointer }) => /\/(access_?)?token$/i.test(pointer))?.pointer;
+  return { login: { request, ...(token !== undefined && { token }) } };
 }
 
 /** The user's headers replace the credentials of the document. A service is tried without those that are not set. */

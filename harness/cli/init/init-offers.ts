@@ -3,6 +3,7 @@ import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
+import { isAboutAccounts } from "../../detect/openapi/accounts.ts";
 import { isDestructive } from "../../detect/openapi/meaning.ts";
 import { lineOf, type Write } from "../../detect/openapi/operations.ts";
 import { ranked } from "../../detect/sample.ts";
@@ -54,7 +55,7 @@ export function offered(writes: readonly Write[], given: KeyPlace | null, mayGue
   );
   if (declared.some(({ write }) => !isDestructive(write)) || !mayGuess) return declared;
   return writes
-    .filter(({ method, key }) => method === "POST" || key !== null)
+    .filter((write) => (write.method === "POST" && !isAboutAccounts(write)) || write.key !== null)
     .map((write) => ({ write, key: given ?? write.key ?? USUAL_PLACE, isGuess: true }));
 }
 

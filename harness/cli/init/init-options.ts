@@ -16,7 +16,12 @@ export interface InitOptions {
   readonly start?: string;
   readonly compose?: readonly string[];
   readonly service?: string;
+  readonly migrate?: string;
   readonly prepare?: string;
+  readonly envFile?: readonly string[];
+  readonly dependency?: readonly string[];
+  readonly webhook?: readonly string[];
+  readonly ci?: boolean;
   readonly ready?: string;
   readonly env?: readonly string[];
   readonly url?: readonly string[];
@@ -36,12 +41,20 @@ export function addInitOptions(command: Command): Command {
     .option("--header <line>", "a header of the request, such as 'authorization: Bearer …' (repeatable)", collect)
     .option("--key-header <name>", "the header that carries the key (default: Idempotency-Key)")
     .option("--key-field <pointer>", "the field of the body that carries the key, such as /request_id")
-    .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set")
+    .option("--webhook <file>", "the saved JSON payload of a webhook; --request names its route (repeatable)", collect)
+    .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set (default: from the project)")
     .option("--compose <file>", "start the service and its stores from this compose file (repeatable)", collect)
     .option("--service <name>", "with --compose: the service to test (default: the one that looks like an API)")
-    .option("--prepare <command>", "what to run once before, such as a migration")
+    .option("--migrate <command>", "the migration, which runs once before the service starts")
+    .option("--prepare <command>", "what to run in each environment, after the migration")
     .option("--ready <line>", "a request that gets a 2xx when the service is ready (default: usual ones are tried)")
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
+    .option("--env-file <file>", "take variables from this file, but no address and no secret (repeatable)", collect)
+    .option(
+      "--dependency <name>",
+      "a service that yours calls: stripe, smtp, another name, or name=<URL of a mock> (repeatable)",
+      collect,
+    )
     .option("--url <url>", "a service that runs already, instead of --start (repeatable)", several)
     .option(
       "--database <where>",
@@ -49,7 +62,8 @@ export function addInitOptions(command: Command): Command {
     )
     .option("--output <file>", "the file to write (default: the partial target file, or target.yaml)")
     .option("--allow-host <host>", "send requests to a host that is not this machine (repeatable)", several)
-    .option("--yes", "accept the proposals, and send the requests without asking")
+    .option("--ci", "also add the lines to .gitignore, and write a workflow for GitHub Actions")
+    .option("--yes", "accept the proposals, start the service, and send the requests without asking")
     .option("--json", "print JSON");
 }
 

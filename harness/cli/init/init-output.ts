@@ -33,6 +33,11 @@ export class Output {
     );
   }
 
+  /** The text of the user's partial file. */
+  get ownText(): string | undefined {
+    return this.#partial?.text;
+  }
+
   get #isPartial(): boolean {
     return this.#partial !== null && resolve(this.#partial.path) === resolve(this.path);
   }
@@ -48,7 +53,11 @@ export class Output {
   }
 
   /** Of the operations that `init` chose, only the first is in it: each would need a fix of its own. */
-  async leaveDraft(given: Given, { candidates }: InitSource, notes: readonly string[]): Promise<void> {
+  async leaveDraft(
+    given: Given,
+    { candidates }: Pick<InitSource, "candidates">,
+    notes: readonly string[],
+  ): Promise<void> {
     const operations = candidates
       .filter(({ isNamed }, index) => isNamed || index === 0)
       .map(({ name, samples }) => ({ name, sample: samples[0] }));
@@ -57,7 +66,7 @@ export class Output {
   }
 
   /** Leaves a draft. Resolves to the failure, which then also says how to go on. */
-  async failure(error: Failure, given: Given, source: InitSource): Promise<Failure> {
+  async failure(error: Failure, given: Given, source: Pick<InitSource, "candidates" | "notes">): Promise<Failure> {
     const [cause = ""] = error.message.split("\n");
     await this.leaveDraft(given, source, [
       `FIX: ${cause.replace(/; its last lines:$/, ". The terminal shows its last lines")}`,

@@ -1,93 +1,127 @@
-/** Where the service is: `start` or `urls`, from the options and a partial target file together. */
+/** Where the service is: `start` or `urls`. Options win over a partial target file, and that wins over what was found. */
 import { dirname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { kindOf, namesIn } from "../../core/placeholder.ts";
+import { dependenciesIn, STRIPE_BY_HOST, standInFor } from "../../detect/project/dependencies.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
 import { SQL_STORES } from "../../stores/list.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "./init-options.ts";
 import type { PartialFile } from "./init-partial.ts";
+import type { Service } from "./init-project.ts";
 
 /** Real applications on a busy machine need more than the default. A replica that ends is noticed at once. */
 const READY_MS = 120_000;
+const REASONS = {
+  "start/readyMs": "for a slow start",
+  "start/env/DATABASE_URL": "an empty database for each run",
+  "start/files/idemproof_settings.py": "your settings, with a database of the run",
+  "start/files/port.cjs": "replaces the fixed port",
+};
 
-/** Null: nothing names a service. `origin`: that of a curl command. `output`: the file to write. `composed`: from `--compose`. */
+export interface Place extends Pick<Given, "place" | "reasons" | "workers"> {
+  /** `init` added `DATABASE_URL` on its own. */
+  readonly isPostgresAssumed?: boolean;
+  /** Why the service must not start. */
+  readonly problem?: string | undefined;
+}
+
+/** Null: nothing names a service. `origin`: that of a curl command. `output`: the file to write. */
 export function placeOf(
   options: InitOptions,
   partial: PartialFile | null,
+  service: Service | null,
   origin: string | null,
   output: string,
-  composed: Written = {},
-): Written | null {
-  const { start, urls } = partial?.value ?? {};
-  const isStarted = isStartedBy(options, partial);
-  if (isStarted && (options.url ?? urls) !== undefined)
+): Place | null {
+  const { urls } = partial?.value ?? {};
+  if (service !== null && (options.url ?? urls) !== undefined)
     throw new Failure("usage", "found both a start command and URLs of a running service, expected one of them");
   if (options.url !== undefined && urls !== undefined)
     throw new Failure("usage", `found --url, and \`urls\` in ${partial?.path}, expected one of them`);
-  const idle = (["prepare", "ready", "env"] as const).find((name) => options[name] !== undefined);
-  if (!isStarted && idle !== undefined)
-    throw new Failure("usage", `found --${idle} without --start, expected --start too`);
-  if (isStarted) return { start: startOf(options, start === undefined ? null : partial, output, composed) };
+  if (service !== null) return started(options, partial, service, output);
+  const idle = (["migrate", "prepare", "ready", "env", "envFile", "dependency"] as const).find((name) => options[name]);
+  if (idle !== undefined)
+    throw new Failure("usage", `found --${idle.replace("F", "-f")} without --start, expected --start too`);
   const given = options.url ?? urls ?? (origin === null ? null : [origin]);
-  return given === null ? null : { urls: given };
+  return given === null ? null : { place: { urls: given } };
 }
 
-export function isStartedBy(options: InitOptions, partial: PartialFile | null): boolean {
-  return (options.start ?? options.compose ?? partial?.value["start"]) !== undefined;
+function started(options: InitOptions, partial: PartialFile | null, service: Service, output: string): Place {
+  const { start: command, migrate, prepare, ready } = options;
+  const { directory: _, env: __, ...own } = mapIn(partial?.value, ["start"]);
+  const steps = {
+    ...defined({ directory: directoryOf(partial, service, output), ...service.steps }),
+    ...own,
+    ...defined({ migrate, prepare, command, ready }),
+  };
+  const given = { ...mapIn(partial?.value, ["start", "env"]), ...Object.fromEntries(pairsOf("env", options.env)) };
+  const variables = service.variables.filter(({ name }) => !(name in given));
+  const known = { ...Object.fromEntries(variables.map(({ name, value }) => [name, value])), ...given };
+  const isProcess = !("compose" in steps);
+  const isPostgresAssumed = isProcess && assumesPostgres(options, partial, service, { ...steps, env: known });
+  const needsPort = isProcess && !namesIn(JSON.stringify([steps, known])).includes("port");
+  const env = {
+    ...(needsPort && { PORT: "${port}" }),
+    ...(isPostgresAssumed && { DATABASE_URL: service.databaseUrl ?? "${postgres}" }),
+    ...known,
+  };
+  const start = { ...steps, ...(Object.keys(env).length > 0 && { env }), readyMs: own["readyMs"] ?? READY_MS };
+  const dependencies = { ...dependenciesOf(options, service, start), ...mapIn(partial?.value, ["dependencies"]) };
+  const invented = Object.keys(dependencies).filter((name) => "respond" in mapIn(dependencies, [name]));
+  return {
+    place: { start, ...(Object.keys(dependencies).length > 0 && { dependencies }) },
+    reasons: {
+      ...REASONS,
+      ...("DATABASE_URL" in given && { "start/env/DATABASE_URL": "given" }),
+      ...Object.fromEntries(variables.flatMap(({ name, why }) => (why ? [[`start/env/${name}`, why]] : []))),
+      ...Object.fromEntries(invented.map((name) => [`dependencies/${name}`, "a guess: write its real responses"])),
+    },
+    workers: service.workers,
+    isPostgresAssumed,
+    problem: service.problem,
+  };
 }
 
-/** Did `init` add `DATABASE_URL` on its own? */
-export function isPostgresAssumed(
-  { env = [], start, prepare, database, compose }: InitOptions,
-  own: Written = {},
-): boolean {
-  if ((compose ?? mapIn(own, ["start"])["compose"]) !== undefined) return false;
-  const named = namesIn(JSON.stringify([own["start"], env, start, prepare])).map(kindOf);
-  const isSet = env.some((line) => line.startsWith("DATABASE_URL=")) || "DATABASE_URL" in mapIn(own, ["start", "env"]);
-  const hasFile = JSON.stringify([database, own["effects"]]).includes("sqlite://");
+function defined(map: Written): Written {
+  return Object.fromEntries(Object.entries(map).filter(([, value]) => value !== undefined));
+}
+
+/** The folder in which the user's commands run, as the file to write names it. */
+function directoryOf(partial: PartialFile | null, { steps, title }: Service, output: string): unknown {
+  // The paths of a new proposal start at the target file.
+  if (title !== undefined || "compose" in steps) return undefined;
+  const own = partial?.value["start"] === undefined ? null : partial;
+  const { directory } = mapIn(own?.value, ["start"]);
+  if (own !== null && dirname(resolve(output)) === dirname(resolve(own.path))) return directory;
+  const folder = own === null ? process.cwd() : resolve(dirname(own.path), String(directory ?? "."));
+  return relative(dirname(resolve(output)), folder) || (directory && ".");
+}
+
+function assumesPostgres(options: InitOptions, partial: PartialFile | null, service: Service, start: Written): boolean {
+  const named = namesIn(JSON.stringify(start)).map(kindOf);
+  const hasFile = JSON.stringify([options.database, partial?.value["effects"], start]).match(/sqlite:|\/app\.db/);
   // `--env 'DB=${postgres}'` comes with DATABASE_URL too.
-  const others = SQL_STORES.filter(({ id }) => id !== "postgres" || own["start"] !== undefined);
-  return !isSet && !hasFile && !others.some(({ id }) => named.includes(id));
+  const isComplete = partial?.value["start"] !== undefined || service.title !== undefined;
+  const others = SQL_STORES.filter(({ id }) => id !== "postgres" || isComplete);
+  return !("DATABASE_URL" in mapIn(start, ["env"])) && !hasFile && !others.some(({ id }) => named.includes(id));
 }
 
-/** Options replace the lines of the file. */
-function startOf(options: InitOptions, partial: PartialFile | null, output: string, composed: Written): Written {
-  const { start: command, prepare, ready, env = [] } = options;
-  const { directory: ownDirectory, ...own } = mapIn(partial?.value, ["start"]);
-  const variables = env.map((line) => {
+function dependenciesOf({ dependency = [] }: InitOptions, { usesStripe }: Service, start: Written): Written {
+  const used = dependenciesIn(start);
+  const given = dependency.map((line) => {
+    const [name = "", url] = line.split(/=(.*)/s);
+    if (url !== undefined) return [name, { forward: url }];
+    return [name, name === "stripe" && !(name in used) ? STRIPE_BY_HOST : standInFor(name)];
+  });
+  return { ...(usesStripe && { stripe: STRIPE_BY_HOST }), ...used, ...Object.fromEntries(given) };
+}
+
+function pairsOf(option: string, lines: readonly string[] = []): readonly (readonly [string, string])[] {
+  return lines.map((line) => {
     const at = line.indexOf("=");
-    if (at < 1) throw new Failure("usage", `--env: found ${line}, expected NAME=value`);
+    if (at < 1) throw new Failure("usage", `--${option}: found ${line}, expected NAME=value`);
     return [line.slice(0, at), line.slice(at + 1)];
   });
-  const folder = partial === null ? process.cwd() : resolve(dirname(partial.path), String(ownDirectory ?? "."));
-  const isInPlace = partial !== null && dirname(resolve(output)) === dirname(resolve(partial.path));
-  const directory = isInPlace ? ownDirectory : relative(dirname(resolve(output)), folder) || (ownDirectory && ".");
-  if ((composed["compose"] ?? own["compose"]) !== undefined) {
-    const all = { ...mapIn(own, ["env"]), ...Object.fromEntries(variables) };
-    return {
-      // The paths of a new proposal start at the target file.
-      ...(Boolean(directory) && composed["compose"] === undefined && { directory }),
-      ...composed,
-      ...own,
-      ...(prepare !== undefined && { prepare }),
-      ...(Object.keys(all).length > 0 && { env: all }),
-      ...(ready !== undefined && { ready }),
-      readyMs: own["readyMs"] ?? READY_MS,
-    };
-  }
-  return {
-    ...(Boolean(directory) && { directory }),
-    ...own,
-    ...(prepare !== undefined && { prepare }),
-    ...(command !== undefined && { command }),
-    env: {
-      ...(!namesIn(JSON.stringify(own)).includes("port") && { PORT: "${port}" }),
-      ...(isPostgresAssumed(options, partial?.value) && { DATABASE_URL: "${postgres}" }),
-      ...mapIn(own, ["env"]),
-      ...Object.fromEntries(variables),
-    },
-    ...(ready !== undefined && { ready }),
-    readyMs: own["readyMs"] ?? READY_MS,
-  };
 }

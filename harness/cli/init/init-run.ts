@@ -13,6 +13,7 @@ import { TIMEOUT_MS } from "../../detect/traffic.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { mapIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/yaml-source.ts";
 import { interruption } from "../interruption.ts";
@@ -34,6 +35,7 @@ interface Setting extends EngineChoices {
   readonly directory: string;
   /** The run is stopped before it sends more. */
   readonly requestsMax: number;
+  readonly part?: "deliveries";
 }
 
 /** `text`: a target file. */
@@ -42,7 +44,7 @@ export async function shortRun(text: string, setting: Setting): Promise<ShortRun
   const limit = new AbortController();
   let requests = 0;
   const outcome = async (): Promise<Judgement> => {
-    const target = parseTarget(new YamlSource(text).value, setting.directory, notATarget);
+    const target = parseTarget(withoutInstall(new YamlSource(text).value), setting.directory, notATarget, setting.part);
     using _ = onRequest(({ method, path }) => {
       // A replica is asked whether it is ready for as long as it needs to start.
       if (`${method} ${path}` !== target.file.start?.ready) requests += 1;
@@ -72,6 +74,12 @@ async function judged(target: DescribedTarget, choices: EngineChoices, signal: A
     progress.end();
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+/** `init` has started the service before. */
+function withoutInstall(file: unknown): unknown {
+  const { install, ...start } = mapIn(file, ["start"]);
+  return install === undefined ? file : { ...mapIn(file, []), start };
 }
 
 function notATarget(mistakes: readonly { readonly message: string }[]): Failure {

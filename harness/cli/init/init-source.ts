@@ -7,47 +7,43 @@ import { isCurl } from "../../detect/curl/words.ts";
 import { curlRequest } from "../../detect/curl-request.ts";
 import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { bodyIn } from "../../detect/project/body-fields.ts";
+import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { needlessByMethod } from "../../detect/proposal/key-need.ts";
-import type { Sample } from "../../detect/sample.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
+import type { Sample, Written } from "../../detect/sample.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import { mapIn } from "../../target-file/file-value.ts";
+import type { Arguments } from "./init-arguments.ts";
 import type { InitChoices, InitSource } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
 import type { InitOptions } from "./init-options.ts";
-import { keyPlaceOf, ownCandidates, type PartialFile, partialAt } from "./init-partial.ts";
-import { isStartedBy } from "./init-place.ts";
+import { keyPlaceOf, ownCandidates, type PartialFile } from "./init-partial.ts";
 
-/** Takes a partial target file out of the arguments. It may stand before or after a document. */
-export async function partialIn(
-  words: readonly string[],
-): Promise<{ readonly partial: PartialFile | null; readonly words: readonly string[] }> {
-  for (const [index, word] of words.slice(0, 2).entries()) {
-    if (isCurl(word)) break;
-    const partial = await partialAt(word);
-    if (partial !== null) return { partial, words: words.toSpliced(index, 1) };
-  }
-  return { partial: null, words };
-}
+const NO_REQUEST =
+  "found no OpenAPI document and no POST route, expected a request to test: add --request 'POST /orders' --body '{\"amount\": 100}', or write it below `operations`";
 
 /** The operations of a partial file come first. */
 export async function initSource(
-  words: readonly string[],
+  given: Arguments,
   options: InitOptions,
-  partial: PartialFile | null,
+  isStarted: boolean,
   dialog: Dialog,
 ): Promise<InitSource> {
-  const given = await initChoicesOf(options);
-  const choices = { ...given, key: given.key ?? (partial && keyPlaceOf(partial.value)) };
-  const own = partial === null ? [] : ownCandidates(partial, choices.key);
-  const [first = "", second] = words;
-  const isDocument = first !== "" && second === undefined && !isCurl(first) && !/^https?:\/\//i.test(first);
-  if (isDocument) {
-    const isStarted = isStartedBy(options, partial);
-    const urls = options.url ?? [partial?.value["urls"] ?? []].flat().map(String);
-    const hasCallers = Object.keys(mapIn(partial?.value, ["callers"])).length > 0;
-    // Its libraries take long to load.
-    const { fromDocument } = await import("./init-document.ts");
-    return fromDocument(first, choices, { isStarted, urls, own, hasCallers }, dialog);
+  const { words, partial } = given;
+  const { choices, known } = await contextOf(partial, options, isStarted);
+  const { own } = known;
+  const [first = ""] = words;
+  if (given.isDocument) {
+    // Their libraries take long to load.
+    const [{ fromDocument }, { documentAt }, { readDocument }] = await Promise.all([
+      import("./init-document.ts"),
+      import("./init-download.ts"),
+      import("../../detect/openapi/document.ts"),
+    ]);
+    const isUrl = /^https?:\/\//i.test(first);
+    const document = await (isUrl ? documentAt(first, options.allowHost ?? []) : readDocument(first));
+    return fromDocument({ ...document, title: isUrl ? "the document" : first }, choices, known, dialog);
   }
   if (words.length === 0 && choices.requests.length === 0 && own[0] !== undefined)
     return {
@@ -61,6 +57,64 @@ export async function initSource(
   return { ...source, candidates: [...own, ...added] };
 }
 
+/** For a service of which the user has named no request. */
+export async function foundSource(
+  given: Given,
+  files: ProjectFiles,
+  { partial }: Arguments,
+  options: InitOptions,
+  dialog: Dialog,
+): Promise<InitSource> {
+  const { choices, known } = await contextOf(partial, options, "start" in given.place);
+  const [{ fromDocument }, { discovered }] = await Promise.all([
+    import("./init-document.ts"),
+    import("./init-discovery.ts"),
+  ]);
+  const { users, isGuessed, ...document } = await discovered(given, files, options);
+  const found = isGuessed ? "guessed" : "served";
+  if (!isGuessed || Object.keys(mapIn(document.root, ["paths"])).length > 0) {
+    process.stderr.write(`took the operations from ${document.title}\n`);
+    const hasCallers = known.hasCallers || users !== null;
+    return { ...(await fromDocument(document, choices, { ...known, hasCallers }, dialog)), found, users };
+  }
+  const line = await dialog.text("Which request takes a key, such as POST /orders?", "");
+  if (line === "") throw new Failure("usage", NO_REQUEST);
+  const guess = JSON.stringify(
+    files.sources.map((source) => bodyIn(files, { source, code: source.text })).find(isFilled) ?? {},
+  );
+  const body = options.body ?? (await dialog.text("Its body?", guess));
+  return {
+    ...fromWords([], await initChoicesOf({ ...options, request: [line.replace(/^\//, "POST /")], body })),
+    found,
+  };
+}
+
+function isFilled(body: Written): boolean {
+  return Object.keys(body).length > 0;
+}
+
+/** Where the user says that a webhook goes: `--request`, or a URL. */
+export function webhookRoute(
+  { words: [url] }: Arguments,
+  { request = [] }: InitOptions,
+): { route?: string; origin?: string } {
+  if (url === undefined) return request[0] === undefined ? {} : { route: requestOf(request[0]).path };
+  if (!URL.canParse(url))
+    throw new Failure("usage", `found ${url} beside a webhook payload, expected the URL of the webhook`);
+  return { route: new URL(url).pathname, origin: new URL(url).origin };
+}
+
+async function contextOf(partial: PartialFile | null, options: InitOptions, isStarted: boolean) {
+  const given = await initChoicesOf(options);
+  const choices = { ...given, key: given.key ?? (partial && keyPlaceOf(partial.value)) };
+  const own = partial === null ? [] : ownCandidates(partial, choices.key);
+  const urls = options.url ?? [partial?.value["urls"] ?? []].flat().map(String);
+  const hasCallers = Object.keys(mapIn(partial?.value, ["callers"])).some((name) =>
+    isFilled(mapIn(partial?.value, ["callers", name])),
+  );
+  return { choices, known: { isStarted, urls, own, hasCallers } };
+}
+
 function fromWords(words: readonly string[], choices: InitChoices): InitSource {
   const [first, second] = words;
   if (first !== undefined && isCurl(first)) return fromCurl(words, choices);
@@ -69,19 +123,7 @@ function fromWords(words: readonly string[], choices: InitChoices): InitSource {
       "usage",
       `found ${words.length} arguments, expected one document, one URL, or -- and a curl command`,
     );
-  if (first === undefined) {
-    if (choices.requests.length > 0) return fromSample({ method: "", path: "", headers: {}, body: "" }, choices, null);
-    throw new Failure(
-      "usage",
-      "found no request, expected an OpenAPI document, `operations` in a partial target file, --request 'POST /orders', or -- and a curl command",
-    );
-  }
-  if (choices.body === null && /\.(json|ya?ml)$|api-docs/i.test(first)) {
-    throw new Failure(
-      "usage",
-      "found the URL of a document, expected a file: init downloads nothing, so save the document first",
-    );
-  }
+  if (first === undefined) return fromSample({ method: "", path: "", headers: {}, body: "" }, choices, null);
   return fromCurl(["curl", "-XPOST", first], choices);
 }
 
@@ -104,14 +146,7 @@ async function initChoicesOf({
   keyHeader,
   keyField,
 }: InitOptions): Promise<InitChoices> {
-  const requests = request.map((line) => {
-    const [, method, path] = /^([A-Za-z]+) +(\/\S*)$/.exec(line.trim()) ?? [];
-    if (method !== undefined && path !== undefined) return { method: method.toUpperCase(), path };
-    throw new Failure(
-      "usage",
-      `--request: found ${line || "nothing"}, expected a method and a path such as 'POST /orders'`,
-    );
-  });
+  const requests = request.map(requestOf);
   const inBody = keyField === undefined ? null : { body: keyField.replace(/^\/?/, "/") };
   return {
     requests,
@@ -119,6 +154,15 @@ async function initChoicesOf({
     headers: Object.fromEntries(header.map(headerOf).map(([name, value]) => [name.toLowerCase(), value])),
     key: keyHeader === undefined ? inBody : { header: keyHeader },
   };
+}
+
+function requestOf(line: string): InitChoices["requests"][number] {
+  const [, method, path] = /^([A-Za-z]+) +(\/\S*)$/.exec(line.trim()) ?? [];
+  if (method !== undefined && path !== undefined) return { method: method.toUpperCase(), path };
+  throw new Failure(
+    "usage",
+    `--request: found ${line || "nothing"}, expected a method and a path such as 'POST /orders'`,
+  );
 }
 
 function fromSample(given: Sample, choices: InitChoices, origin: string | null): InitSource {

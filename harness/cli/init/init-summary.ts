@@ -23,9 +23,18 @@ export interface Summary {
   readonly needsRequest?: true;
 }
 
+export const NOTHING_SEEN = { requests: 0, operations: [], findings: [], notes: [], questions: [], additions: [] };
+
+const REPORTED = /, which a run reports/;
+
 export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
   const { file, requests, operations, questions, additions } = summary;
-  const notes = summary.notes.map(oneLine);
+  const reported = summary.notes.filter((note) => note.startsWith("FOUND") && REPORTED.test(note));
+  const notes = [
+    ...reported.map((note) => note.replace(REPORTED, "")),
+    ...(reported.length === 0 ? [] : [`a run reports ${reported.length === 1 ? "this defect" : "these defects"}`]),
+    ...summary.notes.filter((note) => !reported.includes(note)),
+  ].map(oneLine);
   if (file === null) return [...notes, "wrote no file: there is no key to test"].join("\n");
   if (summary.needsRequest) {
     const next = `${ownCommand("init")} ${shellWord(file)} --request 'POST /orders' --body '{"amount": 100}'`;

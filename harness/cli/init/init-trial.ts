@@ -13,14 +13,13 @@ import { requestsAtMost } from "../../detect/proposal/try-operation.ts";
 import type { Written } from "../../detect/sample.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import type { DescribedTarget } from "../../model/target/target.ts";
+import type { DescribedTarget, TargetFile } from "../../model/target/target.ts";
 import { storeAt } from "../../stores/list.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
 import { hasTables, lookedDatabase } from "./init-database.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
-import { isPostgresAssumed } from "./init-place.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE } from "./init-run.ts";
 
 export interface Findings {
@@ -37,6 +36,10 @@ export interface Trial {
   readonly options: InitOptions;
   /** Paths that may show when the service is ready. */
   readonly readyPaths: readonly string[];
+  /** `init` added `DATABASE_URL` on its own. */
+  readonly isPostgresAssumed: boolean;
+  /** An earlier start has run `start.install`. */
+  readonly isInstalled: boolean;
 }
 
 /** Resolves to the most requests that may be sent. Throws a `usage` failure for a wrong or a forbidden trial. */
@@ -44,18 +47,28 @@ export async function askPermission({ given, candidates, options }: Trial, dialo
   const isStarted = "start" in given.place;
   databaseOf(options, isStarted);
   const { file } = environmentTarget(given, candidates);
-  checkHosts(file, options.allowHost ?? []);
   const callers = Object.values(file.callers);
   const most = candidates.reduce(
     (sum, one) => sum + requestsAtMost(one, callers.length, RUN_REQUESTS * callers.length),
     ALL_REPEATS_MAX + RUN_REQUESTS_SPARE + (isStarted ? READY_REQUESTS_MAX + SHARING_REQUESTS_MAX : 0),
   );
-  const where = file.urls?.map((url) => new URL(url).origin).join(", ") ?? "the service that it starts";
-  const logins = callers.some(({ login }) => login !== undefined) ? " and its logins" : "";
-  await dialog.allow(
-    withoutEnvironment(`init sends at most ${most} requests${logins} to ${where}, and they really take effect`),
-  );
+  await checkedHosts(file, options, most, dialog);
   return most;
+}
+
+/** Asks before requests go to a service that runs already. The user has allowed the start of any other. */
+export async function checkedHosts(
+  file: TargetFile,
+  options: InitOptions,
+  most: number,
+  dialog: Dialog,
+): Promise<void> {
+  checkHosts(file, options.allowHost ?? []);
+  if (file.urls === undefined) return;
+  const where = file.urls.map((url) => new URL(url).origin).join(", ");
+  const logins = Object.values(file.callers).some(({ login }) => login !== undefined) ? " and its logins" : "";
+  const announcement = `init sends at most ${most} requests${logins} to ${where}, and they really take effect`;
+  if (!(await dialog.allows(withoutEnvironment(announcement)))) throw new Failure("usage", "nothing was sent");
 }
 
 /** A service that cannot run twice is tried again with one replica. */
@@ -71,7 +84,8 @@ export async function tryAtService(trial: Trial): Promise<Findings> {
   }
 }
 
-function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Findings> {
+function tryOnce(trial: Trial): Promise<Findings> {
+  const { given, candidates, options, readyPaths, isPostgresAssumed: isAssumed } = trial;
   const isStarted = "start" in given.place;
   const isReadyKnown = !isStarted || valueIn(given.place, ["start", "ready"]) !== undefined;
   const environment = {
@@ -80,14 +94,14 @@ function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Fin
     showsChanges: true,
   };
   const sinceMs = Date.now();
-  return firstLook(environmentTarget(given, candidates), environment, async (running, signal) => {
+  const started = trial.isInstalled ? withStart(given, { install: undefined }) : given;
+  return firstLook(environmentTarget(started, candidates), environment, async (running, signal) => {
     const traffic = trafficTo(running.urls, signal);
     const ready = isReadyKnown ? {} : { ready: await readyRequest(traffic, candidates[0].samples[0].path, readyPaths) };
     const known = withStart(given, ready);
     const looked = await lookedDatabase(options, { given, running, sinceMs, signal });
     await using database = looked?.database ?? null;
     const explored = { given: known, traffic, database, processor: running.processor };
-    const isAssumed = isStarted && isPostgresAssumed(options, given.own);
     const mayRunAlone = isAssumed && Object.keys(running.databases).length === 1 && running.urls.length > 1;
     const isChosen = valueIn(given.place, ["start", "replicas"]) !== undefined;
     const isAlone = mayRunAlone && !isChosen && (await shareNothing(explored, candidates[0]));
@@ -101,7 +115,9 @@ function tryOnce({ given, candidates, options, readyPaths }: Trial): Promise<Fin
     const isEmpty = looked?.on === "postgres" && isUnused;
     const unseen = withoutGroundTruth("the service made no table in ${postgres}, so init saw no database");
     const hasSeveral = looked === null && Object.values(running.databases).some((url) => storeAt(url)?.sql);
-    const isNamed = ["effects", "totals", "dependencies"].some((name) => given.own?.[name] !== undefined);
+    const isNamed = ["effects", "totals", "dependencies"].some(
+      (name) => (given.own?.[name] ?? given.place[name]) !== undefined,
+    );
     return {
       given: withStart(known, changes),
       proposal: isEmpty ? { ...proposal, ...unseen } : proposal,
@@ -117,7 +133,7 @@ function environmentTarget(given: Given, [{ samples, key, own }]: Candidates): D
   return draftTarget(withStart(given, { ready }), samples[0], { placement: key }, own);
 }
 
-function withStart(given: Given, more: Written): Given {
+export function withStart(given: Given, more: Written): Given {
   if (!("start" in given.place)) return given;
-  return { ...given, place: { start: { ...mapIn(given.place, ["start"]), ...more } } };
+  return { ...given, place: { ...given.place, start: { ...mapIn(given.place, ["start"]), ...more } } };
 }

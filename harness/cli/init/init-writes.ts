@@ -7,9 +7,21 @@ import { reportOf } from "../../report/make-report.ts";
 /** A text says why there was no run. */
 export function withWrites(proposal: Proposal, judgement: Judgement | string): Proposal {
   if (typeof judgement === "string") return withNotes(proposal, [uncheckedBecause(judgement)]);
+  const lineOf = (name = ""): string => proposal.operations.find((one) => one.name === name)?.line ?? name;
+  const { findings, notes, writes, open, isWatched } = writesSeen(judgement, lineOf);
+  return {
+    ...withNotes(proposal, notes),
+    // Of several databases init looks at none, and a run watches all.
+    ...(proposal.effects?.isOff && isWatched && { effects: undefined }),
+    tables: { ...proposal.tables, seen: writes, open },
+    findings: [...proposal.findings, ...findings],
+  };
+}
+
+/** `lineOf`: the words for an operation. */
+export function writesSeen(judgement: Judgement, lineOf: (name?: string) => string) {
   const { tables = [], footprints = [], warnings = [], omitted = [] } = judgement.history.watchedTables ?? {};
   const { verdict, reasons, invariants } = reportOf(judgement);
-  const lineOf = (name = ""): string => proposal.operations.find((one) => one.name === name)?.line ?? name;
   const twice = invariants.flatMap(({ violations }) => violations.filter(({ harm }) => harm === "twice"));
   const findings = [
     ...[...grouped(twice, ({ operation, invariant }) => `${operation} ${invariant}`).values()].map(
@@ -20,15 +32,15 @@ export function withWrites(proposal: Proposal, judgement: Judgement | string): P
       harms.includes("twice") ? `a retry wrote to ${name} again, which is a defect unless it is a log` : [],
     ),
   ];
-  const seen = footprints.map(({ operation, name, role, seen }) => `${lineOf(operation)}: ${name}: ${seen} (${role})`);
+  // The columns of a key record say nothing that its table does not.
+  const isDetail = ({ name, role }: (typeof footprints)[number]): boolean =>
+    role === "key record" && footprints.some((one) => name.startsWith(`${one.name}.`));
+  const seen = footprints
+    .filter((one) => !isDetail(one))
+    .map(({ operation, name, role, seen }) => `${lineOf(operation)}: ${name}: ${seen} (${role})`);
   const isCutShort = verdict === "inconclusive" && warnings.length === 0;
-  return {
-    ...withNotes(proposal, [...omitted, ...(isCutShort ? [`a short run was inconclusive: ${reasons[0]}`] : [])]),
-    // Of several databases init looks at none, and a run watches all.
-    ...(proposal.effects?.isOff && tables.length > 0 && { effects: undefined }),
-    tables: { ...proposal.tables, seen, open: warnings },
-    findings: [...proposal.findings, ...findings],
-  };
+  const notes = [...omitted, ...(isCutShort ? [`a short run was inconclusive: ${reasons[0]}`] : [])];
+  return { findings, notes, writes: seen, open: warnings, isWatched: tables.length > 0 };
 }
 
 function uncheckedBecause(reason: string): string {

@@ -1,131 +1,137 @@
-/** `idemproof init`: proposes a target file, tries it at the service if there is one, and writes it. If that fails, it leaves a draft. */
+/** `idemproof init`: finds the service and its operations, tries them, and writes a target file. If that fails, it leaves a draft. */
+import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { Command } from "commander";
 import { Failure } from "../../core/fail.ts";
-import { additionsTo } from "../../detect/proposal/additions.ts";
-import { draftTarget } from "../../detect/proposal/draft.ts";
-import type { Given, Proposal, ProposedOperation } from "../../detect/proposal/proposal.ts";
-import { untriedProposal } from "../../detect/proposal/propose.ts";
-import { targetText } from "../../detect/proposal/target-text.ts";
+import { keyHeadersOf } from "../../detect/project/own-key.ts";
+import { ProjectFiles } from "../../detect/project/project-files.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { valueIn } from "../../target-file/file-value.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { type Arguments, argumentsOf } from "./init-arguments.ts";
 import type { InitSource } from "./init-choices.ts";
-import { proposeCompose } from "./init-compose.ts";
+import { initDeliveries } from "./init-deliveries.ts";
 import { Dialog } from "./init-dialog.ts";
-import { addInitOptions, checkInitOptions, databaseOf, type InitOptions } from "./init-options.ts";
+import { initOperations } from "./init-operations.ts";
+import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
 import { Output } from "./init-output.ts";
 import { placeOf } from "./init-place.ts";
-import { shortRun } from "./init-run.ts";
-import { initSource, partialIn } from "./init-source.ts";
-import { type Summary, summaryText } from "./init-summary.ts";
-import { askPermission, type Findings, type Trial, tryAtService } from "./init-trial.ts";
-import { withWrites } from "./init-writes.ts";
+import { planText } from "./init-plan.ts";
+import { type Service, serviceOf } from "./init-project.ts";
+import { repositoryNotes } from "./init-repository.ts";
+import { foundSource, initSource, webhookRoute } from "./init-source.ts";
+import { NOTHING_SEEN, type Summary, summaryText } from "./init-summary.ts";
+import { withStart } from "./init-trial.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
-const RESPONSES_ONLY =
-  "a run that watches no effect cannot pass, and exits with 3. To judge the responses alone, set tables.undecided: warn";
 const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
+const NO_PROJECT =
+  "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>' or --url <url>";
 
 export function initCommand(): Command {
   return addInitOptions(
     new Command("init").argument(
       "[source...]",
-      "an OpenAPI document, the URL of an operation, or -- and a whole curl command. A partial target file may stand before it, or alone",
+      "default: the project in this folder. Or an OpenAPI document, a URL, a webhook payload, or -- and a whole curl command. A partial target file may stand before it, or alone",
     ),
   ).action(async (words: readonly string[], options: InitOptions) => {
-    const { isStarted, ...summary } = await init(words, options);
-    const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, isStarted);
+    checkInitOptions(options);
+    const given = await argumentsOf(words, options);
+    const output = await Output.at(options.output, given.partial);
+    using dialog = new Dialog(options.yes ?? false);
+    // Without a terminal and without --yes, a request alone still gives a file that was not tried.
+    const maySearch = !given.namesService && (!given.namesRequest || dialog.mayAllow);
+    const service = await serviceOf(options, given.partial, output.path, maySearch);
+    const found = await init(given, service, { options, output, dialog });
+    const isDone = found.file !== null && found.operations.length > 0;
+    const offers = isDone
+      ? await repositoryNotes(output.path, await readFile(output.path, "utf8"), options.ci ?? false, dialog)
+      : [];
+    const summary = { ...found, notes: [...found.notes, ...offers] };
+    const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, service !== null);
     process.stdout.write(`${withoutEnvironment(text)}\n`);
   });
 }
 
-async function init(all: readonly string[], options: InitOptions): Promise<Summary & { readonly isStarted: boolean }> {
-  checkInitOptions(options);
-  const { partial, words } = await partialIn(all);
-  const output = await Output.at(options.output, partial);
-  using dialog = new Dialog(options.yes ?? false);
-  const composed = options.compose && (await proposeCompose(options.compose, options.service, output.path));
-  const isStackOnly = composed !== undefined && words.length === 0 && !options.request && !partial?.value["operations"];
-  const requested = isStackOnly ? NO_SOURCE : await initSource(words, options, partial, dialog);
-  const source = { ...requested, notes: [...(composed?.notes ?? []), ...requested.notes] };
-  const place = placeOf(options, partial, source.origin, output.path, composed?.start);
-  if (place === null && options.database !== undefined)
+interface Session {
+  readonly options: InitOptions;
+  readonly output: Output;
+  readonly dialog: Dialog;
+}
+
+async function init(words: Arguments, service: Service | null, session: Session): Promise<Summary> {
+  const { options, output, dialog } = session;
+  const { partial, payloads, namesRequest } = words;
+  const isAsked = namesRequest && payloads.length === 0;
+  const asked = isAsked ? await initSource(words, options, service !== null, dialog) : NO_SOURCE;
+  const { route, origin = asked.origin } = payloads.length > 0 ? webhookRoute(words, options) : {};
+  const {
+    isPostgresAssumed = false,
+    problem,
+    ...place
+  } = placeOf(options, partial, service, origin, output.path) ?? {};
+  const isTried = "place" in place;
+  if (!isTried && !namesRequest) throw new Failure("usage", NO_PROJECT);
+  if (!isTried && options.database !== undefined)
     throw new Failure("usage", "found --database without --url or --start, expected one of them too");
   const given: Given = {
     name: String(partial?.value["name"] ?? nameOf(output.path)),
-    place: place ?? { urls: [EXAMPLE_URL] },
-    caller: source.caller,
+    place: { urls: [EXAMPLE_URL] },
+    ...place,
+    caller: asked.caller,
     directory: dirname(resolve(output.path)),
     ...(partial && { own: partial.value }),
   };
-  const isStarted = "start" in given.place;
-  const empty = {
-    isStarted,
-    requests: 0,
-    operations: [],
-    findings: [],
-    notes: source.notes,
-    questions: [],
-    additions: [],
-  };
-  if (source.problem !== undefined) throw await output.failure(new Failure("usage", source.problem), given, source);
-  if (isStackOnly) {
-    await output.leaveDraft(given, source, source.notes);
-    return { ...empty, file: output.path, needsRequest: true };
+  const notes = service?.notes ?? [];
+  const drafted = { ...asked, notes: [...notes, ...asked.notes] };
+  const obstacle = asked.problem ?? problem;
+  if (obstacle !== undefined) throw await output.failure(new Failure("usage", obstacle), given, drafted);
+  if (isAsked && asked.candidates.length === 0) return { ...NOTHING_SEEN, file: null, notes: drafted.notes };
+  if (options.compose !== undefined && !namesRequest && !dialog.mayAllow) {
+    await output.leaveDraft(given, drafted, notes);
+    return { ...NOTHING_SEEN, file: output.path, notes, needsRequest: true };
   }
-  const [first, ...others] = source.candidates;
-  if (first === undefined) return { ...empty, file: null };
+  if (service !== null) {
+    process.stderr.write(planText(given, service, options));
+    const refusal = new Failure("usage", "correct how the service starts");
+    if (!(await dialog.allows("init will start the service like this, and send it test requests")))
+      throw service.title === undefined
+        ? new Failure("usage", "nothing was started")
+        : await output.failure(refusal, given, drafted);
+  }
+  const files = service?.project.files ?? new ProjectFiles(".");
+  if (payloads.length > 0) return initDeliveries(given, payloads, route, { ...session, files, isTried });
 
-  const trial: Trial = { given, candidates: [first, ...others], options, readyPaths: source.readyPaths ?? [] };
-  const requestsMax = place === null ? 0 : await askPermission(trial, dialog);
-  const found = await (place === null ? untried(trial) : tryAtService(trial)).catch(async (error: unknown) => {
-    throw error instanceof Failure && place !== null ? await output.failure(error, given, source) : error;
-  });
-  const proposal = { ...found.proposal, notes: [...source.notes, ...found.proposal.notes] };
-  if (proposal.operations.length === 0) {
-    const notes = proposal.notes.map(withoutEnvironment);
-    await output.leaveDraft(found.given, source, notes);
-    return { ...empty, file: output.path, requests: found.requests, notes };
-  }
-  const textOf = (one: Proposal): string => targetText(found.given, one, partial?.text);
-  const operations: ProposedOperation[] = [];
-  for (const operation of proposal.operations)
-    operations.push(found.requests === 0 ? operation : await dialog.outcome(operation));
-  const drafted = { ...proposal, operations };
-  const ran = found.seesEffects
-    ? await shortRun(textOf(drafted), {
-        directory: dirname(resolve(output.path)),
-        requestsMax: requestsMax - found.requests,
-        allowHost: options.allowHost ?? [],
-        ...(isStarted && { database: databaseOf(options, true) }),
-      })
-    : null;
-  const judged = ran === null ? drafted : withWrites(drafted, ran.judgement);
-  const accepted = {
-    ...judged,
-    tables: await dialog.writes(judged.tables),
-    notes: judged.notes.map(withoutEnvironment),
-    findings: judged.findings.map(withoutEnvironment),
+  const found = isAsked
+    ? asked
+    : await foundSource(given, files, words, options, dialog).catch(async (error: unknown) => {
+        throw error instanceof Failure ? await output.failure(error, given, drafted) : error;
+      });
+  const source = { ...found, notes: [...notes, ...found.notes] };
+  const known = withCaller(given, source, files);
+  const [first, ...others] = source.candidates;
+  if (source.problem !== undefined || first === undefined)
+    throw await output.failure(new Failure("usage", source.problem ?? "found no request that writes"), known, source);
+  const readyPaths = [
+    ...(source.readyPaths ?? []),
+    ...(files.find(/["'`](\/[\w/-]*(?:health|ready|ping)\w*\/?)["'`]/)?.match.slice(1) ?? []),
+  ];
+  const trial = {
+    given: known,
+    candidates: [first, ...others] as const,
+    options,
+    readyPaths,
+    isPostgresAssumed,
+    isInstalled: !isAsked,
   };
-  await output.save(textOf(accepted));
-  return {
-    isStarted,
-    file: output.path,
-    requests: found.requests + (ran?.requests ?? 0),
-    operations: operations.map(({ line }) => line),
-    findings: accepted.findings,
-    notes: [...accepted.findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
-    questions: accepted.tables.open ?? [],
-    additions: additionsTo(found.given, accepted),
-  };
+  return initOperations(trial, source, { output, dialog, isTried });
 }
 
-function effectsNotes({ given, seesEffects }: Findings, { effects }: Proposal): readonly string[] {
-  if (given.own?.["effects"] !== undefined) return [];
-  if (effects === undefined) return ["effects: a run watches the tables, and needs no query"];
-  if (!effects.isOff) return [`effects: ${effects.seen}`];
-  const isUndecided = !seesEffects && valueIn(given.own, ["tables", "undecided"]) !== "warn";
-  return [`no effects: ${effects.seen}`, ...(isUndecided ? [RESPONSES_ONLY] : [])];
+/** Users that `init` signed up, or else the service's own API key if `init` chose its value. */
+function withCaller(given: Given, { caller, users }: InitSource, files: ProjectFiles): Given {
+  if (users) return withStart({ ...given, caller, callers: users.callers }, { seed: users.seed });
+  const hasOwn = "login" in caller || Object.keys(mapIn(caller, ["headers"])).length > 0;
+  return { ...given, caller: hasOwn ? caller : { headers: keyHeadersOf(mapIn(given.place, ["start", "env"]), files) } };
 }
 
 function nameOf(output: string): string {
@@ -134,11 +140,4 @@ function nameOf(output: string): string {
       .replaceAll(/[^A-Za-z0-9._-]/g, "-")
       .replace(/^[^A-Za-z0-9]+/, "") || "service"
   );
-}
-
-async function untried({ given, candidates }: Trial): Promise<Findings> {
-  const [{ samples, key, own }] = candidates;
-  // Finds mistakes in the options. Credentials need not be in the environment before a run.
-  draftTarget({ ...given, caller: {} }, samples[0], { placement: key }, own);
-  return { given, proposal: untriedProposal(candidates), requests: 0, seesEffects: false };
 }

@@ -20,7 +20,7 @@ export interface ApiDocument {
 }
 
 /** The largest documents of payment APIs have a tenth of this. */
-const BYTES_MAX = 64 * 1024 * 1024;
+export const BYTES_MAX = 64 * 1024 * 1024;
 /** Memory for the text, its parsed values, and the set that the search for references builds. */
 const HEAP_PER_BYTE = 20;
 /** The same for an object or a list, which matters in a document with millions of small ones. */
@@ -28,8 +28,9 @@ const HEAP_PER_BRACKET = 250;
 const FILES = "x-idemproof-files";
 const REMOTE = /^([a-z][a-z0-9+.-]*:|\/\/|\\\\)/i;
 
-export async function readDocument(path: string): Promise<ApiDocument> {
-  const entry = await valueIn(path).catch((error: unknown) => {
+/** `download`: the bytes from the URL `path`. Such a document leads to no file of this machine. */
+export async function readDocument(path: string, download?: Buffer): Promise<ApiDocument> {
+  const entry = await (download ? parsed(download) : valueIn(path)).catch((error: unknown) => {
     throw new Failure("usage", `${path}: ${messageOf(error)}; expected an OpenAPI document in JSON or YAML`, {
       cause: error,
     });
@@ -38,7 +39,7 @@ export async function readDocument(path: string): Promise<ApiDocument> {
     throw new Failure("usage", `${path}: found no \`openapi\` at the top, expected an OpenAPI document`);
   }
   const unread = new Set<string>();
-  const files = await referredFiles(resolve(path), entry, unread);
+  const files = download ? [] : await referredFiles(resolve(path), entry, unread);
   const root = { ...(entry["swagger"] === undefined ? entry : await upgraded(entry)), [FILES]: files };
   for (const reference of resolveReferences(root))
     unread.add(`${reference.replace(new RegExp(`/${FILES}/\\d+`), "")} (it points to nothing)`);
@@ -84,8 +85,11 @@ async function valueIn(path: string): Promise<unknown> {
   if (!facts.isFile()) throw new Error("found a folder or a device");
   if (facts.size > BYTES_MAX) throw new Error(`found more than ${BYTES_MAX} bytes`);
   checkHeap(facts.size, facts.size * HEAP_PER_BYTE);
-  const bytes = await readFile(path);
-  checkHeap(facts.size, countOf(bytes, "{[") * HEAP_PER_BRACKET);
+  return parsed(await readFile(path));
+}
+
+async function parsed(bytes: Buffer): Promise<unknown> {
+  checkHeap(bytes.length, countOf(bytes, "{[") * HEAP_PER_BRACKET);
   // PowerShell saves a download as UTF-16.
   const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
   const text = new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");

@@ -25,6 +25,11 @@ export function credentialsOf(root: Written, { operation }: Write): Credentials 
 function callerFor(scheme: Written, scopes: readonly unknown[]): Written | null {
   const { tokenUrl } = mapOf(mapOf(scheme["flows"])["clientCredentials"]);
   if (tokenUrl !== undefined) return { login: loginAt(literal(pathIn(tokenUrl)) || "/", scopes) };
+  const ofUsers = mapOf(mapOf(scheme["flows"])["password"])["tokenUrl"];
+  if (ofUsers !== undefined && !process.env["IDEMPROOF_AUTH_TOKEN"]) {
+    const form = { username: "${env:IDEMPROOF_AUTH_USER}", password: "${env:IDEMPROOF_AUTH_PASSWORD}" };
+    return { login: { request: { path: literal(pathIn(ofUsers)) || "/", form } } };
+  }
   if (/^basic$/i.test(String(scheme["scheme"])))
     return { headers: { authorization: "Basic ${env:IDEMPROOF_AUTH_BASIC}" } };
   if (["http", "oauth2", "openIdConnect"].includes(String(scheme["type"]))) {

@@ -11,8 +11,8 @@ import { ofReplay } from "./retries.ts";
 import { ofError, ofPayloads, ofScope } from "./reuse.ts";
 import { sendSettled } from "./settled.ts";
 
-/** For one operation of a file with one caller: 3 plain, 17 keys, 20 duplicates, 6 payloads, 3 invalid, 5 of another operation, 2 late retries. */
-export const OBSERVING_REQUESTS_MAX = 56;
+/** For one operation of a file with one caller: 3 plain, 17 keys, 20 duplicates, 8 payloads, 3 invalid, 5 of another operation, 2 late retries. */
+export const OBSERVING_REQUESTS_MAX = 58;
 /** For each further caller, query, or failure that a file names. */
 export const OPTIONAL_REQUESTS_MAX = 13;
 /** A busy service may store a response this long after it has sent it. */
@@ -92,9 +92,13 @@ function keptByAll(all: SamePromise): Observation {
   // An operation that could not be tried says nothing against the others.
   const tried = /^(mismatch|inFlight\.answers)$/.test(promise) ? all.filter(({ isOpen }) => !isOpen) : all;
   const values = tried.map(({ value }) => value);
-  if (values.every(Array.isArray)) return { promise, value: [...new Set(values.flat())], seen };
+  if (values.every(Array.isArray)) return { promise, value: distinct(values.flat()), seen };
   const lengths = values.filter((value) => typeof value === "number");
   return harm ?? (lengths.length > 0 ? { promise, value: Math.min(...lengths), seen } : unseen(promise, seen));
+}
+
+function distinct(values: readonly unknown[]): readonly unknown[] {
+  return [...new Map(values.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 /** The contract of a file with the operations that were observed. */

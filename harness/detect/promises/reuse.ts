@@ -3,7 +3,8 @@
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { changeableFields, spellingsOf } from "../../model/target/payload.ts";
 import type { Client, Exchange } from "../client.ts";
-import { answered, type Observation, type PromiseName, type Trial, unseen } from "./observation.ts";
+import { ofMismatch } from "./mismatch-code.ts";
+import { type Observation, type PromiseName, type Trial, unseen } from "./observation.ts";
 import { sendSettled } from "./settled.ts";
 
 const ACCEPTED = "another payload is accepted";
@@ -19,16 +20,22 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
   const fingerprint = await ofSpellings({ client, identity, first });
   const other = await client.send({ operation: first.operation, payload });
   const seen = `a used key with another ${field}: ${other.shown}`;
-  if (other.isRefusal) return [fingerprint, answered("mismatch", [other], seen)];
+  if (other.isRefusal) return [fingerprint, await ofMismatch(client, other, seen)];
   if (other.isError) return [fingerprint, harm("a server error", `${seen}, which a run reports`)];
   if (!other.isSuccess) return open(seen);
   // The fingerprint may lack only this field.
   const all = await client.send({ operation: first.operation, payload: { kind: "other" } });
   if (all.isRefusal) {
     const lacking = `${seen}, although other fields are compared, which a run reports`;
+    const { value } = await ofMismatch(client, all, seen);
     return [
       { promise: "fingerprint", value: "canonical", seen: `other fields than ${field} are compared` },
-      { promise: "mismatch", value: [all.answer.status], actual: ACCEPTED, seen: lacking },
+      {
+        promise: "mismatch",
+        value: Array.isArray(value) ? value : [all.answer.status],
+        actual: ACCEPTED,
+        seen: lacking,
+      },
     ];
   }
   if (!identity.isSame(first, other)) {

@@ -5,7 +5,10 @@ import type { Given, Proposal } from "./proposal.ts";
 const NAMED = 3;
 
 /** Returns the three additions that add the most checks. */
-export function additionsTo({ place, own = {} }: Given, { effects, operations }: Proposal): readonly string[] {
+export function additionsTo(
+  { place, own = {} }: Given,
+  { effects, operations, contract }: Proposal,
+): readonly string[] {
   const isStarted = "start" in place;
   const lacks = (...path: readonly string[]): boolean => valueIn(own, path) === undefined;
   const all = [
@@ -22,8 +25,10 @@ export function additionsTo({ place, own = {} }: Given, { effects, operations }:
     Object.keys(mapIn(own, ["callers"])).length < 2 &&
       "a second caller: a run then checks that callers do not share keys",
     isStarted &&
+      // A service that holds a duplicate back has no claim that could outlive a request.
+      contract.some(({ promise, value }) => promise === "inFlight.answers" && Array.isArray(value)) &&
       lacks("contract", "leaseMs") &&
-      "`contract.leaseMs`, with a lease of a second or two: a run then checks the takeover of a key whose request died",
+      "`contract.leaseMs`, if a retry may take over the key of a request that died: a run then checks that takeover",
     !isStarted && "`slow`: a run then sends retries while the first request is in progress",
     lacks("contract", "retentionMs") &&
       "`contract.retentionMs`, with a retention of 30 seconds or less: a run then checks when a key expires",

@@ -7,6 +7,7 @@ import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { type Candidate, isMap, type Leaf, leavesIn, ranked, type Sample, type Written } from "../sample.ts";
 import type { Draft } from "./draft.ts";
 import type { Line } from "./proposal.ts";
+import type { UsualWrites } from "./usual-writes.ts";
 
 const FIELDS_MAX = 12;
 /** Two for `outcome`, and one for `invalid`. */
@@ -38,6 +39,7 @@ export async function outcomeOf(
   sample: Sample,
   candidate: Candidate,
   database: WatchedDatabase | null,
+  writes: UsualWrites,
 ): Promise<Line<Written> & { readonly findings: readonly string[] }> {
   if (candidate.own?.["outcome"] !== undefined) return { value: {}, seen: "given", findings: [] };
   const findings: string[] = [];
@@ -49,7 +51,11 @@ export async function outcomeOf(
   for (const { pointer, value: other } of otherValues(sample, candidate)) {
     // A run also changes all fields at once, so each is tried together with those before it.
     const changed = withValue(body, pointer, other);
-    const sent = await draft.clientFor({ ...sample, body: changed }).send();
+    const { sent, lacks } = await writes.send(draft.clientFor({ ...sample, body: changed }));
+    if (lacks !== undefined) {
+      left.push(`${pointer} (${JSON.stringify(other)} wrote nothing to ${lacks})`);
+      continue;
+    }
     const times = (values: readonly string[]): number =>
       values.filter((one) => one === String(other).toLowerCase()).length;
     const matters =

@@ -22,22 +22,18 @@ const STATE = /(state|status|phase)$|^(done|finished|completed)$/i;
 const AT_WORK = /ing$|progress|queue|accept|creat|submit|receiv|schedul|start|initiat|^(new|open|active|false)$/i;
 const FAILED = /fail|error|reject|declin|cancel/i;
 
-export const PENDING_EXAMPLE = {
-  status: 202,
-  follow: "header:location",
-  final: { pointer: "/state", values: ["done", "failed"] },
-  withinMs: WITHIN_MS,
-};
-
-export async function jobOf(client: Client, accepted: Exchange): Promise<Job> {
+/** Null: the response leads to no job with a state, so there is nothing that `pending` could follow. */
+export async function jobOf(client: Client, accepted: Exchange): Promise<Job | null> {
   const from = performance.now();
-  const off = (seen: string): Job => ({ pending: { value: PENDING_EXAMPLE, seen, isOff: true }, ms: 0 });
   for (const { path, way } of linksIn(accepted).slice(0, LINKS_MAX)) {
     const state = await lastState(client, path);
     if (state === null) continue;
     const text = String(state.value);
-    if (AT_WORK.test(text) || FAILED.test(text))
-      return off(`the job did not succeed: its last ${state.pointer} was ${text}`);
+    if (AT_WORK.test(text) || FAILED.test(text)) {
+      const value = { status: 202, ...way, final: { pointer: state.pointer, values: ["done", "failed"] } };
+      const seen = `the job did not succeed: its last ${state.pointer} was ${text}`;
+      return { pending: { value: { ...value, withinMs: WITHIN_MS }, seen, isOff: true }, ms: 0 };
+    }
     const failed = typeof state.value === "boolean" ? [] : [text === text.toUpperCase() ? "FAILED" : "failed"];
     const value = {
       status: 202,
@@ -50,7 +46,7 @@ export async function jobOf(client: Client, accepted: Exchange): Promise<Job> {
       ms: performance.now() - from,
     };
   }
-  return off("the 202 response led to no job with a state");
+  return null;
 }
 
 /** Returns only paths. Requests go to the service, whatever host a link names. */

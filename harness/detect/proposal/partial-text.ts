@@ -5,10 +5,10 @@ import { valueIn } from "../../target-file/file-value.ts";
 
 /** Maps that `init` adds keys to. Every other value comes entirely from the user or entirely from `init`. */
 const SHARED =
-  /^(start(\/env)?|callers(\/[^/]+(\/(setup|headers))?)?|operations(\/[^/]+)?|tables|contract(\/(key|scope|replay|inFlight|stored))?)$/;
+  /^(start(\/env)?|callers(\/[^/]+(\/(setup|headers))?)?|operations(\/[^/]+)?|dependencies|deliveries|tables|contract(\/(key|scope|replay|inFlight|stored))?)$/;
 /** `init` starts from the user's value here, and may have to change it: it places `${operation}`, for example. */
 const CHANGED =
-  /^(start\/(directory|ready|prepare|command|env\/[^/]+)|operations\/[^/]+\/request|tables\/(count|ignore))$/;
+  /^(start\/(directory|ready|migrate|prepare|command|env\/[^/]+)|operations\/[^/]+\/request|tables\/(count|ignore))$/;
 
 /** `proposed`: a whole target file. */
 export function completedText(own: string, proposed: string): string {
@@ -22,7 +22,7 @@ export function completedText(own: string, proposed: string): string {
       const below = [...path, nameOf(pair)];
       const [present, value] = [map.items.find((one) => nameOf(one) === nameOf(pair)), valueIn(mine, below)];
       if (value === undefined) {
-        map.items.push(pair);
+        map.items.splice(path.length === 0 ? placeAmong(map, more, pair) : map.items.length, 0, pair);
         hasGrown = true;
       } else if (present === undefined || isDeepStrictEqual(value, valueIn(theirs, below))) {
       } else if (value === null || isShortContract(below, value) || CHANGED.test(below.join("/"))) {
@@ -38,6 +38,13 @@ export function completedText(own: string, proposed: string): string {
   };
   add(document.contents, additions.contents, []);
   return document.toString({ lineWidth: 0, flowCollectionPadding: true });
+}
+
+/** Before the first key that follows it in the proposal, so that the file reads from top to bottom. */
+function placeAmong(own: YAMLMap, proposed: YAMLMap, pair: Pair): number {
+  const later = proposed.items.slice(proposed.items.indexOf(pair) + 1).map(nameOf);
+  const index = own.items.findIndex((one) => later.includes(nameOf(one)));
+  return index < 0 ? own.items.length : index;
 }
 
 /** `contract: strict` has no room for the place of the key. */

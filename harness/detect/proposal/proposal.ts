@@ -54,10 +54,16 @@ export interface Proposal {
 /** The parts of a target file that the user gave. */
 export interface Given {
   readonly name: string;
-  /** `start` or `urls`. */
+  /** `start` with its `dependencies`, or `urls`. */
   readonly place: Written;
+  /** Comments for the lines of `place`, by paths such as `start/env/PORT`. */
+  readonly reasons?: Readonly<Record<string, string>>;
+  /** The names of the processes that work beside the replicas. */
+  readonly workers?: readonly string[];
   /** From the options, a curl command, or a document. */
   readonly caller: Written;
+  /** Instead of `caller`: users that `init` has signed up. */
+  readonly callers?: Written;
   /** The user's partial target file. */
   readonly own?: Written;
   /** The folder of the target file. Default: the working directory. */
@@ -65,7 +71,8 @@ export interface Given {
 }
 
 /** The callers of a partial file keep their own credentials. `setup` is added to each. */
-export function callersOf({ caller, own }: Given, setup: Written = {}): Written {
+export function callersOf({ caller, own: file, callers }: Given, setup: Written = {}): Written {
+  const own = callers === undefined ? file : { callers };
   const listed = Object.keys(mapIn(own, ["callers"]));
   const entries = (listed.length === 0 ? ["caller"] : listed).map((name) => {
     const mine = mapIn(own, ["callers", name]);

@@ -8,7 +8,6 @@ import { contractFrom } from "../promises/observe.ts";
 import type { Candidate } from "../sample.ts";
 import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
-import { PENDING_EXAMPLE } from "./job.ts";
 import type { Proposal, ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./reference.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
@@ -105,7 +104,6 @@ function untried(candidate: Candidate): ProposedOperation {
   const others = otherValues(sample, candidate).map(({ pointer, value }) => [pointer, value]);
   const lines = {
     success: { value: [success], seen: "not tried" },
-    ...(success === 202 && { pending: { value: PENDING_EXAMPLE, seen: "say how its job is followed", isOff: true } }),
     outcome: { value: Object.fromEntries(others), seen: "not tried: each needs another valid value" },
   };
   return { name, line, sample, lines };

@@ -16,6 +16,7 @@ const PATHS = [
     "/up",
   ],
   ...["/status", "/ping", "/api/health", "/", "/version", "/robots.txt", "/openapi.json"],
+  ...["/health/", "/admin/login/"],
 ];
 const HINTS_MAX = 4;
 /** The wait before each round. A service may respond with 503 while it warms up. */

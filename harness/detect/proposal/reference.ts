@@ -11,8 +11,9 @@ import { resourceLedgers } from "../ground-truth/resource-ledger.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { Identity } from "../identity.ts";
 import { settled } from "../promises/settled.ts";
-import { type Candidate, isMap, leavesIn, nameAt, ranked, type Sample } from "../sample.ts";
+import { type Candidate, isMap, leavesIn, nameAt, operationName, ranked, type Sample } from "../sample.ts";
 import type { Draft } from "./draft.ts";
+import type { UsualWrites } from "./usual-writes.ts";
 
 export interface Referenced {
   /** With `${operation}`, if a field takes it. */
@@ -31,6 +32,8 @@ interface Spot {
   readonly isFreeText: boolean;
   /** The sample did not have the field, so the service may ignore it. */
   readonly isAdded: boolean;
+  /** Its name or its value says that the service looks something up by it, or passes it on. */
+  readonly isLookup: boolean;
 }
 
 const OPERATION = "${operation}";
@@ -39,6 +42,9 @@ const FREE_TEXTS = [
   /description|statement|memo|note|comment|message/i,
   /title|name|item/i,
 ];
+const LOOKUP_NAME =
+  /(^|-)(id|sku|code|e?mail|phone|slug|token|method|type|status|url|iban|account|product|customer|user)$/;
+const LOOKUP_VALUE = /@|:\/\/|^[a-z]{2,5}_\w+$|^\d{4}-\d\d-\d\d/;
 const USUAL_FIELDS = ["/reference", "/description", "/metadata/reference"];
 const SPOTS_MAX = 8;
 /** For each spot: one request, and three that check a table. */
@@ -47,7 +53,7 @@ export const REQUESTS_PER_SPOT = 4;
 /** The sample with `${operation}` in one field after another, the likeliest first. */
 export function spotsIn(sample: Sample, { key, choices = {}, spareTexts = [] }: Candidate): readonly Spot[] {
   const { path, body } = sample;
-  if (`${path}${body}`.includes(OPERATION)) return [{ sample, isFreeText: true, isAdded: false }];
+  if (`${path}${body}`.includes(OPERATION)) return [{ sample, isFreeText: true, isAdded: false, isLookup: false }];
   const fields = parseJson(body);
   const present = leavesIn(body).flatMap(({ pointer, value }) =>
     typeof value === "string" && !value.includes("${") ? [pointer] : [],
@@ -61,21 +67,31 @@ export function spotsIn(sample: Sample, { key, choices = {}, spareTexts = [] }: 
       name: nameAt(pointer),
       body: withValue(body, pointer, OPERATION),
       isAdded: ![...present, ...spareTexts].includes(pointer),
+      isLookup: looksUp(nameAt(pointer), valueAt(fields, pointer)),
     }));
   const inXml = [...(fields === undefined ? body : "").matchAll(/<([\w:.-]+)>[^<]+<\//g)].map(([whole, name = ""]) => ({
     name,
     body: body.replace(whole, () => `<${name}>${OPERATION}</`),
     isAdded: false,
+    isLookup: looksUp(name, whole),
   }));
   const kindOf = (name: string): number =>
     [...FREE_TEXTS, /^(?!.*(currency|country|amount))/i, /^/].findIndex((pattern) => pattern.test(name));
-  return ranked([...inJson, ...inXml], ({ name, isAdded }) => (isAdded ? FREE_TEXTS.length - 0.5 : kindOf(name)))
+  return ranked([...inJson, ...inXml], ({ name, isAdded, isLookup }) =>
+    isAdded ? FREE_TEXTS.length - 0.5 : isLookup ? Math.max(FREE_TEXTS.length + 0.5, kindOf(name)) : kindOf(name),
+  )
     .slice(0, SPOTS_MAX)
-    .map(({ name, body, isAdded }) => ({
+    .map(({ name, body, isAdded, isLookup }) => ({
       sample: { ...sample, body },
-      isFreeText: kindOf(name) < FREE_TEXTS.length,
+      isFreeText: kindOf(name) < FREE_TEXTS.length && !isLookup,
       isAdded,
+      isLookup,
     }));
+}
+
+function looksUp(name: string, value: unknown): boolean {
+  const isOwnId = /external|reference|client/i.test(name);
+  return !isOwnId && (LOOKUP_NAME.test(operationName(name)) || LOOKUP_VALUE.test(String(value)));
 }
 
 /** `jobMs`: how long the work goes on after a response. */
@@ -84,11 +100,12 @@ export async function findReference(
   candidate: Candidate,
   database: WatchedDatabase | null,
   jobMs: number,
+  writes: UsualWrites,
 ): Promise<Referenced> {
   const { ownSetup } = draft.sample;
   // The rows of such a setup contain the marker too, and would be mistaken for effects.
   const isInSetup = JSON.stringify(ownSetup ?? {}).includes(OPERATION);
-  const byText = await findText(draft, candidate, isInSetup ? null : database, jobMs);
+  const byText = await findText(draft, candidate, isInSetup ? null : database, jobMs, writes);
   if (ownSetup === undefined || database === null || byText.ledgers.length > 0) return byText;
   return { ...byText, ...(await resourceLedgers(draft.clientFor(byText.sample), database)) };
 }
@@ -98,12 +115,14 @@ async function findText(
   candidate: Candidate,
   database: WatchedDatabase | null,
   jobMs: number,
+  writes: UsualWrites,
 ): Promise<Referenced> {
   const waiting: Referenced[] = [];
   let plain: Referenced | undefined;
-  for (const { sample, isAdded } of spotsIn(draft.sample, candidate)) {
-    const sent = await draft.clientFor(sample).send();
-    if (!sent.isSuccess) continue;
+  for (const { sample, isAdded, isLookup } of spotsIn(draft.sample, candidate)) {
+    if (isLookup && writes.isRepeatable) continue;
+    const { sent, lacks } = await writes.send(draft.clientFor(sample));
+    if (!sent.isSuccess || (lacks !== undefined && sample !== draft.sample)) continue;
     const tried = { sample, sent, ledgers: [] };
     if (!isAdded || sent.answer.body.text.includes(sent.reference)) plain ??= tried;
     if (database === null) {

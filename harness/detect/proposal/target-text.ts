@@ -6,6 +6,7 @@ import type { KeyPlace } from "../key-place.ts";
 import { UNSEEN } from "../promises/observation.ts";
 import { type Written, writtenRequest } from "../sample.ts";
 import { completedText } from "./partial-text.ts";
+import { placeLines } from "./place-lines.ts";
 import { callersOf, type Given, type Proposal, type ProposedOperation } from "./proposal.ts";
 import { tableComments, tableLines } from "./table-lines.ts";
 import { below, comment, commented, entries, indented } from "./yaml-lines.ts";
@@ -55,9 +56,24 @@ export function draftText(
 ): string {
   const contract =
     key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
-  const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations), ...contract])}`;
+  const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations, true), ...contract])}`;
   // A file with lines of the user must never be mistaken for an unedited draft.
   return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
+}
+
+/** A file for webhooks. `deliveries`: their lines. */
+export function deliveriesText(
+  given: Given,
+  deliveries: readonly string[],
+  notes: readonly string[],
+  own = "",
+): string {
+  const body = [...requestLines(given, []), ...below("deliveries", deliveries), ...tableLines(given, {})];
+  return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}`;
+}
+
+export function isDraft(text: string): boolean {
+  return /^# Draft( \w+)? of `idemproof init`/m.test(text);
 }
 
 /** Such a file holds no work of the user. */
@@ -77,13 +93,16 @@ function completed(own: string, lines: readonly string[]): string {
   return own === "" ? lined(lines) : completedText(own.replaceAll("\r\n", "\n").replaceAll(EARLIER, ""), lined(lines));
 }
 
-function requestLines(given: Given, operations: readonly Operation[]): readonly string[] {
+function requestLines(given: Given, operations: readonly Operation[], keepsCaller = false): readonly string[] {
   const names = uniqueNames(operations);
   const setup: Written = Object.assign({}, ...operations.map(({ sample }) => sample.setup));
+  const callers = callersOf(given, setup);
   const all = operations.flatMap((operation, index) => below(names[index] ?? "", operationLines(operation)));
   return [
-    ...entries({ name: given.name, ...given.place }),
-    ...below("callers", entries(callersOf(given, setup))),
+    ...entries({ name: given.name }),
+    ...placeLines(given),
+    // A draft keeps the line, because credentials are its usual fix.
+    ...(keepsCaller || !isDeepStrictEqual(callers, { caller: {} }) ? below("callers", entries(callers)) : []),
     ...(all.length === 0 ? [] : below("operations", all)),
   ];
 }

@@ -18,6 +18,7 @@ import { KEY_SEARCH_REQUESTS, withKeyFound } from "./key-search.ts";
 import { findReference, REQUESTS_PER_SPOT, spotsIn } from "./reference.ts";
 import { withSecondOperation } from "./second-operation.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
+import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-writes.ts";
 
 /** A request of `setup` is tried this often. */
 const SETUP_TRIES = 4;
@@ -35,7 +36,7 @@ export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): 
   );
   const varying = (sample: Sample): number =>
     REQUESTS_PER_SPOT * spotsIn(sample, candidate).length + 1 + REQUESTS_PER_FIELD * plainFields(sample.body).length;
-  const fixed = JOB_REQUESTS_MAX + OWN_REQUESTS + NEED_REQUESTS + RESOURCE_REQUESTS;
+  const fixed = JOB_REQUESTS_MAX + OWN_REQUESTS + NEED_REQUESTS + RESOURCE_REQUESTS + USUAL_WRITES_REQUESTS;
   const observing = OBSERVING_REQUESTS_MAX + (own !== undefined || callers > 1 ? OPTIONAL_REQUESTS_MAX : 0);
   const searching = candidate.isKeyAssumed ? KEY_SEARCH_REQUESTS : 0;
   const steps = Math.max(...samples.map(({ ownSetup = {} }) => Object.keys(ownSetup).length));
@@ -54,7 +55,8 @@ export async function tryOperation(
   const draft = candidate.isKeyAssumed && earlier === undefined ? await withKeyFound(accepted) : accepted;
   const job = draft.first.answer.status === 202 ? await jobOf(draft.clientFor(draft.sample), draft.first) : null;
   const jobMs = JOB_MARGIN * (job?.ms ?? 0);
-  const referenced = await findReference(draft, candidate, database, jobMs);
+  const writes = await usualWrites(draft, database, jobMs);
+  const referenced = await findReference(draft, candidate, database, jobMs, writes);
   const client = draft.clientFor(referenced.sample);
   const next = await client.send();
   const successes = [draft.first, next].filter(({ isSuccess }) => isSuccess).map(({ answer }) => answer.status);
@@ -73,7 +75,7 @@ export async function tryOperation(
   if (next.isError) return failing(plain, next);
   if (!next.isSuccess) return needlessByMethod(client.operation.request) ?? unrepeatable(next.shown);
   try {
-    const tried = await withPromises(plain, draft, candidate, database, earlier);
+    const tried = await withPromises(plain, draft, candidate, database, writes, earlier);
     if (typeof tried === "string") return tried;
     return withSporadicErrors(await withSecondOperation(tried, candidate), traffic);
   } catch (error) {
@@ -87,10 +89,11 @@ async function withPromises(
   draft: Draft,
   candidate: Candidate,
   database: WatchedDatabase | null,
+  writes: UsualWrites,
   earlier?: TriedOperation,
 ): Promise<TriedOperation | string> {
   const { sample } = plain;
-  const { findings, ...outcome } = await outcomeOf(draft, sample, candidate, database);
+  const { findings, ...outcome } = await outcomeOf(draft, sample, candidate, database, writes);
   const invalid = candidate.own?.["invalid"] === undefined ? await invalidOf(draft, sample) : {};
   const client = draft.clientFor(sample, {
     outcome: outcome.value,
@@ -105,7 +108,7 @@ async function withPromises(
   if (!isKeyRead && candidate.isGuess)
     throw new Failure("not-ready", "it declares no key, and was not seen to honour one: name the place of its key");
   const observations = [...(await observe(client, earlier?.client))];
-  if (plain.lines["pending"] !== undefined) observations.push(...(await afterJob(draft)));
+  if (draft.first.answer.status === 202) observations.push(...(await afterJob(draft)));
   const lines = { ...plain.lines, outcome, ...invalid };
   return { ...plain, lines, client, observations, findings, needless, isKeyRead };
 }

@@ -242,6 +242,6 @@ test("init proposes the service, its port, and its stores", async () => {
   expect(code).toBe(0);
   expect(stdout).toMatch(/stores: cache \(Redis.* db \(PostgreSQL/);
   expect(await readFile(join(directory, "new.yaml"), "utf8")).toContain(
-    "service: api, port: 3000 }, ready: GET /health",
+    "service: api, port: 3000 }\n  ready: GET /health",
   );
 });

@@ -1,0 +1,112 @@
+/** Tries the operations at the service, asks what the evidence leaves open, and writes the file. */
+import { dirname, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { additionsTo } from "../../detect/proposal/additions.ts";
+import { draftTarget } from "../../detect/proposal/draft.ts";
+import type { Proposal, ProposedOperation } from "../../detect/proposal/proposal.ts";
+import { untriedProposal } from "../../detect/proposal/propose.ts";
+import { targetText } from "../../detect/proposal/target-text.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import type { InitSource } from "./init-choices.ts";
+import type { Dialog } from "./init-dialog.ts";
+import { databaseOf } from "./init-options.ts";
+import type { Output } from "./init-output.ts";
+import { shortRun } from "./init-run.ts";
+import { NOTHING_SEEN, type Summary } from "./init-summary.ts";
+import { askPermission, type Findings, type Trial, tryAtService } from "./init-trial.ts";
+import { withWrites } from "./init-writes.ts";
+
+const RESPONSES_ONLY =
+  "a run that watches no effect cannot pass, and exits with 3. To judge the responses alone, set tables.undecided: warn";
+
+interface Session {
+  readonly output: Output;
+  readonly dialog: Dialog;
+  /** False: there is no service, so nothing is sent. */
+  readonly isTried: boolean;
+}
+
+export async function initOperations(trial: Trial, source: InitSource, session: Session): Promise<Summary> {
+  const { output, dialog, isTried } = session;
+  const { options } = trial;
+  const requestsMax = isTried ? await askPermission(trial, dialog) : 0;
+  const found = isTried ? await withCredentials(trial, source, session) : untried(trial);
+  const proposal = { ...found.proposal, notes: [...source.notes, ...found.proposal.notes] };
+  if (proposal.operations.length === 0) {
+    const notes = proposal.notes.map(withoutEnvironment);
+    await output.leaveDraft(found.given, source, notes);
+    return { ...NOTHING_SEEN, file: output.path, requests: found.requests, notes };
+  }
+  const textOf = (one: Proposal): string => targetText(found.given, one, output.ownText);
+  const operations: ProposedOperation[] = [];
+  for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
+  const drafted = { ...proposal, operations };
+  const ran = found.seesEffects
+    ? await shortRun(textOf(drafted), {
+        directory: dirname(resolve(output.path)),
+        requestsMax: requestsMax - found.requests,
+        allowHost: options.allowHost ?? [],
+        ...("start" in found.given.place && { database: databaseOf(options, true) }),
+      })
+    : null;
+  const judged = ran === null ? drafted : withWrites(drafted, ran.judgement);
+  const accepted = {
+    ...judged,
+    tables: await dialog.writes(judged.tables),
+    notes: judged.notes.map(withoutEnvironment),
+    findings: judged.findings.map(withoutEnvironment),
+  };
+  await output.save(textOf(accepted));
+  return {
+    file: output.path,
+    requests: found.requests + (ran?.requests ?? 0),
+    operations: operations.map(({ line }) => line),
+    findings: accepted.findings,
+    notes: [...accepted.findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
+    questions: accepted.tables.open ?? [],
+    additions: additionsTo(found.given, accepted),
+  };
+}
+
+/** Asks for credentials while the service refuses the caller. Any other failure leaves a draft. */
+async function withCredentials(trial: Trial, source: InitSource, session: Session): Promise<Findings> {
+  try {
+    return await tryAtService(trial);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    const { given } = trial;
+    const [cause = ""] = error.message.split("\n");
+    const isRefused = /\bgot 40[13]\b/.test(cause) && given.callers === undefined;
+    const mayAsk = isRefused && !/\bheaders|\blogin/.test(JSON.stringify(given.own?.["callers"] ?? {}));
+    const caller = mayAsk ? await session.dialog.caller(withoutEnvironment(cause), source.askedCaller) : null;
+    if (caller !== null)
+      return withCredentials({ ...trial, given: { ...given, caller }, isInstalled: true }, source, session);
+    if (!mayAsk || source.found === undefined) throw await session.output.failure(error, given, source);
+    // The next init finds all operations again, with all that their document says.
+    const candidates = source.found === "served" ? [] : source.candidates;
+    const asked = source.askedCaller ?? { headers: { authorization: "Bearer ${env:IDEMPROOF_AUTH_TOKEN}" } };
+    const variables = [...new Set(JSON.stringify(asked).match(/(?<=\$\{env:)\w+/g))];
+    const fix = `set ${variables.join(" and ")}, or write the credentials of a test user into \`callers\``;
+    throw await session.output.failure(
+      error,
+      { ...given, caller: asked },
+      { candidates, notes: [fix, ...source.notes] },
+    );
+  }
+}
+
+function effectsNotes({ given, seesEffects }: Findings, { effects }: Proposal): readonly string[] {
+  if (given.own?.["effects"] !== undefined) return [];
+  if (effects === undefined) return ["effects: a run watches the tables, and needs no query"];
+  if (!effects.isOff) return [`effects: ${effects.seen}`];
+  const isUndecided = !seesEffects && valueIn(given.own, ["tables", "undecided"]) !== "warn";
+  return [`no effects: ${effects.seen}`, ...(isUndecided ? [RESPONSES_ONLY] : [])];
+}
+
+function untried({ given, candidates }: Trial): Findings {
+  const [{ samples, key, own }] = candidates;
+  // Finds mistakes in the options. Credentials need not be in the environment before a run.
+  draftTarget({ ...given, caller: {} }, samples[0], { placement: key }, own);
+  return { given, proposal: untriedProposal(candidates), requests: 0, seesEffects: false };
+}

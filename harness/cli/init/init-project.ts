@@ -1,0 +1,110 @@
+/** What `init` takes from the project's folder: how the service starts, or what keeps it from its env files. */
+import { statSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { composeFileOf } from "../../detect/project/processes.ts";
+import {
+  guardOf,
+  missingExtension,
+  type Project,
+  type ProjectStart,
+  projectAt,
+  projectsIn,
+  startOf,
+} from "../../detect/project/project.ts";
+import { ProjectFiles } from "../../detect/project/project-files.ts";
+import { sqlKindOf } from "../../detect/project/stack.ts";
+import type { Written } from "../../detect/sample.ts";
+import { engine } from "../../environment/testcontainers.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { proposeCompose } from "./init-compose.ts";
+import type { InitOptions } from "./init-options.ts";
+import type { PartialFile } from "./init-partial.ts";
+
+export interface Service extends ProjectStart {
+  readonly project: Project;
+  /** What was found, such as `FastAPI with Alembic`. Undefined: the user said how the service starts. */
+  readonly title?: string;
+  /** The form of `DATABASE_URL` that its driver needs. */
+  readonly databaseUrl?: string | undefined;
+  readonly workers: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** Null: `init` starts no service. `maySearch`: nothing that the user gave names one. `output`: the file to write. */
+export async function serviceOf(
+  options: InitOptions,
+  partial: PartialFile | null,
+  output: string,
+  maySearch: boolean,
+): Promise<Service | null> {
+  const envFiles = options.envFile ?? [];
+  const missing = envFiles.find((path) => !statSync(path, { throwIfNoEntry: false })?.isFile());
+  if (missing !== undefined) throw new Failure("usage", `--env-file: found no file ${missing}`);
+  if (options.compose !== undefined) return composed(options.compose, options, output);
+  const own = partial?.value["start"] === undefined ? null : mapIn(partial.value, ["start"]);
+  if (own === null && options.start === undefined) return maySearch ? found(options, output) : null;
+  const project = projectAt(partial && own ? resolve(dirname(partial.path), String(own["directory"] ?? ".")) : ".");
+  const { env: _, ...steps } = own ?? {};
+  const commands = [options.start, options.migrate, options.prepare, ...textsIn(steps)].join("\n");
+  const isComposed = own?.["compose"] !== undefined;
+  const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
+  return { ...guard, project, databaseUrl: project.stack?.urlOf?.("postgres"), workers: [], notes: [] };
+}
+
+const NOTHING = { variables: [], usesStripe: false, problem: undefined };
+
+function textsIn(value: unknown): readonly string[] {
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [String(value)];
+}
+
+async function found(options: InitOptions, output: string): Promise<Service | null> {
+  const [project, ...others] = projectsIn(".");
+  const folder = project?.files.directory ?? ".";
+  const compose = [".", folder].flatMap((one) => {
+    const name = composeFileOf(new ProjectFiles(one));
+    return name === undefined ? [] : join(one, name);
+  })[0];
+  // The team's own description of its stack is better than a guess, if this machine can run it.
+  const obstacle =
+    compose === undefined
+      ? null
+      : await engine().then(
+          () => null,
+          (error: Error) => error.message,
+        );
+  if (compose !== undefined && (obstacle === null || !project?.stack))
+    return { ...(await composed([compose], options, output)), title: compose };
+  if (!project?.stack) return null;
+  const { stack } = project;
+  const start = startOf(project, stack, options.envFile ?? []);
+  const extension = options.database === undefined ? missingExtension(project) : undefined;
+  const directory = relative(dirname(resolve(output)), resolve(folder));
+  const rivals = others.map(({ files }) => files.directory).filter((one) => one !== ".");
+  return {
+    ...start,
+    steps: { ...start.steps, ...(directory !== "" && { directory }) },
+    project,
+    title: `${stack.title}${folder === "." ? "" : ` in ${folder}`}`,
+    databaseUrl: sqlKindOf(stack.libraries) === "postgres" ? stack.urlOf?.("postgres") : undefined,
+    workers: Object.keys(mapIn(start.steps, ["beside"])),
+    notes: [
+      ...(obstacle === null ? [] : [`${compose} is not used: ${obstacle}`]),
+      ...(rivals.length === 0 ? [] : [`other services, each for an init in its folder: ${rivals.join(", ")}`]),
+    ],
+    problem:
+      start.problem ??
+      (extension &&
+        `the project needs the extension ${extension}, which Idemproof's PostgreSQL lacks: add --database postgres://user@host with a server that has it`),
+  };
+}
+
+/** The stack has stores of its own and reaches no other machine, so only Stripe and mail need other values. */
+async function composed(files: readonly string[], options: InitOptions, output: string): Promise<Service> {
+  const { start, notes, workers, variables } = await proposeCompose(files, options.service, output);
+  const project = projectsIn(".")[0] ?? projectAt(".");
+  const named = guardOf(project, "", options.envFile ?? []).variables.filter(() => options.envFile !== undefined);
+  const steps: Written = start;
+  const usesStripe = variables.some(({ value }) => value.startsWith("sk_test_"));
+  return { ...NOTHING, steps, variables: [...variables, ...named], usesStripe, project, workers, notes };
+}

@@ -1,0 +1,71 @@
+/** Offers the lines for `.gitignore` and a workflow for GitHub Actions. `--yes` alone changes neither. */
+import { existsSync } from "node:fs";
+import { appendFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { dirname, join, relative, resolve } from "node:path";
+import { stringify } from "yaml";
+import { shellWord } from "../../core/shell-word.ts";
+import type { Dialog } from "./init-dialog.ts";
+
+const IGNORED = [".idemproof/", "reports/"];
+
+/** Resolves to what was written, or to how to get it. `isWanted`: `--ci`. `target`: the text of the target file. */
+export async function repositoryNotes(
+  file: string,
+  target: string,
+  isWanted: boolean,
+  dialog: Dialog,
+): Promise<string[]> {
+  const notes: string[] = [];
+  const root = repositoryRoot();
+  const texts = await Promise.all([".", root].map((one) => readFile(join(one, ".gitignore"), "utf8").catch(() => "")));
+  const lines = texts.flatMap((text) => text.split(/\r?\n/)).map((line) => line.trim().replaceAll(/^\/|\/\*?$/g, ""));
+  const missing = IGNORED.filter((one) => !lines.includes(one.slice(0, -1)));
+  if (missing.length > 0 && (isWanted || (await dialog.confirm(`Add ${missing.join(" and ")} to .gitignore?`)))) {
+    await appendFile(".gitignore", `${/[^\n]$/.test(texts[0] ?? "") ? "\n" : ""}${missing.join("\n")}\n`);
+    notes.push(`added ${missing.join(" and ")} to .gitignore`);
+  } else if (missing.length > 0) notes.push(`for .gitignore: ${missing.join(" ")}`);
+  const path = relative(".", join(root, ".github", "workflows", "idemproof.yml"));
+  if (existsSync(path) || !/^start:/m.test(target)) return notes;
+  if (!isWanted && !(await dialog.confirm(`Write ${path}, which runs the test for each pull request?`)))
+    return [...notes, "init with --ci also writes a workflow for GitHub Actions"];
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, workflowText(relative(root, "."), file, target), { flag: "wx" });
+  return [...notes, `wrote ${path}`];
+}
+
+/** Outside a repository: the working directory. */
+function repositoryRoot(): string {
+  for (let folder = resolve("."); folder !== dirname(folder); folder = dirname(folder))
+    if (existsSync(join(folder, ".git"))) return folder;
+  return resolve(".");
+}
+
+/** GitHub's runners have Python, Go, Java, and Docker. */
+function workflowText(folder: string, file: string, target: string): string {
+  const variables = [...new Set(target.match(/(?<=\$\{env:)\w+/g))];
+  const programs = [
+    ...(target.includes("${redis") ? ["redis-server"] : []),
+    ...(target.includes("${mysql") ? ["mariadb-server"] : []),
+  ];
+  const steps = [
+    { uses: "actions/checkout@v5" },
+    { uses: "actions/setup-node@v5", with: { "node-version": 24 } },
+    ...(programs.length === 0 ? [] : [{ run: `sudo apt-get update && sudo apt-get install -y ${programs.join(" ")}` }]),
+    { name: "Install the packages, with idemproof among them", run: "npm ci" },
+    ...(/^ {2}compose:/m.test(target) ? [{ run: "npm install --no-save testcontainers@11.14" }] : []),
+    {
+      // Without the option, npx would download any package of this name.
+      run: `npx --no-install idemproof run ${shellWord(file)}`,
+      ...(variables.length > 0 && {
+        env: Object.fromEntries(variables.map((name) => [name, `\${{ secrets.${name} }}`])),
+      }),
+    },
+    { if: "always()", uses: "actions/upload-artifact@v7", with: { name: "idemproof", path: join(folder, "reports") } },
+  ];
+  const job = {
+    "runs-on": "ubuntu-latest",
+    ...(folder !== "" && { defaults: { run: { "working-directory": folder } } }),
+    steps,
+  };
+  return stringify({ name: "Idemproof", on: "pull_request", jobs: { idemproof: job } }, { lineWidth: 0 });
+}

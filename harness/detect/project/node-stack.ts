@@ -1,0 +1,124 @@
+/** A project for Node.js: Express, Fastify, NestJS, and others, with the migrations of Prisma or of a script. */
+import { parseJson } from "../../core/json.ts";
+import { isMap } from "../sample.ts";
+import type { ProjectFiles } from "./project-files.ts";
+import { chained, onFreePort, type Stack } from "./stack.ts";
+
+type Scripts = Readonly<Record<string, string>>;
+
+const FRAMEWORKS = { "@nestjs/core": "NestJS", fastify: "Fastify", express: "Express", koa: "Koa", hono: "Hono" };
+const MANAGERS = [
+  ["pnpm-lock.yaml", "pnpm install"],
+  ["yarn.lock", "yarn install"],
+  ["package-lock.json", "npm ci"],
+] as const;
+const MIGRATES = /migrat|db[ :]push/;
+const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
+const WORKER_SCRIPT = /^(start:)?(worker|consumer|jobs|queue)s?(:(prod|start))?$/;
+/** A server with a fixed port gets the port of its replica. */
+const PORT_HOOK = `const { prototype } = require("node:net").Server, { listen } = prototype, free = Number(process.env.PORT);
+prototype.listen = function (at, ...rest) {
+  return listen.call(this, at == FIXED ? free : at?.port == FIXED ? { ...at, port: free } : at, ...rest);
+};
+`;
+
+export function nodeStack(files: ProjectFiles): Stack | null {
+  const manifest = parseJson(files.text("package.json"));
+  const { scripts: listed, main, dependencies, devDependencies, workspaces } = isMap(manifest) ? manifest : {};
+  const scripts = (isMap(listed) ? listed : {}) as Scripts;
+  const packages = Object.keys(Object.assign({}, dependencies, devDependencies));
+  const [, framework] = Object.entries(FRAMEWORKS).find(([name]) => packages.includes(name)) ?? [];
+  const isServer = framework !== undefined || (workspaces === undefined && files.find(/createServer\(|\.listen\(/));
+  const entry = entryOf(files, String(main), ["server", "index", "app", "main"]);
+  const script = ["start:prod", "start", "serve", "dev"].find((name) => name in scripts);
+  if (!isServer || (script ?? entry) === undefined) return null;
+  const stepsOf = (name?: string): readonly string[] => (name ? scriptSteps(files, scripts, packages, name) : []);
+  const steps = script === undefined ? [`node ${entry}`] : stepsOf(script);
+  const command = onFreePort(steps.at(-1) ?? "");
+  const needsBuild = /\b(dist|build|out|lib)\//.test(command) || /\bnext start/.test(command);
+  const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];
+  const prisma = files.sources.filter(({ path }) => path.endsWith(".prisma"));
+  const migration =
+    prisma.length > 0
+      ? `npx prisma ${files.paths.some((path) => path.endsWith("/migration.sql")) ? "migrate deploy" : "db push"}`
+      : chained(...before.filter((step) => MIGRATES.test(step))) || otherMigration(files, scripts);
+  const seed = ["db:seed", "seed", "prisma:seed"].find((name) => name in scripts);
+  const [, provider = ""] = /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(prisma.map(({ text }) => text).join()) ?? [];
+  const [, fixedPort] = fixedPortIn(files)?.match ?? [];
+  const [, manager = "npm install --no-package-lock"] = MANAGERS.find(([lock]) => files.has(lock)) ?? [];
+  return {
+    title: `${framework ?? "Node.js"}${prisma.length > 0 ? " with Prisma" : ""}`,
+    install: chained(
+      packages.length > 0 && `test -d node_modules || ${manager}`,
+      prisma.length > 0 && "npx prisma generate",
+      ...before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step)),
+    ),
+    migrate: chained(migration, seed && `npm run ${seed}`),
+    command,
+    workers: workersOf(files, scripts, stepsOf),
+    ...(fixedPort !== undefined && {
+      env: { NODE_OPTIONS: "--require ${files}/port.cjs" },
+      files: { "port.cjs": PORT_HOOK.replaceAll("FIXED", fixedPort) },
+    }),
+    libraries:
+      provider === "" ? JSON.stringify(packages) : `${provider} ${packages.filter((one) => !/^pg$/.test(one))}`,
+    urlOf: (kind) => (kind === "sqlite" && prisma.length > 0 ? "file:${scratch}/app.db" : undefined),
+    local: (line) => localStep(packages, line),
+  };
+}
+
+function entryOf(files: ProjectFiles, main: string, names: readonly string[]): string | undefined {
+  const paths = names.flatMap((name) =>
+    ["", "src/"].flatMap((folder) => ["js", "mjs", "cjs"].map((ending) => `${folder}${name}.${ending}`)),
+  );
+  return [main, ...paths].find((path) => path !== "" && files.has(path));
+}
+
+/** The commands of a script, without npm between them and the signals of a run. */
+function scriptSteps(files: ProjectFiles, scripts: Scripts, packages: readonly string[], name: string): string[] {
+  const { [name]: script, ...others } = scripts;
+  if (script === undefined) return [];
+  if (/[|;$`]|(?<!&)&(?!&)|\bcd /.test(script)) return [`npm run ${name}`];
+  const steps = script.split("&&").flatMap((step) => {
+    const [, other = ""] = /^\s*(?:npm run|pnpm(?: run)?|yarn(?: run)?) ([\w:-]+)\s*$/.exec(step) ?? [];
+    return other in others ? scriptSteps(files, others, packages, other) : localStep(packages, step);
+  });
+  return [...scriptSteps(files, others, packages, `pre${name}`), ...steps];
+}
+
+/** Without variables, which would win over those of the target file, and without watching for changes. */
+function localStep(packages: readonly string[], step: string): string {
+  const plain = step
+    .trim()
+    .replace(/^(cross-env )?([A-Z_]+=("[^"]*"|\S*) +)*/, "")
+    .replace(/^nodemon (\S+\.ts)$/, "ts-node $1")
+    .replace(/^nodemon (\S+)$/, "node $1")
+    .replace(/^tsx watch /, "tsx ")
+    .replace(/ --watch(?= |$)/, "");
+  const [program = ""] = plain.split(" ");
+  const isOfPackage = /^(tsc|nest|sequelize|babel|swc)$/.test(program) || packages.some((one) => one.includes(program));
+  return isOfPackage && !/^(node|npm|npx|cp|rm|sh)$/.test(program) ? `node_modules/.bin/${plain}` : plain;
+}
+
+function otherMigration(files: ProjectFiles, scripts: Scripts): string | undefined {
+  const names = Object.keys(scripts).filter((name) => MIGRATION_SCRIPT.test(name));
+  const script = names.find((name) => /migrat/.test(name)) ?? names[0];
+  if (script !== undefined) return `npm run ${script}`;
+  const file = entryOf(files, "", ["migrate"]);
+  if (file !== undefined) return `node ${file}`;
+  if (files.paths.some((path) => /^knexfile\./.test(path))) return "npx knex migrate:latest";
+  return files.paths.some((path) => /^drizzle\.config\./.test(path)) ? "npx drizzle-kit push" : undefined;
+}
+
+function workersOf(files: ProjectFiles, scripts: Scripts, stepsOf: (name: string) => readonly string[]): Scripts {
+  const script = Object.keys(scripts).find((name) => WORKER_SCRIPT.test(name));
+  if (script !== undefined) return { worker: stepsOf(script).at(-1) ?? "" };
+  const file = entryOf(files, "", ["worker"]);
+  // A file that the service loads by itself is no process.
+  return file === undefined || files.find(/["'][./\w]*\/worker(\.\w+)?["']/) ? {} : { worker: `node ${file}` };
+}
+
+function fixedPortIn(files: ProjectFiles): ReturnType<ProjectFiles["find"]> {
+  if (files.find(/env\W+\w*PORT\b.*(listen|port)|(listen|port).*env\W+PORT\b|["']PORT["']/i)) return undefined;
+  return files.find(/\.listen\(\s*(?:\{\s*port:\s*)?(\d{2,5})\b/) ?? files.find(/^const port\s*=\s*(\d{2,5})\b/i);
+}

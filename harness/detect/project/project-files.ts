@@ -1,0 +1,101 @@
+/** The files of a project's folder. `init` only reads them. */
+import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+
+export interface SourceFile {
+  /** Relative to the folder. */
+  readonly path: string;
+  readonly text: string;
+}
+
+/** Libraries, results of builds, tests, and front ends say nothing about how the service starts. */
+const SKIPPED =
+  /^(\.|(node_modules|venv|env|site-packages|vendor|dist|build|target|coverage|generated|__\w+__|tests?|e2e|docs?|examples?|static|public|frontend|reports)$)/;
+const SOURCE = /\.([cm]?[jt]s|py|go|java|kt|prisma|properties)$|(^|\/)application[\w-]*\.ya?ml$/;
+const TEST = /[._](test|spec|e2e-spec|d|min)\.\w+$|(^|\/)(test_\w+|tests|conftest)\.py$/;
+/** Such a line is minified code or data, and would make the searches slow. */
+const GENERATED_LINE = /^.{500,}$/gm;
+/** A larger file is generated. */
+const FILE_BYTES_MAX = 512 * 1024;
+/** Keeps `init` fast in a folder that is far more than a service, such as a home folder. */
+const PATHS_MAX = 10_000;
+
+export class ProjectFiles {
+  readonly directory: string;
+  #paths: readonly string[] | undefined;
+  #sources: readonly SourceFile[] | undefined;
+
+  constructor(directory: string) {
+    this.directory = directory;
+  }
+
+  has(path: string): boolean {
+    return existsSync(join(this.directory, path));
+  }
+
+  /** Empty: there is no such file. PowerShell saves text as UTF-16. */
+  text(path: string): string {
+    try {
+      const file = join(this.directory, path);
+      const facts = statSync(file);
+      if (!facts.isFile() || facts.size > FILE_BYTES_MAX) return "";
+      const bytes = readFileSync(file);
+      const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
+      return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
+    } catch {
+      // A project has only a few of the files that are looked for.
+      return "";
+    }
+  }
+
+  /** Those at the top come first. */
+  get paths(): readonly string[] {
+    if (this.#paths !== undefined) return this.#paths;
+    const [folders, paths] = [[""], [] as string[]];
+    for (const folder of folders) {
+      if (paths.length + folders.length > PATHS_MAX) break;
+      folders.push(...this.foldersIn(folder));
+      for (const entry of this.#entries(folder)) if (!entry.isDirectory()) paths.push(join(folder, entry.name));
+    }
+    this.#paths = paths;
+    return paths;
+  }
+
+  get sources(): readonly SourceFile[] {
+    this.#sources ??= this.paths
+      .filter((path) => SOURCE.test(path) && !TEST.test(path))
+      .map((path) => ({ path, text: this.text(path).replaceAll(GENERATED_LINE, "") }));
+    return this.#sources;
+  }
+
+  foldersIn(folder: string): readonly string[] {
+    // Below `src`, a Java package may have any name.
+    const isPackage = /(^|\/)main\/(java|kotlin)(\/|$)/.test(folder);
+    return this.#entries(folder)
+      .filter((entry) => entry.isDirectory() && (isPackage || !SKIPPED.test(entry.name)))
+      .map(({ name }) => join(folder, name));
+  }
+
+  /** The first line of the code that matches, outside comments. `place`: such as `src/main.ts:7`. */
+  find(pattern: RegExp): (SourceFile & { readonly place: string; readonly match: RegExpExecArray }) | undefined {
+    const anywhere = new RegExp(pattern, `${pattern.flags}m`);
+    for (const source of this.sources) {
+      if (!anywhere.test(source.text)) continue;
+      for (const [index, line] of source.text.split("\n").entries()) {
+        const match = /^\s*(#|\/\/|\/?\*)/.test(line) ? null : pattern.exec(line);
+        if (match !== null) return { ...source, place: `${source.path}:${index + 1}`, match };
+      }
+    }
+    return undefined;
+  }
+
+  #entries(folder: string): readonly Dirent[] {
+    try {
+      const entries = readdirSync(join(this.directory, folder), { withFileTypes: true });
+      return entries.sort((one, other) => (one.name < other.name ? -1 : 1));
+    } catch {
+      // Such as the data folder of a database, which belongs to another user.
+      return [];
+    }
+  }
+}

@@ -1,0 +1,176 @@
+/** Finds the service in a folder, and proposes how to start it. Nothing is run here. */
+import { join, relative, resolve } from "node:path";
+import { namesIn } from "../../core/placeholder.ts";
+import { ranked } from "../sample.ts";
+import { type Assignment, envAssignments, overridingPlace } from "./env-files.ts";
+import { goStack } from "./go-stack.ts";
+import { nodeStack } from "./node-stack.ts";
+import { processesOf } from "./processes.ts";
+import { ProjectFiles } from "./project-files.ts";
+import { pythonStack } from "./python-stack.ts";
+import { readVariables } from "./read-variables.ts";
+import { springStack } from "./spring-stack.ts";
+import { chained, onFreePort, type Stack, type StackFinder, sqlKindOf } from "./stack.ts";
+import { kindIn } from "./store-variables.ts";
+import { type Variable, variablesFor } from "./variables.ts";
+
+export interface Project {
+  readonly files: ProjectFiles;
+  /** Null: it is no kind of project that `init` knows. */
+  readonly stack: Stack | null;
+}
+
+export interface ProjectStart {
+  /** Keys of `start`, without `env`. */
+  readonly steps: Readonly<Record<string, unknown>>;
+  readonly variables: readonly Variable[];
+  readonly usesStripe: boolean;
+  /** Why it must not start. */
+  readonly problem: string | undefined;
+}
+
+/** A package.json beside another project is usually that of its front end. */
+const FINDERS: readonly StackFinder[] = [springStack, goStack, pythonStack, nodeStack, procfileStack];
+const MANIFESTS =
+  /^(package\.json|requirements\.txt|pyproject\.toml|manage\.py|go\.mod|pom\.xml|build\.gradle(\.kts)?)$/;
+const LOADER = /dotenv|--env-file|@nestjs\/config|pydantic.settings|django-environ|decouple|viper|fastify-cli/i;
+/** Idemproof's own PostgreSQL lacks these. */
+const EXTENSION =
+  /(?:create extension(?: if not exists)?\W+|\b(?=pgvector))(?:pg)?(vector|postgis|pg_cron|timescaledb|pg_partman)\b/i;
+
+export function projectAt(directory: string): Project {
+  const files = new ProjectFiles(directory);
+  for (const finder of FINDERS) {
+    const stack = finder(files);
+    if (stack !== null) return { files, stack };
+  }
+  return { files, stack: null };
+}
+
+/** The service of this folder, or else those of the folders up to two levels below it, the likeliest first. */
+export function projectsIn(directory: string): readonly Project[] {
+  const top = projectAt(directory);
+  const below = top.files.paths
+    .filter((path) => /^([^/]+\/){1,2}[^/]+$/.test(path) && MANIFESTS.test(path.replace(/.*\//, "")))
+    .map((path) => join(path, ".."));
+  // The files at the top of a monorepo do not start the code in its packages.
+  const isHolder = top.stack?.title === "Node.js" && below.length > 0;
+  if (top.stack !== null && !isHolder) return [top];
+  const projects = ranked([...new Set(below)], (folder) => -Number(/api|backend|server|service/.test(folder)))
+    .map((folder) => projectAt(join(directory, folder)))
+    .concat(top);
+  return projects.filter(({ stack }) => stack !== null);
+}
+
+function procfileStack(files: ProjectFiles): Stack | null {
+  const { web } = processesOf(files);
+  if (web === undefined || !files.has("Procfile")) return null;
+  return { title: "a Procfile", command: onFreePort(web), libraries: "" };
+}
+
+/** `envFiles`: paths that the user gave. */
+export function startOf({ files }: Project, stack: Stack, envFiles: readonly string[]): ProjectStart {
+  const processes = processesOf(files);
+  const local = stack.local ?? ((command: string) => command);
+  const others = Object.entries(stack.local || stack.libraries === "" ? processes.workers : {});
+  const workers =
+    others.length > 0 ? others.map(([name, one]) => [name, local(one)]) : Object.entries(stack.workers ?? {});
+  const migrate = stack.migrate ?? (processes.migrate && stack.local?.(processes.migrate)) ?? schemaOf(files, stack);
+  const commands = withScripts(files, [stack.command, migrate, ...workers.flat()].join("\n"));
+  const assignments = [...envAssignments(files, pathsFrom(files, envFiles), commands), ...processes.assignments];
+  const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
+  const own = Object.entries(stack.env ?? {}).map(([name, value]) => ({ name, value }));
+  const found = variablesFor(readVariables(files), assignments, stack, loads);
+  const variables = [...own, ...found.filter(({ name }) => !(name in (stack.env ?? {})))];
+  return {
+    steps: {
+      install: withoutStores(stack.install, variables, files),
+      migrate,
+      files: stack.files,
+      command: `exec ${stack.command}`,
+      beside:
+        workers.length === 0 ? undefined : Object.fromEntries(workers.map(([name, one]) => [name, `exec ${one}`])),
+    },
+    variables,
+    usesStripe: /stripe/i.test(stack.libraries) || files.find(/api\.stripe\.com/) !== undefined,
+    problem: stack.problem ?? overrideProblem(files, commands, variables) ?? fixedAddress(files, stack, variables),
+  };
+}
+
+/** For a service that the user's own commands start: only what keeps it from the values of its env files. */
+export function guardOf({ files, stack }: Project, commands: string, envFiles: readonly string[]): ProjectStart {
+  const named = pathsFrom(files, envFiles);
+  const all = withScripts(files, commands);
+  const isOwn = ({ file, mayBeLoaded }: Assignment): boolean =>
+    named.includes(file) || (mayBeLoaded && (!file.includes("/") || /^(\.\.|prisma|config|src)\//.test(file)));
+  const assignments = envAssignments(files, named, all).filter(isOwn);
+  const isNamed = (name: string): boolean => assignments.some((one) => one.name === name && named.includes(one.file));
+  const variables = variablesFor([], assignments, stack ?? { libraries: "" }, false).filter(
+    ({ name, replaces }) => replaces !== undefined || isNamed(name),
+  );
+  const usesStripe = variables.some(({ value }) => value.startsWith("sk_test_"));
+  return { steps: {}, variables, usesStripe, problem: overrideProblem(files, all, variables) };
+}
+
+/** The extension of PostgreSQL that a project needs and Idemproof's server lacks. */
+export function missingExtension({ files, stack }: Project): string | undefined {
+  const texts = files.paths
+    .filter((path) => /\.sql$|migrations?\/|versions\//.test(path))
+    .map((one) => files.text(one));
+  return [stack?.libraries ?? "", ...texts].map((text) => EXTENSION.exec(text)?.[1]).find(Boolean);
+}
+
+function pathsFrom({ directory }: ProjectFiles, paths: readonly string[]): readonly string[] {
+  return paths.map((path) => relative(directory, resolve(path)));
+}
+
+/** With the texts of the scripts that the commands run. */
+function withScripts(files: ProjectFiles, commands: string): string {
+  const names = [...commands.matchAll(/(?:npm|pnpm|yarn) (?:run )?([\w:-]+)/g)].map(([, name]) => `"${name}"`);
+  const scripts = files.text("package.json").match(/"[\w:-]+"\s*:\s*"(\\.|[^"\\])*"/g) ?? [];
+  const shellFiles = (commands.match(/[\w./-]+\.sh\b/g) ?? []).map((path) => files.text(path));
+  return [commands, ...scripts.filter((line) => names.some((name) => line.startsWith(name))), ...shellFiles]
+    .flatMap((text) => text.split("\n"))
+    .join(" ; ");
+}
+
+/** `install` runs before the stores exist, so its scripts would take their addresses from an env file. */
+function withoutStores(install: string | undefined, variables: readonly Variable[], files: ProjectFiles) {
+  const runsCode = /prisma|npm run/.test(install ?? "") || /"(postinstall|prepare)"/.test(files.text("package.json"));
+  const stores = variables.filter(({ value }) =>
+    namesIn(value).some((name) => /^(postgres|mysql)(\.host)?$/.test(name)),
+  );
+  if (install === undefined || !runsCode || stores.length === 0) return install;
+  return `export ${stores.map(({ name }) => `${name}=postgres://unset.invalid`).join(" ")}; ${install}`;
+}
+
+/** Files of SQL, if the code does not run them itself. */
+function schemaOf(files: ProjectFiles, { libraries, env }: Stack): string | undefined {
+  const isOwn =
+    env?.["SERVER_PORT"] !== undefined || files.find(/create table|\.sql\b|AutoMigrate|migrate\.New|goose\.Up/i);
+  if (isOwn || sqlKindOf(libraries) !== "postgres") return undefined;
+  const scripts = files.paths.filter((path) =>
+    /^[\w/.-]*((schema|init)[\w/.-]*|migrations?\/[\w.-]+)\.sql$/.test(path),
+  );
+  const steps = scripts.filter((path) => !path.endsWith("down.sql"));
+  const [first] = steps;
+  if (first === undefined) return undefined;
+  if (files.text(first).includes("+goose")) return `goose -dir ${join(first, "..")} postgres '\${postgres}' up`;
+  return chained(`psql '\${postgres}' -q -v ON_ERROR_STOP=1 ${steps.map((path) => `-f ${path}`).join(" ")}`);
+}
+
+function overrideProblem(files: ProjectFiles, commands: string, variables: readonly Variable[]): string | undefined {
+  const replaced = variables.filter(({ replaces }) => replaces !== undefined);
+  const place = replaced.length === 0 ? null : overridingPlace(files, commands);
+  if (place === null) return undefined;
+  const names = replaced.map(({ name }) => name).join(", ");
+  return `${place} lets ${replaced[0]?.replaces} win over the variables that are set, so the service would use your own ${names}: load that file without overriding, or move it away for the test`;
+}
+
+/** With no variable for its database, the service would write to the one in its code. */
+function fixedAddress(files: ProjectFiles, stack: Stack, variables: readonly Variable[]): string | undefined {
+  const isLed = /\$\{(postgres|mysql|scratch)/.test(JSON.stringify([variables, stack.files]));
+  const found = isLed ? undefined : files.find(/["'`]((?:postgres|mysql|mariadb)[\w+]*:\/\/\w[^"'`]*)/);
+  if (found === undefined || kindIn(found.match[1] ?? "") === undefined) return undefined;
+  return `${found.place} names a database of yours, and the requests would write to it: read its address from the variable DATABASE_URL there`;
+}

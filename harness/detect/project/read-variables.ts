@@ -1,0 +1,60 @@
+/** The variables of the environment that a project's code reads. */
+import type { ProjectFiles, SourceFile } from "./project-files.ts";
+
+export interface Read {
+  readonly name: string;
+  /** Undefined: the code has none. Empty: it has one that is no plain text. */
+  readonly fallback: string | undefined;
+}
+
+const NAME = "([A-Z][A-Z0-9_]+)";
+/** What follows a name: a second argument, or an operator for a missing value. */
+const FALLBACK = `(\\s*(?:,|[\\])]*\\s*(?:\\?\\?|\\|\\||or ))\\s*(?:default\\s*=\\s*)?(?:["'\`]([^"'\`\\n]*))?)?`;
+const READS = [
+  `\\benv\\.${NAME}\\b(\\s*(?:\\?\\?|\\|\\|)\\s*(?:["'\`]([^"'\`\\n]*))?)?`,
+  `(?:env\\w*(?:\\.\\w+)?|config\\w*(?:\\.get\\w*)?|viper\\.\\w+)(?:<\\w+>)?[[(]\\s*["']${NAME}["']${FALLBACK}`,
+].map((source) => new RegExp(source, "gi"));
+/** Tags of Go structs, and schemas of the environment in zod, Joi, and envalid. */
+const DECLARED = [
+  new RegExp(`(?:env|envconfig|mapstructure):"${NAME}[^"]*"(.*[dD]efault:"([^"]*))?`, "g"),
+  new RegExp(
+    `^\\s*${NAME}:\\s*(?:z\\b|Joi\\b|str\\(|url\\(|port\\()(.*\\.(?:optional|default)\\((?:["']([^"']*))?)?`,
+    "gm",
+  ),
+];
+const IN_SPRING = new RegExp(`\\$\\{${NAME}(:([^}]*))?\\}`, "g");
+
+export function readVariables({ sources }: ProjectFiles): readonly Read[] {
+  const reads = sources.flatMap((source) => {
+    const text = source.text.replaceAll(/^\s*(#|\/\/|\/?\*).*/gm, "");
+    const patterns = /\.(properties|ya?ml|java|kt)$/.test(source.path)
+      ? [...READS, IN_SPRING]
+      : [...READS, ...DECLARED];
+    const matched = patterns
+      .flatMap((pattern) => [...text.matchAll(pattern)])
+      .map(([, name = "", hasFallback, fallback = ""]) => ({ name, fallback: hasFallback ? fallback : undefined }));
+    return [...matched.filter(({ name }) => name === name.toUpperCase()), ...destructured(text), ...settingsIn(source)];
+  });
+  return [...new Map(reads.map((read) => [read.name, read])).values()];
+}
+
+function destructured(text: string): readonly Read[] {
+  return [...text.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names = ""]) =>
+    [...names.matchAll(/(?:^|,)\s*([A-Z][A-Z0-9_]+)(?:\s*:\s*\w+)?(\s*=\s*(?:["']([^"']*))?)?/g)].map(
+      ([, name = "", hasFallback, fallback = ""]) => ({ name, fallback: hasFallback ? fallback : undefined }),
+    ),
+  );
+}
+
+/** The fields of pydantic's `BaseSettings`. */
+function settingsIn({ text }: SourceFile): readonly Read[] {
+  return [...text.matchAll(/^class \w+\(.*BaseSettings.*\n((?:(?: .*)?\n)*)/gm)].flatMap(([, body = ""]) => {
+    const [, prefix = ""] = /env_prefix\s*=\s*["'](\w+)/.exec(body) ?? [];
+    return [...body.matchAll(/^ {2,4}(\w+):[^=\n]+(=\s*(?!\s|Field\(\.\.\.)(?:[^"'\n]*["']([^"'\n]*))?)?/gm)].map(
+      ([, name, hasFallback, fallback = ""]) => ({
+        name: `${prefix}${name}`.toUpperCase(),
+        fallback: hasFallback ? fallback : undefined,
+      }),
+    );
+  });
+}

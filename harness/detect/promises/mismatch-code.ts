@@ -1,0 +1,52 @@
+/** A service refuses other things with the status of a mismatch, such as a lack of funds. Only the body tells them apart. */
+import { fieldText } from "../../core/field.ts";
+import { parseJson } from "../../core/json.ts";
+import { matches, type ResponsePattern } from "../../model/target/contract.ts";
+import { errorCodeOf } from "../../model/target/error-code.ts";
+import type { Responded } from "../../model/target/operation.ts";
+import type { Client, Exchange } from "../client.ts";
+import { leavesIn, nameAt } from "../sample.ts";
+import { answered, type Observation, unseen } from "./observation.ts";
+import { sendSettled } from "./settled.ts";
+
+const SENTENCES = ["/detail/code", "/detail", "/error/message", "/message", "/title"];
+/** The whole of a body that is no JSON. */
+const PLAIN_TEXT = "^\\s*(.*?)\\s*$";
+const SENTENCE_CHARACTERS_MAX = 160;
+/** These statuses suggest a mismatch even without a code. */
+const TELLING = [409, 422];
+
+/** `refused`: a used key with another payload. A second such request shows which text is the same for every key. */
+export async function ofMismatch(client: Client, refused: Exchange, seen: string): Promise<Observation> {
+  const { operation } = await sendSettled(client);
+  const again = await client.send({ operation, payload: { kind: "other" } });
+  const { body, form } = client.operation.request;
+  const fields = leavesIn(typeof body === "string" ? body : JSON.stringify(body ?? form ?? {}));
+  // Another field would be named in another text.
+  const namesField = (text: string): boolean =>
+    fields.some(({ pointer }) => text.toLowerCase().split(/\W+/).includes(nameAt(pointer).toLowerCase()));
+  const pattern = patternsOf(refused.answer).find(
+    (one) => matches(one, again.answer) && !namesField("value" in one ? String(one.value) : ""),
+  );
+  const plain = answered("mismatch", [refused], seen);
+  if (pattern !== undefined) return { ...plain, value: [pattern] };
+  if (TELLING.includes(refused.answer.status)) return plain;
+  return { ...plain, ...unseen("mismatch", `${seen}, and nothing tells it from other refusals`) };
+}
+
+function patternsOf(response: Responded): readonly ResponsePattern[] {
+  const { status, body } = response;
+  const sentences = (parseJson(body.text) === undefined ? [PLAIN_TEXT] : SENTENCES).flatMap((pointer) => {
+    const value = fieldText(body.text, pointer);
+    const isTelling =
+      value && value.length <= SENTENCE_CHARACTERS_MAX && /key|idempot|request.+(same|differ)/i.test(value);
+    return isTelling ? { status, pointer, value } : [];
+  });
+  const code = errorCodeOf(response);
+  // A code such as `invalid_request` is that of every refusal.
+  const isGeneral =
+    code !== null &&
+    "value" in code &&
+    /^(invalid|bad|validation)?.?(request)?.?(error|failed)?$/i.test(String(code.value));
+  return [...(code === null || isGeneral ? [] : [code]), ...sentences];
+}

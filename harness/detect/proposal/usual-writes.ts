@@ -1,0 +1,48 @@
+/**
+ * A made-up text in a product code or an e-mail address matches no row, and an update then changes nothing without an
+ * error. A run would not see that write at all. So a changed request must write to every table that the user's own does.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
+import type { Client, Exchange } from "../client.ts";
+import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
+import { Identity } from "../identity.ts";
+import { settled } from "../promises/settled.ts";
+import type { Draft } from "./draft.ts";
+
+export const USUAL_WRITES_REQUESTS = 2;
+
+export interface UsualWrites {
+  /** The request can be sent again as it is, so none of its fields has to be unique. */
+  readonly isRepeatable: boolean;
+  /** Sends a new operation. `lacks`: a table to which it did not write. */
+  send(client: Client): Promise<{ readonly sent: Exchange; readonly lacks: string | undefined }>;
+}
+
+/** `jobMs`: how long the work goes on after a response. */
+export async function usualWrites(draft: Draft, database: WatchedDatabase | null, jobMs: number): Promise<UsualWrites> {
+  const written = async (): Promise<readonly string[]> => ((await database?.changes()) ?? []).map(({ table }) => table);
+  const watched = async (client: Client) => {
+    await written();
+    const sent = await client.send();
+    if (database?.hasLog) await settled(client, jobMs);
+    return { sent, tables: await written() };
+  };
+  const client = draft.clientFor(draft.sample);
+  const [one, other] = [await watched(client), await watched(client)];
+  const identity = new Identity(one.sent, draft.first);
+  const isMerged = one.sent.answer.body.text === draft.first.answer.body.text && /"id"/.test(one.sent.answer.body.text);
+  // What only one of them wrote is the work of a background job.
+  const usual = one.tables.filter((table) => other.tables.includes(table) && one.sent.isSuccess);
+  return {
+    isRepeatable: one.sent.isError || (one.sent.isSuccess && (identity.isVisible || !isMerged)),
+    async send(changed) {
+      const { sent, tables } = await watched(changed);
+      const missing = sent.isSuccess ? usual.filter((table) => !tables.includes(table)) : [];
+      if (missing.length === 0) return { sent, lacks: undefined };
+      await sleep(EFFECT_WITHIN_MS, undefined, { signal: client.traffic.signal });
+      const late = await written();
+      return { sent, lacks: missing.find((table) => !late.includes(table)) };
+    },
+  };
+}

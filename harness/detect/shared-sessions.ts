@@ -1,0 +1,27 @@
+/** Runs each step of a caller's `setup` once, as a run does, however many requests `init` tries. */
+import type { Values } from "../model/target/payload-format.ts";
+import type { Setup } from "../model/target/setup.ts";
+import { CallerSessions } from "../runner/sending/caller-sessions.ts";
+import type { SetupCall } from "../runner/sending/setup-steps.ts";
+
+export class SharedSessions extends CallerSessions {
+  readonly #made: Map<string, Values>;
+
+  /** `made`: what all sessions at one service share. */
+  constructor(made: Map<string, Values>, options: ConstructorParameters<typeof CallerSessions>[0]) {
+    super(options);
+    this.#made = made;
+  }
+
+  override async setUp(caller: string, steps: Setup, how: SetupCall, given: Values = {}): Promise<Values> {
+    if (!how.place.startsWith("callers.")) return super.setUp(caller, steps, how, given);
+    let values: Values = {};
+    for (const [name, step] of Object.entries(steps)) {
+      const id = JSON.stringify([caller, name, step]);
+      const made = this.#made.get(id) ?? (await super.setUp(caller, { [name]: step }, how, { ...given, ...values }));
+      this.#made.set(id, made);
+      values = { ...values, ...made };
+    }
+    return values;
+  }
+}

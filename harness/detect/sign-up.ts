@@ -1,0 +1,66 @@
+/** A service that `init` starts has no users. If anybody may sign up, `init` does so, and proposes the same for each run. */
+import { shellWord } from "../core/shell-word.ts";
+import { type AccountRequest, loginRequest, signUpRequest } from "./openapi/accounts.ts";
+import type { Write } from "./openapi/operations.ts";
+import { leavesIn, nameAt, ranked, type Written } from "./sample.ts";
+import { sendCounted, type Traffic } from "./traffic.ts";
+
+export interface SignedUp {
+  /** For `start.seed`. */
+  readonly seed: string;
+  readonly callers: Written;
+}
+
+/** The second one lets a run check that callers do not share keys. */
+const USERS = ["alice", "bob"];
+/** It meets the usual rules for passwords. */
+const PASSWORD = "Idemproof-test-1!";
+const TOKEN = /^(access_?token|token|jwt|access|auth_?token|id_?token)$/i;
+
+/** Null: the service has no such operations, or refuses them. */
+export async function signedUp(traffic: Traffic, writes: readonly Write[]): Promise<SignedUp | null> {
+  const commands: string[] = [];
+  const callers: Record<string, Written> = {};
+  for (const user of USERS) {
+    const account = { user, email: `${user}@example.com`, password: PASSWORD };
+    const signUp = signUpRequest(writes, account);
+    if (signUp === undefined || (await send(traffic, signUp)) === null) return null;
+    // Many services want the e-mail address as the name.
+    const logins = [account, { ...account, user: account.email }].flatMap((one) => loginRequest(writes, one) ?? []);
+    const login = await workingLogin(traffic, logins);
+    if (login === null) return null;
+    const { type, text } = contentOf(signUp);
+    commands.push(
+      `curl -fsS http://127.0.0.1:\${port}${shellWord(signUp.path)} -H 'content-type: ${type}' -d ${shellWord(text)}`,
+    );
+    callers[user] = { login };
+  }
+  return { seed: commands.join(" &&\n"), callers };
+}
+
+async function workingLogin(traffic: Traffic, requests: readonly AccountRequest[]): Promise<Written | null> {
+  for (const request of requests) {
+    const tokens = leavesIn((await send(traffic, request)) ?? "").filter(({ pointer }) => TOKEN.test(nameAt(pointer)));
+    const [token] = ranked(tokens, ({ pointer }) => Number(/refresh/i.test(pointer)));
+    if (token !== undefined) return { request, ...(token.pointer !== "/access_token" && { token: token.pointer }) };
+  }
+  return null;
+}
+
+/** The body of a success. */
+async function send(traffic: Traffic, request: AccountRequest): Promise<string | null> {
+  const { type, text } = contentOf(request);
+  const outcome = await sendCounted(traffic, {
+    method: "POST",
+    path: request.path,
+    headers: { "content-type": type },
+    body: text,
+  });
+  return outcome.kind === "responded" && outcome.status < 300 ? outcome.body.text : null;
+}
+
+function contentOf({ body, form }: AccountRequest): { readonly type: string; readonly text: string } {
+  if (form === undefined) return { type: "application/json", text: JSON.stringify(body) };
+  const fields = Object.entries(form).map(([name, value]): [string, string] => [name, String(value)]);
+  return { type: "application/x-www-form-urlencoded", text: new URLSearchParams(fields).toString() };
+}
