@@ -10,6 +10,7 @@ import { compared, nearest } from "./compare.ts";
 import { contractFrom, observe } from "./observe.ts";
 
 const response = (status: number, headers = {}) => ({ status, headers, body: { code: `code-${status}` } });
+const coded = (status: number) => ({ status, pointer: "/code", value: `code-${status}` });
 const USUAL: Page = { header: "Idempotency-Key", compares: "payload", mismatch: response(422) };
 
 async function observed(page: Page) {
@@ -46,11 +47,11 @@ test.concurrent.each<readonly [string, Partial<Page>, object]>([
   [
     "a key in the body",
     { header: "/meta/key", longest: 45, missing: response(400) },
-    { "key.missing": [400], "key.maxLength": 45, "key.malformed": "undocumented", mismatch: [422] },
+    { "key.missing": [400], "key.maxLength": 45, "key.malformed": "undocumented", mismatch: [coded(422)] },
   ],
   ["a key in quotes", { isQuoted: true, longest: 64 }, { "key.maxLength": 64, "key.malformed": [400] }],
   ["keys in any case", { storedKey: (key) => key.toLowerCase() }, { "key.caseSensitive": "undocumented" }],
-  ["compared bytes", { compares: "bytes", mismatch: response(409) }, { fingerprint: "raw", mismatch: [409] }],
+  ["compared bytes", { compares: "bytes", mismatch: response(409) }, { fingerprint: "raw", mismatch: [coded(409)] }],
   ["stored errors", { keeps: () => true }, { "stored.validation": ["stored"] }],
   [
     "refused duplicates",
@@ -107,5 +108,9 @@ test.concurrent("a file promises only what all its operations keep", async () =>
     observed({ ...USUAL, missing: response(400), mismatch: response(409), longest: 40 }),
   ]);
   const lines = Object.fromEntries(contractFrom(seen.flat()).map(({ promise, value }) => [promise, value]));
-  expect(lines).toMatchObject({ "key.missing": "undocumented", "key.maxLength": 40, mismatch: [422, 409] });
+  expect(lines).toMatchObject({
+    "key.missing": "undocumented",
+    "key.maxLength": 40,
+    mismatch: [coded(422), coded(409)],
+  });
 });
