@@ -65,8 +65,8 @@ test.each([1_000, 60_000, U] as const)("a quick run has the core at every operat
         `${name} committed: the replica is killed`,
       ]),
       "charge anywhere: the processor declines",
-      "charge anywhere: the processor fails after it has charged",
-      "charge anywhere: the processor charges and never responds",
+      "charge anywhere: the call fails after its effect",
+      "charge anywhere: the call takes effect and gets no response",
     ]),
   );
 });

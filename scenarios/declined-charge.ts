@@ -11,8 +11,8 @@ const REPLICA = 0;
 
 const scenario: Scenario = {
   id: "declined-charge",
-  title: "Declined charge",
-  requirement: "A decline is final: every retry gets the same decline, and nothing is charged",
+  title: "A declined call",
+  requirement: "A decline is final: every retry gets the same decline, and the call has no effect",
   exercises: ["error-policy-is-kept", "one-downstream-operation", "no-blind-reexecution"],
   yield: 6,
   faulty: true,

@@ -164,10 +164,10 @@ export const processorCells: readonly Cell[] = [
     isPossible: ({ hasProcessor }, { isDownstream, usualCall }) =>
       hasProcessor && isDownstream && usualCall === undefined,
   },
-  processorCell("the processor fails before it charges", { do: "fail-before" }),
-  processorCell("the processor fails after it has charged", { do: "fail-after" }),
-  processorCell("the processor neither charges nor responds", { do: "stall-before" }),
-  processorCell("the processor charges and never responds", { do: "stall-after" }),
-  processorCell("the processor charges long after the call", { do: "late", ms: LATE_MS }),
-  processorCell("the processor fails twice", { do: "fail-before" }, { do: "fail-after" }),
+  processorCell("the call fails before its effect", { do: "fail-before" }),
+  processorCell("the call fails after its effect", { do: "fail-after" }),
+  processorCell("the call has no effect and no response", { do: "stall-before" }),
+  processorCell("the call takes effect and gets no response", { do: "stall-after" }),
+  processorCell("the call takes effect much later", { do: "late", ms: LATE_MS }),
+  processorCell("the call fails twice", { do: "fail-before" }, { do: "fail-after" }),
 ];

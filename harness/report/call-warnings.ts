@@ -18,6 +18,7 @@ import {
   siteOf,
   unmodelledText,
 } from "../model/run/outbound.ts";
+import { missingCallWarnings } from "./missing-call-warnings.ts";
 import type { Report } from "./report.ts";
 
 type Warning = NonNullable<Report["weakEvidence"]>[number];
@@ -46,6 +47,7 @@ export function watchedCalls(history: RunHistory): WatchedCalls {
       ...refused(environments, calls),
       ...untied(calls, scenarios),
       ...callQuestions(history).map((one) => ({ ...one, choices: [...one.choices] })),
+      ...missingCallWarnings(scenarios),
       ...repeats(scenarios),
       ...retriedDeclines(scenarios),
     ],

@@ -1,5 +1,4 @@
 /** Writes the calls of an environment into the history, tied to their operations and without secrets. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../core/grouped.ts";
 import type { Dependencies } from "../environment/dependencies/dependencies.ts";
 import { candidatesOf, type SettledCall, settledCalls } from "../environment/dependencies/settled-calls.ts";
@@ -7,22 +6,18 @@ import { digestOf } from "../environment/processor/keyed-request.ts";
 import { type Outbound, type OutboundCall, type Route, siteOf } from "../model/run/outbound.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
+import { lateReadingOf, untilCallsEnd } from "./calls-end.ts";
 import type { Stage } from "./stage.ts";
 
-/** The calls are over when none has come for this long. Background jobs get more time. */
-const QUIET_MS = { awaited: 250, late: 2_000 };
-const QUIET_WITHIN_MS = 10_000;
-const LOOK_EVERY_MS = 50;
-
 export async function recordCalls(stage: Stage): Promise<void> {
-  const { name, journal, now, running, signal } = stage;
+  const { name, journal, now, running } = stage;
   const { dependencies } = running;
   const lesson = dependencies?.plans.lesson;
   if (dependencies === undefined || !lesson) return;
-  await untilQuiet(dependencies, signal);
+  const isSettled = await untilCallsEnd(stage, dependencies);
   const footprints = lesson.footprints();
   dependencies.plans.noteSites(Object.values(footprints).flat());
-  const outbound = outboundOf(stage, dependencies, footprints, lesson.endedAt);
+  const outbound = outboundOf(stage, dependencies, footprints, lesson.endedAt, isSettled);
   journal.record({ type: "calls", at: now(), stage: name, outbound });
 }
 
@@ -30,24 +25,17 @@ export async function recordCalls(stage: Stage): Promise<void> {
 export function callsSoFar(stage: Stage): Outbound | null {
   const { dependencies } = stage.running;
   const lesson = dependencies?.plans.lesson;
-  return dependencies && lesson ? outboundOf(stage, dependencies, lesson.footprints(), lesson.endedAt) : null;
-}
-
-async function untilQuiet(dependencies: Dependencies, signal: AbortSignal): Promise<void> {
-  const hasJobs = dependencies.log.calls.some(
-    ({ noun, isAwaited, isFired }) => noun !== null && !isAwaited && !isFired,
-  );
-  const end = performance.now() + QUIET_WITHIN_MS;
-  const quietMs = QUIET_MS[hasJobs ? "late" : "awaited"];
-  while (dependencies.log.quietMs < quietMs && performance.now() < end && !signal.aborted) await sleep(LOOK_EVERY_MS);
+  return dependencies && lesson ? outboundOf(stage, dependencies, lesson.footprints(), lesson.endedAt, false) : null;
 }
 
 function outboundOf(
   stage: Stage,
-  { log, plans }: Dependencies,
+  dependencies: Dependencies,
   footprints: Outbound["footprints"],
   from: number,
+  isSettled: boolean,
 ): Outbound {
+  const { log, plans } = dependencies;
   const clean = (text: string): string => redacted(text, stage.secrets);
   const sites = Object.values(footprints).flat();
   // If the calls of operations always carry a marker, a call without one belongs to the setup in flight.
@@ -62,16 +50,22 @@ function outboundOf(
       one.call.result === "undeclared" ||
       (one.call.at >= from && !isOfSetup(one) && (one.tie !== null || one.call.noun !== null)),
   );
-  const untied = kept.filter(({ tie }) => tie === null).flatMap(({ call }) => candidatesOf(call));
+  const untied = kept.filter(({ tie }) => tie === null).map(({ call }) => call);
+  // One call may serve several operations, and name them all.
+  const uncertain = untied.flatMap((call) => [
+    ...candidatesOf(call).map(({ reference }) => reference),
+    ...call.names.filter((name) => log.owners.byReference.has(name)),
+  ]);
   return {
     calls: kept.map((one) =>
       outboundCallOf(one, Math.round(stage.now() - (performance.now() - one.call.at) * 1000), clean),
     ),
-    uncertain: [...new Set(untied.map(({ reference }) => reference))],
+    uncertain: [...new Set(uncertain)],
     markers: markersByEndpoint(log),
     footprints,
     called: [...new Set(log.calls.map(({ dependency }) => dependency))],
     refusedHosts: [...log.refusedHosts].map(clean),
+    late: lateReadingOf(stage.target.file, dependencies, isSettled),
   };
 }
 

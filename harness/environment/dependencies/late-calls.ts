@@ -25,6 +25,8 @@ interface Wait {
   readonly since?: () => number;
   readonly isDone?: () => boolean;
   readonly backlogMs?: number;
+  /** `since` lies this far in the future. */
+  readonly longerMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -76,13 +78,13 @@ export class LateCalls {
   }
 
   /** False: calls kept coming, or the run was interrupted. */
-  async wait({ idleMs, since, isDone, backlogMs = BACKLOG_MS, signal }: Wait): Promise<boolean> {
+  async wait({ idleMs, since, isDone, backlogMs = BACKLOG_MS, longerMs = 0, signal }: Wait): Promise<boolean> {
     const from = performance.now();
     for (;;) {
       const now = performance.now();
       const idle = Math.min(this.#log.quietMs, now - (since?.() ?? this.#log.owners.landedAt));
       if (isDone?.() || idle >= idleMs()) return true;
-      if (now - from > backlogMs + idleMs() || signal?.aborted || this.#signal?.aborted) return false;
+      if (now - from > backlogMs + longerMs + idleMs() || signal?.aborted || this.#signal?.aborted) return false;
       await sleep(LOOK_EVERY_MS);
     }
   }

@@ -37,7 +37,7 @@ export class Ties {
     const near = [...flying, ...call.lingering.map(({ reference }) => reference)];
     const byId = this.#byId(call);
     const isLate = this.#options.isLate(siteOf(call));
-    const ofId = isLate ? byId : byId.filter((reference) => near.includes(reference));
+    const ofId = isLate || call.noun === null ? byId : byId.filter((reference) => near.includes(reference));
     return (
       this.#only(call, ofId, "id") ??
       this.#byProviderKey(call, isLate, flying) ??

@@ -1,15 +1,11 @@
 /** Compares the calls of each operation with those of a fault-free one. */
 
 import { grouped } from "../../core/grouped.ts";
-import { cutsConnections, natureOf } from "../../model/run/fault-nature.ts";
-import type { History, Recorded } from "../../model/run/history.ts";
+import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { movesMoney, type OutboundCall, siteOf, standingCalls, unitOf } from "../../model/run/outbound.ts";
-import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
-import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
-import { isShed } from "../../model/run/shed-load.ts";
+import { areRepeatsExplained } from "./call-repeats.ts";
 import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
-import { wasDeclined } from "./declines.ts";
 import { oncePerHistory } from "./once.ts";
 import { type ReferenceUse, rememberedReferences } from "./reference-use.ts";
 import { isServerError, isSuccess } from "./responses.ts";
@@ -34,6 +30,8 @@ export interface CallFinding {
   readonly isAwaited: boolean;
   /** It has too many effects, and a fault explains each repeat. */
   readonly followsFault: boolean;
+  /** The operation's first call that a fault hit, on any route. */
+  readonly cut: OutboundCall | undefined;
 }
 
 export interface CallFindings {
@@ -63,6 +61,7 @@ export const callFindings = oncePerHistory((history): CallFindings => {
         isAlwaysRepeated: sites.some((site) => unitOf(site, facts) < site.count),
         isAwaited: usualSiteOf(history, calls[0])?.isAwaited ?? false,
         followsFault: effects.length > allowed && areRepeatsExplained(history, use, effects, allowed),
+        cut: all.find(({ cut }) => cut !== undefined),
       };
       const kind = kindOf(history, subject, all);
       if (kind !== null) findings.push({ kind, ...subject });
@@ -153,45 +152,6 @@ function openKeys({ run }: History, calls: Subject["calls"], all: readonly Outbo
   const lagMicros = (run.dependencies?.[dependency]?.searchLagMs ?? 0) * 1000;
   const isStale = (read: OutboundCall): boolean =>
     read.route.endsWith("/search") && calls.some((call) => call.at < read.at && read.at < call.at + lagMicros);
-  const reads = all.filter((one) => one.result === "read" && one.dependency === dependency && one.at > at);
+  const reads = all.filter((one) => one.result === "read" && !one.cut && one.dependency === dependency && one.at > at);
   return keys.size - reads.filter((read) => !isStale(read)).length;
-}
-
-/** Without keys, a target that does not know whether its call arrived, or that lost its record of it, must call again. */
-function areRepeatsExplained(
-  history: History,
-  use: ReferenceUse,
-  effects: readonly OutboundCall[],
-  allowed: number,
-): boolean {
-  if (wasDeclined(history, use.reference)) return true;
-  // An interrupted handler of another operation may have made such a call.
-  if (history.faults.length > 0 && effects.some(({ tie }) => tie?.by === "flight")) return true;
-  return effects.slice(allowed).every((repeat, index) => {
-    const earlier = effects[index]?.at ?? -Infinity;
-    const isBetween = (from: number, until: number): boolean => from <= repeat.at && until >= earlier;
-    const isOwn = (operation: string | null): boolean => use.operations.some((one) => one.operation === operation);
-    // A connection that was cut fails at its next use, however late that is.
-    const mayMeetCut = usualSiteOf(history, repeat)?.isAwaited !== true || use.attempts.some(isServerError);
-    return (
-      use.attempts.some((one) => wasInterrupted(history, one) && isBetween(one.invokedAt, endOf(one))) ||
-      [...history.faults, ...history.otherFaults].some(
-        (fault) =>
-          (natureOf(fault.fault)?.reach !== "operation" || isOwn(fault.operation)) &&
-          isBetween(fault.from, mayMeetCut && cutsConnections(fault) ? Infinity : fault.until),
-      )
-    );
-  });
-}
-
-function wasInterrupted({ contract, scenario }: History, one: Recorded): boolean {
-  // Overload is no fault: a slow handler still knows that its call arrived.
-  if (scenario.id === LOAD_SCENARIO) return one.outcome.kind === "indeterminate" && !isShed(one.outcome);
-  const isLate = contract.leaseMs !== "undocumented" && hasOutlivedLease(contract, one);
-  return isLate || one.attempt.condition === "fails" || one.outcome.kind === "indeterminate";
-}
-
-/** A handler continues after its client has left. */
-function endOf({ outcome, completedAt }: Recorded): number {
-  return outcome.kind === "indeterminate" ? Infinity : completedAt;
 }

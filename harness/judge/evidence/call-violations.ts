@@ -43,10 +43,15 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
       const times = effects.length === 2 ? "twice" : `${effects.length} times`;
       const deed = noun in VERBS ? `was ${VERBS[noun]} ${times} by ${site}` : `called ${site} ${times}`;
       const clean = finding.isAlwaysRepeated ? `; even one request without a fault repeats an identical ${noun}` : "";
+      const { cut, honoursKeys, followsFault } = finding;
+      const failed =
+        cut && !honoursKeys && !followsFault
+          ? `; when a call to ${siteOf(cut)} failed, it repeated calls that had succeeded`
+          : "";
       return {
         harm: "twice",
         kind: "extra-call",
-        message: `${reference} ${deed} after ${sent}${clean}`,
+        message: `${reference} ${deed} after ${sent}${clean}${failed}`,
         expected: `at most ${counted(allowed, noun)}`,
         actual: `${counted(effects.length, noun)} at ${dependency}`,
         ...(mayBeSafe(first) && { permit: safeLine(first) }),

@@ -11,7 +11,9 @@ export const missingCalls = oncePerHistory((history): ReadonlyMap<string, readon
   const neededAt = (endpoint: string): readonly CallSite[] => {
     const main = run.endpoints[endpoint]?.mainCall;
     const all = outbound?.footprints[endpoint] ?? [];
-    return all.filter((site) => mayBeRequired(site) && !(main?.isRequired && siteOf(main) === siteOf(site)));
+    // `missingLateCalls` has the others.
+    const own = all.filter((site) => site.isAwaited || outbound?.late === undefined);
+    return own.filter((site) => mayBeRequired(site) && !(main?.isRequired && siteOf(main) === siteOf(site)));
   };
   const missing = new Map<string, readonly CallSite[]>();
   if (outbound === null || Object.keys(outbound.footprints).flatMap(neededAt).length === 0) return missing;

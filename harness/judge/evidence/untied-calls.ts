@@ -52,7 +52,9 @@ export function callShares(history: History): readonly Share[] {
     const [site] = all;
     const calls = standing.filter((call) => siteOf(call) === name);
     const unit = Math.max(1, ...all.map((one) => unitOf(one, run.dependencies?.[site.dependency])));
-    const proves = { twice: true, lost: all.every(({ isAwaited }) => isAwaited) };
+    const isLate = all.every(({ due, isNamed, isRequired }) => due !== undefined && !isNamed && isRequired !== false);
+    const isCertain = isLate && outbound.late?.isSettled === true;
+    const proves = { twice: true, lost: isCertain || all.every(({ isAwaited }) => isAwaited) };
     return {
       id: name,
       name,
@@ -63,7 +65,7 @@ export function callShares(history: History): readonly Share[] {
       isTied: false,
       isNamed: all.every((one) => one.isNamed),
       proves,
-      ...boundsOf([history], outbound, site, calls),
+      ...boundsOf([history], outbound, site, calls, isLate),
     };
   });
 }
@@ -73,6 +75,7 @@ function boundsOf(
   { footprints, markers }: Outbound,
   route: CallSite | OutboundCall,
   calls: readonly OutboundCall[],
+  isDue = false,
 ): Pick<UntiedCalls, "may" | "must"> {
   const facts = histories[0].run.dependencies?.[route.dependency];
   const sites = new Map<string, CallSite>();
@@ -84,6 +87,7 @@ function boundsOf(
     const site = sites.get(endpoint);
     return site === undefined ? 0 : unitOf(site, facts);
   };
+  const dueAt = (endpoint: string): number => Math.min(unitAt(endpoint), sites.get(endpoint)?.due ?? Infinity);
   const byMarker = grouped(calls, ({ tie }) => tie?.reference);
   const tied = (marker: string | undefined, ...results: string[]): number =>
     byMarker.get(marker)?.filter(({ result }) => results.includes(result)).length ?? 0;
@@ -97,14 +101,16 @@ function boundsOf(
       const executions = acceptanceByReference(history).get(reference)?.allowed ?? requests;
       const acknowledged = acknowledgementsByReference(history).get(reference)?.witnesses.length ?? 0;
       may += Math.max(0, executions * Math.max(...units) - tied(reference, "executed"));
-      must += Math.max(0, acknowledged * Math.min(...units) - tied(reference, "executed", "declined"));
+      must += Math.max(0, acknowledged * Math.min(...endpoints.map(dueAt)) - tied(reference, "executed", "declined"));
     }
     history.putAway();
   }
   // The samples before the scenarios are in no history.
   for (const [endpoint, count] of elsewhere) may += Math.max(0, count) * unitAt(endpoint);
   const mayRepeat = !facts?.honoursKeys && !facts?.atMostOnce && histories.some(({ faults }) => faults.length > 0);
-  const isRequired = [...sites.values()].every((site) => site.isRequired ?? movesMoney(site));
+  // In a run, `missingLateCalls` counts the calls that have `due`.
+  const isNeeded = (site: CallSite): boolean => site.due === undefined && (site.isRequired ?? movesMoney(site));
+  const isRequired = isDue || [...sites.values()].every(isNeeded);
   return {
     may: markers === undefined || mayRepeat ? Infinity : may,
     must: isRequired ? Math.max(0, must - tied(undefined, "declined")) : 0,

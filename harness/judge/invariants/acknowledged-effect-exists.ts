@@ -27,7 +27,8 @@ export const acknowledgedEffectExists = {
       checked += 1;
       const lacking = mains.find((tally) => isLost(tally, entry));
       if (lacking === undefined) continue;
-      violations.push(lacking.most < entry.must ? missing(entry, lacking) : unstored(entry, lacking));
+      if (lacking.calls !== undefined) violations.push(missingLate(entry, lacking, lacking.calls));
+      else violations.push(lacking.most < entry.must ? missing(entry, lacking) : unstored(entry, lacking));
     }
     if (checked === 0 && !effects.known) return withoutGroundTruth(effects);
     return verdictOf(checked, violations, "no operation got a success response");
@@ -45,6 +46,21 @@ function missing({ use, witnesses, must }: Entry, tally: Tally): Violation {
       `${counted(tally.most, noun)} of it in ${place}${windowText(tally)}`,
     expected: counted(must, noun),
     actual: `${counted(tally.most, noun)} in ${place}`,
+  });
+}
+
+function missingLate({ use, witnesses }: Entry, tally: Tally, count: NonNullable<Tally["calls"]>): Violation {
+  const { noun, found, due } = count;
+  return violation(witnesses, {
+    kind: "missing-call",
+    count,
+    harm: "lost",
+    message:
+      `${use.reference} got a success response in ${witnesses.map(name).join(", ")}, but its work after the response ` +
+      `made ${found} of ${counted(due, "call")} to ${tally.site}${windowText(tally)}`,
+    expected: counted(due, noun),
+    actual: `${counted(found, noun)} when all work had ended`,
+    ...(tally.permit !== undefined && { permit: tally.permit }),
   });
 }
 

@@ -20,7 +20,7 @@ import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 export const oneDownstreamOperation = {
   id: "one-downstream-operation",
   level: "must",
-  statement: "All calls to the payment processor for one operation use the same key, and charge at most once",
+  statement: "Each call of an operation to a dependency keeps its key, and takes effect at most once",
 
   check(history: History) {
     if (!history.calls.known) return withoutGroundTruth(history.calls);

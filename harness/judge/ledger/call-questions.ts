@@ -9,6 +9,7 @@ import {
   mayBeSafe,
   type Outbound,
   type Route,
+  routeListLine,
   safeLine,
   siteOf,
 } from "../../model/run/outbound.ts";
@@ -56,14 +57,13 @@ function skipped(scenarios: readonly History[]): readonly Question[] {
     return missing.filter(({ isRequired }) => isRequired === undefined);
   });
   return [...grouped(sites, siteOf).values()].map(([site, ...more]) => {
-    const line = (key: string): string => dependencyLine(site.dependency, `${key}: [${JSON.stringify(site.route)}]`);
     return {
       name: siteOf(site),
       harms: ["lost"],
       message: `${counted(more.length + 1, "operation")} succeeded without the ${site.noun} that a fault-free one makes with ${siteOf(site)}`,
       choices: [
-        { when: "if a success needs it", line: line("required") },
-        { when: "if the service makes up for it later", line: line("optional") },
+        { when: "if a success needs it", line: routeListLine("required", site) },
+        { when: "if the service makes up for it later", line: routeListLine("optional", site) },
       ],
     };
   });

@@ -1,11 +1,19 @@
 /** What the processor and the dependencies count of an operation. */
+import { grouped } from "../../core/grouped.ts";
 import type { History } from "../../model/run/history.ts";
-import { siteOf } from "../../model/run/outbound.ts";
+import { movesMoney, routeListLine, siteOf } from "../../model/run/outbound.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
 import { callFindings } from "../evidence/call-findings.ts";
-import { chargeCountOf, dependencyCallsOf, hasOptionalMainCall, usualSiteOf } from "../evidence/calls-of.ts";
+import {
+  chargeCountOf,
+  dependencyCallsOf,
+  hasOptionalMainCall,
+  mainWritesOf,
+  usualSiteOf,
+} from "../evidence/calls-of.ts";
 import { missingCalls } from "../evidence/missing-calls.ts";
+import { missingLateCalls } from "../evidence/missing-late-calls.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
 import { endpointOf } from "../evidence/responses.ts";
@@ -14,7 +22,11 @@ import { CHARGES } from "./words.ts";
 export function fromCalls(history: History, use: ReferenceUse): readonly Tally[] {
   if (!history.calls.known) return [];
   const { reference, attempts, requests } = use;
-  const others = [...(repeatedCalls(history).get(reference) ?? []), ...missingRequired(history, use)];
+  const others = [
+    ...(repeatedCalls(history).get(reference) ?? []),
+    ...missingRequired(history, use),
+    ...lostLate(history, use),
+  ];
   const count = chargeCountOf(history, reference);
   const askers = acknowledgementsByReference(history).get(reference)?.witnesses ?? attempts;
   const isRequired = askers.every((one) => endpointOf(history, one).isDownstream);
@@ -22,7 +34,11 @@ export function fromCalls(history: History, use: ReferenceUse): readonly Tally[]
   // A fault-free operation may make its main call several times. `repeatedCalls` knows how often.
   const hasMainCall = attempts.some((one) => endpointOf(history, one).mainCall !== undefined);
   const range = { least: hasMainCall ? Math.min(count, requests) : count, most: isRequired ? count : Infinity };
-  return [{ source: "call", site: CHARGES, ...range, isProof: true, isMain: true }, ...others];
+  const other = hasMainCall ? mainWritesOf(history, reference).find((call) => !movesMoney(call)) : undefined;
+  return [
+    { source: "call", site: other === undefined ? CHARGES : siteOf(other), ...range, isProof: true, isMain: true },
+    ...others,
+  ];
 }
 
 /**
@@ -47,6 +63,22 @@ function missingRequired(history: History, { reference }: ReferenceUse): readonl
     .filter(({ isRequired }) => isRequired)
     .map((site) => ({ source: "call", site: siteOf(site), least: 0, most: 0, isProof: true, isMain: true }));
 }
+
+function lostLate(history: History, { reference }: ReferenceUse): readonly Tally[] {
+  return (lostLateCalls(history).get(reference) ?? []).map(({ site, found, due, among }) => ({
+    ...{ source: "call", site: siteOf(site), least: 0, most: 0, isProof: true, isMain: true },
+    calls: { noun: site.noun, found, due },
+    ...(!site.isRequired && { permit: routeListLine("optional", site) }),
+    ...(among !== undefined && { window: among }),
+  }));
+}
+
+const lostLateCalls = oncePerHistory((history) =>
+  grouped(
+    missingLateCalls(history).filter(({ absence }) => absence === "lost"),
+    ({ reference }) => reference,
+  ),
+);
 
 const nearUntiedCalls = oncePerHistory(({ outbound }): ReadonlySet<string> => new Set(outbound?.uncertain));
 

@@ -21,9 +21,9 @@ export function foundText(tally: Tally): string {
 }
 
 /** Empty if the change names its operation. */
-export function windowText({ window, site }: Tally): string {
+export function windowText({ window, site, source }: Tally): string {
   if (window === undefined) return "";
   const among =
     window === 1 ? "no other operation was in flight" : `it is the likeliest of ${window} operations in flight`;
-  return ` (the changes to ${site} name no operation; ${among})`;
+  return ` (the ${source === "call" ? "calls" : "changes"} to ${site} name no operation; ${among})`;
 }

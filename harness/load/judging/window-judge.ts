@@ -168,6 +168,7 @@ export class WindowJudge implements AsyncDisposable {
     const findings = this.#watch === null ? ofWindows : withWatchFindings(ofWindows, this.#watch, outcome);
     await this.#retire(this.#beyondBudget());
     if (!findings.violations.some(({ harm }) => harm === "lost")) return findings;
+    if (gaps[0] !== undefined && this.#settings.watch?.calls?.patienceMs) return withoutLosses(findings, gaps[0]);
     const conservation = this.#watch?.parts.conservation;
     if (conservation?.total("late", conservation.places)) return withoutLosses(findings, LATE_EFFECTS);
     const markers = [this.#firstMarker, ...(lastMarker === null ? [] : [lastMarker])];
@@ -181,6 +182,8 @@ export class WindowJudge implements AsyncDisposable {
     await this.#follow(true);
     const began = performance.now();
     const lateMs = this.#watch?.tables?.sampled.lateMs ?? 0;
+    const patienceMs = this.#settings.watch?.calls?.patienceMs ?? 0;
+    const countsCalls = this.#watch?.calls?.hasUnnamedLateCalls ?? false;
     for (let changedAt = began, failures = 0; ; await sleep(BETWEEN_READINGS_MS)) {
       const from = performance.now();
       await this.#follow(true);
@@ -188,12 +191,14 @@ export class WindowJudge implements AsyncDisposable {
       failures = result === "unreadable" ? failures + 1 : 0;
       if (failures === FAILURES_MAX) return [unreadable(this.#failure ?? "")];
       if (result === "changed") changedAt = performance.now();
-      const quietMs = this.findings.violations.some(({ harm }) => harm === "lost") ? EFFECT_WITHIN_MS : usualMs;
+      const mayLack = countsCalls || this.findings.violations.some(({ harm }) => harm === "lost");
+      const quietMs = mayLack ? Math.max(EFFECT_WITHIN_MS, patienceMs) : usualMs;
       this.#quietMs = quietMs && Math.max(quietMs, Math.min(1.5 * lateMs, LATE_QUIET_MS_MAX));
       const isQuiet =
-        from - changedAt >= quietMs && (this.#watch?.idleMs(from - began < RESTLESS_MS) ?? Infinity) >= this.#quietMs;
+        from - changedAt >= quietMs &&
+        (this.#watch?.idleMs(countsCalls || from - began < RESTLESS_MS) ?? Infinity) >= this.#quietMs;
       if (result !== "unreadable" && (quietMs === 0 || isQuiet)) return [];
-      if (from - began > QUIET_WITHIN_MS)
+      if (from - began > QUIET_WITHIN_MS + patienceMs)
         return [`effects were still changing ${QUIET_WITHIN_MS / 1000} s after the load`];
     }
   }

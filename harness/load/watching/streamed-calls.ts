@@ -36,6 +36,8 @@ export class StreamedCalls implements AttemptListener {
   #waiting: EndedCall[] = [];
   #refusedHosts: readonly string[] = [];
   #untiedAt: Micros = -1;
+  /** The windows whose verdict assumes that the load has no fault. */
+  readonly #calmWindows = new Set<number>();
 
   constructor(settings: CallSettings, parts: WatchParts) {
     this.#settings = settings;
@@ -62,6 +64,20 @@ export class StreamedCalls implements AttemptListener {
     const due = this.#waiting.filter((call) => atOf(call) <= time);
     this.#waiting = this.#waiting.filter((call) => atOf(call) > time);
     for (const call of due) this.#book(call, atOf(call));
+    if (!this.#hasFault) return;
+    for (const window of this.#calmWindows) this.#parts.changed.add(window);
+    this.#calmWindows.clear();
+  }
+
+  /** Some calls after the response name no operation, so only their number at the end shows a loss. */
+  get hasUnnamedLateCalls(): boolean {
+    const sites = Object.values(this.#settings.footprints).flat();
+    return sites.some(({ due, isNamed }) => due !== undefined && !isNamed);
+  }
+
+  /** A fault can touch the job of any window, so a missing call is then not decided. */
+  get #hasFault(): boolean {
+    return this.#parts.sent.faultsAfter(0).length > 0;
   }
 
   /** All its writing calls went to routes that no sample is known to call. */
@@ -73,10 +89,13 @@ export class StreamedCalls implements AttemptListener {
   outboundOf(window: number): Outbound {
     const operations = this.#parts.sent.operationsOf(window);
     const [first] = operations.values();
+    const isSettled = this.#settings.late.isSettled && !this.#hasFault;
+    if (isSettled) this.#calmWindows.add(window);
     return {
       calls: this.#tied.get(window) ?? [],
       uncertain: this.#untiedAt >= (first?.from ?? Infinity) ? [...operations.keys()] : [],
       markers: {},
+      late: { ...this.#settings.late, isSettled },
       footprints: this.#settings.footprints,
       called: [...this.#called],
       refusedHosts: this.#refusedHosts.map(this.#parts.clean),
@@ -88,6 +107,7 @@ export class StreamedCalls implements AttemptListener {
     const { sent } = this.#parts;
     const isOld = (marker: string): boolean => sent.isForgotten(sent.windowOf(marker) ?? Infinity);
     for (const window of this.#tied.keys()) if (sent.isForgotten(window)) this.#tied.delete(window);
+    for (const window of this.#calmWindows) if (sent.isForgotten(window)) this.#calmWindows.delete(window);
     this.#owners.forget(isOld);
     this.#ties.forget(isOld);
   }

@@ -214,6 +214,6 @@ const VIOLATED = {
   lost: {
     main: [acknowledgedEffectExists, "missing-effect"],
     part: [totalsCountOnce, "wrong-total"],
-    call: [acknowledgedEffectExists, "missing-charge"],
+    call: [acknowledgedEffectExists, "missing-call"],
   },
 } as const;

@@ -3,10 +3,11 @@ import { MessageChannel, type MessagePort } from "node:worker_threads";
 import type { Backends } from "../../environment/backend.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import { settledCalls } from "../../environment/dependencies/settled-calls.ts";
-import { type DependencyFacts, type Outbound, siteOf } from "../../model/run/outbound.ts";
+import { type DependencyFacts, type LateReading, type Outbound, siteOf } from "../../model/run/outbound.ts";
 import type { TableRules } from "../../model/run/writes.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { TableCalibration } from "../../probes/tables/table-probe.ts";
+import { lateReadingOf } from "../../runner/calls-end.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { Watched } from "../../runner/tables/open-logs.ts";
 import { rulesOf } from "../../runner/tables/table-rules.ts";
@@ -23,6 +24,9 @@ export interface CallSettings {
   readonly port: MessagePort;
   readonly facts: Readonly<Record<string, DependencyFacts>>;
   readonly footprints: Outbound["footprints"];
+  readonly late: LateReading;
+  /** A call after the response is missing only after a silence of this length. 0: there are no such calls. */
+  readonly patienceMs: number;
   /** The dependencies that the calibration saw called. */
   readonly called: readonly string[];
   /** The routes that setups or jobs call too. */
@@ -54,12 +58,14 @@ export function watchSettingsOf(
       rules: rulesOf(file),
       calibration,
     },
-    calls: dependencies === undefined ? null : callSettingsOf(dependencies),
+    calls: dependencies === undefined ? null : callSettingsOf(dependencies, file),
     withSetup: Object.entries(file.operations).flatMap(([name, { setup }]) => (setup ? name : [])),
   };
 }
 
-function callSettingsOf({ log, plans, facts, thread }: Dependencies): CallSettings {
+function callSettingsOf(dependencies: Dependencies, file: TargetFile): CallSettings {
+  const { log, plans, facts, thread } = dependencies;
+  const late = lateReadingOf(file, dependencies, plans.late !== null);
   const { port1, port2 } = new MessageChannel();
   thread?.handOver(port1);
   const firstRequestAt = log.calls.find(({ flights }) => flights.length > 0)?.at ?? 0;
@@ -70,6 +76,8 @@ function callSettingsOf({ log, plans, facts, thread }: Dependencies): CallSettin
     port: port2,
     facts,
     footprints: plans.lesson?.footprints() ?? {},
+    late,
+    patienceMs: late.isSettled ? Math.max(dependencies.late.patienceMs, (late.comesBackMs ?? 0) + late.quietMs) : 0,
     called: [...new Set(log.calls.map(({ dependency }) => dependency))],
     crowded: [...new Set(strays.map(({ call }) => siteOf(call)))],
   };

@@ -101,8 +101,18 @@ export interface Outbound {
   readonly called: readonly string[];
   /** Hosts that the proxy refused. */
   readonly refusedHosts: readonly string[];
-  /** Had the calls after the response ended? Left out if nothing waited for them, as in older releases. */
-  readonly isSettled?: boolean;
+  /** Left out by older releases. */
+  readonly late?: LateReading;
+}
+
+/** What a reading knows of the calls that follow a response. */
+export interface LateReading {
+  /** They had ended. */
+  readonly isSettled: boolean;
+  /** Work that is due makes its next call within this time. */
+  readonly quietMs: number;
+  /** `work.comesBackMs`, for which the reading has waited. */
+  readonly comesBackMs?: number;
 }
 
 export interface DependencyFacts {
@@ -170,8 +180,12 @@ export function mayBeSafe({ noun }: { readonly noun: string }): boolean {
   return noun === "call";
 }
 
-export function safeLine({ dependency, route }: Route): string {
-  return dependencyLine(dependency, `safe: [${JSON.stringify(route)}]`);
+export function routeListLine(key: "safe" | "required" | "optional", { dependency, route }: Route): string {
+  return dependencyLine(dependency, `${key}: [${JSON.stringify(route)}]`);
+}
+
+export function safeLine(call: Route): string {
+  return routeListLine("safe", call);
 }
 
 export function hostLine(host: string): string {

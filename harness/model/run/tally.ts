@@ -21,6 +21,8 @@ export interface Tally {
     readonly sent?: string;
     readonly after?: string;
   };
+  /** Only for missing calls after the response: how many came, and how many one execution makes. */
+  readonly calls?: { readonly noun: string; readonly found: number; readonly due: number };
   /** Only time ties the change to the operation. This many operations share its window. */
   readonly window?: number;
   /** The ids of attempts whose response names a row that it does not have. */

@@ -66,6 +66,13 @@ function lateWrites({ log, plans }: Dependencies): readonly SeenCall[] {
   });
 }
 
+/** What most samples have, and at least one of each caller. */
+function dueAt(site: string, samples: readonly { caller: string; counts: ReadonlyMap<string, number> }[]): number {
+  const countsOf = (some: typeof samples) => some.map(({ counts }) => counts.get(site) ?? 0).sort((a, b) => a - b);
+  const ofCallers = [...grouped(samples, ({ caller }) => caller).values()].map((own) => Math.max(...countsOf(own)));
+  return Math.min(countsOf(samples)[Math.floor((samples.length - 1) / 2)] ?? 0, ...ofCallers);
+}
+
 class Rounds {
   readonly #traits: LateTraits = { delayMs: 0, unnamed: new Set(), background: new Set() };
   readonly #stage: Stage;
@@ -102,15 +109,14 @@ class Rounds {
   async named(endpoints: readonly string[]): Promise<Map<string, LateLesson>> {
     const lessons = new Map<string, LateLesson>(endpoints.map((one) => [one, { samples: [], due: new Map() }]));
     if (this.#unnamedWrites().length === lateWrites(this.#dependencies).length) return lessons;
-    const plans = endpoints.flatMap((endpoint) => this.#plans(endpoint, SAMPLES * this.#callers.length));
+    const plans = endpoints.flatMap((endpoint) =>
+      this.#plans(endpoint, Math.max(CROWD, SAMPLES * this.#callers.length)),
+    );
     const sent = await this.#send(plans);
     for (const [endpoint, samples] of grouped(sent, (one) => one.endpoint)) {
-      const counts = samples.map(({ reference }) => this.#countsOf(reference, true));
-      const due = [...new Set(counts.flatMap((one) => [...one.keys()]))].map((site) => {
-        const at = (caller: string) => samples.flatMap((one, index) => (one.caller === caller ? index : []));
-        const most = (caller: string) => Math.max(0, ...at(caller).map((index) => counts[index]?.get(site) ?? 0));
-        return [site, Math.min(...this.#callers.map(most))] as const;
-      });
+      const counted = samples.map(({ reference, caller }) => ({ caller, counts: this.#countsOf(reference, true) }));
+      const sites = new Set(counted.flatMap(({ counts }) => [...counts.keys()]));
+      const due = [...sites].map((site) => [site, dueAt(site, counted)] as const);
       const references = samples.map(({ reference }) => reference);
       lessons.set(endpoint, { samples: references, due: new Map(due.filter(([, count]) => count > 0)) });
     }

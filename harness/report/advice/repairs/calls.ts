@@ -113,6 +113,20 @@ export const recordBeforeCall: Repair = {
   },
 };
 
+export const recordEachCall: Repair = {
+  id: "record-each-call",
+  title: "record each call that has succeeded, and skip it in the next try",
+  code: "for (const to of recipients) if (!sent.has(to)) { await sendMail(to); await markSent(to); }",
+  text: "A retry runs the whole job or handler again, and a dependency without keys executes every call. Store each finished call, or give each call a job of its own.",
+  requires: "after one call of an operation had failed, it repeated other calls to a dependency without keys",
+  evidence(incident) {
+    const finding = withoutKeys(incident);
+    if (finding?.cut === undefined || finding.followsFault) return null;
+    const failed = `A fault had hit only a call to ${siteOf(finding.cut)}.`;
+    return { facts: [effectsFact(finding), failed], attempts: incident.attempts.slice(0, 1) };
+  },
+};
+
 /**
  * A call after the response belongs to no attempt, so this compares calls with retries. A background job that repeats
  * by itself would not follow the retries.

@@ -10,7 +10,14 @@ import {
   resumeAfterFailure,
   retryAfterThrottling,
 } from "./blocked-keys.ts";
-import { callAfterClaim, keyPerOperation, noCallOnReplay, recordBeforeCall, sameProviderPayload } from "./calls.ts";
+import {
+  callAfterClaim,
+  keyPerOperation,
+  noCallOnReplay,
+  recordBeforeCall,
+  recordEachCall,
+  sameProviderPayload,
+} from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { commitWritesTogether } from "./footprints.ts";
 import {
@@ -86,7 +93,7 @@ const LOST = [
   finishFailedWork,
   confirmAfterCommit,
 ];
-const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, callAfterClaim, recordBeforeCall];
+const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, callAfterClaim, recordBeforeCall, recordEachCall];
 const PROVIDER = [storeTheDecline, stableProviderKey, surviveDisconnect, askTheProvider];
 const REFUSED = [refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
 const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];

@@ -1,0 +1,68 @@
+/** Names the calls that are missing, where that is no failure. */
+import { counted } from "../core/counted.ts";
+import { grouped } from "../core/grouped.ts";
+import { acknowledgementsByReference } from "../judge/evidence/acknowledgement.ts";
+import { dependencyCallsOf, usualSiteOf } from "../judge/evidence/calls-of.ts";
+import { type MissingLateCall, missingLateCalls } from "../judge/evidence/missing-late-calls.ts";
+import type { History } from "../model/run/history.ts";
+import { type CallSite, movesMoney, routeListLine, siteOf } from "../model/run/outbound.ts";
+import type { Report } from "./report.ts";
+
+type Warning = NonNullable<Report["weakEvidence"]>[number];
+type Missing = Pick<MissingLateCall, "site" | "absence">;
+
+export function missingCallWarnings(scenarios: readonly History[]): readonly Warning[] {
+  const found = scenarios.flatMap((history) =>
+    [...missingLateCalls(history), ...droppedCalls(history)].map((one) => ({ ...one, history })),
+  );
+  return [...grouped(found, ({ site, absence }) => `${absence} ${siteOf(site)}`).values()].flatMap((same) => {
+    const [{ site, absence, history }] = same;
+    const fact = `${counted(same.length, "operation")} succeeded without a call to ${siteOf(site)}, first in ${history.scenario.id}`;
+    return warningOf({ site, absence }, fact, history.outbound?.late?.comesBackMs !== undefined);
+  });
+}
+
+function warningOf({ site, absence }: Missing, fact: string, hasLease: boolean): Warning | [] {
+  const required = { when: "if a success needs it", line: routeListLine("required", site) };
+  const optional = { when: "if a success does not need it", line: routeListLine("optional", site) };
+  const undecided = (why: string, ...choices: Warning["choices"]): Warning => ({
+    name: siteOf(site),
+    harms: ["lost"],
+    message: `not decided: ${fact}. ${why}`,
+    choices,
+  });
+  switch (absence) {
+    case "lost":
+      return [];
+    case "best-effort":
+      return { message: `${fact}. A fault had hit a call, and the service gave up`, choices: [required] };
+    case "maybe-optional":
+      return undecided("The service may leave it out on purpose", required, optional);
+    case "unsettled":
+      return undecided("Its job may not have run yet when the run ended");
+    case "may-come-back":
+      return hasLease
+        ? undecided("A fault may have lost its job")
+        : undecided("A fault had touched its job, which may come back after a lease or a retry delay", {
+            when: "to wait for that, give its length",
+            line: "work: { comesBackMs: 30000 }",
+          });
+  }
+}
+
+/** Calls that the response waits for, that move no money, and that were never made after a fault had hit them. */
+function droppedCalls(history: History): readonly Missing[] {
+  if (history.outbound === null || history.faults.length === 0) return [];
+  return [...acknowledgementsByReference(history).keys()].flatMap((reference) =>
+    [...grouped(dependencyCallsOf(history, reference), siteOf).values()].flatMap((calls): Missing | [] => {
+      const site = usualSiteOf(history, calls[0]);
+      if (site === undefined || !isBestEffort(site) || calls.some(({ result }) => result === "declined")) return [];
+      const isMissing = calls.filter(({ result }) => result === "executed").length < site.count;
+      return isMissing && calls.some(({ cut }) => cut === "before") ? { site, absence: "best-effort" } : [];
+    }),
+  );
+}
+
+function isBestEffort(site: CallSite): boolean {
+  return site.isAwaited && site.isRequired === undefined && !movesMoney(site);
+}

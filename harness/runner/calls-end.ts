@@ -1,0 +1,62 @@
+/** Waits before the last reading until no more calls come. It waits longer while an operation lacks one. */
+import { grouped } from "../core/grouped.ts";
+import type { Dependencies } from "../environment/dependencies/dependencies.ts";
+import type { Owner } from "../environment/dependencies/owners.ts";
+import { settledCalls } from "../environment/dependencies/settled-calls.ts";
+import { type LateReading, siteOf } from "../model/run/outbound.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import type { Stage } from "./stage.ts";
+
+/** The calls are over when none has come for this long. Background jobs get more time. */
+const QUIET_MS = { awaited: 250, late: 2_000 };
+/** Calls that the samples did not explain may never end. */
+const UNKNOWN_BACKLOG_MS = 10_000;
+const LOOK_EVERY_MS = 500;
+
+/** `fuzz` reads after each batch. An operation gets its long wait only once. */
+const waitedFor = new WeakSet<Owner>();
+
+/** False: calls kept coming, or nothing is known of how long they take. */
+export async function untilCallsEnd({ target, signal }: Stage, dependencies: Dependencies): Promise<boolean> {
+  const { log, plans, late } = dependencies;
+  if (plans.late === null) {
+    const hasJobs = log.calls.some(({ noun, isAwaited, isFired }) => noun !== null && !isAwaited && !isFired);
+    const idleMs = (): number => QUIET_MS[hasJobs ? "late" : "awaited"];
+    await late.wait({ idleMs, since: () => -Infinity, backlogMs: UNKNOWN_BACKLOG_MS, signal });
+    return false;
+  }
+  if (!(await late.wait({ idleMs: () => Math.max(QUIET_MS.late, late.quietMs), signal }))) return false;
+  const { comesBackMs = 0 } = lateReadingOf(target.file, dependencies, true);
+  const backMs = Math.max(0, comesBackMs + late.quietMs - late.patienceMs);
+  let [lookedAt, owing] = [performance.now(), owingOwners(dependencies)];
+  const isDone = (): boolean => {
+    if (performance.now() - lookedAt > LOOK_EVERY_MS)
+      [lookedAt, owing] = [performance.now(), owingOwners(dependencies)];
+    return owing.length === 0;
+  };
+  const since = (): number => log.owners.landedAt + backMs;
+  const isSettled = await late.wait({ idleMs: () => late.patienceMs, since, isDone, longerMs: backMs, signal });
+  for (const owner of owing) waitedFor.add(owner);
+  return isSettled;
+}
+
+export function lateReadingOf(file: TargetFile, { late }: Dependencies, isSettled: boolean): LateReading {
+  const comesBackMs = (file as { work?: { comesBackMs?: number } }).work?.comesBackMs;
+  return { isSettled, quietMs: Math.round(late.quietMs), ...(comesBackMs !== undefined && { comesBackMs }) };
+}
+
+/** The acknowledged operations that may lack a call. Those with one key count as one, as the target may take them. */
+function owingOwners({ log, plans }: Dependencies): readonly Owner[] {
+  const footprints = plans.lesson?.footprints() ?? {};
+  const calls = grouped(settledCalls(log, plans.awaited), ({ tie }) => tie?.owner.reference);
+  const owners = [...log.owners.byReference.values()].flat();
+  const recent = owners.filter((one) => one.beganAt > (plans.lesson?.endedAt ?? 0) && !waitedFor.has(one));
+  return [...grouped(recent, ({ scope }) => scope).values()].flatMap((same) => {
+    const own = same.flatMap(({ reference }) => calls.get(reference) ?? []).map(({ call }) => call);
+    if (!same.some(({ isAcknowledged }) => isAcknowledged) || own.some(({ result }) => result === "declined"))
+      return [];
+    const countAt = (site: string) => own.filter((call) => call.result === "executed" && siteOf(call) === site).length;
+    const sites = (footprints[same[0].endpoint] ?? []).filter((site) => !site.isAwaited && site.isRequired !== false);
+    return sites.some((site) => countAt(siteOf(site)) < (site.due ?? Number(site.isRequired ?? 0))) ? same : [];
+  });
+}
