@@ -21,7 +21,7 @@ async function tested(command: string, env: Record<string, string>) {
       command: `exec ${process.execPath} ${SERVER}`,
       env: { PORT: "${port}", DEPENDENCY: "${dependency.mail}", ...env },
     },
-    contract: "neutral",
+    contract: { extends: "neutral", replay: { body: "verbatim" } },
     effects: undefined,
     dependencies: { mail: { respond: { "POST /*": { status: 202, body: {} } } } },
   });

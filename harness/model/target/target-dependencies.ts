@@ -103,7 +103,7 @@ const dependency = z.strictObject({
   optional: z
     .array(route)
     .optional()
-    .describe("Routes that move money, and without which an operation may still succeed"),
+    .describe("Routes without which an operation may still succeed"),
   searchLagMs: z
     .int()
     .min(0)

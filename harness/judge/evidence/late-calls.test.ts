@@ -1,0 +1,93 @@
+import { expect, test } from "vitest";
+import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { CallSite, LateReading, OutboundCall } from "../../model/run/outbound.ts";
+import { historyOf } from "../../recording/history-builder.ts";
+import { watchedCalls } from "../../report/call-warnings.ts";
+import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
+import { callFindings } from "./call-findings.ts";
+import { missingLateCalls } from "./missing-late-calls.ts";
+
+const MAIL = { dependency: "mail", route: "DATA", noun: "mail" };
+const SITE: CallSite = { ...MAIL, count: 2, due: 2, payloads: { a: 1, b: 1 }, isAwaited: false, isNamed: true };
+const LEASE = { comesBackMs: 1_000 };
+
+const tieTo = (reference: string) => ({ tie: { reference, endpoint: "create", by: "name" } }) as const;
+const untied = (ms: number): OutboundCall => ({ ...MAIL, at: ms * 1000, key: null, result: "executed" });
+function mail(ms: number, likeness: string, changes: Partial<OutboundCall> = {}): OutboundCall {
+  return { ...untied(ms), likeness, ...tieTo("op"), ...changes };
+}
+const refused = (ms: number, likeness: string) => mail(ms, likeness, { result: "failed", cut: "before" });
+const sent = () => new HistorySketch().attempt({}, 0, 20, answer(201)).books([effect("op"), effect("next")]);
+const withNext = () => sent().attempt({ operation: "next", reference: "next", key: "next" }, 100, 120, answer(201));
+const failedCall = () => sent().fault("processor", { replica: 0, operation: "op" }, 0, 900);
+const killed = (sketch = sent(), ms = 40) => sketch.fault("kill-replica", { replica: 0 }, ms, ms + 20);
+
+function judged(sketch: HistorySketch, calls: OutboundCall[], site: object = {}, reading: Partial<LateReading> = {}) {
+  const late = { isSettled: true, quietMs: 1_000, ...reading };
+  const footprints = { create: [{ ...SITE, ...site }] };
+  const outbound = { calls, footprints, late, uncertain: [], called: ["mail"], refusedHosts: [] };
+  const dependencies = { mail: { honoursKeys: false, atMostOnce: false } };
+  const events = sketch
+    .events()
+    .map((one): Event => (one.type === "run" ? { ...one, run: { ...one.run, dependencies } } : one));
+  const run = historyOf([...events, { type: "calls", at: 0, stage: "calm", outbound }]);
+  const [history] = run.scenarios;
+  if (history === undefined) throw new Error("a sketch has one scenario");
+  return {
+    repeats: callFindings(history).findings.map(({ kind }) => kind),
+    missing: missingLateCalls(history).map(({ reference, absence }) => `${reference} ${absence}`),
+    result: acknowledgedEffectExists.check(history).result,
+    warnings: watchedCalls(run).warnings,
+  };
+}
+
+test.each<[string, OutboundCall[], string]>([
+  ["the first mail again, after the second had failed", [mail(30, "a"), refused(40, "b"), mail(500, "a")], "twice"],
+  ["both again, after the second was cut", [mail(30, "a"), mail(40, "b", { cut: "after" }), mail(500, "a")], "twice"],
+  ["only the mail that was cut", [mail(30, "a"), mail(40, "b", { cut: "after" })], "after-fault"],
+  ["a notice of the failure", [mail(30, "a"), refused(40, "b"), mail(50, "notice")], "after-fault"],
+])("a job that sends %s", (_, calls, kind) => {
+  expect(judged(failedCall(), [...calls, mail(510, "b")]).repeats).toEqual([kind]);
+});
+
+test("a kill may repeat all calls that the job had not recorded", () => {
+  const calls = [mail(30, "a"), mail(35, "b"), mail(500, "a"), mail(510, "b")];
+  expect([judged(killed(), calls).repeats, judged(sent(), calls).repeats]).toEqual([["after-fault"], ["twice"]]);
+});
+
+test.each<[string, () => HistorySketch, object, Partial<LateReading>, string]>([
+  ["no fault", sent, {}, {}, "lost"],
+  ["a backlog", sent, {}, { isSettled: false }, "unsettled"],
+  ["samples that disagreed", sent, { due: undefined }, {}, "maybe-optional"],
+  ["a kill", killed, {}, {}, "may-come-back"],
+  ["a kill, with `required`", killed, { isRequired: true }, {}, "may-come-back"],
+  ["a kill and its lease", killed, {}, LEASE, "lost"],
+  ["a failed call and its lease", failedCall, {}, LEASE, "best-effort"],
+  ["a failed charge and its lease", failedCall, { noun: "charge" }, LEASE, "maybe-optional"],
+  ["a failed call that is required", failedCall, { isRequired: true }, LEASE, "lost"],
+])("a call that is missing after %s", (_, sketch, site, reading, absence) => {
+  const { missing, result, warnings } = judged(sketch(), [], site, reading);
+  expect([missing, result]).toEqual([[`op ${absence}`], absence === "lost" ? "fail" : "pass"]);
+  const isOpen = absence !== "lost" && absence !== "best-effort";
+  expect(warnings.map(({ harms }) => harms)).toEqual(absence === "lost" ? [] : [isOpen ? ["lost"] : undefined]);
+});
+
+test("a kill does not excuse a job that a later one had overtaken long before", () => {
+  const calls = [mail(130, "a", tieTo("next")), mail(140, "b", tieTo("next"))];
+  const missingAfter = (ms: number) => judged(killed(withNext(), ms), calls).missing;
+  expect([missingAfter(500), missingAfter(5_000)]).toEqual([["op may-come-back"], ["op lost"]]);
+});
+
+test("an optional call may be missing", () => {
+  expect(judged(sent(), [], { isRequired: false })).toMatchObject({ missing: [], warnings: [] });
+});
+
+test.each([
+  [[30, 130], []],
+  [[130, 140], []],
+  [[130], ["op lost"]],
+  [[30, 40], ["next lost"]],
+])("of two operations, with calls without a name at %j ms, these lack one: %j", (times, missing) => {
+  expect(judged(withNext(), times.map(untied), { isNamed: false, count: 1, due: 1 }).missing).toEqual(missing);
+});
