@@ -41,7 +41,7 @@ export async function untilCallsEnd({ target, signal }: Stage, dependencies: Dep
 }
 
 export function lateReadingOf(file: TargetFile, { late }: Dependencies, isSettled: boolean): LateReading {
-  const comesBackMs = (file as { work?: { comesBackMs?: number } }).work?.comesBackMs;
+  const comesBackMs = file.work?.comesBackMs;
   return { isSettled, quietMs: Math.round(late.quietMs), ...(comesBackMs !== undefined && { comesBackMs }) };
 }
 

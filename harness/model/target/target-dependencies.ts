@@ -100,10 +100,7 @@ const dependency = z.strictObject({
     .describe(
       "Routes that an operation must call to succeed, if a fault-free one calls them. Default: its first call that moves money",
     ),
-  optional: z
-    .array(route)
-    .optional()
-    .describe("Routes without which an operation may still succeed"),
+  optional: z.array(route).optional().describe("Routes without which an operation may still succeed"),
   searchLagMs: z
     .int()
     .min(0)
