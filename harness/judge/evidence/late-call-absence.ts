@@ -40,15 +40,23 @@ export function absenceOf(history: History, debt: Debt): Absence {
   const wasCut = calls.some((call) => call.cut !== undefined && siteOf(call) === siteOf(site));
   if (isBestEffort && (wasCut || history.run.dependencies?.[site.dependency]?.atMostOnce)) return "best-effort";
   if (comesBackMs === undefined || faults.some((fault) => STORE_LOSSES.includes(fault))) return "may-come-back";
+  if (mayHaveMetTwo(history, debt, comesBackMs)) return "may-come-back";
   if (site.isRequired || !faults.includes("processor")) return "lost";
   // A job may give up after a failed call, and record that.
   return isBestEffort ? "best-effort" : "maybe-optional";
 }
 
+/** The job may have met a second fault when it came back, and libraries give up after a few tries. */
+function mayHaveMetTwo(history: History, debt: Debt, comesBackMs: number): boolean {
+  const begin = debt.attempts[0]?.invokedAt ?? 0;
+  const met = faultsAt(history, debt, Infinity).filter(({ fault, until }) => until >= begin && fault !== "processor");
+  const [first, second] = met.toSorted((one, other) => one.from - other.from);
+  return first !== undefined && second !== undefined && second.from <= first.until + 1000 * comesBackMs;
+}
+
 /** A fault of a process or a store also touches later work: a lock may be left, or a connection may be dead. */
-function faultsAt(history: History, debt: Debt): readonly FaultWindow[] {
+function faultsAt(history: History, debt: Debt, dueAt = dueAtOf(history, debt)): readonly FaultWindow[] {
   const operations = new Set(debt.attempts.map(({ attempt }) => attempt.operation));
-  const dueAt = dueAtOf(history, debt);
   return [...history.faults, ...history.otherFaults].filter(({ fault, operation, link, from, until }) => {
     if (HARMLESS.includes(fault) || link === "client" || from > dueAt) return false;
     if (natureOf(fault)?.reach !== "operation" || operations.has(operation ?? "")) return true;

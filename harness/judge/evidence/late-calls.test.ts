@@ -63,6 +63,7 @@ test.each<[string, () => HistorySketch, object, Partial<LateReading>, string]>([
   ["a kill", killed, {}, {}, "may-come-back"],
   ["a kill, with `required`", killed, { isRequired: true }, {}, "may-come-back"],
   ["a kill and its lease", killed, {}, LEASE, "lost"],
+  ["two kills within its lease", () => killed(killed(), 900), {}, LEASE, "may-come-back"],
   ["a failed call and its lease", failedCall, {}, LEASE, "best-effort"],
   ["a failed charge and its lease", failedCall, { noun: "charge" }, LEASE, "maybe-optional"],
   ["a failed call that is required", failedCall, { isRequired: true }, LEASE, "lost"],
