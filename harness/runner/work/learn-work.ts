@@ -16,6 +16,7 @@ import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 
 const IDLE_MS = 600;
+const LONG_IDLE_MS_MAX = 4_000;
 /** Job libraries poll every two seconds or more often, unless the target file says that work takes longer to come. */
 const FIRST_STEP_MS = { usual: 3_000, max: 15_000 };
 /** The longest pause within the work, as when an outbox feeds a queue that is polled too. */
@@ -38,14 +39,23 @@ export async function learnWork(
     replica: SAMPLED_REPLICA,
   });
   await builder.prepare(endpoints.flatMap((endpoint) => [planOf(endpoint, 1), planOf(endpoint, 2)]));
-  const idle = await idleSightings(stage, workers);
+  let idle = await idleSightings(stage, workers);
+  let isIdleLong = false;
   for (const endpoint of endpoints) {
     const sample = (number: number): Promise<WorkSample> => {
       const plan = planOf(endpoint, number);
       const keyNames = namesOfKey(builder.namesOf(plan.operation).uuid);
       return sampleOf(stage, workers, { idle, keyNames, send: () => sendPlain(stage, builder, plan) });
     };
-    const pattern = patternOf(idle, await sample(1), await sample(2));
+    const samples = [await sample(1), await sample(2)] as const;
+    let pattern = patternOf(idle, ...samples);
+    // A slower timer, such as the maintenance of a queue, can fall into both samples and look like their last steps.
+    if (pattern !== null && pattern.delayMs > IDLE_MS && !isIdleLong) {
+      const ms = Math.min(pattern.delayMs + PAUSE_MS, LONG_IDLE_MS_MAX);
+      idle = [...idle, ...(await workers.watch.record([], () => sleep(ms, undefined, { signal: stage.signal })))];
+      isIdleLong = true;
+      pattern = patternOf(idle, ...samples);
+    }
     if (pattern !== null) patterns.set(endpoint, pattern);
   }
   return patterns;
