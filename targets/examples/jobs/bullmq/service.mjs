@@ -26,7 +26,7 @@ export async function start(role, changes = {}) {
     queue.add("order", { id, reference }, { jobId: id, attempts: 100, backoff: 200, removeOnFail: true });
   if (role === "api") return serveOrders({ afterCommit: (order) => enqueue(order).catch(logError) });
 
-  const lease = { lockDuration: 2000, stalledInterval: 500 };
+  const lease = { lockDuration: 2000, stalledInterval: 500, runRetryDelay: 200 };
   new Worker("mail", ({ data }) => mail(data, steps), { connection, concurrency: 20, ...lease }).on("error", logError);
   // Redis is not part of the order's transaction, and can lose a job. The database knows what is left to do.
   const unfinished = "select * from orders where (select count(*) from sent_mails where order_id = id) < $1";

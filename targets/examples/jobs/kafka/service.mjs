@@ -36,15 +36,15 @@ function api() {
 async function relay() {
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   await producer.connect();
-  await repeat(200, async () => {
-    const { rows } = await pool.query("select id, payload from outbox limit 500");
-    if (rows.length === 0) return;
-    await producer.send({
-      topic,
-      messages: rows.map(({ id, payload }) => ({ key: id, value: JSON.stringify(payload) })),
-    });
-    await pool.query("delete from outbox where id = any($1)", [rows.map(({ id }) => id)]);
-  });
+  // The rows stay locked until Kafka has their events. After a crash, the next relay sends them again.
+  const take = "delete from outbox where id in (select id from outbox limit 500 for update skip locked) returning *";
+  await repeat(200, () =>
+    transaction(async (client) => {
+      const { rows } = await client.query(take);
+      const messages = rows.map(({ id, payload }) => ({ key: id, value: JSON.stringify(payload) }));
+      if (messages.length > 0) await producer.send({ topic, messages });
+    }),
+  );
 }
 
 async function consumer(steps) {

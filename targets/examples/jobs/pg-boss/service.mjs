@@ -22,7 +22,9 @@ export async function start(role, changes = {}) {
     await boss.createQueue("charge", { expireInSeconds: 2, retryLimit: 100 });
     await Promise.all([boss.stop({ graceful: false }), pool.end()]);
   } else if (role === "worker") {
-    await boss.work("charge", { pollingIntervalSeconds: 0.5, batchSize: 100 }, (jobs) => Promise.all(jobs.map(charge)));
+    await boss.work("charge", { pollingIntervalSeconds: 0.5, batchSize: 100 }, async (jobs) => {
+      await Promise.all(jobs.map(charge));
+    });
   } else {
     serveOrders({
       inTransaction: (client, { id }) =>
