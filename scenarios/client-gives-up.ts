@@ -38,7 +38,7 @@ const scenario: Scenario = {
     endpointNeed(
       "a failpoint `reconciling`",
       isReconciled,
-      `no operation that calls the test processor has a failpoint ${RECONCILING}, which shows that the target ` +
+      `no operation that calls a provider has a failpoint ${RECONCILING}, which shows that the target ` +
         "finishes abandoned operations in the background (operations.<name>.failpoints)",
       "no-failpoints",
     ),

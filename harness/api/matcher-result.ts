@@ -43,6 +43,7 @@ function causeLines(report: Report): readonly string[] | null {
     lead.message,
     `expected  ${lead.expected}`,
     `actual    ${lead.actual}`,
+    ...(lead.advice ? [`repair    ${lead.advice.title}`, `how       ${lead.advice.text}`] : []),
     `rerun     ${lead.repeat}`,
     pageLine(report),
   ];

@@ -1,5 +1,5 @@
 /** Finds the target that a user names: by the path of its file, or by a name that `idemproof list targets` prints. */
-import { access } from "node:fs/promises";
+import { access, readdir } from "node:fs/promises";
 import { Failure } from "../core/fail.ts";
 import { suggestion } from "../target-file/nearest-name.ts";
 import { shippedTargets } from "./targets.ts";
@@ -10,7 +10,8 @@ export async function pathOfTarget(given: string): Promise<string> {
   const shipped = await shippedTargets();
   const named = shipped.find(({ id }) => id === given);
   if (named !== undefined) return named.path;
-  const ids = shipped.map(({ id }) => id);
+  const own = (await readdir(".").catch((): string[] => [])).filter((name) => /\.ya?ml$/.test(name));
+  const ids = [...own, ...shipped.map(({ id }) => id)];
   throw new Failure(
     "usage",
     `${given}: found no such file, expected a target file, a folder with a target.yaml, or a name that \`idemproof list targets\` prints${suggestion(given, ids)}`,

@@ -15,7 +15,7 @@ export interface Caller {
 }
 
 export function ownCommand(
-  command: "run" | "fuzz" | "replay" | "bench" | "load" | "check" | "client" | "stutter" | "init" = "run",
+  command: "run" | "explore" | "fuzz" | "replay" | "bench" | "load" | "check" | "client" | "stutter" | "init" = "run",
   caller = currentCaller(),
 ): string {
   if (caller.env["npm_lifecycle_event"] === "start") {

@@ -6,11 +6,14 @@ import type { Report as SavedReport } from "../report/report.ts";
 
 type Written = z.input<typeof targetSchema>;
 
+/** Such as `"2s"`, instead of milliseconds. */
+type Time = `${number}${"ms" | "s" | "m" | "h" | "d"}`;
+
 /** Accepts an object with `as const` too. */
 type DeepReadonly<Value> = Value extends readonly (infer Item)[]
   ? readonly DeepReadonly<Item>[]
   : Value extends object
-    ? { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> }
+    ? { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> | (Key extends "ms" | `${string}Ms` ? Time : never) }
     : Value;
 
 /** What a target file holds, as an object. */

@@ -2,11 +2,13 @@
  * The operation of a target that a bench measures, and the classes in which it can be requested. For each of the others
  * the report says why it is not measured.
  */
+
 import { Failure } from "../core/fail.ts";
 import { changeableFields } from "../model/target/payload.ts";
 import { withRequest } from "../model/target/request-variant.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 import type { BenchClass } from "../report/bench-class.ts";
+import { suggestion } from "../target-file/nearest-name.ts";
 
 export interface MeasuredOperation {
   /** The operation's baseline and its large variant are further operations of this target. */
@@ -39,12 +41,7 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
   const names = Object.keys(file.operations);
   const name = chosen ?? names[0] ?? "";
   const operation = file.operations[name];
-  if (operation === undefined) {
-    throw new Failure(
-      "usage",
-      `--operation: found ${name}, expected an operation of the target file: ${names.join(", ")}`,
-    );
-  }
+  if (operation === undefined) throw unknownOperation(name, names);
   if (operation.pending !== undefined) {
     throw new Failure(
       "usage",
@@ -89,12 +86,18 @@ export function baselineOf({ operations, start }: Target["file"], name: string):
   return { [`${name} (baseline)`]: withRequest(operation, operation.baseline) };
 }
 
+export function unknownOperation(name: string, names: readonly string[]): Failure {
+  const expected = `an operation of the target file: ${names.join(", ")}${suggestion(name, names)}`;
+  return new Failure("usage", `--operation: found ${name}, expected ${expected}`);
+}
+
 /** Null: the operation can be sent with another payload under its key. */
 export function whyNoMismatchOf(contract: Target["contract"], operation: TargetOperation): string | null {
   if (contract.fingerprint === "none") return "by the contract, only the key counts and not the payload";
-  if (contract.mismatch === "undocumented") return "the contract does not document the response to a mismatch";
+  if (contract.mismatch === "undocumented")
+    return "the contract does not document the response to a mismatch (contract.mismatch)";
   if (changeableFields(operation).length > 0) return null;
-  return "the target file names no field that a mismatch could change (outcome)";
+  return "the target file names no field that a mismatch could change (operations.<name>.outcome)";
 }
 
 function reasonsAgainst(

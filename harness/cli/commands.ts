@@ -78,8 +78,8 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: "report",
     group: "Work on a failure",
-    usage: "[options] <history>",
-    description: "write report.html for a recorded history",
+    usage: "[options] [history]",
+    description: "open the last report, or write one for a recorded history",
     load: async () => (await import("./report.ts")).reportCommand(),
   },
   {

@@ -6,7 +6,7 @@ import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run-size.ts";
 import { partsAt } from "../api/target-parts.ts";
 import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
-import { durationMs } from "./options/duration.ts";
+import { durationMs, upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath, several, upTo } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
@@ -36,7 +36,11 @@ export function fuzzCommand(): Command {
       "run at most so many sequences at once (default: up to 24)",
       upTo(CONCURRENCY_MAX, 2),
     )
-    .option("--timeout <ms>", "how long a request waits for its response (default: as in run)", upTo(TIMEOUT_MS_MAX))
+    .option(
+      "--timeout <time>",
+      "how long a request waits for its response (default: as in run)",
+      upToMs(TIMEOUT_MS_MAX),
+    )
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
     .option("--json", "print report.json instead of the readable report")

@@ -1,6 +1,8 @@
 /** `idemproof list`: the names that other commands and target files can use. */
 
+import { join } from "node:path";
 import { Argument, Command } from "commander";
+import { packageRoot } from "../api/package.ts";
 import { loadScenarios } from "../api/scenarios.ts";
 import { shownPath } from "../api/shown-path.ts";
 import { shippedTargets } from "../api/targets.ts";
@@ -59,4 +61,4 @@ function asText([name, entries]: readonly [string, readonly Entry[]], isInFull: 
   return [name, ...lines, ...(isInFull ? [MEANINGS] : []), ""].join("\n");
 }
 
-const MEANINGS = "  docs/contracts.md says what each field means";
+const MEANINGS = `  ${shownPath(join(packageRoot, "docs/contracts.md"))} says what each field means`;

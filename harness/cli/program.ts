@@ -11,7 +11,9 @@ const program = new Command("idemproof")
     subcommandTerm: (command) => `${command.name()} ${command.usage().replace("[options]", "").trim()}`,
   })
   .showHelpAfterError("(idemproof --help lists the commands and their options)")
-  .exitOverride();
+  .exitOverride()
+  .hook("preAction", async (_, command) => (await import("./hooks.ts")).beforeCommand(command))
+  .hook("postAction", async (_, command) => (await import("./hooks.ts")).afterCommand(command));
 // Loads only the commands that the arguments name, since no other can run or show its options. A name after `help` or
 // `--` counts too.
 const given = process.argv.slice(2).find((word) => word !== "help" && word !== "--");
@@ -33,8 +35,14 @@ for (const stream of [process.stdout, process.stderr]) {
 }
 
 try {
-  await program.parseAsync();
+  // Commander answers `help rnu` with the list of commands, and `rnu` with a suggestion.
+  const isMisspelt =
+    process.argv[2] === "help" && /^\w/.test(given ?? "") && COMMANDS.every(({ name }) => name !== given);
+  await program.parseAsync(isMisspelt ? process.argv.toSpliced(2, 1) : process.argv);
 } catch (error) {
-  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : exitCodes.usage;
-  else process.exitCode = (await import("./output/report-failure.ts")).reportFailure(error);
+  if (error instanceof CommanderError) {
+    process.exitCode = error.exitCode === 0 ? 0 : exitCodes.usage;
+    const hint = error.exitCode === 0 ? "" : (await import("./output/did-you-mean.ts")).didYouMean(error.message);
+    if (hint !== "") console.error(hint);
+  } else process.exitCode = (await import("./output/report-failure.ts")).reportFailure(error);
 }

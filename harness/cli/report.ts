@@ -1,33 +1,50 @@
-/** `idemproof report <history.ndjson>`: writes report.html for any recorded history, also of earlier releases. */
+/** `idemproof report [history]`: opens the last report, or writes report.html for any recorded history. */
 
+import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { Command } from "commander";
-import { pageOf } from "../api/page.ts";
+import { lastPage, newestPageIn } from "../api/last-page.ts";
+import { ownCommand } from "../api/own-command.ts";
 import { PAGE, writeReportFiles } from "../api/save-reports.ts";
 import { shownPath } from "../api/shown-path.ts";
-import { storedRun } from "../api/stored-run.ts";
+import { Failure } from "../core/fail.ts";
 import { folderPath } from "./options/options.ts";
 import { openPage } from "./output/open-page.ts";
 
 interface Options {
   readonly reportDir?: string;
+  /** Left out: neither --open nor --no-open. */
   readonly open?: boolean;
 }
 
 export function reportCommand(): Command {
   return new Command("report")
-    .argument("<history>", "a history.ndjson of an earlier run")
+    .argument("[history]", "a history.ndjson of an earlier run, or its folder (default: open the last report)")
     .option("--report-dir <path>", "the folder for report.html (default: the folder of the history)", folderPath)
     .option("--open", "open the report in the browser")
-    .action(async (path: string, { reportDir, open }: Options) => {
-      const { report, judgement } = await storedRun(path);
-      const directory = resolve(reportDir ?? (await folderOf(path)));
-      await writeReportFiles(directory, { [PAGE]: await pageOf(report, judgement, path) });
-      const page = join(directory, PAGE);
+    .option("--no-open", "only print the path of the last report")
+    .action(async (path: string | undefined, { reportDir, open }: Options) => {
+      const page = await (path === undefined ? existingPage(reportDir) : writtenPage(path, reportDir));
       process.stdout.write(`${shownPath(page)}\n`);
-      if (open) await openPage(page);
+      if (open ?? path === undefined) await openPage(page);
     });
+}
+
+async function existingPage(reportDir: string | undefined): Promise<string> {
+  const page = await (reportDir === undefined ? lastPage() : newestPageIn([reportDir]));
+  if (page !== null) return page;
+  const fix = `Run \`${ownCommand()} target.yaml\` first, or name a history.ndjson`;
+  throw new Failure("usage", `found no report in ${reportDir ?? join("reports", "latest")}. ${fix}`);
+}
+
+async function writtenPage(given: string, reportDir: string | undefined): Promise<string> {
+  const [{ pageOf }, { storedRun }] = await Promise.all([import("../api/page.ts"), import("../api/stored-run.ts")]);
+  const path = existsSync(join(given, "history.ndjson")) ? join(given, "history.ndjson") : given;
+  const { report, judgement } = await storedRun(path);
+  const directory = resolve(reportDir ?? (await folderOf(path)));
+  await writeReportFiles(directory, { [PAGE]: await pageOf(report, judgement, path) });
+  return join(directory, PAGE);
 }
 
 /** A history that comes from a pipe has no folder for the report. */

@@ -12,8 +12,9 @@ import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { keepUntilStopped } from "./keep.ts";
 import { budgetOf } from "./options/budget.ts";
+import { upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
-import { addSizeOptions, collect, folderPath, several, upTo } from "./options/options.ts";
+import { addSizeOptions, collect, folderPath, several } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { openPage } from "./output/open-page.ts";
 import { outlineText } from "./output/outline-text.ts";
@@ -29,6 +30,9 @@ interface Options extends RunChoices, DirectOptions {
   readonly open?: boolean;
   readonly timeout?: number;
 }
+
+const STRICT_BY_DEFAULT =
+  "note: without --contract, this run checked every promise of the contract strict. To check only for harm, add --contract neutral";
 
 export function runCommand(): Command {
   const command = new Command("run").argument(
@@ -50,9 +54,9 @@ export function runCommand(): Command {
     )
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
     .option(
-      "--timeout <ms>",
-      "how long to wait for a response (default: 10000, more for a slow target)",
-      upTo(TIMEOUT_MS_MAX),
+      "--timeout <time>",
+      "how long to wait for a response (default: 10s, more for a slow target)",
+      upToMs(TIMEOUT_MS_MAX),
     )
     .option("--json", "print report.json instead of the readable report")
     .option("--fail-on-limits", "fail also on harm that the target file documents as a limit")
@@ -72,7 +76,10 @@ export function runCommand(): Command {
       "with --url: fields that the target must fingerprint, such as /amount (repeatable)",
       several,
     )
-    .option("--contract <id>", "with --url: the contract that the target must keep (default: strict)")
+    .option(
+      "--contract <id>",
+      "with --url: the contract that the target must keep; neutral checks only for harm (default: strict)",
+    )
     .action(async (path: string | undefined, options: Options) => {
       process.exitCode = await runAndPrint(path, options);
     });
@@ -95,7 +102,10 @@ async function runAndPrint(path: string | undefined, options: Options): Promise<
     progress,
     onJudged: ({ report, judgement, directory, result }) => {
       progress.end();
-      printReport(report, judgement, { json, directory, result, isNarrowed: Boolean(options.only ?? options.except) });
+      const isNarrowed = Boolean(options.only ?? options.except);
+      const isStrictByDefault = options.url !== undefined && options.contract === undefined;
+      const notice = isStrictByDefault && result === "fail" ? STRICT_BY_DEFAULT : null;
+      printReport(report, judgement, { json, directory, result, isNarrowed, notice });
     },
     onSaved: async ({ report, directory }) => {
       await showOnGitHub(report);

@@ -7,6 +7,7 @@ import type { Variables } from "../model/run/controls.ts";
 import { excerpt, type HttpRequest, type Outcome } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { withConfigFiles } from "./config-files.ts";
+import { likelyFix } from "./likely-fix.ts";
 import { accepts, freePort } from "./port.ts";
 import type { KeptProcess, Reaper } from "./process/reaper.ts";
 import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
@@ -88,9 +89,13 @@ export async function startReplica(reaper: Reaper, options: ReplicaOptions, numb
 }
 
 function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
+  // The port in a container is the service's own choice.
+  const ports: string[] | undefined = options.containers ? undefined : [];
+  const fixIn = (log: string): string | null => likelyFix(log, ports);
   return startOnFreePort({
     ...readinessOf(options, number),
-    onProblem: readinessNews(`replica ${number}`, options.onStep),
+    fixIn,
+    onProblem: readinessNews(`replica ${number}`, options.onStep, fixIn),
     start: async (port) => {
       const names = await withConfigFiles(reaper, options.start, {
         ...options.names,
@@ -100,6 +105,11 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
         replica: String(number),
         http2Port: options.hasHttp2 ? String(await freePort()) : "",
       });
+      ports?.push(
+        ...Object.entries(names).flatMap(([name, value]) =>
+          /^(port|sharedPort|http2Port)\b/.test(name) && value ? value : [],
+        ),
+      );
       const replica = new StartedReplica(reaper, options, number, names);
       await replica.start();
       return replica;

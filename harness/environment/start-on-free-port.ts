@@ -1,9 +1,9 @@
 /** Starts a server on a free port of loopback and waits until it is ready. */
-import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, messageOf, type ServiceTrouble } from "../core/fail.ts";
 import { unlessAborted } from "./abort.ts";
 import { exitInWords } from "./exit-in-words.ts";
+import { endOfLog, fixLine } from "./likely-fix.ts";
 import { freePort, isPortTaken } from "./port.ts";
 import { type KeptProcess, lastLines } from "./process/reaper.ts";
 
@@ -21,6 +21,8 @@ export interface Readiness {
   /** Where the user can change `readyMs`, such as `start.readyMs`. */
   readonly readyMsKey?: string;
   readonly signal: AbortSignal;
+  /** For a replica: what its log suggests to change. */
+  readonly fixIn?: (log: string) => string | null;
   /** Called after each check that failed. */
   readonly onProblem?: (problem: unknown, log: string) => Promise<void>;
 }
@@ -54,7 +56,7 @@ export async function startOnFreePort<Server extends { readonly process: KeptPro
 export async function untilReady(
   process: KeptProcess,
   check: () => Promise<void>,
-  { name, replica, readyMs, readyMsKey, signal, onProblem }: Readiness,
+  { name, replica, readyMs, readyMsKey, signal, onProblem, fixIn }: Readiness,
 ): Promise<void> {
   const began = performance.now();
   const service = (isLate: boolean) =>
@@ -66,17 +68,18 @@ export async function untilReady(
     if (process.exit !== null) {
       const hint = process.exit.code === 0 ? " (the command must stay in the foreground)" : "";
       const how = `${exitInWords(process.exit)}${hint}`;
-      throw await notReady(`${name} ended with ${how} before it was ready`, process, problem, service(false));
+      throw await notReady(`${name} ended with ${how} before it was ready`, process, problem, {
+        service: service(false),
+        fixIn,
+      });
     }
     const waitedMs = performance.now() - began;
     if (waitedMs > readyMs) {
       const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
-      throw await notReady(
-        `${name} was not ready within ${limit}: ${messageOf(problem)}`,
-        process,
-        problem,
-        service(true),
-      );
+      throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem, {
+        service: service(true),
+        fixIn,
+      });
     }
     await onProblem?.(problem, process.log);
     const { minMs, maxMs, shareOfWait } = BETWEEN_CHECKS;
@@ -95,14 +98,12 @@ async function notReady(
   what: string,
   { log }: KeptProcess,
   cause: unknown,
-  service?: ServiceTrouble,
+  { service, fixIn }: { readonly service: ServiceTrouble | undefined; readonly fixIn: Readiness["fixIn"] | undefined },
 ): Promise<Failure> {
   const lines = await lastLines(log);
-  const pooler = poolerHint(await readFile(log, "utf8").catch(() => ""));
-  const race = TABLE_RACE.test(lines)
-    ? "\nReplicas that create tables at the same moment disturb each other: put the statements into start.migrate, which runs once before them"
-    : "";
-  return new Failure("not-ready", `${what}${pooler}; its last lines:\n${lines}${race}`, { cause, service });
+  const text = await endOfLog(log);
+  const fix = fixLine(fixIn?.(text) ?? null);
+  return new Failure("not-ready", `${what}${poolerHint(text)}; its last lines:\n${lines}${fix}`, { cause, service });
 }
 
 /** A stack trace of the target can hide it. */
@@ -111,6 +112,3 @@ export function poolerHint(log: string): string {
   if (setting === undefined) return "";
   return `: the pooler in front of the database refuses the setting ${setting} (give --database the URL of the server itself, or name the setting in PgBouncer's ignore_startup_parameters)`;
 }
-
-/** What PostgreSQL reports when several sessions create the same table, even with `if not exists`. */
-const TABLE_RACE = /pg_(type_typname_nsp|class_relname_nsp|namespace_nspname)_index|relation "[^"]+" already exists/;

@@ -5,6 +5,7 @@ import { Failure } from "../core/fail.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { unlessAborted } from "./abort.ts";
 import { exitInWords } from "./exit-in-words.ts";
+import { endOfLog, fixLine, likelyFix } from "./likely-fix.ts";
 import { lastLines, type Reaper } from "./process/reaper.ts";
 import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
 
@@ -35,7 +36,7 @@ export async function runStep(
     exit === null ? `was not done within ${start.prepareMs} ms (start.prepareMs)` : `ended with ${exitInWords(exit)}`;
   throw new Failure(
     "not-ready",
-    `start.${step} (${redacted(command, secrets)}) ${how}; its last lines:\n${await lastLines(log)}`,
+    `start.${step} (${redacted(command, secrets)}) ${how}; its last lines:\n${await lastLines(log)}${fixLine(likelyFix(await endOfLog(log)))}`,
     // An installation uses no store, and a step that hangs would hang for as long again.
     { service: step === "install" || exit === null ? undefined : { at: "step" } },
   );

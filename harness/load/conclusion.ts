@@ -6,7 +6,7 @@ import { countText, LOAD_INTERRUPTED, rateText, thresholdText, timeText } from "
 import type { MeasuredStep } from "./figures/step-tally.ts";
 import { headlineOf } from "./headline.ts";
 import { RATE_MAX } from "./load-plan.ts";
-import { isHeld, judgeLoadThreshold, type LoadThreshold, withUsualLimits } from "./thresholds.ts";
+import { isHeld, judgeLoadThreshold, type LoadThreshold, missedLimit, withUsualLimits } from "./thresholds.ts";
 
 type Concluded = "result" | "headline" | "reasons" | "held" | "figures" | "peak" | "thresholds";
 
@@ -19,7 +19,10 @@ export function conclude(
   gaps: readonly string[] = [],
 ): LoadReport {
   const { load, violations, disruptions, stillDown } = measured;
-  const steps = measured.steps.map((step) => ({ ...step, isHeld: isHeld(step, given) }));
+  const steps = measured.steps.map((step): LoadStep => {
+    const missed = missedLimit(step, given);
+    return { ...step, isHeld: isHeld(step, given), ...(missed !== undefined && { missed }) };
+  });
   // The last step of a ramp or a search that ended early is too short to tell.
   const isCut = measured.ending !== "done" && (load.mode === "stages" || load.mode === "search");
   const held = heldStep(isCut ? steps.slice(0, -1) : steps, load.mode);
@@ -77,7 +80,7 @@ function withoutSuccess({ load, total }: MeasuredLoad): readonly string[] {
 }
 
 function figuresOf(step: LoadStep): LoadFigures {
-  const { kind: _kind, keepsUp: _keepsUp, lateMicros: _late, isHeld: _isHeld, ...figures } = step;
+  const { kind: _kind, keepsUp: _keepsUp, lateMicros: _late, isHeld: _isHeld, missed: _missed, ...figures } = step;
   return figures;
 }
 

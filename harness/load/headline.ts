@@ -56,7 +56,8 @@ function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }:
   const step = steps.find((one) => isDuring(one, worst.atMs));
   const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} operations/s`;
   const what = worst.harm === undefined ? `violated ${worst.invariant}` : HAPPENED[worst.harm];
-  return `${countText(worst.harm === "twice" ? judged.duplicated : worst.count)} of ${all} ${what}${when}.`;
+  const about = worst.harm === "twice" && judged.isEstimate ? "About " : "";
+  return `${about}${countText(worst.harm === "twice" ? judged.duplicated : worst.count)} of ${all} ${what}${when}.`;
 }
 
 const HAPPENED: Readonly<Record<Harm, string>> = {

@@ -76,6 +76,7 @@ export function measuredLoad(
     judged: {
       operations: findings.operations,
       duplicated: findings.duplicated,
+      ...(findings.isEstimate && { isEstimate: true as const }),
       hasGroundTruth,
       gaps: [
         ...findings.gaps,

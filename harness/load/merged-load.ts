@@ -38,6 +38,7 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
     judged: {
       operations: sum(({ judged }) => judged.operations),
       duplicated: sum(({ judged }) => judged.duplicated),
+      ...(reports.some(({ judged }) => judged.isEstimate) && { isEstimate: true as const }),
       hasGroundTruth: reports.every(({ judged }) => judged.hasGroundTruth),
       gaps: reports.flatMap((report) => report.judged.gaps.map((gap) => named(report, gap))),
     },

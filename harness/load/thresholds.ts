@@ -94,10 +94,14 @@ export function latencyLimitOf(thresholds: readonly LoadThreshold[]): Micros {
 
 export function isHeld(step: MeasuredStep, thresholds: readonly LoadThreshold[]): boolean {
   if (!step.keepsUp || step.notStarted > 0 || step.completed === 0) return false;
-  return withUsualLimits(thresholds).every((threshold) => {
+  return missedLimit(step, thresholds) === undefined;
+}
+
+export function missedLimit(step: MeasuredStep, thresholds: readonly LoadThreshold[]): string | undefined {
+  return withUsualLimits(thresholds).find((threshold) => {
     const value = threshold.figure === "rate" ? null : figureIn(step, [], threshold);
-    return value === null || isKept(threshold, value);
-  });
+    return value !== null && !isKept(threshold, value);
+  })?.text;
 }
 
 /** `untrusted`: why the figures cannot be trusted, or null. */

@@ -73,6 +73,8 @@ const step = figures.extend({
   keepsUp: z.boolean(),
   /** It kept up, and kept the limits for latency and errors. */
   isHeld: z.boolean(),
+  /** The first limit that it missed, such as `p99 < 1s`. Left out if it missed none, and by older releases. */
+  missed: z.string().optional(),
   /** How late the generator started operations, at p99. */
   lateMicros: z.number(),
 });
@@ -130,6 +132,8 @@ const judged = z.strictObject({
   operations: z.int(),
   /** Operations that took effect more than once. */
   duplicated: z.int(),
+  /** `duplicated` is estimated from a surplus of changes that name no operation. That there are duplicates is certain. */
+  isEstimate: z.literal(true).optional(),
   /** False: no effect was watched, so only the responses were checked. */
   hasGroundTruth: z.boolean(),
   /** Why some operations could not be judged. Each reason makes the load inconclusive. */

@@ -54,7 +54,8 @@ export function watchedLines({ watched, watching }: LoadReport): readonly string
 }
 
 /** What was left out, the warnings, and each question with the lines that settle it. */
-export function doubtLines({ watched, weakEvidence = [] }: LoadReport): readonly string[] {
+export function doubtLines(report: LoadReport): readonly string[] {
+  const { watched, weakEvidence = [] } = report;
   const warnings = weakEvidence.filter((one) => !isQuestion(one));
   return [
     ...[
@@ -67,7 +68,17 @@ export function doubtLines({ watched, weakEvidence = [] }: LoadReport): readonly
       })),
     ].map(remarkText),
     ...weakEvidence.filter(isQuestion).flatMap(questionLines),
+    ...defaultLimitLines(report),
   ];
+}
+
+/** Says why a load passes although a step missed a limit. A search misses one on purpose. */
+function defaultLimitLines({ steps, thresholds, result }: LoadReport): readonly string[] {
+  const isDefault = (limit: string | undefined): boolean =>
+    limit !== undefined && thresholds.every(({ text }) => text !== limit);
+  const limit = steps.find(({ kind, keepsUp, missed }) => kind === "rate" && keepsUp && isDefault(missed))?.missed;
+  if (limit === undefined || result !== "pass") return [];
+  return [`${limit} is a default limit, which does not fail a load. To make it one that does: --threshold '${limit}'`];
 }
 
 function distinct<One>(all: readonly One[], keyOf: (one: One) => string): One[] {

@@ -13,6 +13,8 @@ export interface Outline {
   readonly skipped: readonly { readonly id: string; readonly reason: string }[];
 }
 
+const NOT_KNOWN_YET = "it runs only if the first requests of a run show the step at which it injects its fault";
+
 /** Assumes a machine that has everything, such as Toxiproxy. */
 export function outlineOf(
   target: Target,
@@ -27,7 +29,8 @@ export function outlineOf(
   const skipped: { id: string; reason: string }[] = [];
   for (const scenario of scenarios.filter(isOwn)) {
     const plan = planOf(scenario, planContextOf(target, running, sizeFor(scenarios, size), scenario));
-    if ("skip" in plan) skipped.push({ id: scenario.id, reason: plan.skip });
+    if ("skip" in plan)
+      skipped.push({ id: scenario.id, reason: plan.kind === "no-such-step" ? NOT_KNOWN_YET : plan.skip });
     else if ("lacking" in plan) skipped.push({ id: scenario.id, reason: plan.lacking });
     else {
       finished.push(scenario.id);

@@ -7,6 +7,7 @@ import { type ClientFile, clientSchema, type DescribedClient, type Place } from 
 import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
 import { contractRules } from "./contract-rules.ts";
+import { withDurations } from "./durations.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { fileAt, textIn } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
@@ -35,7 +36,8 @@ export async function readClient(path: string | undefined, choices: ClientChoice
       `${file}: found a target file, expected a client file. \`idemproof run\` tests a target`,
     );
   }
-  const { value, secrets, mistakes: missing } = withEnvironment(withLongContract(source.value), process.env);
+  const { value: filled, secrets, mistakes: missing } = withEnvironment(withLongContract(source.value), process.env);
+  const value = withDurations(filled, () => formOf(clientSchema));
   keepSecret(secrets);
   const parsed = clientSchema.safeParse(value);
   const mistakes = [

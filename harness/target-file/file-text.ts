@@ -1,7 +1,8 @@
 /** The text of a target file or a client file. Everything else that a path may lead to is a `usage` failure. */
-import { readFile, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { readdir, readFile, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
+import { nearestName } from "./nearest-name.ts";
 
 /** Far more than any description of a target. */
 const FILE_BYTES_MAX = 1_048_576;
@@ -39,15 +40,22 @@ function withLineFeeds(text: string): string {
 }
 
 async function factsOf(path: string, kind: FileKind): Promise<Awaited<ReturnType<typeof stat>>> {
-  return stat(path).catch((error: unknown) => {
-    throw unreadable(path, kind, error);
+  return stat(path).catch(async (error: unknown) => {
+    throw unreadable(path, kind, error, await similarFile(path));
   });
 }
 
-function unreadable(path: string, kind: FileKind, error: unknown): Failure {
+async function similarFile(path: string): Promise<string> {
+  const names = await readdir(dirname(path)).catch((): string[] => []);
+  const files = names.filter((name) => /\.ya?ml$/.test(name) && name !== basename(path));
+  const meant = nearestName(basename(path), files);
+  return meant === undefined ? "" : `; did you mean ${join(dirname(path), meant)}?`;
+}
+
+function unreadable(path: string, kind: FileKind, error: unknown, hint = ""): Failure {
   const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
   const why = isMissing
     ? `found no such file, expected a ${kind} file, or a folder with a ${kind}.yaml`
     : messageOf(error);
-  return new Failure("usage", `${path}: the ${kind} file cannot be read (${why})`, { cause: error });
+  return new Failure("usage", `${path}: the ${kind} file cannot be read (${why})${hint}`, { cause: error });
 }

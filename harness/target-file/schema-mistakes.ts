@@ -3,11 +3,13 @@
  * reaches the author of the file.
  */
 import type { z } from "zod";
+import { isDurationKey } from "./durations.ts";
 import { isMap, valueIn } from "./file-value.ts";
 import { type Form, formsAt, namesIn } from "./form.ts";
 import { orWords } from "./form-words.ts";
 import { found, foundAt, type Mistake } from "./mistake.ts";
-import { nearestName } from "./nearest-name.ts";
+import { nearestName, suggestion } from "./nearest-name.ts";
+import { outdented } from "./outdented.ts";
 import { unknownName } from "./unknown-name.ts";
 
 type Issue = z.core.$ZodIssue;
@@ -22,7 +24,9 @@ export function schemaMistakes(issues: readonly Issue[], form: Form, input: unkn
     mistakes.unshift({ path: [], problem: `found ${WORDED_MAX} mistakes, and stopped looking for more` });
     break;
   }
-  return mistakes.filter((mistake) => !isMisspelt(mistake, mistakes, input));
+  return mistakes
+    .filter((mistake) => !isMisspelt(mistake, mistakes, input))
+    .map((mistake) => outdented(mistake, form) ?? mistake);
 }
 
 /** A value that is missing under its right name but present under a misspelt one is one mistake, not two. */
@@ -63,8 +67,23 @@ function mistakesOf(issue: Issue, place: Place): Iterable<Mistake> {
     case "invalid_union":
       return mistakesOfUnion(issue.errors, { ...place, forms, base: path }, value);
     default:
-      return [{ path, problem: `found ${foundAt(path, value)}, expected ${expectation(issue, forms, value)}` }];
+      return [
+        {
+          path,
+          problem: `found ${foundAt(path, value)}, expected ${expectation(issue, forms, value)}${hintAt(path, forms, value)}`,
+        },
+      ];
   }
+}
+
+function hintAt(path: readonly PropertyKey[], forms: readonly Form[], value: unknown): string {
+  if (typeof value !== "string") return "";
+  if (isDurationKey(path.at(-1))) return ", or a time such as 2s";
+  const values = forms.flatMap((form) => form.anyOf ?? [form]).flatMap((form) => form.enum ?? form.const ?? []);
+  return suggestion(
+    value,
+    values.filter((one) => typeof one === "string"),
+  );
 }
 
 function titleOfNames({ forms }: Place, path: readonly PropertyKey[]): string | undefined {
@@ -85,7 +104,7 @@ function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, va
   const isEmpty = isMap(value) && Object.keys(value).length === 0;
   if (nearest === undefined || nearest.distance === second?.distance || isEmpty) {
     const candidates = ranked.length > 0 && !isEmpty ? ranked.map(({ form }) => form) : place.forms;
-    const expected = `${orWords(candidates)}${quotesToRemove(candidates, value)}`;
+    const expected = `${orWords(candidates)}${quotesToRemove(candidates, value)}${hintAt(place.base, place.forms, value)}`;
     return [{ path: place.base, problem: `found ${foundAt(place.base, value)}, expected ${expected}` }];
   }
   return mistakesOfAll(nearest.issues, { ...place, forms: [nearest.form] });

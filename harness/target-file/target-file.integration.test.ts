@@ -65,7 +65,7 @@ contract: { extends: strickt }
 effects: { sql: select id as operation from ledger, on: oracle }
 `);
   expect(mistakes).toEqual([
-    '1:7: name: found "my orders", expected a name of letters from a to z, digits, dots and dashes',
+    '1:7: name: found "my orders", expected a name of ASCII letters, digits, dots, dashes and underscores',
     "2:1: start: found no ${port} in env or command, expected it there: Idemproof sends its requests to that port",
     "4:16: start.env.PORT: found ${prot}, which Idemproof does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; did you mean port?",
     "5:13: start.replicas: found 99, expected a whole number from 1 to 16",

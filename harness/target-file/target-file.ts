@@ -11,6 +11,7 @@ import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
+import { withDurations } from "./durations.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
@@ -31,6 +32,8 @@ import { type PlacedProblem, YamlSource } from "./yaml-source.ts";
 
 /** The first mistakes are the ones to correct first. */
 const MISTAKES_LISTED_MAX = 50;
+/** Only a run can find their mistakes. */
+const QUERIES = ["effects", "totals", "records"];
 
 /**
  * Throws a `usage` failure that lists every mistake. For a folder, it reads the target.yaml in it. `#deliveries` or `#related`
@@ -51,7 +54,8 @@ export async function readTarget(path: string): Promise<DescribedTarget> {
     }
   }
   if (problems.length > 0 || "mistakes" in target) throw failureOf(file, problems);
-  return target;
+  const places = QUERIES.map((key) => [key, `${file}:${source.positionOf([key], true).line}`]);
+  return { ...target, places: Object.fromEntries(places) };
 }
 
 /** Checks an object in the same way: for `--url`, and for targets that are described in TypeScript. */
@@ -80,7 +84,7 @@ function check(
   keepSecret(secrets);
   // A placeholder is no URL, and the schema would say so too.
   if (missing.length > 0) return { mistakes: missing };
-  const unfilled = withForms(filled.value);
+  const unfilled = withForms(withDurations(filled.value, targetForm));
   const { rows, mistakes: ofData } = rowsOf(unfilled, directory);
   if (ofData.length > 0) return { mistakes: withoutRepetitions(ofData) };
   if (rows !== null) keepSecret(secretsOfRow(rows, 0).filter(isLongEnough));

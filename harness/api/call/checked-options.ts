@@ -98,14 +98,20 @@ export function checkedBy(named: Readonly<Record<string, Rule>>, job: string, op
   return Object.fromEntries(Object.entries(choices).filter(([, value]) => value !== undefined));
 }
 
-/** Messages of the engine name flags of the command line. This adds the options that stand for them. */
-export function withOptionNames(message: string): string {
-  const flags = new Set(message.match(/--[a-z-]+/g));
-  const hints = Object.keys({ ...run, ...merge }).flatMap((name) => {
-    const flag = `--${name.replace(/Ms$/, "").replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    return flags.has(flag) ? [`In the API, ${flag} is the option ${name}`] : [];
-  });
+/** Messages of the engine name flags of the command line. This names the options that stand for them. */
+export function withOptionNames(given: string): string {
+  const names = Object.keys({ ...run, ...merge });
+  const optionOf = (flag: string): string | undefined => names.find((name) => flagOf(name) === flag);
+  // A flag later in the message may be a part of a command, so it stays.
+  const message = given.replace(/^--[a-z-]+(?=:)/, (flag) => optionOf(flag) ?? flag);
+  const hints = [...new Set(message.match(/--[a-z-]+/g))].flatMap((flag) =>
+    optionOf(flag) === undefined ? [] : `In the API, ${flag} is the option ${optionOf(flag)}`,
+  );
   return [message, ...hints].join("\n");
+}
+
+function flagOf(option: string): string {
+  return `--${option.replace(/Ms$/, "").replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
 function shardOf(value: unknown): Shard | undefined {

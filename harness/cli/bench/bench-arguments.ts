@@ -4,6 +4,7 @@ import { type EnvironmentChoices, environmentArguments } from "../../api/backend
 import { SEED_MAX } from "../../api/run-size.ts";
 import { PACES, type Pace } from "../../report/bench-report.ts";
 import type { Volume } from "../../report/storage-report.ts";
+import { typedMs, upToMs } from "../options/duration.ts";
 import { addDatabaseOption } from "../options/environment-options.ts";
 import { collect, folderPath, several, upTo } from "../options/options.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
@@ -41,7 +42,12 @@ const RETENTION_DAYS = 1;
 export function addBenchOptions(command: Command): Command {
   const withLoad = command
     .option("--rate <number>", "requests per second of all targets together", upTo(100_000), RATE)
-    .option("--duration <seconds>", "how long to measure, after a warm-up of 10 % of that time", seconds, SECONDS)
+    .option(
+      "--duration <time>",
+      "how long to measure, after a warm-up of a tenth of that; a bare number is seconds",
+      seconds,
+      SECONDS,
+    )
     .addOption(new Option("--pace <gaps>", "gaps between requests").choices(PACES).default("exponential"))
     .option(
       "--seed <number>",
@@ -50,8 +56,18 @@ export function addBenchOptions(command: Command): Command {
     )
     .option("--operation <name>", "the operation to measure (default: the first one of each target file)")
     .option("--aa", "check the method: measure the comparison class twice, which must show no difference")
-    .option("--lateness <ms>", "how late the generator may start requests, at p99", upTo(600_000), LATE_MS)
-    .option("--timeout <ms>", "how long to wait for a response", upTo(600_000), TIMEOUT_MS);
+    .option(
+      "--lateness <time>",
+      "how far Idemproof may fall behind its schedule, at p99; a bare number is milliseconds",
+      upToMs(600_000),
+      LATE_MS,
+    )
+    .option(
+      "--timeout <time>",
+      "how long to wait for a response; a bare number is milliseconds",
+      upToMs(600_000),
+      TIMEOUT_MS,
+    );
   const withStorage = withLoad
     .option("--volume <number/time>", "operations for which to project the storage (default: 1000000/day)", volumeOf)
     .option("--retention <time>", "how long the target keeps their keys (default: 24h)", retentionOf)
@@ -72,9 +88,9 @@ export function addBenchOptions(command: Command): Command {
 }
 
 function seconds(text: string): number {
-  const value = Number(text.replace(/s$/, ""));
+  const value = (typedMs(text) ?? Number(text.replace(/s$/, "")) * 1000) / 1000;
   if (value > 0 && value <= SECONDS_MAX) return value;
-  throw new InvalidArgumentError(`Expected a number of seconds up to ${SECONDS_MAX}.`);
+  throw new InvalidArgumentError(`Expected a number of seconds up to ${SECONDS_MAX}, or a time such as 5m.`);
 }
 
 /** The volume and retention for the storage projection. */

@@ -9,7 +9,8 @@ import { mockApi } from "../../environment/processor/mock-api.ts";
 import { isResponseFault, RESPONSE_FAULTS, type ResponseFault } from "../../model/client/response-fault.ts";
 import { readClient } from "../../target-file/client-file.ts";
 import { interruption } from "../interruption.ts";
-import { several, upTo } from "../options/options.ts";
+import { upToMs } from "../options/duration.ts";
+import { several } from "../options/options.ts";
 import { addServerOptions, type ServerOptions } from "./client-options.ts";
 
 interface Options extends ServerOptions {
@@ -23,7 +24,7 @@ export function serveCommand(): Command {
   const faults = Object.entries(RESPONSE_FAULTS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
   return addServerOptions(command)
     .option("--fault <names>", "what happens to the first requests with each key, such as lost,503", responseFaultsOf)
-    .option("--delay <ms>", "how long a first request is in progress", upTo(600_000, 0), 0)
+    .option("--delay <time>", "how long a first request is in progress, such as 500ms", upToMs(600_000, 0), 0)
     .option("--json", "print the addresses as one line of JSON")
     .addHelpText("after", ["", "Faults:", ...faults].join("\n"))
     .action(serve);

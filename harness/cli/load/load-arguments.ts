@@ -2,6 +2,7 @@
 import { InvalidArgumentError } from "commander";
 import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
 import { type LoadStage, type Mix, RATE_MAX } from "../../load/load-plan.ts";
+import { suggestion } from "../../target-file/nearest-name.ts";
 import { typedMs } from "../options/duration.ts";
 
 const EXPECTED_RATE = `operations per second, up to ${RATE_MAX}`;
@@ -46,8 +47,8 @@ export function mixOf(text: string): Partial<Mix> {
 export function faultsOf(text: string, before: readonly FaultId[] = []): readonly FaultId[] {
   const faults = text.split(",").map((name) => {
     const found = FAULT_IDS.find((id) => id === name.trim());
-    if (found === undefined) throw new InvalidArgumentError(`Expected some of ${FAULT_IDS.join(", ")}.`);
-    return found;
+    if (found !== undefined) return found;
+    throw new InvalidArgumentError(`Expected some of ${FAULT_IDS.join(", ")}${suggestion(name, FAULT_IDS) || "."}`);
   });
   return [...new Set([...before, ...faults])];
 }

@@ -62,10 +62,10 @@ export function loadCommand(): Command {
       "the operation to send, or a mix such as order=70,capture=30 (default: the first one of the target file)",
       (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
     )
-    .option("--timeout <ms>", `how long a client waits before it retries (default: ${timeoutMs})`, millisecondsOf)
+    .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
     .option(
-      "--lateness <ms>",
-      `99 of 100 operations must start at most this late (default: ${latenessMs})`,
+      "--lateness <time>",
+      `how far Idemproof may fall behind its schedule, at p99, before the figures are inconclusive (default: ${latenessMs}ms)`,
       millisecondsOf,
     )
     .option("--seed <number>", "seed for the traffic and the faults (default: a new one)", upTo(SEED_MAX, 0))

@@ -20,8 +20,9 @@ import { matrixTerminal } from "../../report/reporters/matrix-terminal.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import { interruption } from "../interruption.ts";
 import type { NamedTarget } from "../named-run.ts";
+import { upToMs } from "../options/duration.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
-import { addSizeOptions, folderPath, several, upTo } from "../options/options.ts";
+import { addSizeOptions, folderPath, several } from "../options/options.ts";
 import { hasColor } from "../output/color.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
 import { reportFailure } from "../output/report-failure.ts";
@@ -49,7 +50,12 @@ export function matrixCommand(): Command {
   return addEnvironmentOptions(addSizeOptions(command))
     .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
-    .option("--timeout <ms>", "how long to wait for a response", upTo(600_000), 10_000)
+    .option(
+      "--timeout <time>",
+      "how long to wait for a response; a bare number is milliseconds",
+      upToMs(600_000),
+      10_000,
+    )
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--resume", "keep the finished runs in the report folder whose target file and options are unchanged")
     .option("--report-dir <path>", "the folder for the matrix and each run", folderPath, "reports/latest/matrix")

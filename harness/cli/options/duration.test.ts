@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { durationMs } from "./duration.ts";
+import { durationMs, upToMs } from "./duration.ts";
 
 test.each([
   ["20s", 20_000],
@@ -15,4 +15,9 @@ test.each([
 
 test.each(["", "s", "0", "500ms", "25h", "5x", "5m5", "-5s", "5m x"])("%j is no time", (text) => {
   expect(() => durationMs(text)).toThrow("such as 20s, 5m, or 1m30s");
+});
+
+test("where a bare number is milliseconds, a unit works too", () => {
+  expect(["250", "250ms", "1.1s", "2 minutes"].map(upToMs(600_000))).toEqual([250, 250, 1_100, 120_000]);
+  for (const text of ["0", "1.5", "11m", "2x"]) expect(() => upToMs(600_000)(text)).toThrow("such as 250ms or 2s");
 });

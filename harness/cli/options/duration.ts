@@ -1,10 +1,10 @@
-/** Reads a time as people type it: `20s`, `5m`, `1m30s`, `1.5 min`, or a number of seconds. */
+/** Reads the time in a flag. Every flag takes a unit. What a bare number means differs by flag. */
 import { InvalidArgumentError } from "commander";
+import { msWithUnit } from "../../core/duration.ts";
 
-const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, sec: 1_000, m: 60_000, min: 60_000, h: 3_600_000 };
-const PART = /(\d+(?:\.\d+)?)\s*(ms|sec|min|s|m|h)/gy;
 const DURATION_MS_MAX = 24 * 3_600_000;
 
+/** A bare number is seconds. */
 export function durationMs(text: string): number {
   const ms = typedMs(text);
   if (ms === null || ms < 1_000 || ms > DURATION_MS_MAX) {
@@ -13,14 +13,18 @@ export function durationMs(text: string): number {
   return Math.round(ms);
 }
 
-/** Null: the text is not a time. */
-export function typedMs(text: string): number | null {
-  const trimmed = text.trim().toLowerCase();
-  return /^\d+(\.\d+)?$/.test(trimmed) ? Number(trimmed) * 1_000 : sumOf(trimmed.replaceAll(" ", ""));
+/** A bare number is milliseconds. */
+export function upToMs(most: number, least = 1): (text: string) => number {
+  return (text) => {
+    const ms = msWithUnit(text) ?? Number(text);
+    if (Number.isSafeInteger(ms) && ms >= least && ms <= most) return ms;
+    throw new InvalidArgumentError(
+      `Expected a time from ${least}ms to ${most / 1000}s, such as 250ms or 2s. A bare number is milliseconds.`,
+    );
+  };
 }
 
-function sumOf(text: string): number | null {
-  const parts = [...text.matchAll(PART)];
-  if (parts.length === 0 || parts.map(([part]) => part).join("") !== text) return null;
-  return parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * (UNITS[unit] ?? 0), 0);
+/** A bare number is seconds. Null: the text is not a time. */
+export function typedMs(text: string): number | null {
+  return /^\s*\d+(\.\d+)?\s*$/.test(text) ? Number(text) * 1_000 : msWithUnit(text);
 }

@@ -6,8 +6,9 @@ import { escaped } from "../../core/escaped.ts";
 import type { LoadReport } from "../../report/load-report.ts";
 import { loadTerminal } from "../../report/reporters/load-terminal.ts";
 import { hasColor } from "./color.ts";
+import { withNotice } from "./notice.ts";
 
 export function printLoad(report: LoadReport, directory: string, asJson: boolean): void {
   const pathOf = (file: string): string => escaped(shownPath(join(directory, file)));
-  process.stdout.write(asJson ? loadJson(report) : loadTerminal(report, hasColor(), pathOf));
+  process.stdout.write(asJson ? loadJson(report) : withNotice(loadTerminal(report, hasColor(), pathOf)));
 }

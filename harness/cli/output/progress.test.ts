@@ -21,8 +21,15 @@ function logOfFiveMinutes(verbose: string): readonly string[] {
   return lines;
 }
 
-test("a log gets the start of a run and heartbeat lines until its end", () => {
-  expect(logOfFiveMinutes("0")).toEqual(["starting\n", "[1/50] title\n", "still running: [40/50] title\n"]);
+test("a log gets each fifth of a run, and a line after a silence", () => {
+  expect(logOfFiveMinutes("0")).toEqual([
+    "starting\n",
+    ...[1, 11, 21, 31, 41].flatMap((number) => [
+      `[${number}/50] title\n`,
+      `still running: [${number + 4}/50] title\n`,
+      `still running: [${number + 9}/50] title\n`,
+    ]),
+  ]);
 });
 
 test("with --verbose, a log gets every step", () => {

@@ -9,8 +9,10 @@ type ShownProgress = Required<Progress> & { end(): void };
 
 const FAILED = "failed: ";
 const BAR_CHARACTERS = 20;
-/** Some CI servers end a job that has printed nothing for ten minutes. */
-const HEARTBEAT_MS = 240_000;
+/** After a longer silence, people take a run for stuck. */
+const HEARTBEAT_MS = 30_000;
+/** A log gets a line whenever another such part of the scenarios has started. */
+const PARTS = 5;
 
 /** `everyMs`: a log is never silent for longer. */
 export function progressOn(stream: Stream, everyMs = HEARTBEAT_MS): ShownProgress {
@@ -39,22 +41,25 @@ function barOn(stream: Stream): ShownProgress {
   };
 }
 
-/** Prints the first step, the first scenario, and then only a periodic "still running" line, unless it prints all. */
+/** Prints the first step, a few scenarios, and a "still running" line after a silence, unless it prints all. */
 function heartbeat(print: (text: string) => void, everyMs: number, printsAll: boolean): ShownProgress {
   let latest = "";
-  let hasScenario = false;
+  let lastPart = -1;
   let timer: NodeJS.Timeout | undefined;
   const note = (text: string, isPrinted: boolean): void => {
     latest = text;
-    if (isPrinted || printsAll) print(text);
-    if (printsAll) timer?.refresh();
+    if (isPrinted || printsAll) {
+      print(text);
+      timer?.refresh();
+    }
     timer ??= setInterval(() => print(`still running: ${latest}`), everyMs).unref();
   };
   return {
     step: (text) => note(text, latest === ""),
     scenario: (number, of, title) => {
-      note(`[${number}/${of}] ${title}`, !hasScenario);
-      hasScenario = true;
+      const part = Math.floor(((number - 1) / of) * PARTS);
+      note(`[${number}/${of}] ${title}`, part > lastPart);
+      lastPart = Math.max(lastPart, part);
     },
     failure: (text) => print(`${FAILED}${text}`),
     end: () => {

@@ -14,16 +14,21 @@ import { idleShardLine, isIdleShard } from "../../report/shard-report.ts";
 import { annotationsOf } from "./annotations.ts";
 import { hasColor } from "./color.ts";
 import { writeJobSummary } from "./job-summary.ts";
+import { withNotice } from "./notice.ts";
 import { isVerbose } from "./verbose.ts";
 
 interface Printing extends Pick<TerminalOptions, "result" | "isNarrowed" | "stories"> {
   readonly json?: boolean | undefined;
+  /** A line for the place above the verdict. */
+  readonly notice?: string | null;
   /** Where the reports are written. Null: nowhere. */
   readonly directory: string | null;
 }
 
 export function printReport(report: Report, judgement: Judgement | null, printing: Printing): void {
-  process.stdout.write(printing.json ? jsonReport(report) : readable(report, judgement, printing));
+  process.stdout.write(
+    printing.json ? jsonReport(report) : withNotice(readable(report, judgement, printing), printing.notice),
+  );
 }
 
 function readable(report: Report, judgement: Judgement | null, printing: Printing): string {

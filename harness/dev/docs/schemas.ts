@@ -8,6 +8,7 @@ import { clientSchema } from "../../model/client/client.ts";
 import { benchSchema } from "../../report/bench-report.ts";
 import { loadSchema } from "../../report/load-report.ts";
 import { reportSchema } from "../../report/report.ts";
+import { withDurationsInSchema } from "../../target-file/durations.ts";
 import { targetFileSchema } from "../../target-file/target-file-schema.ts";
 
 export interface PublishedSchema {
@@ -29,7 +30,8 @@ export function publishedSchemas(): readonly PublishedSchema[] {
 /** In draft 7, which editors support. `input` describes a file before defaults are filled in. */
 function published(name: string, schema: z.ZodType, io: "input" | "output", title: string): PublishedSchema {
   const { $schema, title: _, ...rest } = z.toJSONSchema(schema, { io, target: "draft-7" });
-  const document = { $schema, title, ...rest };
+  const whole = { $schema, title, ...rest };
+  const document = io === "input" ? withDurationsInSchema(whole) : whole;
   return { path: `harness/${name}.schema.json`, text: `${JSON.stringify(document, null, 2)}\n` };
 }
 

@@ -5,7 +5,9 @@ import { join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import type { ComposeStart } from "../../model/target/target-compose.ts";
+import { fixLine } from "../likely-fix.ts";
 import { ownEnvironment } from "../process/reaper.ts";
+import { unsetFix, warnOfUnset } from "./unset-variables.ts";
 
 export interface Mount {
   readonly type: string;
@@ -113,8 +115,10 @@ function config({ file = [], envFile = [], profiles = [] }: Source, cwd: string,
   const options = { cwd, env: ownEnvironment(), timeout: CONFIG_MS, maxBuffer: CONFIG_BYTES_MAX };
   return new Promise((done, reject) => {
     execFile("docker", ["compose", ...args, "config", ...more], options, (error, stdout, stderr) => {
-      if (error === null) done(stdout);
-      else reject(new Failure("usage", `start.compose: ${problemOf(error, stderr)}`, { cause: error }));
+      if (error !== null)
+        return reject(new Failure("usage", `start.compose: ${problemOf(error, stderr)}`, { cause: error }));
+      warnOfUnset(stderr);
+      done(stdout);
     });
   });
 }
@@ -124,7 +128,7 @@ function problemOf({ code, message }: { readonly code?: unknown; readonly messag
   if (/is not a docker command|unknown command: docker|unknown flag: --(file|format|env-file|profile)/.test(stderr))
     return "found no `docker compose` command: install the Compose plugin of Docker, version 2 or newer";
   const lines = stderr.split("\n").filter((line) => line.trim() !== "" && !/level=warn|^WARN/.test(line));
-  return `docker compose cannot read the file: ${lines.join("; ") || message}`;
+  return `docker compose cannot read the file: ${lines.join("; ") || message}${fixLine(unsetFix(stderr))}`;
 }
 
 /** A compose file with these exact values. Compose would otherwise interpolate them again. */

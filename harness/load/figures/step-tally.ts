@@ -8,7 +8,7 @@ const GROWTH_SHARE_MAX = 0.03;
 const GROWTH_MIN = 2;
 const FIFTHS = 5;
 
-export type MeasuredStep = Omit<LoadStep, "isHeld">;
+export type MeasuredStep = Omit<LoadStep, "isHeld" | "missed">;
 
 export class StepTally extends Tally {
   readonly kind: LoadStep["kind"];

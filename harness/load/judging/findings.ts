@@ -46,6 +46,7 @@ export function together(one: Findings, other: Findings): Findings {
   return {
     operations: one.operations + other.operations,
     duplicated: one.duplicated + other.duplicated,
+    ...((one.isEstimate ?? other.isEstimate) && { isEstimate: true as const }),
     gaps: [...new Set([...one.gaps, ...other.gaps])].slice(0, GAPS_MAX),
     violations: combinedViolations([...one.violations, ...other.violations]),
     violatedAtMs: one.violatedAtMs.concat(other.violatedAtMs),

@@ -1,5 +1,5 @@
 /** The operations that a load sends, each with its share. */
-import { baselineOf, whyNoMismatchOf } from "../../bench/measured-operation.ts";
+import { baselineOf, unknownOperation, whyNoMismatchOf } from "../../bench/measured-operation.ts";
 import { Failure } from "../../core/fail.ts";
 import { changeableFields } from "../../model/target/payload.ts";
 import { contractOf, type Target, type TargetOperation } from "../../model/target/target.ts";
@@ -50,10 +50,7 @@ export function operationMixOf(parts: readonly [Target, ...Target[]], given: Wei
   const names = parts.flatMap(({ file }) => Object.keys(file.operations));
   const weights = given ?? new Map([[names[0] ?? "", 1]]);
   const unknown = [...weights.keys()].find((name) => !names.includes(name));
-  if (unknown !== undefined) {
-    const expected = `an operation of the target file: ${names.join(", ")}`;
-    throw new Failure("usage", `--operation: found ${unknown}, expected ${expected}`);
-  }
+  if (unknown !== undefined) throw unknownOperation(unknown, names);
   const chosen = [...weights].filter(([, weight]) => weight > 0);
   const sum = chosen.reduce((all, [, weight]) => all + weight, 0);
   const target = targetWith(parts, new Set(chosen.map(([name]) => name)));

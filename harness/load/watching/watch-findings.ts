@@ -46,11 +46,13 @@ export function withWatchFindings(ofWindows: Findings, watch: LoadWatch, outcome
     const [worst = same[0]] = same.toSorted((one, other) => rankOf(one) - rankOf(other));
     return { ...worst, count: Math.max(...same.map(({ count }) => count)) };
   });
+  const duplicated = Math.max(...parts.map((one) => one.duplicated));
   const { changes, readMs } = watch.streams.cost;
   const dependencies = all.watched.dependencies.filter((name) => !watch.calls?.isUnjudged(name));
   return {
     ...all,
-    duplicated: Math.max(...parts.map(({ duplicated }) => duplicated)),
+    duplicated,
+    ...(duplicated > ofWindows.duplicated && { isEstimate: true as const }),
     violations: combinedViolations(violations),
     watched: { ...all.watched, dependencies },
     watching: { changes, readMs: Math.round(readMs) },
@@ -143,7 +145,7 @@ class Place {
       const message = `each request ${site === null ? "calls" : "changes"} ${name}, and so does something else, so ${this.#what} could not be counted`;
       return this.#question(["twice", "lost"], message);
     }
-    const numbers = `found ${this.#counted(steps)} without the name of an operation, and the operations explain at most ${countText(steps - surplus)}`;
+    const numbers = `found ${this.#counted(steps)}, but the operations that were sent can make at most ${countText(steps - surplus)}`;
     if (!proves.twice) return this.#question(["twice"], numbers);
     const { retentionMs } = this.#outcome.run.contract;
     if (retentionMs !== "undocumented" && at >= parts.conservation.interruptedAt + retentionMs * 1000) {
@@ -156,7 +158,7 @@ class Place {
     const { index, count: shards } = parts.shard;
     const count = Math.floor((this.#balance.operations + shards - index) / shards);
     if (this.#outcome.isLimited) return { ...NO_FINDINGS, limited: count };
-    const message = `${numbers}. The rest comes from about ${counted(this.#balance.operations, "operation")} with a retry or a failure`;
+    const message = `${numbers}. So retries took effect again, in about ${counted(this.#balance.operations, "operation")}. That count is an estimate, because these ${site === null ? "calls" : "changes"} name no operation`;
     const evidence = {
       message,
       expected: `at most ${this.#counted(steps - surplus)}`,

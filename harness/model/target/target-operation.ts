@@ -34,6 +34,7 @@ export const operation = z.strictObject({
     .strictObject({
       method: z
         .enum(["POST", "PUT", "PATCH", "DELETE", "GET"])
+        .default("POST")
         .describe("The method of the request. `GET` only for a member of `related`"),
       path: path.describe("The path of the request. It may contain ${operation}, like the body"),
       headers: headers.optional().describe("Headers in addition to those of the caller"),

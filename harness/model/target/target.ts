@@ -30,9 +30,10 @@ const limit = z.strictObject({
 
 export const targetSchema = z
   .strictObject({
-    name: text(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, "a name of letters from a to z, digits, dots and dashes").describe(
-      "The target's name in reports",
-    ),
+    name: text(
+      /^[A-Za-z0-9][A-Za-z0-9._-]*$/,
+      "a name of ASCII letters, digits, dots, dashes and underscores",
+    ).describe("The target's name in reports"),
     versions: z
       .record(z.string().min(1), z.string().min(1))
       .optional()
@@ -172,6 +173,8 @@ export interface Target {
   readonly onlyMembers?: readonly string[];
   /** The rows of `data`. `file` has the values of the first. */
   readonly rows?: Rows;
+  /** Where `effects`, `totals`, and `records` stand, such as `target.yaml:27`. Left out without a file. */
+  readonly places?: Readonly<Record<string, string>>;
 }
 
 export function contractOf({ file, contract, deliveryContract }: Target, endpoint: string): Contract {

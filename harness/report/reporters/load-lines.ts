@@ -22,7 +22,12 @@ export function stepTable({ steps, held, load, total, violations }: LoadReport):
   };
   const heldText = (step: LoadStep): string => {
     if (load.mode === "connections" || step.kind === "faults") return "";
-    return step.isHeld ? "held" : step.keepsUp ? "beyond a limit" : "did not keep up";
+    if (step.isHeld) return "held";
+    return step.keepsUp && step.missed !== undefined
+      ? `missed ${step.missed}`
+      : step.keepsUp
+        ? "not held"
+        : "did not keep up";
   };
   return [
     ["", ...FIGURES_HEAD, ""],
@@ -70,7 +75,7 @@ export function disruptionText({ label, atMs, recovery, recoveryMs }: Disruption
   const after = {
     recovered: `recovered after ${((recoveryMs ?? 0) / 1000).toFixed(1)} s`,
     "not-recovered": "did not recover",
-    unknown: "recovery not measured",
+    unknown: "recovery unknown, because the service was slow or failing before it, or the load ended first",
   };
   return `at ${Math.round(atMs / 1000)} s, ${label}: ${after[recovery]}`;
 }

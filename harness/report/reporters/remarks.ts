@@ -27,7 +27,7 @@ export interface Remark {
 }
 
 const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
-  // A pass has 25 lines. Return one remark for the whole run, not one for each scenario.
+  // A pass has 22 lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
   repeatRemarks,
   loadRemarks,

@@ -21,7 +21,7 @@ import {
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
-/** Together with its progress lines, a pass then has at most 25 lines in a log. Only open questions and unwatched stores can make it longer. */
+/** A pass then fits on one screen. Only open questions and unwatched stores can make it longer. */
 const LINES_MAX = 22;
 /** Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;

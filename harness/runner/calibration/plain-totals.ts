@@ -5,6 +5,7 @@ import { type Attempt, requestWithoutNames } from "../../model/target/operation.
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { Stage } from "../stage.ts";
 import { readUntil } from "./plain-request.ts";
+import { unreadableText } from "./unreadable.ts";
 
 /**
  * By operation of the target. `attempts`: plain requests that were sent once and acknowledged. Throws a `not-ready`
@@ -14,13 +15,12 @@ export async function plainTotals(
   stage: Stage,
   attempts: readonly Attempt[],
 ): Promise<Readonly<Record<string, PlainTotals>>> {
-  const { name, totals } = stage.target.file;
+  const { totals } = stage.target.file;
   if (totals === undefined) return {};
   // A total may be written a moment after the response.
   await readUntil(stage, (one) => attempts.some((attempt) => columnsOf(one, attempt) !== null), EFFECT_WITHIN_MS);
   const groundTruth = await stage.groundTruth.readWhenQuiet(EFFECT_WITHIN_MS);
-  if (groundTruth.failure !== null)
-    throw new Failure("not-ready", `${name}: the ground truth cannot be read: ${groundTruth.failure}`);
+  if (groundTruth.failure !== null) throw new Failure("not-ready", unreadableText(stage.target, groundTruth.failure));
   const found = new Map<string, PlainTotals>();
   for (const attempt of attempts) {
     const columns = columnsOf(groundTruth, attempt);

@@ -22,6 +22,7 @@ import { isSuccess, readUntil, type Sent, sendPlain } from "./plain-request.ts";
 import { plainTotals } from "./plain-totals.ts";
 import { refusedCallAdvice } from "./refused-calls.ts";
 import { learnSecret } from "./signing-secret.ts";
+import { unreadableText } from "./unreadable.ts";
 import { webhookHint } from "./webhook-notes.ts";
 
 const SCENARIO = "plain-request";
@@ -276,7 +277,7 @@ async function checkEffect(stage: Stage, endpoint: string, reference: string): P
     "not-ready",
     last.failure === null
       ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the ground truth shows no effect whose \`operation\` is its marker ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges${webhookHint(stage.target.file)}`
-      : `${name}: the ground truth cannot be read: ${last.failure}`,
+      : unreadableText(stage.target, last.failure),
   );
 }
 
@@ -308,6 +309,6 @@ async function checkRecord(stage: Stage, endpoint: string, key: string | null): 
     "not-ready",
     last.failure === null
       ? `${name}: ${endpoint} was acknowledged, and within ${RECORD_WITHIN_MS} ms ${found}`
-      : `${name}: the ground truth cannot be read: ${last.failure}`,
+      : unreadableText(stage.target, last.failure),
   );
 }

@@ -1,0 +1,17 @@
+/** What every command does around its own work. */
+import type { Command } from "commander";
+import { rememberReportFolder } from "../api/last-page.ts";
+import { noticeOwnTarget } from "./output/notice.ts";
+
+/** Without a target, these test the reference service. */
+const WITH_DEFAULT_TARGET = ["run", "explore", "fuzz", "load", "bench"] as const;
+
+export function beforeCommand(command: Command): void {
+  const name = WITH_DEFAULT_TARGET.find((one) => one === command.name());
+  if (name !== undefined && command.args.length === 0 && command.opts()["url"] === undefined) noticeOwnTarget(name);
+}
+
+export async function afterCommand(command: Command): Promise<void> {
+  const { reportDir, dryRun } = command.opts<{ reportDir?: string; dryRun?: boolean }>();
+  if (reportDir !== undefined && !dryRun) await rememberReportFolder(reportDir);
+}

@@ -1,0 +1,21 @@
+/** Variables that a compose file uses and that have no value. Compose refuses a required one, and empties the others. */
+import { warn } from "../../core/warning.ts";
+
+const UNSET = /required variable \\?"?(\w+)\\?"? is missing|The \\?"(\w+)\\?" variable is not set/g;
+
+/** A run reads the file several times. */
+const told = new Set<string>();
+
+/** `stderr` is that of `docker compose config`. Null: it names no such variable. */
+export function unsetFix(stderr: string): string | null {
+  const names = [...new Set([...stderr.matchAll(UNSET)].map(([, required, other]) => required ?? other))];
+  if (names.length === 0) return null;
+  return `the compose file uses ${names.join(", ")} without a value. Export ${names.length === 1 ? "it" : "them"}, or name a file with test values in start.compose.envFile`;
+}
+
+export function warnOfUnset(stderr: string): void {
+  const fix = unsetFix(stderr);
+  if (fix === null || told.has(fix)) return;
+  told.add(fix);
+  warn(`warning: ${fix}`);
+}

@@ -1,0 +1,129 @@
+/** Reads the log of a command that failed to start, and names the likely fix. Each pattern is a real error message. */
+import { readFile } from "node:fs/promises";
+import { isPortTaken } from "./port.ts";
+
+const PARTS = "${postgres.user}:${postgres.password}@${postgres.host}:${postgres.port}/${postgres.database}";
+const ADDRESS = "${postgres.host}:${postgres.port}/${postgres.database}";
+const MYSQL_PARTS = PARTS.replaceAll("postgres", "mysql");
+
+/** Longer than any stack trace. */
+const LOG_CHARACTERS_MAX = 65_536;
+
+type Rule = readonly [pattern: RegExp, fix: (name: string) => string];
+
+/** The first rule that matches wins. `name` is the first group of the pattern that matched. */
+const RULES: readonly Rule[] = [
+  [
+    /Can't load plugin: sqlalchemy\.dialects:postgres\b/,
+    () =>
+      `SQLAlchemy refuses the scheme postgres://. Write "postgresql+psycopg://${PARTS}", with the name of your driver`,
+  ],
+  [
+    /The asyncio extension requires an async driver/,
+    () => `name the async driver in the URL: "postgresql+asyncpg://${PARTS}"`,
+  ],
+  [
+    /sqlalchemy[\s\S]*No module named 'psycopg2'/,
+    () => `the URL's scheme chooses the driver psycopg2. Install it, or name yours: "postgresql+psycopg://${PARTS}"`,
+  ],
+  [
+    /sqlalchemy[\s\S]*No module named 'MySQLdb'/,
+    () => `the URL's scheme chooses the driver MySQLdb. Install it, or name yours: "mysql+pymysql://${MYSQL_PARTS}"`,
+  ],
+  [
+    /URL must start with .?jdbc|claims to not accept jdbcUrl|No suitable driver found for (?!jdbc)/,
+    () =>
+      `JDBC needs its own form of the URL: "jdbc:postgresql://${ADDRESS}", with \${postgres.user} and \${postgres.password} in separate variables`,
+  ],
+  [
+    /Format of the initialization string does not conform|Couldn't set postgres(?:ql)?:/,
+    () =>
+      'Npgsql takes no URL. Write "Host=${postgres.host};Port=${postgres.port};Database=${postgres.database};Username=${postgres.user};Password=${postgres.password}"',
+  ],
+  [
+    /default addr for network .* unknown/,
+    () =>
+      'the MySQL driver of Go takes no URL. Write "${mysql.user}:${mysql.password}@tcp(${mysql.host}:${mysql.port})/${mysql.database}"',
+  ],
+  [
+    /SSL is not enabled on the server|server does not support SSL/,
+    () => `the test database has no TLS. Switch it off in the service, or write "postgres://${PARTS}?sslmode=disable"`,
+  ],
+  [
+    /extension \\?"([\w-]+)\\?" is not available|could not open extension control file \S*\/([\w-]+)\.control/,
+    (name) =>
+      `this PostgreSQL lacks the extension ${name}. Give --database the URL of a server that has it, or use --database container with an image in IDEMPROOF_POSTGRES_IMAGE`,
+  ],
+  [
+    /pg_(?:type_typname_nsp|class_relname_nsp|namespace_nspname)_index|relation "[^"]+" already exists/,
+    () =>
+      "replicas that create tables at the same moment disturb each other. Put the statements into start.migrate, which runs once before them",
+  ],
+  [
+    /relation \\?"([\w.]+)\\?" does not exist|Table '([\w.]+)' doesn't exist|no such table: ([\w.]+)/,
+    (name) => `the database of a run is empty, and lacks the table ${name}. Create the schema in start.migrate`,
+  ],
+  [
+    /ECONNREFUSED \S+:5432\b|(?:port |:)5432\b.{0,40}(?:onnection refused|refused)|Can't reach database server at \S+5432\b/,
+    () =>
+      'the service connects to its usual database. Give it that of the run in start.env, such as DATABASE_URL: "${postgres}"',
+  ],
+  [
+    /ECONNREFUSED \S+:6379\b|:6379\b.{0,40}onnection refused/,
+    () =>
+      'the service connects to its usual Redis. Give it that of the run in start.env, such as REDIS_URL: "${redis}"',
+  ],
+  [
+    /KeyError: '([A-Z][A-Z\d_]+)'|[Ee]nvironment variable not found: (\w+)|Could not resolve placeholder '([A-Z][A-Z\d_]+)'|Set the (\w+) environment variable/,
+    (name) => `the service needs the variable ${name}. Add it to start.env`,
+  ],
+  [
+    /sh: (?:(?:line )?\d+: )?(?:exec: )?([\w./-]+): (?:command )?not found/,
+    (name) => `the shell does not find ${name}. Install it, or write its path from the folder of the target file`,
+  ],
+  [
+    /Cannot find (?:module|package) '([@\w][\w@./-]*)'|ModuleNotFoundError: No module named '([\w.]+)'/,
+    (name) => `${name} is not installed for this command. Install the dependencies first, or in start.install`,
+  ],
+];
+
+const LISTENING =
+  /\b(listening|running (on|at)|started (on|at|server)|serving (http )?(on|at)|development server at)\b/i;
+const OTHER_SERVER = /debug|metric|prometheus|grpc|postgres|mysql|redis|amqp/i;
+const PORT = /(?:\bports?\W{1,5}|(?:[a-z\]*]|\.\d{1,3}|::| ):|'[\d.]+', )(\d{2,5})\b(?![:.]\d)/gi;
+
+/** `ports`: those that the command was given. Left out if it need not listen. Null: nothing in the log is known. */
+export function likelyFix(log: string, ports?: readonly string[]): string | null {
+  const port = ports && otherPortIn(log.split("\n").filter(isPortTaken), ports);
+  if (port) return portFix(`tried to listen on the fixed port ${port}`);
+  for (const [pattern, fix] of RULES) {
+    const match = pattern.exec(log);
+    if (match !== null) return fix(match.slice(1).find(Boolean) ?? "");
+  }
+  if (ports === undefined || ports.some((one) => log.includes(one))) return null;
+  const announced = otherPortIn(
+    log.split("\n").filter((line) => LISTENING.test(line) && !OTHER_SERVER.test(line)),
+    ports,
+  );
+  if (announced) return portFix(`listens on the fixed port ${announced}`);
+  // Some servers do not say which port was taken.
+  return isPortTaken(log) ? portFix("seems to listen on a fixed port") : null;
+}
+
+function otherPortIn(lines: readonly string[], ports: readonly string[]): string | undefined {
+  const named = lines.flatMap((line) => [...line.matchAll(PORT)].map(([, port = ""]) => port));
+  return named.findLast((port) => !ports.includes(port));
+}
+
+function portFix(found: string): string {
+  return `the service ${found}. Each replica must listen on its own \${port}: pass that in the flag or the variable that the service reads`;
+}
+
+export async function endOfLog(path: string): Promise<string> {
+  return (await readFile(path, "utf8").catch(() => "")).slice(-LOG_CHARACTERS_MAX);
+}
+
+/** The last line of an error message, or "". */
+export function fixLine(fix: string | null): string {
+  return fix === null ? "" : `\nlikely fix: ${fix}`;
+}
