@@ -2,12 +2,14 @@
 import { join } from "node:path";
 import { checkHosts } from "../../api/hosts.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { bodiesOf } from "../../detect/openapi/bodies.ts";
 import { type ApiDocument, mapOf, readDocument } from "../../detect/openapi/document.ts";
 import { writesOf } from "../../detect/openapi/operations.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { documentOf, routesIn } from "../../detect/project/routes.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
+import type { Written } from "../../detect/sample.ts";
 import { type SignedUp, signedUp } from "../../detect/sign-up.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import { valueIn } from "../../target-file/file-value.ts";
@@ -44,9 +46,18 @@ export async function discovered(given: Given, files: ProjectFiles, options: Ini
   return firstLook(target, environment, async ({ urls }, signal) => {
     const served = urls[0] && (await servedDocument(urls[0], documentPaths(files), {}, signal));
     const found = served ? { ...served, title: `GET ${served.path}`, isGuessed: false } : await inFolder(files);
+    if (!found.isGuessed) addBodies(found.root, documentOf(files, routesIn(files)));
     const users = maySignUp ? await signedUp(trafficTo(urls, signal), writesOf(found.root)) : null;
     return { ...found, users };
   });
+}
+
+/** A generated document often has no fields, because the code lacks the annotations. */
+function addBodies(root: Written, guessed: Written): void {
+  for (const write of writesOf(root)) {
+    const requestBody = valueIn(guessed, ["paths", write.ownPath, write.method.toLowerCase(), "requestBody"]);
+    if (requestBody !== undefined && bodiesOf(write)[0] === "{}") Object.assign(write.operation, { requestBody });
+  }
 }
 
 /** Where the code of NestJS, FastAPI, or Django puts its document. */

@@ -49,7 +49,10 @@ export async function serviceOf(
   const commands = [options.start, options.migrate, options.prepare, ...textsIn(steps)].join("\n");
   const isComposed = own?.["compose"] !== undefined;
   const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
-  return { ...guard, project, databaseUrl: project.stack?.urlOf?.("postgres"), workers: [], notes: [] };
+  // The commands of a draft may be those that init proposed, and refused to run.
+  const stack = !isComposed && /^# FIX: .* names a database of yours/m.test(partial?.text ?? "") ? project.stack : null;
+  const problem = guard.problem ?? (stack === null ? undefined : startOf(project, stack, envFiles).problem);
+  return { ...guard, problem, project, databaseUrl: project.stack?.urlOf?.("postgres"), workers: [], notes: [] };
 }
 
 const NOTHING = { variables: [], usesStripe: false, problem: undefined };
@@ -78,7 +81,6 @@ async function found(options: InitOptions, output: string): Promise<Service | nu
   if (!project?.stack) return null;
   const { stack } = project;
   const start = startOf(project, stack, options.envFile ?? []);
-  const extension = options.database === undefined ? missingExtension(project) : undefined;
   const directory = relative(dirname(resolve(output)), resolve(folder));
   const rivals = others.map(({ files }) => files.directory).filter((one) => one !== ".");
   return {
@@ -92,11 +94,14 @@ async function found(options: InitOptions, output: string): Promise<Service | nu
       ...(obstacle === null ? [] : [`${compose} is not used: ${obstacle}`]),
       ...(rivals.length === 0 ? [] : [`other services, each for an init in its folder: ${rivals.join(", ")}`]),
     ],
-    problem:
-      start.problem ??
-      (extension &&
-        `the project needs the extension ${extension}, which Idemproof's PostgreSQL lacks: add --database postgres://user@host with a server that has it`),
+    problem: start.problem ?? lackingExtension(project, options),
   };
+}
+
+function lackingExtension(project: Project, { database }: InitOptions): string | undefined {
+  const extension = database === undefined ? missingExtension(project) : undefined;
+  const fix = "add --database postgres://user@host with a server that has it";
+  return extension && `the project needs the extension ${extension}, which Idemproof's PostgreSQL lacks: ${fix}`;
 }
 
 /** The stack has stores of its own and reaches no other machine, so only Stripe and mail need other values. */

@@ -9,6 +9,7 @@ import type { Given, Proposal } from "../../detect/proposal/proposal.ts";
 import { type Candidates, triedProposal } from "../../detect/proposal/propose.ts";
 import { READY_REQUESTS_MAX, readyRequest } from "../../detect/proposal/ready.ts";
 import { SHARE_NOTHING, SHARING_REQUESTS_MAX, shareNothing } from "../../detect/proposal/replicas.ts";
+import { WEBHOOK_ROUTES_MAX, withStripeWebhook } from "../../detect/proposal/stripe-webhook.ts";
 import { requestsAtMost } from "../../detect/proposal/try-operation.ts";
 import type { Written } from "../../detect/sample.ts";
 import { trafficTo } from "../../detect/traffic.ts";
@@ -36,6 +37,8 @@ export interface Trial {
   readonly options: InitOptions;
   /** Paths that may show when the service is ready. */
   readonly readyPaths: readonly string[];
+  /** Paths that may receive the events of Stripe. */
+  readonly webhookPaths: readonly string[];
   /** `init` added `DATABASE_URL` on its own. */
   readonly isPostgresAssumed: boolean;
   /** An earlier start has run `start.install`. */
@@ -50,7 +53,9 @@ export async function askPermission({ given, candidates, options }: Trial, dialo
   const callers = Object.values(file.callers);
   const most = candidates.reduce(
     (sum, one) => sum + requestsAtMost(one, callers.length, RUN_REQUESTS * callers.length),
-    ALL_REPEATS_MAX + RUN_REQUESTS_SPARE + (isStarted ? READY_REQUESTS_MAX + SHARING_REQUESTS_MAX : 0),
+    ALL_REPEATS_MAX +
+      RUN_REQUESTS_SPARE +
+      (isStarted ? READY_REQUESTS_MAX + SHARING_REQUESTS_MAX + WEBHOOK_ROUTES_MAX : 0),
   );
   await checkedHosts(file, options, most, dialog);
   return most;
@@ -119,7 +124,7 @@ function tryOnce(trial: Trial): Promise<Findings> {
       (name) => (given.own?.[name] ?? given.place[name]) !== undefined,
     );
     return {
-      given: withStart(known, changes),
+      given: await withStripeWebhook(withStart(known, changes), trial.webhookPaths, traffic),
       proposal: isEmpty ? { ...proposal, ...unseen } : proposal,
       seesEffects: isNamed || hasSeveral || running.processor !== null || (!isEmpty && !proposal.effects?.isOff),
       requests: traffic.sent,

@@ -1,12 +1,12 @@
 /** `init` with saved webhook payloads: writes `deliveries`, and sends them to the service. */
 import { Failure } from "../../core/fail.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
-import { routesIn } from "../../detect/project/routes.ts";
+import { webhookPaths } from "../../detect/project/routes.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
+import { webhookSecretOf } from "../../detect/proposal/stripe-webhook.ts";
 import { below, comment, entries } from "../../detect/proposal/yaml-lines.ts";
-import { ranked, type Written } from "../../detect/sample.ts";
+import type { Written } from "../../detect/sample.ts";
 import { type Payload, payloadIn } from "../../detect/webhook-payload.ts";
-import { mapIn } from "../../target-file/file-value.ts";
 import type { Dialog } from "./init-dialog.ts";
 
 export function payloadAt(path: string): Payload {
@@ -23,10 +23,7 @@ export async function webhookPath(
   dialog: Dialog,
 ): Promise<string> {
   if (named !== undefined) return named;
-  const paths = routesIn(files).flatMap(({ path }) =>
-    /hook|event|stripe|notif/i.test(path) && !path.includes("{") ? path : [],
-  );
-  const [likeliest = ""] = ranked(paths, (path) => -Number(path.includes(first?.scheme ?? "hook")));
+  const [likeliest = ""] = webhookPaths(files, first?.scheme ?? "hook");
   const path = await dialog.text("Path of the webhook?", likeliest);
   if (path.startsWith("/")) return path;
   throw new Failure("usage", "found no route for the webhook in the code, expected --request 'POST /webhooks/stripe'");
@@ -53,11 +50,8 @@ export function deliveryLines(
 }
 
 /** Null: the service was not seen to check a signature. */
-function signOf(scheme: Payload["scheme"], { place }: Given, files: ProjectFiles): Written | null {
-  const variables = Object.entries(mapIn(place, ["start", "env"])).filter(([, value]) =>
-    String(value).startsWith("whsec_"),
-  );
-  const [[, secret] = []] = ranked(variables, ([name]) => -Number(/STRIPE/.test(name) === (scheme === "stripe")));
+function signOf(scheme: Payload["scheme"], given: Given, files: ProjectFiles): Written | null {
+  const secret = webhookSecretOf(given, scheme === "stripe");
   const found =
     scheme ??
     (files.find(/x.hub.signature/i)
@@ -70,7 +64,7 @@ function signOf(scheme: Payload["scheme"], { place }: Given, files: ProjectFiles
   return {
     scheme: found,
     secret:
-      "start" in place && !files.find(/signature|construct_?event/i)
+      "start" in given.place && !files.find(/signature|construct_?event/i)
         ? "whsec_unchecked"
         : "${env:IDEMPROOF_WEBHOOK_SECRET}",
   };

@@ -5,6 +5,7 @@ import { Command } from "commander";
 import { Failure } from "../../core/fail.ts";
 import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
+import { webhookPaths } from "../../detect/project/routes.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn } from "../../target-file/file-value.ts";
@@ -107,7 +108,12 @@ async function init(words: Arguments, service: Service | null, session: Session)
     : await foundSource(given, files, words, options, dialog).catch(async (error: unknown) => {
         throw error instanceof Failure ? await output.failure(error, given, drafted) : error;
       });
-  const source = { ...found, notes: [...notes, ...found.notes] };
+  const hooks = isAsked && !("dependencies" in given.place) ? [] : webhookPaths(files, "stripe");
+  const offer = hooks
+    .filter((path) => !isAsked && /hook/.test(path))
+    .slice(0, 1)
+    .map((path) => `to test POST ${path} with a saved payload, give it to init with --webhook`);
+  const source = { ...found, notes: [...notes, ...found.notes, ...offer] };
   const known = withCaller(given, source, files);
   const [first, ...others] = source.candidates;
   if (source.problem !== undefined || first === undefined)
@@ -121,6 +127,7 @@ async function init(words: Arguments, service: Service | null, session: Session)
     candidates: [first, ...others] as const,
     options,
     readyPaths,
+    webhookPaths: hooks,
     isPostgresAssumed,
     isInstalled: !isAsked,
   };

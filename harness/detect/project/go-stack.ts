@@ -18,7 +18,8 @@ export function goStack(files: ProjectFiles): Stack | null {
   );
   if (libraries === "" || server === undefined) return null;
   const [worker, migrator] = [WORKER, MIGRATOR].map((pattern) => programs.find((one) => pattern.test(one)));
-  const fixed = files.find(/(ListenAndServe|\.Run|\.Start|\.Listen)\("[\w.]*:\d+"/);
+  const readsPort = files.find(/"\w*(PORT|ADDR)\w*"/) !== undefined;
+  const fixed = readsPort ? undefined : files.find(/(ListenAndServe|\.Run|\.Start|\.Listen)\("[\w.]*:\d+"/);
   return {
     title: "Go",
     install: chained(`go build -o .idemproof/server ${server}`, worker && `go build -o .idemproof/worker ${worker}`),

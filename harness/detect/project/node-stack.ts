@@ -34,8 +34,11 @@ export function nodeStack(files: ProjectFiles): Stack | null {
   if (!isServer || (script ?? entry) === undefined) return null;
   const stepsOf = (name?: string): readonly string[] => (name ? scriptSteps(files, scripts, packages, name) : []);
   const steps = script === undefined ? [`node ${entry}`] : stepsOf(script);
-  const command = onFreePort(steps.at(-1) ?? "");
-  const needsBuild = /\b(dist|build|out|lib)\//.test(command) || /\bnext start/.test(command);
+  // Node.js ends if the file of this option is missing.
+  const command = onFreePort(steps.at(-1) ?? "").replace(/ --env-file[= ](\S+)/, (all, path) =>
+    files.has(path) ? all : "",
+  );
+  const needsBuild = /\b(dist|build|out\/|lib\/|next start)|^node \.$/.test(command);
   const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];
   const prisma = files.sources.filter(({ path }) => path.endsWith(".prisma"));
   const migration =

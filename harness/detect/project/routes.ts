@@ -1,5 +1,6 @@
 /** Finds the POST routes in the code of a service without an OpenAPI document, and writes them as such a document. */
-import type { Written } from "../sample.ts";
+import { isKeyField } from "../key-place.ts";
+import { ranked, type Written } from "../sample.ts";
 import { bodyIn } from "./body-fields.ts";
 import type { ProjectFiles, SourceFile } from "./project-files.ts";
 
@@ -49,6 +50,14 @@ export function routesIn(files: ProjectFiles): readonly Route[] {
   );
 }
 
+/** The paths that may receive webhooks, those that name the sender first. */
+export function webhookPaths(files: ProjectFiles, sender: string): readonly string[] {
+  const paths = routesIn(files).flatMap(({ path }) =>
+    /hook|event|notif/i.test(path) && !path.includes("{") ? path : [],
+  );
+  return ranked(paths, (path) => -2 * Number(path.includes(sender)) - Number(/hook/i.test(path)));
+}
+
 /** The views that take a POST. */
 function djangoRoutes(files: ProjectFiles, { text }: SourceFile, mount: string): readonly Route[] {
   return [...text.matchAll(OF_DJANGO)].flatMap(([whole, path = "", view]) => {
@@ -82,7 +91,9 @@ function mountOf(files: ProjectFiles, { path, text }: SourceFile): string {
 
 export function documentOf(files: ProjectFiles, routes: readonly Route[]): Written {
   const paths = routes.map((route) => {
-    const content = { "application/json": { example: bodyIn(files, route) } };
+    const example = bodyIn(files, route);
+    const key = Object.keys(example).find(isKeyField);
+    const content = { "application/json": { example, ...(key && { schema: { properties: { [key]: {} } } }) } };
     return [route.path, { post: { requestBody: { content } } }];
   });
   return { openapi: "3.0.3", paths: Object.fromEntries(paths) };

@@ -4,7 +4,7 @@ import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
 export type Drivers = Pick<Stack, "libraries" | "urlOf">;
 
 const SQL_NAME =
-  /(^|_)(DB|DATABASE|DATASOURCE|SQL|SQLALCHEMY|TYPEORM|JDBC|POSTGRES(QL)?|PG|MYSQL|MARIADB|SQLITE)(_|$)|^PG|^DSN$/;
+  /(^|_)(DB|DATABASE|DATASOURCE|SQL|SQLALCHEMY|TYPEORM|JDBC|POSTGRES(QL)?|PG|MYSQL|MARIADB|SQLITE)(_|$)|^PG|^DB[A-Z]+$|^DSN$/;
 const PARTS = {
   host: /(HOST(NAME)?|SERVER)$/,
   port: /PORT$/,

@@ -22,7 +22,8 @@ export const WEBHOOK_SECRET = "whsec_aWRlbXByb29mLXRlc3Qtc2VjcmV0";
 export const NO_HOST = "unset.invalid";
 
 const OF_THE_MACHINE = /^(NODE_|NPM_|PYTHON|CI$|HOME$|PATH$|USER$|PWD$|TZ$|DJANGO_SETTINGS)|_PROXY$/;
-const OF_OTHERS = /^(VITE|NEXT_PUBLIC|REACT_APP|PGADMIN|TEST|COMPOSE)_|_TEST(_|$)|SHADOW/;
+const OF_OTHERS = /^(VITE|NEXT_PUBLIC|REACT_APP|PGADMIN|COMPOSE)_|SHADOW/;
+const OF_TESTS = /(^|_)TEST(_|$)/;
 const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND)_)*";
 const TELEMETRY = /SENTRY|OTEL|DATADOG|^DD_|NEW_?RELIC|POSTHOG|HONEYCOMB|BUGSNAG|ROLLBAR/;
 /** Addresses that the service puts into responses, and does not call. */
@@ -32,7 +33,8 @@ const SECRET_NAME = /SECRET|PASSW|TOKENS?$|(^|_|API)KEYS?(_ID|_BASE)?$|PRIVATE|C
 const SETTING = /(TTL|EXPIR\w*|ALGORITHM|HEADER|PREFIX|LENGTH|ROUNDS|_MS|SECONDS|MINUTES|DAYS|ENABLED)$/;
 const SECRET_VALUE =
   /-----BEGIN|(?=[\w+/=-]*\d)(?=[\w+/=-]*[a-z])[\w+/=-]{24,}|^(sk|rk|key|SG|re|xox\w|gh\w)[-_.]\w{6}/i;
-const ADDRESS = /:\/\/|\b(host|server|data source)=|^(localhost|[\w-]+(\.[\w-]+)+):\d+|^\d+(\.\d+){3}$/i;
+const ADDRESS =
+  /:\/\/|\b(host|server|data source)=|^(localhost|[\w-]+(\.[\w-]+)+):\d+|^\d+(\.\d+){3}$|^([\w-]+\.){2,}(com|net|org|io|cloud|tech|internal)$/i;
 
 interface Known {
   readonly name: string;
@@ -63,7 +65,8 @@ export function variablesFor(
   return all.flatMap((known) => {
     const { name, value, assigned, isInherited } = known;
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
-    const upper = { ...known, name: name.toUpperCase() };
+    if (OF_TESTS.test(name) && !isInherited) return [];
+    const upper = { ...known, name: name.toUpperCase().replaceAll(/\W/g, "_") };
     const port = portValue(upper);
     if (port !== undefined) return { name, value: port };
     const store = storeValue(upper.name, value, usual, drivers);
@@ -114,7 +117,8 @@ function smtpValue({ name, value }: Known): string | undefined {
 }
 
 function otherValue({ name, value, isInherited }: Known): string | undefined {
-  const isAddress = ADDRESS.test(value) || /_(URL|URI|ENDPOINT|DSN|HOST|API_BASE|BROKERS|SERVERS)$/.test(name);
+  const isAddress =
+    ADDRESS.test(value) || /(_URL|_URI|_ENDPOINT|_DSN|.HOST(NAME)?|_API_BASE|_BROKERS|_SERVERS)$/.test(name);
   const isSetting = SETTING.test(name) || (/^(\d{1,7}|true|false)$/i.test(value) && !/PASSW|SECRET$/.test(name));
   const isSecret = (SECRET_NAME.test(name) && !isSetting) || SECRET_VALUE.test(value);
   if (TELEMETRY.test(name)) return isInherited && (isAddress || isSecret) ? "" : undefined;

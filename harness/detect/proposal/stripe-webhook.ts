@@ -1,0 +1,28 @@
+/** Lets the stand-in for Stripe send its events, if the service has a secret and a route for them. */
+import { mapIn } from "../../target-file/file-value.ts";
+import { ranked } from "../sample.ts";
+import { sendCounted, type Traffic } from "../traffic.ts";
+import type { Given } from "./proposal.ts";
+
+export const WEBHOOK_ROUTES_MAX = 3;
+
+/** The value of the variable that holds it. */
+export function webhookSecretOf({ place }: Given, isOfStripe: boolean): unknown {
+  const secrets = Object.entries(mapIn(place, ["start", "env"])).filter(([, one]) => String(one).startsWith("whsec_"));
+  return ranked(secrets, ([name]) => -Number(/STRIPE/.test(name) === isOfStripe))[0]?.[1];
+}
+
+/** `paths`: those in the code, the likeliest first. The right one refuses an event without a signature. */
+export async function withStripeWebhook(given: Given, paths: readonly string[], traffic: Traffic): Promise<Given> {
+  const dependencies = mapIn(given.place, ["dependencies"]);
+  const [stripe, secret] = [mapIn(dependencies, ["stripe"]), webhookSecretOf(given, true)];
+  if (stripe["preset"] !== "stripe" || "webhook" in stripe || secret === undefined) return given;
+  for (const path of paths.slice(0, WEBHOOK_ROUTES_MAX)) {
+    const headers = { "content-type": "application/json" };
+    const outcome = await sendCounted(traffic, { method: "POST", path, headers, body: "{}" });
+    if (outcome.kind !== "responded" || outcome.status < 400 || [404, 405].includes(outcome.status)) continue;
+    const webhook = { route: `POST ${path}`, secret };
+    return { ...given, place: { ...given.place, dependencies: { ...dependencies, stripe: { ...stripe, webhook } } } };
+  }
+  return given;
+}
