@@ -77,10 +77,10 @@ function djangoOf(files: ProjectFiles, libraries: string): Server | null {
   if (manage === undefined && !hasGunicorn) return null;
   const command = hasGunicorn
     ? `gunicorn ${moduleOf(wsgi)}:${wsgi.match[1]} --bind 127.0.0.1:\${port} --threads 20`
-    : `python ${manage} runserver --noreload 127.0.0.1:\${port}`;
+    : `python3 ${manage} runserver --noreload 127.0.0.1:\${port}`;
   if (manage === undefined) return { title: "Django", command };
   const [, settings] = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(files.text(manage)) ?? [];
-  const server = { title: "Django", command, migrate: `python ${manage} migrate` };
+  const server = { title: "Django", command, migrate: `python3 ${manage} migrate` };
   if (settings === undefined) return server;
   return {
     ...server,
