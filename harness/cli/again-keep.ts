@@ -27,6 +27,8 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
     play: async (stages, ...rest) => {
       [stage] = stages;
       if (session.isPlayed) await runAll(stages, ...rest);
+      // A run would take the scenario up again and retry its open keys. These retries are left to the user.
+      stage.state.played.clear();
     },
     whileUp: async () => {
       progress.end();

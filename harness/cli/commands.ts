@@ -65,7 +65,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "again",
     group: "Work on a failure",
     usage: "[options] [target]",
-    description: "replay all failures that are not fixed yet",
+    description: "replay all failures that are not fixed yet, or keep one running to debug it",
     load: async () => withVerbose((await import("./again.ts")).againCommand()),
   },
   {

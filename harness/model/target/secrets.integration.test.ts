@@ -92,10 +92,12 @@ test("no file and no output of a run contains a caller's secret, even if the tar
     "--only",
     "retry-after-answer,duplicates-at-once,same-key-other-caller",
   ];
-  const { code, stdout, stderr } = await idemproof(["run", place, "--report-dir", reports, ...args]);
+  const { code, stdout, stderr } = await idemproof(["run", place, "--report-dir", reports, ...args], {
+    env: { IDEMPROOF_NO_MINIMISE: "" },
+  });
   // The target executes every duplicate, so the report has much to show.
   expect(code).toBe(1);
-  expect(stdout).toContain("curl");
+  expect(stdout).toMatch(/replica \d logged.*order of \[redacted\]/s);
   const names = await readdir(reports, { recursive: true, withFileTypes: true });
   const files = names.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   expect(files.length).toBeGreaterThan(5);

@@ -37,10 +37,18 @@ function callStepsOf(history: History, requests: readonly Recorded[]): readonly 
   });
 }
 
-/** The scheduler knows the request of each statement. It records no transactions. */
+/**
+ * The scheduler knows the request of each statement. It records no transactions, so a write counts as committed only
+ * if its request commits later and nothing of it fails.
+ */
 function interleavedDeedsOf(history: History, requests: readonly Recorded[]): readonly Deed[] {
   const order = orderOf(history, { attempts: requests.map(({ attempt }) => attempt.id), key: null });
-  return (order?.steps ?? []).map(({ attemptId, at, replica, text, result, hasWaited }, index) => {
+  const steps = order?.steps ?? [];
+  return steps.map(({ attemptId, at, replica, text, result, hasWaited }, index) => {
+    const later = steps.slice(index).filter((one) => one.attemptId === attemptId);
+    const isCommitted =
+      later.some((one) => one.text === "commit") &&
+      !later.some((one) => /^(error|rollback|the connection)/i.test(one.result));
     const [, written] = /\b(?:insert into|update|delete from) ([\w.]+)/.exec(text) ?? [];
     const step: TracedStatement = {
       ...{ type: "statement", at, endedAt: at, replica, names: [], connection: 0, transaction: index, text, result },
@@ -50,6 +58,11 @@ function interleavedDeedsOf(history: History, requests: readonly Recorded[]): re
       ...(result.startsWith("error") && { hasFailed: true }),
       ...(hasWaited && { hasWaited }),
     };
-    return { step, makers: requests.filter(({ attempt }) => attempt.id === attemptId), names: [], fate: "unknown" };
+    return {
+      step,
+      makers: requests.filter(({ attempt }) => attempt.id === attemptId),
+      names: [],
+      fate: isCommitted ? "committed" : "unknown",
+    };
   });
 }

@@ -1,7 +1,14 @@
 /** Chooses what a trace points out. Each remark states a fact of the record, and never a guess about the code. */
 import { callDifferences, changedCalls, wrongCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
-import { earlyResponses, fruitlessReads, leftovers, namedEffects, wrongResponse } from "./response-marks.ts";
+import {
+  earlyResponses,
+  fruitlessReads,
+  leftovers,
+  namedEffects,
+  turningPoint,
+  wrongResponse,
+} from "./response-marks.ts";
 import type { Deed, Remark } from "./timeline.ts";
 import { lostWrites, secondWrites } from "./write-marks.ts";
 
@@ -18,6 +25,10 @@ export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; r
   ];
   const marks = searches.reduce<readonly Remark[]>((some, search) => (some.length > 0 ? some : search()), []);
   const isBlocked = harm === "stuck" || harm === "fails-for-good";
-  const notes = [...callDifferences(found), ...(isBlocked ? leftovers(found) : fruitlessReads(found))];
+  const notes = [
+    ...callDifferences(found),
+    ...(harm === "twice" ? [] : turningPoint(found)),
+    ...(isBlocked ? leftovers(found) : fruitlessReads(found)),
+  ];
   return { remarks: [...earlyResponses(found), ...marks, ...notes], missing: losses.missing };
 }

@@ -64,6 +64,21 @@ export function fruitlessReads({ own, labelOf }: Case): readonly Remark[] {
   return remarks.slice(-2);
 }
 
+/** The first statement at which the last witness finds something else than a clean request. */
+export function turningPoint({ deeds, witnesses, clean }: Case): readonly Remark[] {
+  const last = witnesses.at(-1);
+  const due = (clean ?? []).filter(isStatement).map(({ step }) => step);
+  for (const { step } of deeds.filter(isStatement).filter((deed) => last !== undefined && isOnlyBy(deed, last))) {
+    const index = due.findIndex(({ text }) => text === step.text);
+    const [usual] = index < 0 ? [] : due.splice(index, 1);
+    if (usual === undefined || step.hasFailed || step.endedAt === null) continue;
+    const [isEmpty, isUsuallyEmpty] = [rowsOf(step) === 0, rowsOf(usual) === 0];
+    if (isEmpty !== isUsuallyEmpty)
+      return [note(step, () => `a clean request with a new key ${isEmpty ? "gets a result" : "gets nothing"} here`)];
+  }
+  return [];
+}
+
 /** What a request that failed leaves under its key. */
 export function leftovers({ own, victims: [first], history, labelOf }: Case): readonly Remark[] {
   if (first === undefined || isSuccess(history, first)) return [];

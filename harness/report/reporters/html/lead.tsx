@@ -11,7 +11,7 @@ export function Lead({ violation, story }: { violation: ReportedViolation; story
   return (
     <p>
       {narrativeOf(violation, story) ?? `${capitalized(message)}.`}
-      {faults.length > 0 && ` The test caused ${faults.join("; ")}.`}
+      {faults.length > 0 && ` ${faults.length === 1 ? "The fault" : "The faults"}: ${faults.join("; ")}.`}
     </p>
   );
 }
