@@ -18,6 +18,14 @@ test.each([
     "with claimed as ( insert into keys (scope, key) select $1, $2 where not exists (select from keys) on conflict do nothing) select ?",
     "with … insert into keys … on conflict do nothing) select ?",
   ],
+  [
+    "select id, extract(epoch from now() - created_at) as age from keys where key = $1",
+    "select … from keys where key = $1",
+  ],
+  [
+    "update keys set owner = excluded.owner, expires_at = excluded.expires_at where key = $1",
+    "update keys set owner = excluded.owner, … where key = $1",
+  ],
   ["update keys set answer = $3 where key = $2", "update keys set answer = $3 where key = $2"],
 ])("a long statement keeps its table and its condition: %s", (text, short) => {
   expect(shortStatement(text, 58)).toBe(short);

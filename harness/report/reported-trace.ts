@@ -14,6 +14,8 @@ const row = z.strictObject({
   mark: z.string().optional(),
   /** Further facts, such as how a call differs from an earlier one. */
   notes: z.array(z.string()).optional(),
+  /** The statement has the idempotency key, or uses a table that has it. */
+  isOfKey: z.literal(true).optional(),
   /** A reader of a long trace can skip it. */
   isFolded: z.literal(true).optional(),
 });

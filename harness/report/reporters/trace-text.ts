@@ -15,8 +15,8 @@ export interface Paint {
 }
 
 const PLAIN: Paint = { mark: String, fault: String, dim: String };
-const STATEMENT_CHARACTERS = 100;
-/** The reader must be able to find a marked statement in the code. */
+const STATEMENT_CHARACTERS = 110;
+/** The reader must be able to find a marked statement, or one about the key, in the code. */
 const MARKED_CHARACTERS = 200;
 const LOG_LINES_MAX = 8;
 const LOG_CHARACTERS_MAX = 160;
@@ -67,9 +67,11 @@ export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN): readonly
   return [...lines, ...trace.omissions.map((omission) => paint.dim(`  ${omission}`))];
 }
 
-function rowText({ kind, text, result, mark, notes }: TraceRow): string {
+function rowText({ kind, text, result, mark, notes, isOfKey }: TraceRow): string {
   const isSql = kind === "statement" || kind === "missing";
-  const shown = isSql ? shortStatement(text, mark || notes ? MARKED_CHARACTERS : STATEMENT_CHARACTERS) : text;
+  const shown = isSql
+    ? shortStatement(text, mark || notes || isOfKey ? MARKED_CHARACTERS : STATEMENT_CHARACTERS)
+    : text;
   const after =
     result === undefined
       ? ""

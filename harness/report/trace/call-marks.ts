@@ -3,7 +3,7 @@ import { grouped } from "../../core/grouped.ts";
 import { findingOf } from "../../judge/evidence/call-findings.ts";
 import type { TracedCall } from "../../model/run/trace.ts";
 import type { Case } from "./case.ts";
-import { isCall, isWrite, mark, note, placeOf, type Remark } from "./timeline.ts";
+import { type Deed, isCall, isChange, isWrite, mark, note, placeOf, type Remark } from "./timeline.ts";
 
 const FIELDS_MAX = 5;
 
@@ -48,6 +48,16 @@ function markOf(
     return mark(first, () => "the call has no idempotency key");
   const again = later[allowed - 1];
   return again === undefined ? null : mark(again, (stepOf) => `it repeats the call of ${stepOf(first)}`);
+}
+
+/** For a violation in the database: the calls that took effect more often than those of a clean request. */
+export function secondCalls({ own, clean }: Case): readonly Remark[] {
+  const effectsIn = (deeds: readonly Deed[]) => grouped(deeds.filter(isCall).filter(isChange), placeOf);
+  if (clean === null) return [];
+  return [...effectsIn(own)].flatMap(([place, all]) => {
+    const extra = all[effectsIn(clean).get(place)?.length ?? Infinity];
+    return extra ? mark(extra.step, (stepOf) => `it takes effect again: ${stepOf(all[0].step)} did so first`) : [];
+  });
 }
 
 /** A retry that makes a call with another payload is wrong, whatever the violation is about. */

@@ -8,6 +8,8 @@ import { type Deed, type Entry, isChange, isLasting, isStatement, type Subject }
 /** Beyond this, requests that add nothing are only counted. */
 const REQUESTS_MAX = 5;
 const FAULTS_MAX = 6;
+/** A worker finishes its job within this time after the last step that names the request. */
+const JOB_MICROS = 200_000;
 /** They hit one moment, so their end says nothing. */
 const MOMENTARY = new Set([
   "throw",
@@ -40,7 +42,14 @@ export function shownRequests(
 export function entriesOf(found: Case, shown: readonly Recorded[], missing: readonly Deed[]): readonly Entry[] {
   const { history, victims } = found;
   const unitOf = ({ step }: Deed): unknown => (step.type === "call" ? step : step.transaction);
-  const units = new Set(found.deeds.filter((deed) => isShown(deed, shown)).map(unitOf));
+  const late = found.deeds.filter(
+    ({ makers, names }) => makers.length === 0 && shown.some(({ attempt }) => names.includes(attempt.id)),
+  );
+  const until = Math.max(
+    ...shown.map(({ completedAt }) => completedAt),
+    ...late.map(({ step }) => step.at + JOB_MICROS),
+  );
+  const units = new Set(found.deeds.filter((deed) => isShown(deed, shown, until)).map(unitOf));
   const deeds = found.deeds.filter((deed) => units.has(unitOf(deed)));
   const faults = (history.trace === undefined ? faultsAround(history, shown) : history.faults).slice(0, FAULTS_MAX);
   const events: Entry[] = [
@@ -61,12 +70,13 @@ export function entriesOf(found: Case, shown: readonly Recorded[], missing: read
   return timed.toSpliced(last + 1, 0, ...absent).filter((one, index, all) => !isImplied(one, all[index - 1]));
 }
 
-/** Outside of the requests, a read that names none of them is a probe of the ground truth. */
-function isShown(deed: Deed, shown: readonly Recorded[]): boolean {
+/** Outside of the requests, a read that names none of them is a probe of the ground truth. `until`: the end of their work. */
+function isShown(deed: Deed, shown: readonly Recorded[], until: number): boolean {
   const { step, makers, names } = deed;
   if (makers.length > 0) return makers.some((maker) => shown.includes(maker));
   if (step.at < (shown[0]?.invokedAt ?? 0)) return false;
   if (names.length > 0) return shown.some(({ attempt }) => names.includes(attempt.id));
+  if (step.at > until) return step.type === "call";
   return step.type !== "statement" || step.worker !== undefined || step.isBackground === true || isChange(deed);
 }
 

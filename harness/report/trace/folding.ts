@@ -2,12 +2,12 @@
 import { type Deed, type Entry, isChange, isStatement, type Subject } from "./timeline.ts";
 
 /** About one screen of a terminal. */
-const ROWS_MAX = 28;
+const ROWS_MAX = 40;
 
 export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subject>): ReadonlySet<Entry> {
   const isVital = ({ step }: Deed): boolean =>
     subjects.has(step) || step.type !== "statement" || step.hasFailed === true;
-  const hasKey = (deed: Deed): boolean => isStatement(deed) && deed.step.hasKey === true;
+  const hasKey = keyLayerIn(entries);
   // From the most generous to the strictest.
   const rules: readonly ((deed: Deed) => boolean)[] = [
     () => true,
@@ -17,6 +17,18 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
   ];
   const foldings = rules.map((isKept) => foldedBy(entries, isKept));
   return foldings.find((folded) => entries.length - folded.size <= ROWS_MAX) ?? foldings.at(-1) ?? new Set();
+}
+
+/** Says whether a statement has a key among its values, or uses a table to which a key was written. */
+export function keyLayerIn(entries: readonly Entry[]): (deed: Deed) => boolean {
+  const tables = new Set(
+    entries.flatMap((one) =>
+      "deed" in one && isStatement(one.deed) && one.deed.step.hasKey ? one.deed.step.writes : [],
+    ),
+  );
+  return ({ step }) =>
+    step.type === "statement" &&
+    (step.hasKey === true || [...step.reads, ...step.writes].some((table) => tables.has(table)));
 }
 
 /** A statement that stays keeps the begin and the end of its transaction. */

@@ -1,6 +1,7 @@
 /** Makes the trace of one violation from the history of its scenario. A scenario without recorded steps gives a shorter one. */
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
+import type { TracedStep } from "../../model/run/trace.ts";
 import { curlOf } from "../curl.ts";
 import type { ReportedViolation } from "../report.ts";
 import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
@@ -8,7 +9,7 @@ import type { Case } from "./case.ts";
 import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
 import { deedsOf } from "./deeds.ts";
 import { entriesOf, shownRequests } from "./entries.ts";
-import { foldedIn } from "./folding.ts";
+import { foldedIn, keyLayerIn } from "./folding.ts";
 import { castOf, type Letters } from "./labels.ts";
 import { recordedDeedsOf } from "./recorded-steps.ts";
 import { remarksOn } from "./remarks.ts";
@@ -74,6 +75,7 @@ function rowsOf(
   const numbers = new Map(entries.map((entry, index) => [subjectOf(entry), index + 1]));
   const stepOf = (subject: Subject): string =>
     numbers.has(subject) ? `step ${numbers.get(subject)}` : "a step that is left out";
+  const isOfKey = keyLayerIn(entries);
   const began = shown[0]?.invokedAt ?? 0;
   return entries.map((entry, index) => {
     const { notes: facts = [], ...row } = rowOf(entry, found, shown);
@@ -90,20 +92,25 @@ function rowsOf(
       ...(Number.isFinite(entry.at) && { atMs: Math.round((entry.at - began) / 100) / 10 }),
       ...(mark !== undefined && { mark }),
       ...(notes.length > 0 && { notes }),
+      ...(entry.type === "deed" && isOfKey(entry.deed) && { isOfKey: true as const }),
       ...(folded.has(entry) && { isFolded: true as const }),
     };
   });
 }
 
-/** A row stands where its step began. One that outlasts a commit, a response, or a fault may have waited for it. */
+/** A row stands where its step began. A write or a call may have waited for another transaction, or for a fault. */
 function waitOf(entries: readonly Entry[], index: number): readonly string[] {
   const entry = entries[index];
-  const endedAt = entry?.type === "deed" ? (entry.deed.step.endedAt ?? 0) : 0;
-  if (entry === undefined || endedAt - entry.at < WAIT_MICROS_MIN) return [];
+  if (entry?.type !== "deed" || (entry.deed.step.type === "statement" && entry.deed.step.kind !== "write")) return [];
+  const endedAt = entry.deed.step.endedAt ?? 0;
   const isEnd = (other: Entry): boolean =>
-    other.type === "deed" ? other.deed.end === other.deed.step : other.type !== "request";
+    other.type === "deed" ? other.deed.end === other.deed.step && !isRead(other.deed.step) : other.type === "healed";
   const last = entries.findLastIndex((other, place) => place > index && other.at < endedAt && isEnd(other));
-  return last < 0 ? [] : [`its result comes only after step ${last + 1}`];
+  return last < 0 || endedAt - entry.at < WAIT_MICROS_MIN ? [] : [`its result comes only after step ${last + 1}`];
+}
+
+function isRead(step: TracedStep): boolean {
+  return step.type === "statement" && step.kind === "read";
 }
 
 /** Markers that several operations share get no letter. */

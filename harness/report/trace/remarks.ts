@@ -1,5 +1,5 @@
 /** Chooses what a trace points out. Each remark states a fact of the record, and never a guess about the code. */
-import { callDifferences, changedCalls, wrongCalls } from "./call-marks.ts";
+import { callDifferences, changedCalls, secondCalls, wrongCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
 import {
   earlyResponses,
@@ -19,7 +19,7 @@ export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; r
   const searches = [
     () => losses.remarks,
     () => (isAboutCalls ? wrongCalls(found) : []),
-    () => (harm === "twice" && !isAboutCalls ? secondWrites(found) : []),
+    () => (harm === "twice" && !isAboutCalls ? [...secondWrites(found), ...secondCalls(found)] : []),
     () => (harm === "twice" && !isAboutCalls ? namedEffects(found) : []),
     () => [...changedCalls(found), ...wrongResponse(found)],
   ];

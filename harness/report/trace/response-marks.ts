@@ -61,7 +61,7 @@ export function fruitlessReads({ own, labelOf }: Case): readonly Remark[] {
     const isCertain = fate === "committed" && (end.endedAt ?? Infinity) < step.at;
     return isCertain ? [note(step, (stepOf) => `finds nothing, although ${stepOf(written)} was committed`)] : [];
   });
-  return remarks.slice(-2);
+  return remarks.slice(-1);
 }
 
 /** The first statement at which the last witness finds something else than a clean request. */

@@ -81,8 +81,8 @@ function responseWords(
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { outcome, attempt, completedAt } = request;
-  if (outcome.kind === "refused") return { text: "no connection", result: outcome.reason };
-  if (outcome.kind === "indeterminate") return { text: "no response", result: NO_RESPONSE[outcome.reason] };
+  if (outcome.kind === "refused") return { text: "no connection", result: `(${outcome.reason})` };
+  if (outcome.kind === "indeterminate") return { text: "no response", result: `(${NO_RESPONSE[outcome.reason]})` };
   const { status, body } = outcome;
   const earlier = shown.flatMap((one) =>
     one.completedAt < completedAt && one.outcome.kind === "responded" && one.outcome.status === status
@@ -117,7 +117,8 @@ function makerWords({ step, makers }: Deed, { labelOf, letterOf }: Cast): string
 function stepWords({ step, makers }: Deed): Pick<TraceRow, "kind" | "text" | "result"> {
   if (step.type === "call") {
     const key = step.key === null ? (step.noun === null ? "" : ", no key") : `, key ${JSON.stringify(cut(step.key))}`;
-    return { kind: "call", text: `call to ${step.dependency}: ${step.route}${key}`, result: callResult(step) };
+    const result = callResult(step);
+    return { kind: "call", text: `call to ${step.dependency}: ${step.route}${key}`, ...(result !== "" && { result }) };
   }
   const place = makers.length > 1 ? `connection ${step.connection}: ` : "";
   if (step.type === "disconnect") {
@@ -153,7 +154,7 @@ const CALL_RESULTS: Readonly<Record<OutboundResult, string>> = {
 
 function callResult({ result, id, response, says = {} }: TracedCall): string {
   const effect = `${CALL_RESULTS[result]}${id !== undefined && result === "executed" ? ` (${cut(id)})` : ""}`;
-  const fields = Object.entries(says).map(([name, value]) => `${name.slice(1)}: ${cut(value)}`);
+  const fields = Object.entries(says).map(([name, value]) => `${name.replace(/^\//, "")}: ${cut(value)}`);
   const got = [response ?? "", fields.length > 0 ? `{${fields.join(", ")}}` : ""].filter(Boolean).join(" ");
   if (result === "executed" && response !== undefined && !response.startsWith("2"))
     return `${effect}, but the service gets ${got}`;

@@ -6,7 +6,7 @@ import type { Case } from "./case.ts";
 import { type Deed, isChange, isLasting, isStatement, mark, placeOf, type Remark } from "./timeline.ts";
 
 /** More marks would hide the first. */
-const MARKS_MAX = 3;
+const MARKS_MAX = 2;
 
 export function secondWrites(found: Case): readonly Remark[] {
   const clean = grouped((found.clean ?? []).filter(isLasting), placeOf);
@@ -68,11 +68,26 @@ function likeliest<One extends Deed>(found: Case, deeds: readonly One[]): readon
   const thing = resourceNameOf(found.victims[0]?.attempt.request.path ?? "");
   const tests = [
     (deed: Deed) => isJudged(found, deed),
+    (deed: Deed) => isCounted(found, deed),
     (deed: Deed) => isStatement(deed) && deed.step.writes.some((table) => table.includes(thing)),
     (deed: Deed) => isStatement(deed) && deed.step.names.length > 0 && !deed.step.hasKey,
     (deed: Deed) => isStatement(deed) && !deed.step.hasKey,
   ];
-  return (tests.map((test) => deeds.filter(test)).find((some) => some.length > 0) ?? deeds).slice(0, MARKS_MAX);
+  const chosen = tests.map((test) => deeds.filter(test)).find((some) => some.length > 0) ?? deeds;
+  return chosen.toSorted((one, other) => one.step.at - other.step.at).slice(0, MARKS_MAX);
+}
+
+/** The `effects` query reads its table, or the change stream has shown that table as the operation's effect. */
+function isCounted({ history, victims: [first] }: Case, { step }: Deed): boolean {
+  if (step.type !== "statement" || first === undefined) return false;
+  const { endpoint, reference } = first.attempt;
+  const isQueried = history.run.endpoints[endpoint]?.writes?.some(
+    ({ text, isEffect }) => isEffect && text.split(/[ (]+/, 3).join() === step.text.split(/[ (]+/, 3).join(),
+  );
+  const sites = history.footprints?.tallies
+    .get(reference)
+    ?.flatMap(({ site, isMain }) => (isMain ? site.split(".") : []));
+  return isQueried || step.writes.some((table) => sites?.includes(table));
 }
 
 /** The violation names the table or the route. */

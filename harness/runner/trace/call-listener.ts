@@ -57,7 +57,7 @@ function callOf(
     payload: payloadOf({ path, query, body, contentType: headers["content-type"] ?? "" }, hidden),
     digest: saltedHashOf(call.digest),
     response: isDelivered ? String(reaction.status) : lossOf(reaction, left),
-    ...(isDelivered && { says: outcomesIn(reaction.body.toString(), hidden) }),
+    ...(isDelivered && { says: outcomesIn(reaction.body.toString(), hidden, noun === null) }),
   };
 }
 

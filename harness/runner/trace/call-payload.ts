@@ -45,16 +45,14 @@ export function payloadOf({ path, query, body, contentType }: CallText, hidden: 
   );
 }
 
-export function outcomesIn(body: string, hidden: Hidden): Record<string, string> {
+/** `isRead`: the service asked a question, so any field may be the answer. */
+export function outcomesIn(body: string, hidden: Hidden, isRead = false): Record<string, string> {
   if (parseJson(body) === undefined) return {};
   const depthOf = (name: string): number => name.split("/").length;
-  return Object.fromEntries(
-    [...fieldsOf(body, "", hidden)]
-      .filter(([name, value]) => OUTCOME_NAME.test(name) && value !== "null")
-      .sort(([one], [other]) => depthOf(one) - depthOf(other))
-      .slice(0, OUTCOMES_MAX)
-      .map(([name, value]) => shownField(name, value, hidden)),
-  );
+  const fields = [...fieldsOf(body, "", hidden)].sort(([one], [other]) => depthOf(one) - depthOf(other));
+  const outcomes = fields.filter(([name, value]) => OUTCOME_NAME.test(name) && value !== "null");
+  const shown = outcomes.length === 0 && isRead ? fields : outcomes;
+  return Object.fromEntries(shown.slice(0, OUTCOMES_MAX).map(([name, value]) => shownField(name, value, hidden)));
 }
 
 export function saltedHashOf(text: string): string {

@@ -7,8 +7,8 @@ const FILLED = symbol(symbolSquare, 90)() ?? "";
 const RING = symbol(symbolSquare, 240)() ?? "";
 const TURNED = "rotate(45)";
 
-/** `excess`: one effect too many. `missing`: the response promised it, and the database does not have it. */
-export function MarkShape({ kind, x, y }: { kind: "effect" | "excess" | "missing"; x: number; y: number }): VNode {
+/** `excess`: one effect too many. */
+export function MarkShape({ kind, x, y }: { kind: "effect" | "excess"; x: number; y: number }): VNode {
   return (
     <g transform={`translate(${Math.round(x)} ${y})`}>
       <path class={kind} d={FILLED} transform={TURNED} />

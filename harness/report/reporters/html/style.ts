@@ -62,7 +62,6 @@ section > h2 + p { color: var(--soft); max-width: 110ch; margin-top: 2px; }
 .count svg { display: block; }
 .count.plain { grid-template-columns: auto minmax(0, 1fr); }
 .count.plain dd { white-space: normal; overflow-wrap: anywhere; }
-.missing { fill: var(--bg); stroke: var(--harm); stroke-width: 1.5; stroke-dasharray: 3 2; }
 /* The picture. */
 figure { margin-top: 24px; position: relative; }
 .pic { display: block; width: 100%; height: auto; overflow: visible; }
@@ -76,7 +75,6 @@ figure { margin-top: 24px; position: relative; }
 .effect { fill: var(--ink); stroke: var(--ink); }
 .excess { fill: var(--harm); stroke: var(--harm); }
 .ring { fill: none; stroke: var(--harm); stroke-width: 1.5; }
-.join { fill: none; stroke: var(--harm); stroke-width: 2; }
 .end { fill: var(--harm); }
 .thin { fill: none; stroke: var(--edge); }
 .bolt { fill: var(--fault); }
@@ -186,7 +184,7 @@ h1 { font-size: 25px; line-height: 30px; }
 @media (prefers-reduced-motion: no-preference) { html { scroll-behavior: smooth; } }
 @media (forced-colors: active) {
 .work { fill: Canvas; stroke: CanvasText; } .effect { fill: CanvasText; }
-.excess, .end { fill: Highlight; stroke: Highlight; } .join, .ring { stroke: Highlight; } .bolt { fill: CanvasText; }
+.excess, .end { fill: Highlight; stroke: Highlight; } .ring { stroke: Highlight; } .bolt { fill: CanvasText; }
 .pic text { fill: CanvasText; }
 }
 @media print {
