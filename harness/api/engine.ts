@@ -29,6 +29,7 @@ import { runFactsOf } from "../runner/run-facts.ts";
 import { runAll, type Stages } from "../runner/running-order.ts";
 import { type CheckUndisturbed, withSecondTry } from "../runner/second-try/second-try.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
+import { comesBackInMs } from "../runner/work/settle.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
 import { minimise } from "./minimise/minimise.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
@@ -145,7 +146,10 @@ async function recordToTheEnd(
   const endMachineWatch = watchMachine(first);
   const played = await runToTheEnd(stages, work, options);
   await endBackground(stages, options).finally(endMachineWatch);
-  options.progress.step("waiting until the system is quiet");
+  const backS = Math.ceil(Math.max(...stages.map(comesBackInMs)) / 1000);
+  options.progress.step(
+    backS > 1 ? `waiting ${backS} s for jobs to come back (work.comesBackMs)` : "waiting until the system is quiet",
+  );
   await Promise.all(stages.map(readGroundTruth));
   const end = await endingOf(stages, played);
   const lostAt = lostSince();

@@ -22,6 +22,7 @@ test("a plan knows of the reference target's operations what the target file say
       hasList: false,
       hasSetup: false,
       delivery: null,
+      work: undefined,
     })),
     callers: richTarget.callers,
     bursts: richTarget.bursts,

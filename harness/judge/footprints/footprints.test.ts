@@ -114,13 +114,26 @@ test("a key table with any name is no effect when it expires", () => {
   expect(judged(crashed(), footprint, [rows("orders"), expired])).toMatchObject({ ...CLEAN, tables: ["orders"] });
 });
 
-test("half a footprint fails, and raises a question if the missing write comes from a background job", () => {
+test("half a footprint fails, unless a job may still come back and write the other half", () => {
   const footprint = (...traits: Trait[]) => [ORDERS, learned("shipments", ["link", ...traits], { transactions: [1] })];
   expect(judged(crashed(), footprint(), [rows("orders")]).failed).toEqual(["totals-count-once"]);
-  expect(judged(crashed(), footprint("late"), [rows("orders")])).toMatchObject({
-    failed: [],
-    warnings: ["tables.count: [shipments]"],
-  });
+  expect(judged(crashed(), footprint("late"), [rows("orders")])).toMatchObject(CLEAN);
+});
+
+test("a write of a job that is missing without any fault is lost", () => {
+  const footprint = [ORDERS, learned("shipments", ["link", "late"], { transactions: [1] })];
+  expect(judged(retried(), footprint, [rows("orders")]).failed).toEqual(["totals-count-once"]);
+  expect(judged(retried(), footprint, [rows("orders"), rows("shipments")])).toMatchObject(CLEAN);
+  expect(judged(retried(), footprint, [rows("orders")], { quiet: false }).failed).toEqual([]);
+});
+
+test("a row that no job has finished is lost", () => {
+  const footprint = [learned("orders", ["marker", "in-response", "late-update"], { updates: 2 })];
+  const failedWith = (more: Partial<Write>) => judged(retried(), footprint, [rows("orders", 1, more)]).failed;
+  expect(failedWith({})).toEqual(["totals-count-once"]);
+  expect(failedWith({ updates: 1, states: { running: 1 } })).toEqual(["totals-count-once"]);
+  expect(failedWith({ updates: 1 })).toEqual([]);
+  expect(failedWith({ updates: 4, states: { retried: 1 } })).toEqual([]);
 });
 
 test("a lost state fails, and a lost time in a transaction of its own raises a question", () => {

@@ -17,3 +17,18 @@ export const work = z.strictObject({
       "The `start.beside` processes or compose services of which several may run. Idemproof starts two of each",
     ),
 });
+
+interface Described {
+  readonly work?: object | undefined;
+  readonly operations: Readonly<
+    Record<string, { readonly success: readonly number[]; readonly pending?: object | undefined }>
+  >;
+}
+
+const ACCEPTED = 202;
+
+/** Does the target file say that work follows a response? `endpoint`: that of one operation. Default: of any. */
+export function speaksOfWork({ work, operations }: Described, endpoint?: string): boolean {
+  const chosen = Object.entries(operations).filter(([name]) => name === (endpoint ?? name));
+  return work !== undefined || chosen.some(([, one]) => one.pending !== undefined || one.success.includes(ACCEPTED));
+}

@@ -1,4 +1,5 @@
 /** Collects the changes of the databases of one environment, and says what each operation wrote, and what none did. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import type { Span, TableReading, Untied, Write } from "../../model/run/writes.ts";
@@ -9,6 +10,7 @@ import type { OperationNames } from "./operation-names.ts";
 import { type Lives, livesIn } from "./row-lives.ts";
 import { type StateColumns, stateColumnsIn } from "./row-state.ts";
 import { type NotedSample, type SeenSample, samplesOf } from "./samples.ts";
+import { strayKindsIn } from "./stray-work.ts";
 import { addChangedColumns, type Knowledge, type SummedWrite, summedWrites } from "./summed-writes.ts";
 import { type IdPlace, idPlacesIn, type Success, unstoredIn } from "./unstored-ids.ts";
 import { type FinishedSetup, WatchedDatabase } from "./watched-database.ts";
@@ -49,7 +51,7 @@ export interface ReadingOptions {
 export class TableProbe {
   readonly #databases: readonly WatchedDatabase[];
   readonly #shared: SharedNames;
-  readonly #samples: NotedSample[] = [];
+  #samples: NotedSample[] = [];
   readonly #setups: (readonly [fromMs: number, untilMs: number])[] = [];
   #changes = 0;
   #bytes = 0;
@@ -73,12 +75,25 @@ export class TableProbe {
     for (const database of this.#databases) await database.openWindow();
   }
 
-  /** Call it as soon as the sample has its last response. */
-  async noteSample(sample: NotedSample): Promise<void> {
+  /** Call it as soon as the sample has its last response. `untilDone`: waits for its job. */
+  async noteSample(sample: NotedSample, untilDone?: () => Promise<void>): Promise<void> {
     for (const database of this.#databases) await database.mark(sample);
-    await sleep(AFTER_RESPONSE_MS);
+    await (untilDone?.() ?? sleep(AFTER_RESPONSE_MS));
     for (const database of this.#databases) await database.mark(sample);
     this.#samples.push(sample);
+  }
+
+  forgetSamples(): void {
+    this.#samples = [];
+  }
+
+  /** What came after the responses to the samples: with the name of an operation, and without. */
+  lateKinds(): { readonly tied: ReadonlySet<string>; readonly stray: ReadonlySet<string> } {
+    const { samples, divisions, lives } = this.#view();
+    const isOfSetup = ({ commit: { atMs } }: OwnedChange): boolean =>
+      this.#setups.some(([fromMs, untilMs]) => atMs >= fromMs && atMs <= untilMs);
+    const untied = divisions.flatMap((one) => one.untied).filter((one) => !isOfSetup(one));
+    return { tied: latenessOf(samples, lives).kinds, stray: strayKindsIn(untied, samples) };
   }
 
   /** Resolves to the kinds of inserts and updates since the last call (`kindOfWork`). */

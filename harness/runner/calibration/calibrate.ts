@@ -88,6 +88,7 @@ export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): 
   try {
     const fitted = "isShared" in run ? { stages } : await fitTo(stages, run, found);
     teachCalls(stages, await learnCallsAgain(stages[0]));
+    await settleAll(stages.map(async ({ state }) => state.tables?.drain()));
     return { ...found, ...fitted, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();

@@ -35,8 +35,13 @@ interface Parts {
 }
 
 /** One request at a time, so that what is written meanwhile needs no name to belong to it. */
-export async function sendSamples(stage: Stage, watch: TableWatch, names: OperationNames): Promise<void> {
-  const parts = { stage, builder: new AttemptBuilder(stage, "footprint"), watch, names };
+export async function sendSamples(
+  stage: Stage,
+  watch: TableWatch,
+  names: OperationNames,
+  scenario = "footprint",
+): Promise<void> {
+  const parts = { stage, builder: new AttemptBuilder(stage, scenario), watch, names };
   for (const [endpoint, operation] of Object.entries(stage.target.file.operations)) {
     await sampleOperation(parts, endpoint, operation);
   }

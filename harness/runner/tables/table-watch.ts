@@ -1,4 +1,5 @@
 /** Watches the tables of one environment. A stream that fails never ends the run: its reading says what went wrong. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
 import {
@@ -15,6 +16,7 @@ import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
 import type { StageParts } from "../stage-parts.ts";
+import { StrayWork } from "./stray-work.ts";
 
 /** A handler whose client has hung up gets this long for its last statements. */
 const QUIET_MS = 250;
@@ -43,6 +45,7 @@ export class TableWatch {
   readonly #startMs: number;
   #lessons: Promise<Lessons | undefined> | null = null;
   #isQuiet = false;
+  #strayWork: StrayWork | null = null;
   #turn: Promise<unknown> = Promise.resolve();
   /** A load has taken over. */
   isOver = false;
@@ -59,8 +62,35 @@ export class TableWatch {
   async sample(send: () => Promise<NotedSample | null>): Promise<boolean> {
     await this.#use((probe) => probe.openWindow());
     const sent = await send();
-    if (sent !== null) await this.#use((probe) => probe.noteSample(sent));
-    return sent !== null;
+    if (sent === null) return false;
+    const work = sent.kind === "other" ? null : this.#strayWork;
+    const { signal } = this.#parts.stage;
+    await this.#use((probe) => probe.noteSample(sent, work === null ? undefined : () => work.untilDone(probe, signal)));
+    return true;
+  }
+
+  /** Resolves to true if jobs write without naming their operation. The samples must then be sent again. */
+  async findStrayWork(isExpected: boolean): Promise<boolean> {
+    this.#strayWork = (await this.#use((probe) => StrayWork.find(probe, isExpected, this.#parts.stage.signal))) ?? null;
+    if (this.#strayWork !== null) this.#parts.probe?.forgetSamples();
+    return this.#strayWork !== null;
+  }
+
+  get strayWork(): StrayWork | null {
+    return this.#parts.first?.strayWork ?? this.#strayWork;
+  }
+
+  /** Waits for the jobs of requests that no history has. What they have written since `fromMs` belongs to no operation. */
+  async drain(fromMs = Date.now()): Promise<void> {
+    const { strayWork } = this;
+    if (strayWork === null) return;
+    await this.#inTurn(() =>
+      this.#use(async (probe) => {
+        if (!(await strayWork.untilDrained(probe, BACKLOG_MS, this.#parts.stage.signal)))
+          throw new Error("the workers had not finished the jobs of the first requests after a minute");
+        await probe.noteSetups([], fromMs);
+      }),
+    );
   }
 
   /** What the samples of this operation have written so far. */
@@ -92,12 +122,13 @@ export class TableWatch {
       const until = performance.now() + (stage.running.workers?.patterns?.size ? BACKLOG_MS : QUIET_WITHIN_MS);
       const late = lessons?.lateness;
       // Without a query, nothing else waits for an effect that a worker writes.
-      const leastMs = late?.kinds.size && !stage.target.file.effects ? EFFECT_WITHIN_MS : QUIET_MS;
+      const kinds = new Set([...(late?.kinds ?? []), ...(this.strayWork?.kinds ?? [])]);
+      const leastMs = this.strayWork || (kinds.size > 0 && !stage.target.file.effects) ? EFFECT_WITHIN_MS : QUIET_MS;
       const delayMs = Math.max(late?.ms ?? 0, stage.running.workers?.delayMs ?? 0);
       const quietMs = Math.min(Math.max(leastMs, 1.5 * delayMs), QUIET_MS_MAX);
       do {
         await sleep(Math.max(0, writtenAt + quietMs - performance.now()), undefined, { signal: stage.signal });
-        this.#isQuiet = ![...(await probe.collect())].some((kind) => late?.kinds.has(kind));
+        this.#isQuiet = ![...(await probe.collect())].some((kind) => kinds.has(kind));
         writtenAt = performance.now();
       } while (!this.#isQuiet && writtenAt < until);
     });

@@ -1,10 +1,12 @@
 /** Opens the change streams of a run, and learns what one plain request writes. */
+
 import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
 import { isListed } from "../../model/run/writes.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { TargetFile } from "../../model/target/target.ts";
+import { speaksOfWork } from "../../model/target/target-work.ts";
 import { type ChangeLog, MESSAGE_TABLE } from "../../probes/tables/change-log.ts";
 import { OperationNames } from "../../probes/tables/operation-names.ts";
 import { type SharedNames, TableProbe } from "../../probes/tables/table-probe.ts";
@@ -26,7 +28,7 @@ export async function watchTables(
     // A load opens logs of its own. These must leave no slot behind.
     const isOwnServer = backends?.database?.kind !== "url" && load === undefined;
     const found = await settleAll(stages.map((stage) => openLogs(stage, isOwnServer, opened)));
-    await begin(stages, found, new OperationNames(load?.isShared ? null : stages[0].runId));
+    await begin(stages, found, new OperationNames(load?.isShared ? null : stages[0].runId), load === undefined);
     return { [Symbol.asyncDispose]: end };
   } catch (error) {
     await end();
@@ -35,7 +37,7 @@ export async function watchTables(
 }
 
 /** `found`: for each environment. */
-async function begin(stages: Stages, found: readonly Logs[], names: OperationNames): Promise<void> {
+async function begin(stages: Stages, found: readonly Logs[], names: OperationNames, isRun: boolean): Promise<void> {
   const [{ journal, target }] = stages;
   const shared: SharedNames = { names, changedColumns: new Set(), successes: new Map() };
   const rules = rulesOf(target.file);
@@ -66,6 +68,9 @@ async function begin(stages: Stages, found: readonly Logs[], names: OperationNam
     }
   });
   await sendSamples(stages[0], watch, shared.names);
+  // A load adds such writes up as a whole.
+  if (isRun && (await watch.findStrayWork(speaksOfWork(target.file))))
+    await sendSamples(stages[0], watch, shared.names, "footprint-of-job");
 }
 
 function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcome: Outcome): void {

@@ -2,15 +2,16 @@
  * Decides whether a run looks for work after the response, and shares what it finds. A look takes seconds, so it needs a
  * sign from the requests that the run sends anyway.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { isRepeatedByRetries, type Sample } from "../../model/run/writes.ts";
+import { speaksOfWork } from "../../model/target/target-work.ts";
 
 import type { Stage } from "../stage.ts";
 import { learnWork } from "./learn-work.ts";
 
 type Stages = readonly [Stage, ...Stage[]];
 
-const ACCEPTED = 202;
 /** A slow poller gives its sign this long after the calibration. */
 const SECOND_LOOK_MS = 2_500;
 
@@ -48,7 +49,9 @@ export class WorkLesson {
     const { workers } = stage.running;
     if (workers === undefined || workers.patterns !== null) return;
     const endpoints = await this.#endpoints;
+    const fromMs = Date.now();
     const patterns = endpoints.length === 0 ? new Map() : await learnWork(stage, workers, endpoints);
+    await stage.state.tables?.drain(fromMs);
     for (const { running } of this.#stages) if (running.workers) running.workers.patterns = patterns;
   }
 }
@@ -57,11 +60,11 @@ async function endpointsWithSign({ target: { file }, running, groundTruth, state
   if (running.workers === undefined) return [];
   const { samples = [] } = (await state.tables?.readSoFar()) ?? {};
   const calls = running.dependencies?.plans.lesson?.footprints() ?? {};
-  return Object.entries(file.operations).flatMap(([name, { pending, success }]) => {
-    const isDeclared = file.work !== undefined || pending !== undefined || success.includes(ACCEPTED);
+  const isAnyLate = groundTruth.isLate || Boolean(state.tables?.strayWork);
+  return Object.keys(file.operations).flatMap((name) => {
     const hasLateCall = calls[name]?.some(({ isAwaited }) => !isAwaited);
     const own = samples.filter(({ endpoint }) => endpoint === name);
-    return isDeclared || groundTruth.isLate || hasLateCall || hasLateWrite(own) ? name : [];
+    return speaksOfWork(file, name) || isAnyLate || hasLateCall || hasLateWrite(own) ? name : [];
   });
 }
 

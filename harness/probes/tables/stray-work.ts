@@ -1,0 +1,27 @@
+/** Finds the writes of jobs that name no operation, such as an addition to a balance. Only their number shows them. */
+import { grouped } from "../../core/grouped.ts";
+import type { OwnedChange } from "./change-log.ts";
+import { differencesOf } from "./differences.ts";
+import { kindOfWork } from "./lateness.ts";
+import type { SeenSample } from "./samples.ts";
+
+/** A timer hardly fires this often while the samples are sent. */
+const CHANGES_MIN = 4;
+
+/** As `kindOfWork` gives them. `untied`: all changes that name no operation, without those of setups. */
+export function strayKindsIn(untied: readonly OwnedChange[], samples: readonly SeenSample[]): ReadonlySet<string> {
+  const sampled = samples.flatMap(({ changes }) => changes);
+  const ofRequests = new Set(sampled.flatMap(({ change, isLate }) => (isLate ? [] : kindOfWork(change))));
+  const isInEachWindow = (kind: string): boolean =>
+    samples.every((one) => one.kind !== "once" || one.changes.some(({ change }) => kindOfWork(change) === kind));
+  // A heartbeat replaces a time. An effect adds a row, or adds to a number.
+  const adding = untied.filter(
+    ({ change, commit }) =>
+      change.kind === "insert" ||
+      (change.kind === "update" && differencesOf(change, commit.atMs).some(({ step }) => step !== null)),
+  );
+  const frequent = [...grouped(adding, ({ change }) => kindOfWork(change))].filter(
+    ([, all]) => all.length >= CHANGES_MIN,
+  );
+  return new Set(frequent.flatMap(([kind]) => (ofRequests.has(kind) && isInEachWindow(kind) ? [] : kind)));
+}

@@ -1,0 +1,69 @@
+/**
+ * The writes of a job that name no operation belong to a footprint only by time. So if a service has such writes, its
+ * samples are sent again, and each waits for its job.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { TableProbe } from "../../probes/tables/table-probe.ts";
+
+/** Job libraries poll every two seconds or more often. */
+const POLL_MS = 2_500;
+/** What has not stopped by then is a timer. */
+const STOP_WITHIN_MS = 8_000;
+/** A job makes all its writes within this time. */
+const JOB_MS = 150;
+const LOOK_EVERY_MS = 50;
+
+export class StrayWork {
+  readonly kinds: ReadonlySet<string>;
+  /** The longest wait of a sample for its job. */
+  #delayMs = 0;
+
+  private constructor(kinds: ReadonlySet<string>) {
+    this.kinds = kinds;
+  }
+
+  /** `isExpected`: the target file speaks of jobs, so a slow poller gets its time. Null: there is none. */
+  static async find(probe: TableProbe, isExpected: boolean, signal: AbortSignal): Promise<StrayWork | null> {
+    const end = performance.now() + (isExpected ? POLL_MS : 0);
+    const look = async () => {
+      await probe.collect();
+      return probe.lateKinds();
+    };
+    let found = await look();
+    while (found.stray.size + found.tied.size === 0 && performance.now() < end) {
+      await sleep(2 * LOOK_EVERY_MS, undefined, { signal });
+      found = await look();
+    }
+    if (found.stray.size === 0) return null;
+    const work = new StrayWork(found.stray);
+    return (await work.#untilQuiet(probe, POLL_MS / 2, STOP_WITHIN_MS, signal)) ? work : null;
+  }
+
+  /** Resolves when the job of a sample has written. */
+  async untilDone(probe: TableProbe, signal: AbortSignal): Promise<void> {
+    const from = performance.now();
+    const seen = new Set<string>();
+    while (seen.size < this.kinds.size && performance.now() - from < POLL_MS) {
+      await sleep(LOOK_EVERY_MS, undefined, { signal });
+      for (const kind of await probe.collect()) if (this.kinds.has(kind)) seen.add(kind);
+    }
+    if (seen.size > 0) this.#delayMs = Math.max(this.#delayMs, performance.now() - from);
+    await this.#untilQuiet(probe, JOB_MS, POLL_MS, signal);
+  }
+
+  /** No history has the first requests, so their jobs must not write among those of the scenarios. */
+  async untilDrained(probe: TableProbe, withinMs: number, signal: AbortSignal): Promise<boolean> {
+    return this.#untilQuiet(probe, 1.5 * this.#delayMs + JOB_MS, withinMs, signal);
+  }
+
+  /** False: the writes kept coming. */
+  async #untilQuiet(probe: TableProbe, quietMs: number, withinMs: number, signal: AbortSignal): Promise<boolean> {
+    const from = performance.now();
+    for (let writtenAt = from; performance.now() - writtenAt < quietMs; ) {
+      if (writtenAt - from > withinMs) return false;
+      await sleep(LOOK_EVERY_MS, undefined, { signal });
+      if ([...(await probe.collect())].some((kind) => this.kinds.has(kind))) writtenAt = performance.now();
+    }
+    return true;
+  }
+}
