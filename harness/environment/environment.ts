@@ -164,7 +164,7 @@ async function startTarget(
   const beside = await startBeside(reaper, { ...shared, start }, routed);
   const replicas = await startReplicas(reaper, { ...shared, start }, options.onFirstReplica);
   await stack?.startAfterReplicas();
-  const workers = new Workers(storeProxies, start.replicas, [...beside, ...(stack?.workersAmong(services) ?? [])]);
+  const workers = new Workers(storeProxies, [...beside, ...(stack?.workersAmong(services) ?? [])]);
   await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
   for (const proxy of storeProxies) proxy.learnBackground();
   const paused = new Set<number>();

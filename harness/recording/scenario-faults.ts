@@ -84,7 +84,8 @@ function windowOf(id: string, event: FaultEvent): FaultWindow {
   return event.isLastTried ? { ...window, isLastTried: true } : window;
 }
 
-function wordsFor({ fault, label = fault, operation, phase }: FaultEvent): string {
+function wordsFor({ fault, label = fault, operation, phase, state, struck }: FaultEvent): string {
+  if (state === "forestalled" && struck !== undefined) return `${label} ${struck}`;
   const where = phase === undefined ? "" : ` at ${phase}`;
   return operation === undefined ? `${label}${where}` : `${label}${where} of ${operation}`;
 }

@@ -6,7 +6,7 @@ const WORKER = 2;
 function seen(name: string, at: number, more: Partial<Sighting> = {}): Sighting {
   const isCommit = name.startsWith("commit");
   const kind = isCommit ? "commit" : name.startsWith("select") ? "read" : "write";
-  return { name, at, kind, process: WORKER, isPublished: isCommit, isEmpty: false, hasKey: false, ...more };
+  return { name, at, kind, process: WORKER, role: "", isPublished: isCommit, isEmpty: false, hasKey: false, ...more };
 }
 
 const REQUEST = [seen("insert orders", 1, { process: 0 }), seen("commit of orders", 2, { process: 0 })];
@@ -51,4 +51,11 @@ test("a handler that only completes its key after the response has no work", () 
 test("a call after the response is work, even without a statement", () => {
   const called = { ...sample(), calledAt: 210 };
   expect(patternOf([], called, called)).toMatchObject({ steps: [], delayMs: 200 });
+});
+
+test("a second worker that takes the same job adds no step", () => {
+  const job = (process: number) =>
+    ["select jobs", "insert mails", "commit of mails"].map((name) => seen(name, 20, { process }));
+  const both = sample(...job(WORKER), ...job(WORKER + 1));
+  expect(patternOf([], both, both)?.steps.map(({ name }) => name)).toEqual(job(WORKER).map(({ name }) => name));
 });

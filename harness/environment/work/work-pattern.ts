@@ -9,6 +9,8 @@ export interface Sighting {
   readonly name: string;
   /** The number of its process. The replicas come first. */
   readonly process: number;
+  /** Equal for processes that run the same code. */
+  readonly role: string;
   readonly at: number;
   readonly kind: "read" | "write" | "commit";
   readonly isPublished: boolean;
@@ -57,7 +59,10 @@ export function patternOf(idle: readonly Sighting[], first: WorkSample, second: 
     [idle, ...[first, second].map((one) => outsideWork(one, timers))].flat().map(({ name }) => name),
   );
   const [earlier, later] = [first, second].map((sample) =>
-    numbered(sample.sightings.filter((one) => isInBoth(one) && counts(one, polls))).map((one) => ({
+    numbered(
+      sample.sightings.filter((one) => isInBoth(one) && counts(one, polls)),
+      sample.respondedAt,
+    ).map((one) => ({
       ...one,
       isOfRequest: one.process === SAMPLED_REPLICA && one.at < sample.respondedAt && !polls.has(one.name),
       afterMs: one.at - sample.respondedAt,
@@ -104,9 +109,15 @@ function outsideWork({ sightings, respondedAt }: WorkSample, timers: ReadonlySet
   return late.filter(({ isEmpty }, index) => isEmpty && (index < from || index > until));
 }
 
-function numbered(all: readonly Sighting[]): readonly (Sighting & { readonly pass: number })[] {
+/** A second worker that sends the same statement has met the first by chance, and adds no step. */
+function numbered(all: readonly Sighting[], from: number): readonly (Sighting & { readonly pass: number })[] {
   const passes = new Map<string, number>();
-  return all.map((one) => {
+  const isOfRival = (one: Sighting): boolean => {
+    const first = all.find(({ name, role, at }) => name === one.name && role === one.role && at >= from);
+    return first !== undefined && first.process !== one.process && one.at >= first.at;
+  };
+  return all.flatMap((one) => {
+    if (isOfRival(one)) return [];
     const pass = (passes.get(one.name) ?? 0) + 1;
     passes.set(one.name, pass);
     return { ...one, pass };

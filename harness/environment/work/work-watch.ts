@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Directive } from "../../model/run/injection.ts";
-import { phaseOfWork } from "../../model/run/work.ts";
+import { phaseOfWork, quietMsOf } from "../../model/run/work.ts";
 import { type HeldSession, mentions, rowsIn, type StepResult } from "../../store-proxy/held-session.ts";
 import {
   type Decision,
@@ -20,6 +20,8 @@ import { counts, type NamedStep, type Sighting, type WorkPattern } from "./work-
 export interface WatchedProcess {
   /** Null: it is the replica with this number. */
   readonly worker: string | null;
+  /** Its name in the target file or the compose file. Empty for a replica. */
+  readonly role: string;
   readonly proxy: StoreProxy;
 }
 
@@ -38,6 +40,8 @@ interface Progress {
 }
 
 const LOOK_EVERY_MS = 20;
+/** A busy machine can put this much time between two steps. */
+const PASSED_BY_MS = 2_000;
 /** Work that has taken its last step may still acknowledge its message. */
 const AFTER_WORK_MS = 60;
 
@@ -97,6 +101,23 @@ export class WorkWatch {
     };
   }
 
+  /** Where the armed fault waits, in words. Null: at no statement. */
+  get place(): string | null {
+    return this.#armed && `${this.#armed.position} ${shortName(this.#armed.step.name)}`;
+  }
+
+  /** The job has begun, and has ended or stopped without coming to the armed fault. */
+  get hasPassedBy(): boolean {
+    const { pattern, passes, activeAt = Infinity } = this.#progress ?? {};
+    if (this.#armed === null || !pattern?.steps.some(({ name }) => passes?.has(name) && !this.#isOfRequest(name)))
+      return false;
+    return performance.now() - activeAt > quietMsOf(pattern) + PASSED_BY_MS;
+  }
+
+  #isOfRequest(name: string): boolean {
+    return this.#progress?.pattern.commits.some((one) => one.name === name) ?? false;
+  }
+
   /** Resolves when the last step of the work has passed, or when none has come for `quietMs`. */
   async untilSettled(quietMs: number, withinMs: number, signal: AbortSignal): Promise<void> {
     const from = performance.now();
@@ -125,6 +146,7 @@ export class WorkWatch {
         name,
         isEmpty,
         process: passing.replica,
+        role: this.#processes[passing.replica]?.role ?? "",
         // A worker that waits in the store began to wait before the operation.
         at: statement.waitsInStore ? performance.now() : (this.#began.get(passing) ?? 0),
         kind: isCommit ? "commit" : statement.kind === "write" ? "write" : "read",

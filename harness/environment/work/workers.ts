@@ -20,16 +20,14 @@ export class Workers implements WorkerControls, AsyncDisposable {
   /** By endpoint. Null: the run has not looked yet. */
   patterns: ReadonlyMap<string, WorkPattern> | null = null;
   readonly #processes: readonly WatchedProcess[];
-  readonly #replicas: number;
   /** The killed workers, and whether each had a connection to a store. */
   readonly #wasConnected = new Map<string, boolean>();
 
-  constructor(storeProxies: readonly StoreProxy[], replicas: number, all: readonly Worker[]) {
+  constructor(storeProxies: readonly StoreProxy[], all: readonly Worker[]) {
     this.all = all;
-    this.#replicas = replicas;
     this.#processes = [
-      ...storeProxies.map((proxy) => ({ worker: null, proxy })),
-      ...all.flatMap(({ name, proxy }) => (proxy === null ? [] : { worker: name, proxy })),
+      ...storeProxies.map((proxy) => ({ worker: null, role: "", proxy })),
+      ...all.flatMap(({ name, given, proxy }) => (proxy === null ? [] : { worker: name, role: given, proxy })),
     ];
     this.watch = new WorkWatch(this.#processes);
   }
@@ -45,7 +43,7 @@ export class Workers implements WorkerControls, AsyncDisposable {
     const stepOf = (step: NamedStep): WorkStep => ({ ...step, hasRival: this.#copiesOf(step.process) > 1 });
     const steps = pattern.steps.map(stepOf);
     const alone = pattern.steps.filter(({ process }) => this.#copiesOf(process) === 1);
-    const single = [...new Set(alone.flatMap(({ process }) => this.#givenNameOf(process) ?? []))];
+    const single = [...new Set(alone.flatMap(({ process }) => this.#processes[process]?.role || []))];
     return { delayMs: pattern.delayMs, steps, commits: pattern.commits.map(stepOf), single };
   }
 
@@ -82,14 +80,7 @@ export class Workers implements WorkerControls, AsyncDisposable {
   }
 
   #copiesOf(process: number): number {
-    const given = this.#givenNameOf(process);
-    return given === null ? this.#replicas : this.all.filter((one) => one.given === given).length;
-  }
-
-  /** Null: it is a replica. */
-  #givenNameOf(process: number): string | null {
-    const name = this.#processes[process]?.worker ?? null;
-    return name === null ? null : this.#named(name).given;
+    return this.#processes.filter(({ role }) => role === this.#processes[process]?.role).length;
   }
 
   #named(name: string): Worker {

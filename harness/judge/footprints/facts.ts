@@ -69,7 +69,11 @@ function factsOfOne(
   const results = all.filter((one) => one.traits.has("in-response") || one.traits.has("marker"));
   const isCleanRefusal = ({ allowed, isDisturbed, writes }: WrittenUse): boolean =>
     allowed === 0 && !isDisturbed && results.every((one) => unusualRowsOf(one, writeOf(one, writes)) === 0);
-  const isJobsOwn = isLate && (!isQuiet || measure.isOptional || (isOfOwnRows(measure, all) && !traits.has("amount")));
+  // A library notes tries and results in the row of its job, also for jobs that no sample shows.
+  const isOfJobRow =
+    all.some((one) => one.table === measure.table && one.traits.has("late-update")) && measure.isOptional;
+  const isJobsOwn =
+    (isLate || isOfJobRow) && (!isQuiet || measure.isOptional || (isOfOwnRows(measure, all) && !traits.has("amount")));
   return {
     ...measure,
     bookings,

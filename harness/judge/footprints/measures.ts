@@ -117,10 +117,29 @@ function usualOf(
   const amounts = clean.map((one) => amountOf({ isTransient }, one));
   const [unit = 0] = amounts;
   if (samples.length === 0 || unit === 0) return null;
+  const copies = Math.min(...samples.map((one) => one.copies ?? 1));
+  if (copies > 1 && traits.has("late") && traits.has("amount"))
+    return {
+      unit: Math.min(...samples.map((one) => one.net / (one.copies ?? 1))),
+      commits: Math.ceil(commits / copies),
+    };
   if (amounts.every((amount) => isNear(amount, unit))) {
     return { unit, commits: Math.max(...clean.map((one) => one.commits)) };
   }
-  return traits.has("late") || clean.some((one) => one.commits !== commits) ? null : { unit: null, commits };
+  if (traits.has("late")) return leastOf(clean, amounts, traits);
+  return clean.some((one) => one.commits !== commits) ? null : { unit: null, commits };
+}
+
+/** Two workers may race for the job of a clean operation too. Null: something else explains the differences. */
+function leastOf(
+  clean: readonly Write[],
+  amounts: readonly number[],
+  traits: ReadonlySet<Trait>,
+): Pick<Measure, "unit" | "commits"> | null {
+  const unit = amounts.reduce((least, amount) => (Math.abs(amount) < Math.abs(least) ? amount : least));
+  const isMultiple = (amount: number): boolean => amount / unit > 0 && isNear(Math.round(amount / unit), amount / unit);
+  if (!traits.has("named") || !traits.has("amount") || !amounts.every(isMultiple)) return null;
+  return { unit, commits: Math.min(...clean.map((one) => one.commits)) };
 }
 
 /** For requests whose amounts vary: a sum may follow the amount in any way, as a fee does. So it has no unit. */

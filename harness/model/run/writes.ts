@@ -56,6 +56,8 @@ export type Trait =
 
 export interface SampleWrite extends Write {
   readonly traits: readonly Trait[];
+  /** Several transactions inserted the same rows, apart from their ids and times. Left out: one. */
+  readonly copies?: number;
   /** Equal numbers are one transaction. */
   readonly transactions: readonly number[];
 }

@@ -1,4 +1,5 @@
 /** Turns the changes of the sample requests into what a history keeps of them. */
+import { grouped } from "../../core/grouped.ts";
 import { requestShape } from "../../model/run/footprint.ts";
 import { type Sample, type SampleWrite, type Trait, writeOf } from "../../model/run/writes.ts";
 import { numberOf } from "./cell-values.ts";
@@ -54,8 +55,10 @@ export function samplesOf(
         stamp: one.write.kind === "state" && own.every((change) => isStamped(change, one.write.column)),
         amount: other !== undefined && isInProportion(one, other, varied?.factor ?? Number.NaN),
       };
+      const copies = one.write.kind === "rows" ? copiesAmong(own) : 1;
       return {
         ...one.write,
+        ...(copies > 1 && { copies }),
         traits: [
           ...traitsOf(own, sample, names),
           ...Object.entries(found).flatMap(([trait, isThere]) => (isThere ? [trait as Trait] : [])),
@@ -65,6 +68,18 @@ export function samplesOf(
     });
     return { endpoint, kind: sample.kind, request: requestShape(sample.attempt), writes };
   });
+}
+
+/** How many transactions after the response inserted the same rows. 1: they differ. */
+function copiesAmong(inserts: readonly SampleChange[]): number {
+  const contentOf = ({ change: { table, after }, commit }: SampleChange): unknown =>
+    Object.entries(after ?? {}).filter(
+      ([column, text]) => !table.primaryKey.includes(column) && !isNow(text, commit.atMs),
+    );
+  const contents = [...grouped(inserts, ({ commit }) => commit).values()].map((own) =>
+    JSON.stringify(own.map(contentOf)),
+  );
+  return inserts.some(({ isLate }) => isLate) && new Set(contents).size === 1 ? contents.length : 1;
 }
 
 function isStamped({ change, commit: { atMs } }: OwnedChange, column: string | undefined): boolean {

@@ -16,6 +16,7 @@ import { isPhaseOfWork, isWorkFault } from "../../model/run/work.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import type { OperationNames } from "../sending/operation-names.ts";
 import type { Stage } from "../stage.ts";
+import { untilPassedBy } from "../work/settle.ts";
 import { watchFault } from "./fault-watch.ts";
 import type { LockWatch } from "./lock-watch.ts";
 
@@ -52,6 +53,8 @@ export class PlacedFault {
   #takeBack: Cure = async () => undefined;
   #replica: number | null;
   #worker: string | undefined;
+  /** A fault in the work has had its whole time to fire. */
+  #hasWaited = false;
   /** The statement at which it fired, in words. */
   #place: string | undefined;
   #disarm: () => void = () => undefined;
@@ -97,6 +100,8 @@ export class PlacedFault {
 
   /** Settles when the fault has fired, or has had its chance to fire. */
   async untilFired(): Promise<void> {
+    if (this.#hasWaited && !this.hasFired) return;
+    this.#hasWaited = isWorkFault(this.#options.step.fault);
     // The client may have given up while its request was still on the way to the phase.
     const timer = new AbortController();
     const { timeoutMs, running } = this.#options.stage;
@@ -104,7 +109,12 @@ export class PlacedFault {
       ref: false,
       signal: AbortSignal.any([timer.signal, this.#options.stage.signal]),
     }).catch(() => undefined);
-    await Promise.race([this.#fired, tooLong]);
+    const isAtStatement = isPhaseOfWork(this.#options.step.at?.phase ?? "");
+    await Promise.race([
+      this.#fired,
+      tooLong,
+      ...(isAtStatement ? [untilPassedBy(this.#options.stage, timer.signal)] : []),
+    ]);
     timer.abort();
     // An injection that has begun may take longer, as the recovery of a database does. `heal` throws its error.
     await this.#injected?.catch(() => undefined);
@@ -119,10 +129,11 @@ export class PlacedFault {
 
   async #heal(outcomes: readonly Outcome[]): Promise<boolean> {
     if (!this.#options.mayMiss || this.hasFired) await this.untilFired();
+    const place = isWorkFault(this.#options.step.fault) ? this.#options.stage.running.workers?.watch.place : null;
     this.#disarm();
     try {
       if (this.#injected !== null) return await this.#cure(await this.#injected, outcomes);
-      if (!this.#options.mayMiss && this.#wasForestalled()) this.#record("forestalled");
+      if (!this.#options.mayMiss && this.#wasForestalled()) this.#record("forestalled", place ? { struck: place } : {});
       return false;
     } finally {
       this.#endWatch();

@@ -8,6 +8,7 @@ import type { Stage } from "../stage.ts";
 const RETRY_MS = 4_000;
 /** Work that keeps failing must not hold its scenario up. */
 const QUIET_TIMES_MAX = 4;
+const LOOK_EVERY_MS = 50;
 
 /**
  * A first try does not wait for a job to come back, so that all leases run at the same time. The job may then meet the
@@ -21,6 +22,11 @@ export async function settle(stage: Stage, step: Extract<Step, { do: "settle" }>
   await running.workers?.watch.untilSettled(quietMs, backMs + QUIET_TIMES_MAX * (quietMs - backMs), signal);
   // Only then do calls without a name belong to the next operation.
   if (running.dependencies?.plans.late?.unnamed.size) await running.dependencies.late.settle(signal);
+}
+
+/** Resolves when the job has ended without coming to the step of its fault, or when `signal` is aborted. */
+export async function untilPassedBy({ running }: Stage, signal: AbortSignal): Promise<void> {
+  while (!running.workers?.watch.hasPassedBy && !signal.aborted) await sleep(LOOK_EVERY_MS);
 }
 
 /** How long the jobs that a fault has met may still take to come back. */
