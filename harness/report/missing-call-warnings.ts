@@ -35,7 +35,10 @@ function warningOf({ site, absence }: Missing, fact: string, hasLease: boolean):
     case "lost":
       return [];
     case "best-effort":
-      return { message: `${fact}. A fault had hit one of its calls, and no later try came in time`, choices: [required] };
+      return {
+        message: `${fact}. A fault had hit one of its calls, and no later try came in time`,
+        choices: [required],
+      };
     case "maybe-optional":
       return undecided("The service may leave it out on purpose", required, optional);
     case "unsettled":

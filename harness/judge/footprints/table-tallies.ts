@@ -41,7 +41,11 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const booking = part.bookings?.get(use);
     const isLate = part.traits.has("late");
     const isMissing = range.most < use.due.length;
-    const isDoubtful = booking?.isDoubtful || (!isMain && isMissing && isUnexplained(part, use));
+    // A column of its own row may count the tries of a call that has failed.
+    const mayCountTries =
+      use.mayHaveFailed && part.kind === "sum" && part.unit === 1 && isOfOwnRows(part, footprint.parts);
+    const isDoubtful =
+      booking?.isDoubtful || (!isMain && mayCountTries) || (!isMain && isMissing && isUnexplained(part, use));
     // Whatever a job writes for every clean operation, it must write for this one.
     const isDue = isLate && isMissing && !part.isPerAttempt && !isKeyRecord;
     return {

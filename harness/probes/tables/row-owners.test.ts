@@ -70,6 +70,19 @@ test("a delete counts for the operation that inserted the row, whichever transac
   expect(found).toEqual({ [A]: ["jobs 0"], [B]: ["orders 1"] });
 });
 
+test("a batch of jobs that is inserted again with the error of one of them keeps its owners", () => {
+  const [one, other] = [
+    { id: "1", note: "" },
+    { id: "2", note: "" },
+  ];
+  const found = written([
+    [insert("orders", { id: "1", note: A }), insert("jobs", one)],
+    [insert("orders", { id: "2", note: B }), insert("jobs", other)],
+    [one, other].flatMap((job) => [change("jobs", job, null), insert("jobs", { ...job, note: `${A} was declined` })]),
+  ]);
+  expect(found).toEqual({ [A]: ["orders 1", "jobs 1"], [B]: ["orders 1", "jobs 1"] });
+});
+
 test("a key or an id names an operation only if no other operation has it", () => {
   const names = new OperationNames("ip0");
   const attempt = (reference: string, key: string) => ({ reference, key }) as Attempt;

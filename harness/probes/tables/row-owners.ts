@@ -62,8 +62,11 @@ export class RowOwners {
       // A cleanup deletes the rows of any operation, so a delete does not say whose transaction it is.
       const votes = commit.changes.flatMap((change) => (change.kind === "delete" ? [] : [this.#votesOf(change)]));
       const ofAll = commit.isMerged ? undefined : winnerOf(votes);
+      const moved = this.#deletedInBatch(commit);
       for (const change of commit.changes) {
-        const owner = this.#ownerOf(change, ofAll);
+        const isBack = moved.size > 0 && change.kind === "insert";
+        const former = isBack ? moved.get(identityOf(change.table, change.after ?? {})) : undefined;
+        const owner = former ?? this.#ownerOf(change, ofAll);
         if (owner !== undefined) this.#add(owner, change, commit);
       }
     }
@@ -72,6 +75,21 @@ export class RowOwners {
 
   forget(isOld: (reference: string) => boolean): void {
     for (const [row, owner] of this.#owners) if (isOld(owner) && this.#owners.delete(row)) this.#shared.delete(row);
+  }
+
+  /**
+   * The owners of the deleted rows, if they are several. A queue may delete a failed batch of jobs, and insert each again
+   * with the error of one of them.
+   */
+  #deletedInBatch({ changes }: Commit): ReadonlyMap<string, string> {
+    const owners = new Map<string, string>();
+    for (const { kind, table, before } of changes) {
+      const row = kind === "delete" ? identityOf(table, before ?? {}) : undefined;
+      const owner = row === undefined ? undefined : this.#owners.get(row);
+      if (row !== undefined && owner !== undefined) owners.set(row, owner);
+    }
+    if (new Set(owners.values()).size < 2) owners.clear();
+    return owners;
   }
 
   /** A delete belongs to the operation that inserted the row, or else to the operation of its transaction. */
