@@ -199,7 +199,9 @@ async function runOnce(
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
     knowsFailures: Boolean(choices.known?.length),
+    // The trials of a group are small already.
     minimises: (judged) =>
+      !part.target.isRelated &&
       (choices.minimise ?? !process.env["IDEMPROOF_NO_MINIMISE"]) &&
       (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
     shard,

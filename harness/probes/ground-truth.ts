@@ -62,6 +62,11 @@ export class GroundTruthProbe {
     this.#options = options;
   }
 
+  /** The same probe for other sources. */
+  of(file: GroundTruthOptions["file"]): GroundTruthProbe {
+    return new GroundTruthProbe({ ...this.#options, file });
+  }
+
   get exists(): boolean {
     const { file, processor } = this.#options;
     return PROBES.some((name) => file[name] !== undefined) || Boolean(processor);

@@ -89,6 +89,7 @@ export class GroupEvidence {
     if (measure.isCounted) return null;
     if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
     if (this.#isBareInbox(rows) && this.#hasOtherEffect(rows)) return "it holds only the id and the type of each event";
+    if (measure.has("envelope") && this.#hasOwnState()) return "it repeats the last event, and the state is compared";
     const isLateWork = (one: Known): boolean =>
       one.place !== measure.place && [one, this.rowsOf(one)].some((some) => some?.has("late") || some?.has("consumed"));
     const isQueue = measure.has("consumed") && (this.group.kind === "same" || this.grows(measure));
@@ -133,6 +134,15 @@ export class GroupEvidence {
   isQuantity({ place, column, kind }: Known): boolean {
     const columns = this.#all.filter((one) => one.place === place && (kind === "count" || one.column === column));
     return senseOfTable(place) === "effect" || columns.some((one) => senseOfColumn(one.column ?? "") === "quantity");
+  }
+
+  /** Does a later event change a value that is not a part of its envelope? */
+  #hasOwnState(): boolean {
+    const [first, last] = [this.clean(this.group.members.slice(0, 1)), this.clean(this.group.members)];
+    if (first === undefined || last === undefined) return false;
+    const isState = (one: Known): boolean =>
+      one.kind === "value" && !one.has("envelope") && !this.isBookkeeping(one) && this.haveSameRows(one, first, last);
+    return this.measures.some((one) => isState(one) && this.valueOf(one, first) !== this.valueOf(one, last));
   }
 
   #isBareInbox(rows: Known): boolean {

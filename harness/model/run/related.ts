@@ -17,7 +17,7 @@ export interface RelatedMeasure {
 }
 
 export type RelatedTrait =
-  /** A row holds the id of a message. */
+  /** A row holds the id of a message, or has its type in the primary key. */
   | "message-id"
   /** Beside that id, a row holds something about the object, such as its customer or an amount. */
   | "substance"

@@ -1,5 +1,7 @@
 /** Which operations of a target share the code that handles their keys. */
 import type { RunFacts } from "../../model/run/event.ts";
+import type { History } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
 
 /**
  * The first operation that writes its key with one of the same statements. All operations count as one if the
@@ -11,4 +13,9 @@ export function keyLayerOf({ endpoints }: RunFacts, operation: string): string {
     (endpoints[name]?.writes ?? []).flatMap(({ text, hasKey }) => (hasKey ? text : []));
   const own = statementsOf(operation);
   return Object.keys(endpoints).find((name) => statementsOf(name).some((text) => own.includes(text))) ?? operation;
+}
+
+/** The members of a group of related messages share their code instead. */
+export function groupOf({ related }: History, { markers = [] }: Violation): string | undefined {
+  return related?.find(({ trials }) => trials.some(({ reference }) => markers.includes(reference)))?.name;
 }

@@ -15,6 +15,8 @@ const ATTEMPTS_MAX = 3;
 
 export function provingAttempts(incident: Incident): readonly Recorded[] {
   const { violation, witnesses, first, last, successes, invariant } = incident;
+  // The order of its messages is the proof.
+  if (incident.history.run.isRelated) return witnesses.slice(0, 2 * ATTEMPTS_MAX);
   if (violation.harm === "twice" || /downstream|reexecution/.test(invariant)) return possibleExecutions(incident);
   // The first attempt with the key explains the state that the later attempts found.
   if (violation.harm === "lost") return inOrder([first, witnesses.find((one) => successes.includes(one)) ?? last]);
@@ -39,6 +41,7 @@ export function triggerOf(incident: Incident, shown: readonly Recorded[], faults
   const ofFault = TRIGGERS.findLast((trigger) => faults.some((fault) => triggerOfFault(fault) === trigger));
   if (ofFault !== undefined) return ofFault;
   if (isUnderLoad(incident.history.scenario)) return "load";
+  if (incident.history.run.isRelated) return overlapsAny(shown) ? "concurrent" : "plain";
   const [first = incident.first] = shown;
   const { attempt, outcome } = incident.first;
   if (attempt.condition === "fails" || (outcome.kind === "indeterminate" && outcome.reason === "aborted"))

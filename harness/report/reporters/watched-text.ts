@@ -18,7 +18,9 @@ export function isResponsesOnly(report: Report): boolean {
 
 function placesIn(report: Report): readonly string[] {
   if (report.starts !== undefined) return report.books.effects ? ["the effects in the mock API"] : [];
-  return namedPlaces(sourcesOf(report));
+  const groups = report.watched?.groups ?? [];
+  const reads = groups.filter(({ hasRead }) => hasRead).map(({ name }) => `the read request of ${name}`);
+  return [...namedPlaces(sourcesOf(report)), ...reads];
 }
 
 export function namedPlaces({ tables, dependencies, queries }: ReturnType<typeof sourcesOf>): readonly string[] {

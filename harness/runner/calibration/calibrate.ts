@@ -25,7 +25,7 @@ import { type FittedLoad, type FixedLoad, fittedLoad } from "./fitted-load.ts";
 import { keyFormOf } from "./key-quotes.ts";
 import { keepSize, lastSizeOf } from "./last-size.ts";
 import { learnCalls, learnCallsAgain } from "./learn-calls.ts";
-import { learnSetups } from "./learn-setups.ts";
+import { EffectsOfSetup, learnSetups } from "./learn-setups.ts";
 import { learnStatements, type StatementLesson } from "./learn-statements.ts";
 import { teachCalls, teachSetups, teachStatements } from "./lessons.ts";
 import { measureSpeed, warmUpReplicas } from "./measure-speed.ts";
@@ -75,11 +75,10 @@ export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): 
   await watchBackground(given[0]);
   await Promise.all(given.map(({ sessions }) => sessions.open()));
   if (given[0].target.isRelated) return forGroups(given, run);
-  const { contract, notes } = await keyFormOf(given[0]);
-  const stages = changed(given, ({ target }) => ({ target: { ...target, contract } }));
-  teachSetups(stages, await learnSetups(stages[0]));
+  const { contract, notes: ofKey } = await keyFormOf(given[0]);
+  const { stages, notes } = await withSetups(changed(given, ({ target }) => ({ target: { ...target, contract } })));
   const plain = await checkPlainRequests(stages[0]);
-  const found = { ...plain, notes: [...notes, ...plain.notes, ...webhookNotes(stages[0])] };
+  const found = { ...plain, notes: [...ofKey, ...notes, ...plain.notes, ...webhookNotes(stages[0])] };
   for (const stage of stages) endBackground(stage);
   if (run === undefined) return { ...found, stages, [Symbol.asyncDispose]: async () => undefined };
   teachCalls(stages, await learnCalls(stages[0]));
@@ -93,6 +92,25 @@ export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): 
   } catch (error) {
     await close();
     throw error;
+  }
+}
+
+/** A file has one `effects`. If that shows what its operations make, the deliveries about those things do without it. */
+async function withSetups(given: Stages): Promise<{ readonly stages: Stages; readonly notes: readonly string[] }> {
+  try {
+    teachSetups(given, await learnSetups(given[0]));
+    return { stages: given, notes: [] };
+  } catch (error) {
+    if (!(error instanceof EffectsOfSetup) || given[0].target.setupContract === undefined) throw error;
+    const { effects: _, ...file } = given[0].target.file;
+    const stages = changed(given, ({ target, groundTruth }) => ({
+      target: { ...target, file },
+      groundTruth: groundTruth.of(file),
+    }));
+    return {
+      ...(await withSetups(stages)),
+      notes: ["`effects` shows only what `setup` makes, so the deliveries were judged without it"],
+    };
   }
 }
 

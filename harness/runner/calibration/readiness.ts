@@ -276,7 +276,7 @@ async function checkEffect(stage: Stage, endpoint: string, reference: string): P
   throw new Failure(
     "not-ready",
     last.failure === null
-      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the ground truth shows no effect whose \`operation\` is its marker ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges${webhookHint(stage.target.file)}`
+      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the ground truth shows no effect whose \`operation\` is its marker ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges${webhookHint(stage.target.file)}${stage.target.file.deliveries ? `. If the message is about something that must exist first, such as an order, add deliveries.${endpoint}.setup` : ""}`
       : unreadableText(stage.target, last.failure),
   );
 }

@@ -54,6 +54,11 @@ export class CellReader {
     return this.#ids.some((id) => text.includes(id));
   }
 
+  /** Stripe advises to recognise an event by its type and its object. */
+  hasType(text: string): boolean {
+    return [...this.#envelope].some((one) => /[a-z]{2}/i.test(one) && text.includes(one));
+  }
+
   /** `isName`: a number in this column refers to a row. */
   read(column: string, text: string, isName = false): Cell {
     const isMessageId = this.hasMessageId(text);

@@ -8,6 +8,8 @@ export interface Group extends GroupOutline {
   readonly members: readonly Member[];
   /** Makes a fresh object. Its marker and its values tie rows and calls to it. */
   setUp(marker: string): Promise<Values>;
+  /** False: `setUp` sends nothing, so no work follows it. */
+  readonly hasSetup?: boolean;
   readonly read?: Read;
   /** Further trials, which choose the moment of each message themselves. */
   readonly timings?: readonly Timing[];

@@ -33,7 +33,10 @@ export class Measures {
     traits: Traits = {},
   ): void {
     const all = [...cells.values()];
-    const ofRow = { "message-id": all.some((one) => one.isMessageId), substance: all.some((one) => one.isSubstance) };
+    const ofRow = {
+      "message-id": traits["message-id"] || all.some((one) => one.isMessageId),
+      substance: all.some((one) => one.isSubstance),
+    };
     this.add(trial, { ...site, kind: "count" }, 1, { ...traits, ...ofRow });
     for (const [column, { value, isHours, isEnvelope, isMessageId }] of cells) {
       const envelope = isMessageId || (isEnvelope && !STATE_COLUMN.test(column));

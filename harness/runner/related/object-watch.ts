@@ -47,6 +47,8 @@ export interface Booking {
 export type BookedChange = Booking & { readonly change: RowChange; readonly commit: Commit };
 export type BookedCall = Booking & { readonly call: SeenCall };
 
+type Activity = Booking & { readonly place: string };
+
 export class ObjectWatch {
   /** Tables and routes that change all the time. What names no object there is left out. */
   readonly background = new Set<string>();
@@ -55,6 +57,10 @@ export class ObjectWatch {
   readonly #trials: Trial[] = [];
   readonly #windows: Window[] = [];
   readonly #firstCall: number;
+  /** When a change or a call last named an object. */
+  #namedAt = 0;
+  /** The last result of `activity`, and how much it had seen. */
+  #known: { readonly size: number; readonly activity: readonly Activity[] } = { size: 0, activity: [] };
 
   constructor(stage: Stage, logs: readonly ChangeLog[]) {
     this.#stage = stage;
@@ -105,11 +111,12 @@ export class ObjectWatch {
     }
   }
 
-  #namedAt = 0;
-
   /** The changes and calls that are work. A new timestamp and a cleanup are none. */
-  async activity(): Promise<readonly (Booking & { readonly place: string })[]> {
+  async activity(): Promise<readonly Activity[]> {
     for (const { log, commits } of this.#logs) for await (const batch of log.read()) commits.push(...batch);
+    const sizes = [...this.commits, this.#stage.running.dependencies?.log.calls ?? []].map(({ length }) => length);
+    const size = sizes.reduce((sum, one) => sum + one, this.background.size);
+    if (size === this.#known.size) return this.#known.activity;
     const isWork = ({ change, commit, isNamed }: BookedChange): boolean =>
       isNamed || differencesOf(change, commit.atMs).length > 0;
     const all = [
@@ -117,6 +124,7 @@ export class ObjectWatch {
       ...this.calls().map((one) => ({ ...one, place: one.call.route })),
     ];
     this.#namedAt = all.reduce((last, { at, isNamed }) => (isNamed ? Math.max(last, at) : last), 0);
+    this.#known = { size, activity: all };
     return all;
   }
 

@@ -19,7 +19,7 @@ import type { Group } from "./group.ts";
 import { groupsOf } from "./groups.ts";
 import { playInterleavings } from "./interleaved-trials.ts";
 import { Measures } from "./measures.ts";
-import { ObjectWatch } from "./object-watch.ts";
+import { type Booking, ObjectWatch } from "./object-watch.ts";
 import { measureCalls, measureQueries, measureReads } from "./other-measures.ts";
 import { measureTables } from "./table-measures.ts";
 import type { Trial, TrialTools } from "./trial.ts";
@@ -52,11 +52,17 @@ async function runGroup(group: Group, step: RelatedStep, tools: TrialTools, logs
   const watch = new ObjectWatch(stage, logs.logs);
   const first = await warmUp(group, tools, watch);
   const respondedAt = performance.now();
-  const playAll = async (pace: Pace): Promise<readonly Trial[]> => {
+  const playAll = async (pace: Pace): Promise<readonly Trial[] | null> => {
     const player = new TrialPlayer(tools, group, watch, pace);
     const plans = trialPlansOf(group, step.rounds);
     const others = plans.others.filter(({ turns, variant }) => turns.flat().some((one) => one.message(first, variant)));
-    await player.play([...plans.clean, ...others]);
+    if (pace.isInStep) await player.play([...plans.clean, ...others]);
+    else {
+      await player.play(plans.clean);
+      // Events that wait for a worker together would race, so they run again in any case.
+      if (pace === AT_ONCE && group.kind === "inOrder" && (await overdueIn(watch)).length > 0) return null;
+      await player.play(others);
+    }
     for (const timing of group.timings ?? []) await player.playTiming(timing);
     if (group.kind === "same" && step.withoutInterleavings === null) await playInterleavings(tools, group, player);
     await player.play(plans.clean);
@@ -64,19 +70,28 @@ async function runGroup(group: Group, step: RelatedStep, tools: TrialTools, logs
   };
   let trials = await playAll(AT_ONCE);
   let late = await settle(watch, respondedAt);
-  const needsPauses = group.kind === "inOrder" || late.isOfSetup || trials.some((one) => one.open.length > 0);
-  if (late.isUnnamed || (late.quietMs > 0 && needsPauses)) {
+  const needsPauses = group.kind === "inOrder" || late.isOfSetup || trials?.some((one) => one.open.length > 0);
+  if (trials === null || late.isUnnamed || (late.quietMs > 0 && needsPauses)) {
     trials = await playAll({ quietMs: late.quietMs, isInStep: !late.isUnnamed });
     late = { ...late, isQuiet: await watch.untilQuiet(Math.max(late.quietMs, EFFECT_WITHIN_MS)) };
   }
   const omitted = [
     ...logs.omitted(),
+    ...untestedAlone(group, tools),
     ...(group.kind === "same" && step.withoutInterleavings
       ? [`no interleaving was run: ${step.withoutInterleavings}`]
       : []),
   ];
   const tables = logs.logs.flatMap((log) => log.tables().map(({ name }) => name));
-  return recordOf(group, tools, { watch, trials, beganMs, tables, omitted, isQuiet: late.isQuiet });
+  return recordOf(group, tools, { watch, trials: trials ?? [], beganMs, tables, omitted, isQuiet: late.isQuiet });
+}
+
+/** A page has no key to test. */
+function untestedAlone({ name, members }: Group, { stage: { target } }: TrialTools): readonly string[] {
+  const alone = members
+    .map((member) => member.name)
+    .filter((one) => target.onlyMembers?.includes(one) && target.file.operations[one]?.request.method !== "GET");
+  return alone.length === 0 ? [] : [`only the group ${name} sends ${alone.join(", ")}, without faults and crashes`];
 }
 
 /** The first requests fill caches, and make the rows that all objects share. They also show how a secret is read. */
@@ -114,17 +129,23 @@ interface Lateness {
 /** `respondedAt`: when the first object had its responses. A job for it would have run by the end of the first wait. */
 async function settle(watch: ObjectWatch, respondedAt: number): Promise<Lateness> {
   await watch.idle();
+  const idleAt = performance.now();
   await sleep(Math.max(0, respondedAt + EFFECT_WITHIN_MS - QUIET_MS - performance.now()));
   let isQuiet = await watch.untilQuiet(QUIET_MS);
-  const overdue = async () => (await watch.activity()).filter(({ isOverdue }) => isOverdue);
-  if ((await overdue()).length === 0) return { quietMs: 0, isUnnamed: false, isOfSetup: false, isQuiet };
+  if ((await overdueIn(watch)).length === 0) return { quietMs: 0, isUnnamed: false, isOfSetup: false, isQuiet };
   isQuiet &&= await watch.untilQuiet(EFFECT_WITHIN_MS);
-  const work = await overdue();
-  const times = [respondedAt, ...work.map(({ at }) => at).sort((one, other) => one - other)];
+  const work = await overdueIn(watch);
+  // Work without a name is known to be late only after the last trial.
+  const from = work.some(({ isNamed }) => isNamed) ? respondedAt : idleAt;
+  const times = [from, ...work.map(({ at }) => at).sort((one, other) => one - other)];
   const pauseMs = times.reduce((most, at, index) => Math.max(most, at - (times[index - 1] ?? at)), 0);
   const quietMs = work.length === 0 ? 0 : Math.min(Math.max(QUIET_MS, 1.5 * pauseMs), QUIET_MS_MAX);
   const isOfSetup = work.some(({ trial }) => trial?.messages.length === 0);
   return { quietMs, isUnnamed: work.some(({ isNamed }) => !isNamed), isOfSetup, isQuiet };
+}
+
+async function overdueIn(watch: ObjectWatch): Promise<readonly Booking[]> {
+  return (await watch.activity()).filter(({ isOverdue }) => isOverdue);
 }
 
 interface Played extends Pick<RelatedGroup, "tables" | "omitted" | "isQuiet"> {

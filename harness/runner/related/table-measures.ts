@@ -31,6 +31,7 @@ export function measureTables(
       const traits = {
         named: changes.some(({ isNamed }) => isNamed),
         late: first.isLate,
+        "message-id": change.table.primaryKey.some((column) => reader.hasType(life?.last?.[column] ?? "")),
         consumed: changes.some((one) => one.isLate && one.commit !== first.commit),
       };
       if (life?.last) measures.addRow(trial, site, cellsIn(change, life.last, reader), traits);

@@ -37,7 +37,7 @@ export class TrialPlayer {
   /** `work` sends the messages of the object. */
   async playOwn(facts: TrialFacts, work: (trial: Trial) => Promise<void>): Promise<void> {
     const trial = await this.#setUp(facts);
-    if (!this.#pace.isInStep) await this.#pause();
+    if (!this.#pace.isInStep && this.#group.hasSetup !== false) await this.#pause();
     await this.#watch.during(trial, () => work(trial));
     if (!this.#pace.isInStep) await this.#pause();
     await this.#redeliver([trial]);
@@ -60,7 +60,7 @@ export class TrialPlayer {
   async #playInStep(plans: readonly TrialPlan[]): Promise<void> {
     const batch: { readonly plan: TrialPlan; readonly trial: Trial }[] = [];
     for (const plan of plans) batch.push({ plan, trial: await this.#setUp({ ...plan, words: wordsOf(plan) }) });
-    await this.#pause();
+    if (this.#group.hasSetup !== false) await this.#pause();
     for (let index = 0; plans.some(({ turns }) => index < turns.length); index += 1) {
       for (const { plan, trial } of batch) {
         const turn = plan.turns[index];

@@ -50,6 +50,7 @@ import { keepKeysUnderOverload } from "./overload.ts";
 import { countOnce, markReplays, parkPoisonMessages, requireAKey, sendRetryAfter, validateKeys } from "./promises.ts";
 import { askTheProvider, confirmOnlyCharges, stableProviderKey, storeTheDecline } from "./provider.ts";
 import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
+import { applyOnlyNewerEvents, fetchTheObject, lockTheObject, oneEffectPerObject } from "./related.ts";
 import {
   keyBeforeBusinessRules,
   refusalKeepsRecord,
@@ -102,9 +103,9 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "consumed-once": DUPLICATED,
   "acknowledged-message-has-its-effect": LOST,
   "poison-does-not-block": [parkPoisonMessages],
-  "same-fact-counts-once": [],
-  "any-order-same-state": [],
-  "equal-times-same-state": [],
+  "same-fact-counts-once": [oneEffectPerObject, lockTheObject],
+  "any-order-same-state": [applyOnlyNewerEvents],
+  "equal-times-same-state": [fetchTheObject],
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [recogniseRetries, countOnce, commitWritesTogether],
   "acknowledged-effect-exists": LOST,

@@ -1,0 +1,82 @@
+/** The repairs for several messages about one object. The trials of the group are their experiment. */
+import { type RelatedEntry, relatedEntriesOf } from "../../../judge/ledger/related-entries.ts";
+import type { Incident } from "../incident.ts";
+import type { Evidence, Repair } from "../repair.ts";
+
+/** More attempts prove nothing more, and take longer to read. */
+const ATTEMPTS_MAX = 4;
+
+export const lockTheObject: Repair = {
+  id: "lock-the-object",
+  title: "let every handler lock the object before it reads its state",
+  code: "update orders set status = 'paid' where id = $1 and status = 'pending'\n-- fulfil only if this changed a row, in the same transaction",
+  text: "Both handlers can read the old state before either one writes. A lock helps only if all of them take it.",
+  requires: "messages about one fact took effect twice when they overlapped, and once in every sequence",
+  evidence(incident) {
+    const { entry, group } = trialsOf(incident);
+    const isTwice = ({ harms }: RelatedEntry): boolean => harms.includes("twice");
+    if (entry === undefined || !isTwice(entry) || group.some((one) => isTwice(one) && isSequence(one))) return null;
+    if (!["at-once", "interleaving"].includes(entry.trial.kind)) return null;
+    return evidenceOf(incident, "One after the other, in each order, the messages took effect once.");
+  },
+};
+
+export const oneEffectPerObject: Repair = {
+  id: "one-effect-per-object",
+  title: "make the effect unique by its object, not by the id of a message",
+  code: "create unique index on credits (payment_id);\ninsert into credits (payment_id, …) values ($1, …) on conflict do nothing",
+  text: "Each message has its own id, and a return page has none. Only the object is the same in all of them.",
+  requires: "messages about one fact took effect twice although they did not overlap",
+  explains: [lockTheObject],
+  evidence(incident) {
+    const { entry, group } = trialsOf(incident);
+    const sequence = group.find((one) => one.harms.includes("twice") && isSequence(one));
+    if (sequence === undefined || !entry?.harms.includes("twice")) return null;
+    return evidenceOf(incident, `It needs no race: ${sequence.trial.words} shows it.`);
+  },
+};
+
+export const applyOnlyNewerEvents: Repair = {
+  id: "apply-only-newer-events",
+  title: "keep the newest state of the object, whichever event comes last",
+  code: "insert into subscriptions (id, status, event_at) values ($1, $2, $3)\non conflict (id) do update set status = $2, event_at = $3 where subscriptions.event_at < $3",
+  text: "Store the time of the newest event, and skip older ones. If the object does not exist yet, create it, or refuse the event so that it comes again. Or fetch the object from the sender.",
+  requires: "after an older message came last, the object had the state that this message leaves in the declared order",
+  evidence(incident) {
+    const { entry } = trialsOf(incident);
+    if (entry?.harms[0] !== "lost") return null;
+    const { group, trial, tallies } = entry;
+    const last = trial.sent.at(-1) ?? "";
+    const upToLast = group.members.slice(0, group.members.indexOf(last) + 1).join();
+    const older = group.trials.find(({ kind, sent }) => kind === "clean" && sent.join() === upToLast);
+    const stale = tallies.find(({ site, least }) => least === 0 && older?.values[site] === trial.values[site]);
+    if (older === undefined || stale === undefined) return null;
+    return evidenceOf(incident, `${last} came last, and ${stale.site} is as after ${older.words}.`);
+  },
+};
+
+export const fetchTheObject: Repair = {
+  id: "fetch-the-object",
+  title: "fetch the object from the sender when two events have one timestamp",
+  code: "const subscription = await stripe.subscriptions.retrieve(event.data.object.id)",
+  text: "Equal timestamps do not say which event is newer. The sender knows the current state.",
+  requires: "every order reached the right state, unless the timestamps were equal",
+  evidence(incident) {
+    if (trialsOf(incident).group.some(({ harms }) => harms.length > 0)) return null;
+    return evidenceOf(incident, "With different timestamps, every order reached the right state.");
+  },
+};
+
+function trialsOf({ history, last }: Incident) {
+  const entries = relatedEntriesOf(history);
+  const entry = entries.find(({ trial }) => trial.reference === last.attempt.reference);
+  return { entry, group: entries.filter(({ group }) => group === entry?.group) };
+}
+
+function isSequence({ trial }: RelatedEntry): boolean {
+  return ["clean", "order", "repeat"].includes(trial.kind);
+}
+
+function evidenceOf({ witnesses }: Incident, fact: string): Evidence {
+  return { facts: [fact], attempts: witnesses.slice(0, ATTEMPTS_MAX) };
+}
