@@ -39,9 +39,10 @@ function isAbout(question: string, name: string, axes: Axes): boolean {
 export function withAnswers(history: string, answers: Answers): string {
   const lines = history.split("\n").map((line) => {
     if (!line.includes('"rules":')) return line;
-    const event = JSON.parse(line) as { reading?: { rules?: object } };
-    if (!event.reading?.rules) return line;
-    return JSON.stringify({ ...event, reading: { ...event.reading, rules: { ...event.reading.rules, ...answers } } });
+    const event = JSON.parse(line) as Partial<Record<"reading" | "group", { rules?: object }>>;
+    const part = event.reading ?? event.group;
+    if (part?.rules) part.rules = { ...part.rules, ...answers };
+    return JSON.stringify(event);
   });
   return lines.join("\n");
 }

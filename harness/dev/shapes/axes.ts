@@ -53,8 +53,12 @@ export const AXES = {
   ],
 } as const;
 
+/** It is never drawn. A service with this axis also gets related messages, and its run tests only those. */
+const RELATED = ["right", "two-events", "page-race", "stale-overwrites"] as const;
+
 export type Axis = keyof typeof AXES;
-export type Axes = { readonly [Name in Axis]: (typeof AXES)[Name][number] };
+type Values = typeof AXES & { readonly RELATED?: typeof RELATED };
+export type Axes = { readonly [Name in keyof Values]: NonNullable<Values[Name]>[number] };
 
 /** Reads `SHAPE=balance,DEFECT=none`. */
 export function parseAxes(text: string): Partial<Axes> {
@@ -62,8 +66,9 @@ export function parseAxes(text: string): Partial<Axes> {
   return Object.fromEntries(
     pairs.map((pair) => {
       const [axis = "", value = ""] = pair.split("=");
-      if (!Object.hasOwn(AXES, axis)) throw new Error(`found ${axis}, expected one of: ${Object.keys(AXES).join(" ")}`);
-      const values: readonly string[] = AXES[axis as Axis];
+      const all = { ...AXES, RELATED };
+      if (!Object.hasOwn(all, axis)) throw new Error(`found ${axis}, expected one of: ${Object.keys(all).join(" ")}`);
+      const values: readonly string[] = all[axis as Axis];
       if (!values.includes(value)) throw new Error(`found ${pair}, expected one of: ${values.join(" ")}`);
       return [axis, value];
     }),

@@ -50,6 +50,8 @@ const RULES: readonly { readonly when: Values; readonly unless?: Values; readonl
 
 /** Why a combination makes no sense, or undefined. A rule applies only when all its axes have a value. */
 export function conflictOf(axes: Partial<Axes>): string | undefined {
+  if (axes.RELATED !== undefined && (axes.DEFECT ?? "none") !== "none") return "a run of related messages sends no key";
+  if (axes.RELATED === "page-race" && axes.STORE === "sqlite") return "SQLite runs one transaction at a time";
   const all = (values: Values, isListed: boolean): boolean =>
     Object.entries<readonly string[]>(values).every(([axis, listed]) => {
       const value = axes[axis as Axis];

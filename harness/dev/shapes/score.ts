@@ -25,6 +25,13 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "lease-without-fencing": ["fence-stalled-work"],
 };
 
+const RELATED_REPAIRS: Record<NonNullable<Axes["RELATED"]>, readonly string[]> = {
+  right: [],
+  "two-events": ["one-effect-per-object"],
+  "page-race": ["lock-the-object"],
+  "stale-overwrites": ["apply-only-newer-events"],
+};
+
 const RESULTS = {
   broken: { fail: "found", pass: "missed", inconclusive: "inconclusive", error: "error" },
   correct: { pass: "passed", fail: "accused", inconclusive: "inconclusive", error: "error" },
@@ -32,7 +39,7 @@ const RESULTS = {
 } as const satisfies Record<Truth, Record<Judgement["verdict"], string>>;
 
 export function truthOf({ axes, tally }: Trial): Truth {
-  if (axes.DEFECT === "none") return "correct";
+  if (axes.DEFECT === "none" && (axes.RELATED ?? "right") === "right") return "correct";
   return Object.keys(tally.harms).length > 0 ? "broken" : "unprovoked";
 }
 
@@ -45,7 +52,8 @@ export function adviceOf(trial: Trial): "right" | "wrong" | "absent" | undefined
   if (resultOf(trial, "answered") !== "found") return undefined;
   const { repair } = trial.answered;
   if (repair === undefined) return "absent";
-  return REPAIRS[trial.axes.DEFECT].includes(repair) ? "right" : "wrong";
+  const { RELATED, DEFECT } = trial.axes;
+  return (RELATED === undefined ? REPAIRS[DEFECT] : RELATED_REPAIRS[RELATED]).includes(repair) ? "right" : "wrong";
 }
 
 export function requestLogQuestions({ axes, first, answers }: Trial): readonly string[] {

@@ -8,7 +8,7 @@ import { mayRetry, mistakesOf } from "./score.ts";
 import { type BusinessWrite, type Note, type Outcome, type Tally, tallyOf } from "./tally.ts";
 import type { Judgement, Trial } from "./trial.ts";
 
-const PLAIN = Object.fromEntries(Object.entries(AXES).map(([axis, [first]]) => [axis, first])) as Axes;
+const PLAIN = Object.fromEntries(Object.entries(AXES).map(([axis, [first]]) => [axis, first])) as Partial<Axes> as Axes;
 
 describe("drawing", () => {
   const hundred = draw(5, 100);

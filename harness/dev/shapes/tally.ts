@@ -9,8 +9,8 @@ import { grouped } from "../../core/grouped.ts";
 
 export interface BusinessWrite {
   readonly operation: string;
-  /** A job is `enqueued`, writes a `parcel` and an `invoice`, and is marked as `done`. */
-  readonly part: "main" | "side" | "enqueued" | "parcel" | "invoice" | "done";
+  /** A job is `enqueued`, writes a `parcel` and an `invoice`, and is marked as `done`. An event sets a `state`, or a `stale` one. */
+  readonly part: "main" | "side" | "enqueued" | "parcel" | "invoice" | "done" | "state" | "stale";
   /** The id that a response gives to a main write. */
   readonly id?: string;
 }
@@ -33,6 +33,8 @@ export type Note =
 interface Fate {
   readonly main: readonly BusinessWrite[];
   readonly sides: number;
+  /** How often an old event has overwritten a newer state. */
+  readonly stale: number;
   /** How often its job was enqueued and marked as done, and how often each step was written. */
   readonly job: { readonly enqueued: number; readonly done: number; readonly steps: readonly number[] };
   /** The id in each success. Undefined for a success without one. */
@@ -46,6 +48,7 @@ const HARMS = {
   twice: ({ main }) => main.length > 1,
   lost: ({ main, told, isInDoubt }) =>
     !isInDoubt && told.some((id) => !main.some((write) => id === undefined || write.id === id)),
+  overwritten: ({ stale }) => stale > 0,
   denied: ({ main, isRefused }) => isRefused && main.length > 0,
   sideExtra: ({ main, sides, isInDoubt }) => !isInDoubt && sides > main.length,
   sideLost: ({ main, sides, told, isInDoubt }, hasSide) =>
@@ -128,6 +131,7 @@ function fatesOf(notes: readonly Note[]): readonly Fate[] {
     return {
       main: committed.filter(({ part }) => part === "main"),
       sides: countOf("side"),
+      stale: countOf("stale"),
       job: { enqueued: countOf("enqueued"), done: countOf("done"), steps: [countOf("parcel"), countOf("invoice")] },
       told: facts.flatMap((fact) => (fact.kind === "acknowledged" ? [fact.id] : [])),
       isRefused: facts.some(({ kind }) => kind === "refused"),

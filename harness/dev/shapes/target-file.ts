@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { type Axes, axesInWords } from "./axes.ts";
+import { RELATED_LINES, RETURN_PAGE } from "./related-lines.ts";
 import { blueprintOf } from "./service/blueprint.ts";
 
 const placeholder = (name: string): string => `\${${name}}`;
@@ -50,7 +51,9 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string, know
         success: [201, 204],
         outcome: ["/amount"],
       },
+      ...(axes.RELATED && { "return-page": RETURN_PAGE }),
     },
+    ...(axes.RELATED && RELATED_LINES),
     contract: "neutral",
     ...(axes.WORKER !== "none" &&
       knows("comesBackMs") && { work: { comesBackMs: COMES_BACK_MS, ...(isBeside && { several: ["worker"] }) } }),

@@ -50,14 +50,18 @@ export async function runTrial(plan: TrialPlan): Promise<Trial> {
   mkdirSync(tallyFolder, { recursive: true });
   const target = targetFileOf(`shapes-${basename(folder)}`, axes, tallyFolder, (key) => knowsKey(plan.main, key));
   writeFileSync(join(folder, "target.yaml"), target);
-  const first = await judgementOf(plan, "run", ["run", "target.yaml", "--quick", ...options]);
+  const first = await judgementOf(plan, "run", ["run", targetOf(axes), "--quick", ...options]);
   const tally = readTally(tallyFolder, axes.SIDE !== "none");
   return { axes, tally, first, ...(await answer(plan, first)), seconds: (performance.now() - began) / 1000 };
 }
 
+function targetOf({ RELATED }: Axes): string {
+  return RELATED === undefined ? "target.yaml" : "target.yaml#related";
+}
+
 /** Starts the run of a trial by hand. */
-export function commandOf({ folder, main, options }: TrialPlan): string {
-  const [program, target] = [relative("", main), relative("", join(folder, "target.yaml"))];
+export function commandOf({ axes, folder, main, options }: TrialPlan): string {
+  const [program, target] = [relative("", main), relative("", join(folder, targetOf(axes)))];
   return ["node", program, "run", target, "--quick", ...options].map(shellWord).join(" ");
 }
 

@@ -7,6 +7,7 @@ import { NOISES } from "./parts/noises.ts";
 import { SHAPES } from "./parts/shapes.ts";
 import { SIDES } from "./parts/sides.ts";
 import { workerOf } from "./parts/workers.ts";
+import { relatedOf } from "./related.ts";
 import { tablesOf } from "./tables.ts";
 
 export type Blueprint = ReturnType<typeof blueprintOf>;
@@ -25,6 +26,7 @@ export function blueprintOf(axes: Axes) {
   const failures = FAILURES[axes.FAILURES](tables, shape);
   const noise = NOISES[axes.NOISE](tables, shape);
   const worker = workerOf(tables);
-  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise, worker];
-  return { axes, dialect: tables.dialect, shape, side, mechanism, failures, noise, worker, parts };
+  const related = relatedOf(tables);
+  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise, worker, related];
+  return { axes, dialect: tables.dialect, shape, side, mechanism, failures, noise, worker, related, parts };
 }

@@ -59,6 +59,10 @@ const WORDS: Readonly<Record<string, readonly [string, string?]>> = {
   tasks: ["aufgaben"],
   parcels: ["pakete", "dispatch_log"],
   invoices: ["rechnungen", "invoice_history"],
+  inbox: ["eingang"],
+  purchases: ["kaeufe", "checkout_sessions"],
+  credits: ["gutschriften", "credit_log"],
+  plans: ["abos", "plan_events"],
   step: ["schritt"],
 };
 

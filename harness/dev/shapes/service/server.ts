@@ -41,6 +41,8 @@ async function route(service: Service, request: IncomingMessage, respond: (respo
   const { url: path = "", method, headers } = request;
   const { resource } = service.shape;
   if (path === "/health") return respond([200, {}]);
+  const status = await service.related.receive?.(service, request);
+  if (status !== undefined) return respond([status, {}]);
   const match = new RegExp(resource ? `^${resource.path}(?:/([\\da-f-]+)/${resource.action})?$` : "^/orders$").exec(
     path,
   );
