@@ -18,6 +18,8 @@ export interface ZooTarget extends ShippedTarget {
   readonly seenIn: readonly string[];
   /** The id of the repair that its defect needs. The reference has none. */
   readonly repair?: string;
+  /** Its defect is in this part of its file. Default: the first. */
+  readonly part?: string | undefined;
   /** Only generated sequences show its defect. The search with this seed finds it soon. */
   readonly fuzzSeed?: number | undefined;
   /** Only overload shows its defect. This load is enough. */
@@ -35,6 +37,7 @@ interface Violates {
   readonly repair: string;
   readonly mayViolate?: readonly string[];
   readonly seenIn?: readonly string[];
+  readonly part?: string;
   readonly fuzzSeed?: number;
   readonly load?: ZooLoad;
 }
@@ -62,8 +65,8 @@ export async function zooTargets(): Promise<readonly ZooTarget[]> {
   return Promise.all(
     zoo.map(async (target) => {
       const text = await readFile(join(ROOT, "zoo", target.id, "violates.json"), "utf8");
-      const { violates, repair, mayViolate = [], seenIn = [], fuzzSeed, load } = JSON.parse(text) as Violates;
-      return { ...target, declared: violates, possible: mayViolate, seenIn, repair, fuzzSeed, load };
+      const { violates, repair, mayViolate = [], seenIn = [], part, fuzzSeed, load } = JSON.parse(text) as Violates;
+      return { ...target, declared: violates, possible: mayViolate, seenIn, repair, part, fuzzSeed, load };
     }),
   );
 }

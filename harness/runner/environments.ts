@@ -9,6 +9,7 @@ import { Preparation } from "../environment/preparation.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
+import { webhooksOf } from "../model/target/target-dependencies.ts";
 import { runsGroups } from "../plan/related.ts";
 import { STORES, sqliteControls } from "../stores/list.ts";
 import { needsStatements } from "./calibration/learn-statements.ts";
@@ -123,7 +124,7 @@ export async function openEnvironments(
 export function proxiesOf({ file, isRelated }: Target, scenarios: readonly Scenario[], isPlain = false) {
   const apart = scenarios.filter(({ faulty }) => faulty);
   const needsProxy = isRelated
-    ? scenarios.some((one) => runsGroups(one, ["same"]))
+    ? webhooksOf(file).length > 0 || scenarios.some((one) => runsGroups(one, ["same"]))
     : !isPlain && Object.values(file.operations).some(needsStatements);
   const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
   return { usesLinks: apart.some((scenario) => scenario.usesLinks), needsProxy, usesStoreProxy };

@@ -11,6 +11,7 @@ import type { TargetOperation } from "../model/target/target.ts";
 import type { Calibration } from "./calibration/calibrate.ts";
 import { callFactsOf } from "./call-facts.ts";
 import type { Stage } from "./stage.ts";
+import { stripeEndpointsOf } from "./stripe/endpoints.ts";
 
 export interface FactsOptions {
   readonly seed: number;
@@ -40,28 +41,31 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     ...(file.start === undefined && { outlivesRun: true }),
     callers: Object.keys(file.callers),
     callerHeaders: mapValues(file.callers, (_, name) => Object.keys(sessions.headersOf(name))),
-    endpoints: mapValues(
-      file.operations,
-      (operation, name): EndpointFacts => ({
-        success: operation.success,
-        invalidStatus: operation.invalidStatus,
-        ...(operation.refused && { refused: operation.refused }),
-        ...(operation.pending && { pending: operation.pending }),
-        ...(groundTruth.isLate && { isEffectLate: true }),
-        ...(hasQueue(stage, found?.statements?.byEndpoint.get(name)?.writes ?? [], operation) && { hasQueue: true }),
-        ...(operation.setup && { hasSetup: true }),
-        ...(target.deliveryContract && file.deliveries?.[name] && { deliveryContract: target.deliveryContract }),
-        answer: operation.answer ?? null,
-        slowMs: operation.slow?.ms ?? running.statements?.slowMsOf(name) ?? null,
-        writes: (found?.statements?.byEndpoint.get(name)?.writes ?? []).map((write) => ({
-          ...write,
-          text: redacted(write.text, secrets),
-        })),
-        ...callFactsOf(operation, running.dependencies?.plans.of(name)),
-        ...(found?.totals[name] && { totals: found.totals[name] }),
-        ...(found?.foreignColumns[name]?.length && { foreignColumns: found.foreignColumns[name] }),
-      }),
-    ),
+    endpoints: {
+      ...stripeEndpointsOf(target),
+      ...mapValues(
+        file.operations,
+        (operation, name): EndpointFacts => ({
+          success: operation.success,
+          invalidStatus: operation.invalidStatus,
+          ...(operation.refused && { refused: operation.refused }),
+          ...(operation.pending && { pending: operation.pending }),
+          ...(groundTruth.isLate && { isEffectLate: true }),
+          ...(hasQueue(stage, found?.statements?.byEndpoint.get(name)?.writes ?? [], operation) && { hasQueue: true }),
+          ...(operation.setup && { hasSetup: true }),
+          ...(target.deliveryContract && file.deliveries?.[name] && { deliveryContract: target.deliveryContract }),
+          answer: operation.answer ?? null,
+          slowMs: operation.slow?.ms ?? running.statements?.slowMsOf(name) ?? null,
+          writes: (found?.statements?.byEndpoint.get(name)?.writes ?? []).map((write) => ({
+            ...write,
+            text: redacted(write.text, secrets),
+          })),
+          ...callFactsOf(operation, running.dependencies?.plans.of(name)),
+          ...(found?.totals[name] && { totals: found.totals[name] }),
+          ...(found?.foreignColumns[name]?.length && { foreignColumns: found.foreignColumns[name] }),
+        }),
+      ),
+    },
     contract: contract satisfies Contract,
     books: {
       effects: file.effects !== undefined,

@@ -19,6 +19,7 @@ import { conditionAtStore, type Landed } from "./sending/message-record.ts";
 import { askUntilFinal, type RetryingClient } from "./sending/retrying-client.ts";
 import { Sender } from "./sending/sender.ts";
 import type { Again, Stage } from "./stage.ts";
+import { runFlows } from "./stripe/run-flows.ts";
 import { settle } from "./work/settle.ts";
 
 /** How often a burst that did not overlap is repeated before it counts as unable to overlap. */
@@ -148,13 +149,11 @@ class Runner {
         return;
       case "interleavings":
         return this.#interleavings(step);
-      case "related":
-        return runGroups(step, {
-          stage: this.#stage,
-          scenario: this.#scenario,
-          builder: this.#builder,
-          sender: this.#sender,
-        });
+      case "related": {
+        const tools = { stage: this.#stage, scenario: this.#scenario, builder: this.#builder, sender: this.#sender };
+        await runGroups(step, tools);
+        return step.kind === "inOrder" ? runFlows(step.rounds, tools) : undefined;
+      }
       case "burst":
         return this.#burst(step);
       case "persist":

@@ -24,7 +24,8 @@ export interface ZooRunOptions extends SizeOptions, EnvironmentChoices {
 
 export async function judged(target: ZooTarget, options: ZooRunOptions): Promise<ZooResult> {
   if (target.load !== undefined) return judgedUnderLoad(target, target.load, options);
-  const { id, declared, possible, path, seenIn, repair, fuzzSeed } = target;
+  const { id, declared, possible, seenIn, repair, fuzzSeed, part } = target;
+  const path = part === undefined ? target.path : `${target.path}#${part}`;
   const named = { name: id, path: shownPath(path), target: await readTarget(path) };
   const judgement = await (fuzzSeed === undefined ? namedRun : namedFuzz)(named, {
     ...options,

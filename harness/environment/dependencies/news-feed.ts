@@ -11,8 +11,9 @@ export interface News {
 export interface StripeEvent {
   readonly id: string;
   readonly type: string;
-  /** Each delivery is signed anew. */
-  request(): HttpRequest;
+  readonly objectId: string;
+  /** Each delivery is signed anew. `changes` replace fields of the event. */
+  request(changes?: object): HttpRequest;
 }
 
 export interface OpenPayment {
@@ -32,11 +33,13 @@ export interface Paid {
 type Listener = (news: News, call: SeenCall) => void | Promise<void>;
 
 export class NewsFeed {
+  /** It gets the news while no `during` does. */
+  otherwise: Listener | null = null;
   #listener: Listener | null = null;
   #turn: Promise<unknown> = Promise.resolve();
 
   async publish(news: News, call: SeenCall): Promise<void> {
-    if (news.events.length + news.payments.length > 0) await this.#listener?.(news, call);
+    if (news.events.length + news.payments.length > 0) await (this.#listener ?? this.otherwise)?.(news, call);
   }
 
   /** Listens while `work` runs. Listeners take turns, so that each gets only the news of its own work. */

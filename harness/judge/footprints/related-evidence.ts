@@ -70,6 +70,11 @@ export class GroupEvidence {
     return measure.kind === "value" ? this.#all.find(({ name }) => name === measure.place) : undefined;
   }
 
+  /** For a `count`: the values of its rows that can be compared. */
+  columnsOf(rows: Known): readonly Known[] {
+    return [...this.measures, ...this.#texts].filter((one) => this.rowsOf(one) === rows);
+  }
+
   /** Columns can be compared only between trials with as many rows. */
   haveSameRows(measure: Known, one: RelatedTrial, other: RelatedTrial): boolean {
     const rows = this.rowsOf(measure);
@@ -117,10 +122,14 @@ export class GroupEvidence {
     const rows = this.rowsOf(measure) ?? measure;
     const sense = senseOfTable(measure.place);
     if (measure.isCounted) return false;
-    if (measure.has("envelope") || ["keys", "log", "housekeeping"].includes(sense)) return true;
+    if (measure.has("envelope") || this.isNamedAsLog(measure)) return true;
     if (measure.kind !== "count") return !measure.has("hours") && this.isBookkeeping(measure);
     if (rows.has("message-id") || rows.has("consumed") || (rows.has("late") && !rows.has("named"))) return true;
     return sense === "maybe-log" && this.#hasOtherEffect(rows);
+  }
+
+  isNamedAsLog({ place }: Known): boolean {
+    return ["keys", "log", "housekeeping"].includes(senseOfTable(place));
   }
 
   isBookkeeping(measure: Known): boolean {

@@ -3,6 +3,7 @@ import type { Footprints, WatchedTables } from "../../model/run/footprint.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { lineFor } from "../../model/run/writes.ts";
+import { flowDifference } from "./flow-rules.ts";
 import { GroupEvidence, type Known } from "./related-evidence.ts";
 import { type Difference, inOrderDifference, sameFactDifference } from "./related-rules.ts";
 
@@ -38,14 +39,18 @@ function effectsOf(evidence: GroupEvidence): readonly Known[] {
 }
 
 /** In a group of one fact, the declared order is a trial like any other. */
-function isJudged({ kind }: RelatedGroup, trial: RelatedTrial): boolean {
-  if (trial.kind === "clean") return kind === "same" && trial.sent.length > 1;
+function isJudged({ kind, sameFacts }: RelatedGroup, trial: RelatedTrial): boolean {
+  if (trial.kind === "clean") return (kind === "same" || sameFacts !== undefined) && trial.sent.length > 1;
   return trial.kind !== "unknown-type";
 }
 
 function tallyOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): Tally {
-  const { kind } = evidence.group;
-  const difference = (kind === "same" ? sameFactDifference : inOrderDifference)(evidence, measure, trial);
+  const { kind, sameFacts } = evidence.group;
+  const difference = (sameFacts ? flowDifference : kind === "same" ? sameFactDifference : inOrderDifference)(
+    evidence,
+    measure,
+    trial,
+  );
   const source = measure.source === "read" ? "query" : measure.source;
   const place = { source, site: measure.name, isMain: false } as const;
   if (difference === null) return { ...place, least: 1, most: 1, isProof: true };
@@ -103,7 +108,7 @@ function obstaclesOf(evidence: GroupEvidence): readonly string[] {
   });
   const effects = effectsOf(evidence);
   const isState = (one: Known): boolean => !evidence.grows(evidence.rowsOf(one) ?? one) && !one.has("envelope");
-  const read = `add \`related.${name}.read: GET <path>\``;
+  const read = readAdvice(evidence.group);
   const unseen =
     effects.length === 0
       ? tables.length === 0
@@ -116,6 +121,10 @@ function obstaclesOf(evidence: GroupEvidence): readonly string[] {
   return [...obstacles, ...refused, ...[ofLateWork].flat(), ...(refused.length > 0 ? [] : [unseen].flat())].map(
     (one) => `related.${name}: ${one}`,
   );
+}
+
+function readAdvice({ name, sameFacts }: RelatedGroup): string {
+  return sameFacts ? "describe the events under `related`, with `read`" : `add \`related.${name}.read: GET <path>\``;
 }
 
 function omittedOf(evidence: GroupEvidence): readonly string[] {
@@ -132,7 +141,7 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
       : []),
     ...(kind === "inOrder" && ignoredFields === null && histories.length > 0
       ? [
-          `${listed(histories.map((one) => one.name))}: each event adds a row, so only the rows were counted. If the newest row is the state, add related.${name}.read`,
+          `${listed(histories.map((one) => one.name))}: each event adds a row, so only the rows were counted. If the newest row is the state, ${readAdvice(evidence.group)}`,
         ]
       : []),
     ...Object.entries(unfinished?.refused ?? {}).map(

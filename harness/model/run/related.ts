@@ -43,6 +43,10 @@ export type TrialKind =
   | "at-once"
   | "interleaving"
   | "timing"
+  /** Events of Stripe come while their operation's request is in flight. */
+  | "early"
+  /** An event of the setup comes last. */
+  | "late-setup"
   | "equal-times";
 
 export interface RelatedTrial {
@@ -65,6 +69,8 @@ export interface RelatedGroup {
   readonly name: string;
   readonly kind: GroupKind;
   readonly members: readonly string[];
+  /** Only for an operation and Stripe's messages after it: the pairs of members that announce one fact. */
+  readonly sameFacts?: readonly (readonly [earlier: string, later: string])[];
   readonly measures: Readonly<Record<string, RelatedMeasure>>;
   readonly trials: readonly RelatedTrial[];
   readonly rules: TableRules;

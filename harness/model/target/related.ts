@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { headers, jsonObject, path, pointer, text } from "./schema-text.ts";
 import { type Setup, setup } from "./setup.ts";
+import { webhooksOf } from "./target-dependencies.ts";
 
 export const GROUP_KINDS = ["same", "inOrder"] as const;
 export type GroupKind = (typeof GROUP_KINDS)[number];
@@ -44,10 +45,15 @@ export interface GroupOutline {
 }
 
 /** The groups of a file, as far as they are known before a run. */
-export function groupOutlinesOf(file: {
-  readonly related?: Readonly<Record<string, GroupFile>> | undefined;
-}): readonly GroupOutline[] {
-  return Object.entries(file.related ?? {}).map(([name, { same }]) => ({ name, kind: same ? "same" : "inOrder" }));
+export function groupOutlinesOf(
+  file: Parameters<typeof webhooksOf>[0] & { readonly related?: Readonly<Record<string, GroupFile>> | undefined },
+): readonly GroupOutline[] {
+  return [
+    ...Object.entries(file.related ?? {}).map(
+      ([name, { same }]): GroupOutline => ({ name, kind: same ? "same" : "inOrder" }),
+    ),
+    ...(webhooksOf(file).length > 0 ? [{ name: "Stripe's webhook", kind: "inOrder" } as const] : []),
+  ];
 }
 
 /** The steps and the read requests of the groups. Their headers may hold secrets. */

@@ -25,6 +25,8 @@ export type Variant = "plain" | "unknown-type" | "equal-times";
 
 export interface Member {
   readonly name: string;
+  /** In the history. Default: its name. */
+  readonly endpoint?: string;
   /** Only a 2xx acknowledges a webhook or a message. A `request` may be redirected, and its 4xx is final. */
   readonly way: "webhook" | "queue" | "request";
   /** Whose headers and token it carries. */

@@ -47,7 +47,7 @@ export interface Booking {
 export type BookedChange = Booking & { readonly change: RowChange; readonly commit: Commit };
 export type BookedCall = Booking & { readonly call: SeenCall };
 
-type Activity = Booking & { readonly place: string };
+type Activity = Booking & { readonly place: string; readonly write: object };
 
 export class ObjectWatch {
   /** Tables and routes that change all the time. What names no object there is left out. */
@@ -120,8 +120,10 @@ export class ObjectWatch {
     const isWork = ({ change, commit, isNamed }: BookedChange): boolean =>
       isNamed || differencesOf(change, commit.atMs).length > 0;
     const all = [
-      ...this.changes().flatMap((one) => (isWork(one) ? { ...one, place: one.change.table.name } : [])),
-      ...this.calls().map((one) => ({ ...one, place: one.call.route })),
+      ...this.changes().flatMap((one) =>
+        isWork(one) ? { ...one, place: one.change.table.name, write: one.change } : [],
+      ),
+      ...this.calls().map((one) => ({ ...one, place: one.call.route, write: one.call })),
     ];
     this.#namedAt = all.reduce((last, { at, isNamed }) => (isNamed ? Math.max(last, at) : last), 0);
     this.#known = { size, activity: all };

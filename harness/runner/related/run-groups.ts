@@ -127,7 +127,7 @@ interface Lateness {
 }
 
 /** `respondedAt`: when the first object had its responses. A job for it would have run by the end of the first wait. */
-async function settle(watch: ObjectWatch, respondedAt: number): Promise<Lateness> {
+export async function settle(watch: ObjectWatch, respondedAt: number): Promise<Lateness> {
   await watch.idle();
   const idleAt = performance.now();
   await sleep(Math.max(0, respondedAt + EFFECT_WITHIN_MS - QUIET_MS - performance.now()));
@@ -154,7 +154,7 @@ interface Played extends Pick<RelatedGroup, "tables" | "omitted" | "isQuiet"> {
   readonly beganMs: number;
 }
 
-async function recordOf(
+export async function recordOf(
   { name, kind, members, read }: Group,
   { stage }: TrialTools,
   played: Played,

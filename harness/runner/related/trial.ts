@@ -58,6 +58,15 @@ export class Trial implements RelatedObject {
     return this.#refused.size === 0;
   }
 
+  hasAccepted(member: Member): boolean {
+    return this.#accepted.has(member);
+  }
+
+  /** Nothing is delivered again, because the trial is not judged. */
+  giveUp(): void {
+    this.#refused.clear();
+  }
+
   /** Sends the members at once, each to the replica that `replicaOf` names. */
   async send(members: readonly Member[], replicaOf: (index: number) => number): Promise<readonly Outcome[]> {
     const built = members.map((member, index) => this.build(member, replicaOf(index)));
@@ -121,7 +130,13 @@ export class Trial implements RelatedObject {
     const caller = member.caller ?? "the sender";
     const attempt: Attempt = {
       ...{ id: builder.nextId(), scenario, operation: `${this.#operation}/${member.name}`, reference: this.marker },
-      ...{ endpoint: member.name, key: message.id, caller, query: "", replica: replica % running.urls.length },
+      ...{
+        endpoint: member.endpoint ?? member.name,
+        key: message.id,
+        caller,
+        query: "",
+        replica: replica % running.urls.length,
+      },
       ...{ payload: { kind: "original" }, fingerprint: `${this.marker} ${member.name}`, condition: null },
       ...{ malformed: null, forged: false, persistent: false },
       request: {

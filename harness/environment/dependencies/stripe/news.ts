@@ -8,6 +8,7 @@ import { completeSession } from "./checkout.ts";
 import { confirmIntent } from "./intents.ts";
 import { nowSeconds, type StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
+import { valueAt } from "./params.ts";
 import { activate } from "./subscriptions.ts";
 
 export function newsOf(objects: StripeObjects, webhook: Webhook): News {
@@ -54,12 +55,12 @@ function eventsIn({ made }: StripeObjects, { route, secret, events: types }: Web
   const isWanted = ({ object, type }: StripeObject): boolean =>
     object === "event" && (types?.some((one) => one === type) ?? true);
   return made.filter(isWanted).map((event) => {
-    const request = (): HttpRequest => {
+    const request = (changes = {}): HttpRequest => {
       // Stripe indents its events, so a receiver that checks the signature of parsed JSON fails here too.
-      const body = JSON.stringify(event, null, 2);
+      const body = JSON.stringify({ ...event, ...changes }, null, 2);
       const signature = signatureOf({ scheme: "stripe", secret }, event.id, body, nowSeconds());
       return { method, path, headers: { "content-type": "application/json; charset=utf-8", ...signature }, body };
     };
-    return { id: event.id, type: String(event["type"]), request };
+    return { id: event.id, type: String(event["type"]), objectId: String(valueAt(event, "data.object.id")), request };
   });
 }

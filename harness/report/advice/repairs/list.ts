@@ -19,6 +19,7 @@ import {
   sameProviderPayload,
 } from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
+import { expectEarlyEvents } from "./early-events.ts";
 import { commitWritesTogether } from "./footprints.ts";
 import {
   durableKeys,
@@ -104,7 +105,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "acknowledged-message-has-its-effect": LOST,
   "poison-does-not-block": [parkPoisonMessages],
   "same-fact-counts-once": [oneEffectPerObject, lockTheObject],
-  "any-order-same-state": [applyOnlyNewerEvents],
+  "any-order-same-state": [expectEarlyEvents, oneEffectPerObject, lockTheObject, applyOnlyNewerEvents],
   "equal-times-same-state": [fetchTheObject],
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [recogniseRetries, countOnce, commitWritesTogether],

@@ -41,17 +41,23 @@ export const applyOnlyNewerEvents: Repair = {
   title: "keep the newest state of the object, whichever event comes last",
   code: "insert into subscriptions (id, status, event_at) values ($1, $2, $3)\non conflict (id) do update set status = $2, event_at = $3 where subscriptions.event_at < $3",
   text: "Store the time of the newest event, and skip older ones. If the object does not exist yet, create it, or refuse the event so that it comes again. Or fetch the object from the sender.",
-  requires: "after an older message came last, the object had the state that this message leaves in the declared order",
+  requires: "after an older message came late, the object had the state that this message leaves in the declared order",
   evidence(incident) {
     const { entry } = trialsOf(incident);
     if (entry?.harms[0] !== "lost") return null;
     const { group, trial, tallies } = entry;
-    const last = trial.sent.at(-1) ?? "";
-    const upToLast = group.members.slice(0, group.members.indexOf(last) + 1).join();
-    const older = group.trials.find(({ kind, sent }) => kind === "clean" && sent.join() === upToLast);
-    const stale = tallies.find(({ site, least }) => least === 0 && older?.values[site] === trial.values[site]);
-    if (older === undefined || stale === undefined) return null;
-    return evidenceOf(incident, `${last} came last, and ${stale.site} is as after ${older.words}.`);
+    const ageOf = (member: string): number => group.members.indexOf(member);
+    const overtaken = trial.sent.filter((one, index, all) =>
+      all.slice(0, index).some((some) => ageOf(some) > ageOf(one)),
+    );
+    for (const late of overtaken.toReversed()) {
+      const upToLate = group.members.slice(0, ageOf(late) + 1).join();
+      const older = group.trials.find(({ kind, sent }) => kind === "clean" && sent.join() === upToLate);
+      const stale = tallies.find(({ site, least }) => least === 0 && older?.values[site] === trial.values[site]);
+      if (older && stale)
+        return evidenceOf(incident, `${late} came late, and ${stale.site} is as after ${older.words}.`);
+    }
+    return null;
   },
 };
 

@@ -1,0 +1,34 @@
+/** Which of Stripe's messages announce the same thing. A receiver may act on any of them, but only once. */
+import type { Member } from "../related/group.ts";
+import { RETURN } from "./flow.ts";
+
+const FACTS: readonly (readonly string[])[] = [
+  [
+    ...["charge.succeeded", "charge.captured", "payment_intent.succeeded", "checkout.session.completed", RETURN],
+    ...["invoice.paid", "invoice.payment_succeeded"],
+  ],
+  ["charge.succeeded", "payment_intent.amount_capturable_updated"],
+  ["charge.failed", "payment_intent.payment_failed", "invoice.payment_failed"],
+  ["customer.subscription.created", "checkout.session.completed", RETURN],
+  ["refund.created", "charge.refunded"],
+];
+
+/** Each may be the message on which a receiver grants access. They can also be two steps in a history. */
+const RIVALS = [
+  ...["customer.subscription.created", "customer.subscription.updated", "checkout.session.completed", RETURN],
+  ...["invoice.paid", "invoice.payment_succeeded"],
+];
+
+export function isSameFact(one: Member, other: Member): boolean {
+  return FACTS.some((fact) => areAmong(fact, one, other));
+}
+
+export function mayRace(one: Member, other: Member): boolean {
+  return one === other || isSameFact(one, other) || areAmong(RIVALS, one, other);
+}
+
+/** A second event of a type has a number, such as `charge.succeeded (2)`, and is about another object. */
+function areAmong(types: readonly string[], one: Member, other: Member): boolean {
+  const [first, second] = [one, other].map(({ name }) => /^(.*?)( \(\d+\))?$/.exec(name) ?? []);
+  return first?.[2] === second?.[2] && [first, second].every((parts) => types.includes(parts?.[1] ?? ""));
+}

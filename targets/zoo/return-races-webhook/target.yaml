@@ -1,0 +1,13 @@
+# yaml-language-server: $schema=../../../harness/target.schema.json
+name: return-races-webhook
+start:
+  command: exec node server.mjs
+  env: { PORT: "${port}", DATABASE_URL: "${postgres}", STRIPE_API_BASE: "${dependency.stripe}" }
+  ready: GET /health
+dependencies:
+  stripe: { preset: stripe, webhook: { route: POST /webhooks/stripe, secret: whsec_example } }
+operations:
+  buy:
+    request: { method: POST, path: /orders, body: { amount: 1999, reference: "${operation}" } }
+contract: { extends: neutral, leaseMs: 1000 }
+tables: { undecided: inconclusive }
