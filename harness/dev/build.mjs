@@ -10,6 +10,9 @@ import { join } from "node:path";
 const STAMP = join("dist", ".stamp");
 const SETTINGS = ["package.json", "package-lock.json", "tsconfig.json", "node_modules/typescript/package.json"];
 
+/** npm sets this while it builds a package that is installed from git. Checking types is most of the compiler's work. */
+const isForUser = process.env["_PACOTE_NO_PREPARE_"] !== undefined;
+
 const code = ["harness", "scenarios", "targets"].flatMap(filesIn).filter((path) => /\.([cm]?ts|tsx|mjs)$/.test(path));
 // Read before the compiler runs, so that an edit during the build causes another build.
 const sources = digestOf([...SETTINGS.filter(existsSync), ...code]);
@@ -17,7 +20,9 @@ const stamp = () => `${sources} ${digestOf(filesIn("dist"))}\n`;
 
 if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== stamp()) {
   rmSync("dist", { recursive: true, force: true });
-  const { status, error } = spawnSync("tsc", { stdio: "inherit" });
+  const { status, error } = spawnSync("tsc", isForUser ? ["--noCheck", "--sourceMap", "false"] : [], {
+    stdio: "inherit",
+  });
   if (error) console.error(`tsc does not start (${error.message}): run npm ci, then npm run build`);
   if (status !== 0) process.exit(1);
   chmodSync("dist/harness/cli/main.js", 0o755);

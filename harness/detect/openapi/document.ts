@@ -46,10 +46,10 @@ export async function readDocument(path: string, download?: Buffer): Promise<Api
   return { root, unread: [...unread] };
 }
 
-/** The library takes long to load, and only Swagger 2 needs it. */
+/** Only Swagger 2 needs the library. */
 async function upgraded(entry: Written): Promise<Written> {
-  const { upgrade } = await import("@scalar/openapi-parser");
-  return mapOf(upgrade({ ...entry, swagger: "2.0" }).specification);
+  const { upgrade } = await import("@scalar/openapi-upgrader");
+  return mapOf(upgrade({ ...entry, swagger: "2.0" }, "3.1"));
 }
 
 /** The contents of all other files, by their number. Each reference to a file is changed to point into this list. */

@@ -3,11 +3,11 @@
  * run fails, and an error only if the run does not pass.
  */
 
-import library, { type Builder, type TestSuite } from "junit-report-builder";
 import type { Report, ReportedViolation } from "../report.ts";
 import { adviceLines, triggerLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { storyLines } from "./failure-text.ts";
+import { type Case, junitXml, type Suite } from "./junit-xml.ts";
 import { resultOf, stateOf } from "./known-text.ts";
 import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
@@ -19,24 +19,9 @@ import { summaryRows } from "./summary-rows.ts";
 import { type ToldCause, toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
-/** The types declare a default export, but this CommonJS module exports the builder itself. */
-const builder = library as unknown as Builder;
-
-/** One test case. `text` is what a person needs to understand a failure. */
-interface Case {
-  readonly name: string;
-  readonly verdict: Report["verdict"];
-  readonly message: string;
-  readonly reasons: readonly string[];
-  readonly text: string;
-  readonly seconds: number;
-}
-
 export function junitReport(given: Report): string {
   const report = printable(given);
-  const junit = builder.newBuilder();
-  junit.name(`idemproof ${report.target}`);
-  const scenarios = junit.testSuite().name("scenarios");
+  const scenarios: Suite = { name: "scenarios", cases: [] };
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
   const causes = toldCauses(report);
   for (const { id, title, verdict, reasons, failed, durationMs = 0 } of report.scenarios) {
@@ -64,7 +49,7 @@ export function junitReport(given: Report): string {
     };
     addCase(scenarios, `${report.target}.run`, { ...run, seconds: report.durationMs / 1000 });
   }
-  const invariants = junit.testSuite().name("invariants");
+  const invariants: Suite = { name: "invariants", cases: [] };
   for (const { id, statement, verdict, level, reasons, violations, violationCount } of report.invariants) {
     // A violation of a `should` is shown in the output and does not fail the build.
     const isAdvice = verdict === "fail" && level !== "must";
@@ -78,11 +63,9 @@ export function junitReport(given: Report): string {
       seconds: 0,
     });
   }
-  if (report.summary !== undefined) {
-    const summary = junit.testSuite().name("summary");
-    for (const one of summaryCases(report)) addCase(summary, `${report.target}.summary`, one);
-  }
-  return junit.build().replaceAll(SKIPPED, "<skipped>$1</skipped>").replaceAll(MARKED_END, "]]]]><![CDATA[>");
+  const cases = summaryCases(report).map((one) => ({ ...one, className: `${report.target}.summary` }));
+  const summary = report.summary === undefined ? [] : [{ name: "summary", cases }];
+  return junitXml(`idemproof ${report.target}`, [scenarios, invariants, ...summary]);
 }
 
 /** A case says no more than the run does. A violation in an unreliable run is no failure. */
@@ -111,39 +94,10 @@ function summaryCases(report: Report): readonly Case[] {
   ];
 }
 
-/** The library writes no text into this element, and GitLab reads nothing else. */
-const SKIPPED = /<skipped\/>\s*<system-err>([\s\S]*?)<\/system-err>/g;
-
-/**
- * The library escapes only the first end of a CDATA section in a text. So all ends are marked first and escaped
- * afterwards.
- */
-const MARKED_END = "]]\ufdd0>";
-
-function withMarkedEnds(text: string): string {
-  return text.replaceAll("]]>", MARKED_END);
+function addCase(suite: Suite, className: string, one: Case): void {
+  suite.cases.push({ ...one, className });
 }
 
-function addCase(suite: TestSuite, className: string, one: Case): void {
-  const { name, verdict, message, reasons, text, seconds } = one;
-  const testCase = suite.testCase().className(className).name(name).time(seconds);
-  const reason = withMarkedEnds(reasons.join("; "));
-  switch (verdict) {
-    case "pass":
-      if (text !== "") testCase.standardOutput(withMarkedEnds(text));
-      return;
-    case "fail":
-      testCase.failure(message).stacktrace(withMarkedEnds(text || message));
-      return;
-    case "inconclusive":
-      testCase.error(reasons.join("; ") || "inconclusive", "inconclusive", reason);
-      return;
-    case "skip":
-      testCase.skipped().standardError(reason || "skipped");
-  }
-}
-
-/** A violation that leads a cause is explained as that cause. */
 function textOf(violations: readonly ReportedViolation[], causes: readonly ToldCause[]): string {
   const texts = violations.map((violation) => {
     const cause = causes.find(({ lead }) => lead.id === violation.id);
