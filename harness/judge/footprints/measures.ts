@@ -117,12 +117,10 @@ function usualOf(
   const amounts = clean.map((one) => amountOf({ isTransient }, one));
   const [unit = 0] = amounts;
   if (samples.length === 0 || unit === 0) return null;
-  const copies = Math.min(...samples.map((one) => one.copies ?? 1));
-  if (copies > 1 && traits.has("late") && traits.has("amount"))
-    return {
-      unit: Math.min(...samples.map((one) => one.net / (one.copies ?? 1))),
-      commits: Math.ceil(commits / copies),
-    };
+  // Two workers may have taken the job of every sample.
+  const doubled = samples.find(({ copies }) => copies !== undefined);
+  if (doubled?.copies !== undefined && traits.has("late") && traits.has("amount"))
+    return { unit: doubled.net / doubled.copies, commits: 1 };
   if (amounts.every((amount) => isNear(amount, unit))) {
     return { unit, commits: Math.max(...clean.map((one) => one.commits)) };
   }

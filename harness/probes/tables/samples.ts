@@ -70,7 +70,7 @@ export function samplesOf(
   });
 }
 
-/** How many transactions after the response inserted the same rows. 1: they differ. */
+/** How many transactions inserted the same rows. 1: they differ. */
 function copiesAmong(inserts: readonly SampleChange[]): number {
   const contentOf = ({ change: { table, after }, commit }: SampleChange): unknown =>
     Object.entries(after ?? {}).filter(
@@ -79,7 +79,7 @@ function copiesAmong(inserts: readonly SampleChange[]): number {
   const contents = [...grouped(inserts, ({ commit }) => commit).values()].map((own) =>
     JSON.stringify(own.map(contentOf)),
   );
-  return inserts.some(({ isLate }) => isLate) && new Set(contents).size === 1 ? contents.length : 1;
+  return new Set(contents).size === 1 ? contents.length : 1;
 }
 
 function isStamped({ change, commit: { atMs } }: OwnedChange, column: string | undefined): boolean {
