@@ -18,7 +18,7 @@ const scenario: Scenario = {
   faulty: true,
   usesStoreProxy: true,
   usesWork: true,
-  yield: 3,
+  yield: 5,
   needs: [WORK],
 
   plan(context) {

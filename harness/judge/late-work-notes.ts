@@ -1,11 +1,13 @@
 /** What a scenario says about work that is missing and not called lost. */
+
 import { counted } from "../core/counted.ts";
 import type { History } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { isWorkFault } from "../model/run/work.ts";
+import { missingLateCalls } from "./evidence/missing-late-calls.ts";
 import { isInLastTry } from "./evidence/tries.ts";
-import type { Doubt } from "./ledger/late-work.ts";
+import type { WorkDoubt } from "./evidence/work-doubt.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
 
 const SETTINGS =
@@ -29,8 +31,12 @@ export function lateWorkNotes(history: History): readonly string[] {
 
 export function lateWorkReasons(history: History): readonly Reason[] {
   const { faults, forestalledFaults, scenario } = history;
-  const open = inDoubt(history, "met-again").filter(({ use }) =>
-    use.attempts.every((one) => isInLastTry(history, one)),
+  const markers = new Set(
+    missingLateCalls(history).flatMap((one) => (one.absence === "met-again" ? one.reference : [])),
+  );
+  const open = ledgerOf(history).filter(
+    ({ use, awaited }) =>
+      (awaited === "met-again" || markers.has(use.reference)) && use.attempts.every((one) => isInLastTry(history, one)),
   );
   const since = scenario.repeats?.at(-1)?.at ?? -Infinity;
   const fired = faults.filter(({ fault, from }) => isWorkFault(fault) && from >= since).length;
@@ -50,6 +56,6 @@ export function isOfWork(words: string): boolean {
   return isWorkFault(words.split(" ", 1).join());
 }
 
-function inDoubt(history: History, why: Doubt): readonly Entry[] {
-  return ledgerOf(history).filter(({ awaited }) => awaited?.why === why);
+function inDoubt(history: History, why: WorkDoubt): readonly Entry[] {
+  return ledgerOf(history).filter(({ awaited }) => awaited === why);
 }

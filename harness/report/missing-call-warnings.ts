@@ -18,7 +18,7 @@ export function missingCallWarnings(scenarios: readonly History[]): readonly War
   return [...grouped(found, ({ site, absence }) => `${absence} ${siteOf(site)}`).values()].flatMap((same) => {
     const [{ site, absence, history }] = same;
     const fact = `${counted(same.length, "operation")} succeeded without a call to ${siteOf(site)}, first in ${history.scenario.id}`;
-    return warningOf({ site, absence }, fact, history.outbound?.late?.comesBackMs !== undefined);
+    return warningOf({ site, absence }, fact, history.run.comesBackMs !== undefined);
   });
 }
 
@@ -33,6 +33,7 @@ function warningOf({ site, absence }: Missing, fact: string, hasLease: boolean):
   });
   switch (absence) {
     case "lost":
+    case "met-again":
       return [];
     case "best-effort":
       return {

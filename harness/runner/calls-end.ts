@@ -3,8 +3,7 @@ import { grouped } from "../core/grouped.ts";
 import type { Dependencies } from "../environment/dependencies/dependencies.ts";
 import type { Owner } from "../environment/dependencies/owners.ts";
 import { settledCalls } from "../environment/dependencies/settled-calls.ts";
-import { type LateReading, siteOf } from "../model/run/outbound.ts";
-import type { TargetFile } from "../model/target/target.ts";
+import { siteOf } from "../model/run/outbound.ts";
 import type { Stage } from "./stage.ts";
 
 /** The calls are over when none has come for this long. Background jobs get more time. */
@@ -26,7 +25,7 @@ export async function untilCallsEnd({ target, signal }: Stage, dependencies: Dep
     return false;
   }
   if (!(await late.wait({ idleMs: () => Math.max(QUIET_MS.late, late.quietMs), signal }))) return false;
-  const { comesBackMs = 0 } = lateReadingOf(target.file, dependencies, true);
+  const { comesBackMs = 0 } = target.file.work ?? {};
   const backMs = Math.max(0, comesBackMs + late.quietMs - late.patienceMs);
   let [lookedAt, owing] = [performance.now(), owingOwners(dependencies)];
   const isDone = (): boolean => {
@@ -38,11 +37,6 @@ export async function untilCallsEnd({ target, signal }: Stage, dependencies: Dep
   const isSettled = await late.wait({ idleMs: () => late.patienceMs, since, isDone, longerMs: backMs, signal });
   for (const owner of owing) waitedFor.add(owner);
   return isSettled;
-}
-
-export function lateReadingOf(file: TargetFile, { late }: Dependencies, isSettled: boolean): LateReading {
-  const comesBackMs = file.work?.comesBackMs;
-  return { isSettled, quietMs: Math.round(late.quietMs), ...(comesBackMs !== undefined && { comesBackMs }) };
 }
 
 /** The acknowledged operations that may lack a call. Those with one key count as one, as the target may take them. */

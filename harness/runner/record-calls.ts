@@ -6,7 +6,7 @@ import { digestOf } from "../environment/processor/keyed-request.ts";
 import { type Outbound, type OutboundCall, type Route, siteOf } from "../model/run/outbound.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
-import { lateReadingOf, untilCallsEnd } from "./calls-end.ts";
+import { untilCallsEnd } from "./calls-end.ts";
 import type { Stage } from "./stage.ts";
 
 export async function recordCalls(stage: Stage): Promise<void> {
@@ -65,7 +65,7 @@ function outboundOf(
     footprints,
     called: [...new Set(log.calls.map(({ dependency }) => dependency))],
     refusedHosts: [...log.refusedHosts].map(clean),
-    late: lateReadingOf(stage.target.file, dependencies, isSettled),
+    late: { isSettled },
   };
 }
 

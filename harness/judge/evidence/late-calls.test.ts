@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
-import type { CallSite, LateReading, OutboundCall } from "../../model/run/outbound.ts";
+import type { CallSite, OutboundCall } from "../../model/run/outbound.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { watchedCalls } from "../../report/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
@@ -11,6 +11,11 @@ import { missingLateCalls } from "./missing-late-calls.ts";
 const MAIL = { dependency: "mail", route: "DATA", noun: "mail" };
 const SITE: CallSite = { ...MAIL, count: 2, due: 2, payloads: { a: 1, b: 1 }, isAwaited: false, isNamed: true };
 const LEASE = { comesBackMs: 1_000 };
+
+interface Reading {
+  readonly isSettled?: boolean;
+  readonly comesBackMs?: number;
+}
 
 const tieTo = (reference: string) => ({ tie: { reference, endpoint: "create", by: "name" } }) as const;
 const untied = (ms: number): OutboundCall => ({ ...MAIL, at: ms * 1000, key: null, result: "executed" });
@@ -23,14 +28,15 @@ const withNext = () => sent().attempt({ operation: "next", reference: "next", ke
 const failedCall = () => sent().fault("processor", { replica: 0, operation: "op" }, 0, 900);
 const killed = (sketch = sent(), ms = 40) => sketch.fault("kill-replica", { replica: 0 }, ms, ms + 20);
 
-function judged(sketch: HistorySketch, calls: OutboundCall[], site: object = {}, reading: Partial<LateReading> = {}) {
-  const late = { isSettled: true, quietMs: 1_000, ...reading };
+function judged(sketch: HistorySketch, calls: OutboundCall[], site: object = {}, reading: Reading = {}) {
+  const { isSettled = true, ...lease } = reading;
+  const late = { isSettled };
   const footprints = { create: [{ ...SITE, ...site }] };
   const outbound = { calls, footprints, late, uncertain: [], called: ["mail"], refusedHosts: [] };
   const dependencies = { mail: { honoursKeys: false, atMostOnce: false } };
   const events = sketch
     .events()
-    .map((one): Event => (one.type === "run" ? { ...one, run: { ...one.run, dependencies } } : one));
+    .map((one): Event => (one.type === "run" ? { ...one, run: { ...one.run, dependencies, ...lease } } : one));
   const run = historyOf([...events, { type: "calls", at: 0, stage: "calm", outbound }]);
   const [history] = run.scenarios;
   if (history === undefined) throw new Error("a sketch has one scenario");
@@ -56,14 +62,13 @@ test("a kill may repeat all calls that the job had not recorded", () => {
   expect([judged(killed(), calls).repeats, judged(sent(), calls).repeats]).toEqual([["after-fault"], ["twice"]]);
 });
 
-test.each<[string, () => HistorySketch, object, Partial<LateReading>, string]>([
+test.each<[string, () => HistorySketch, object, Reading, string]>([
   ["no fault", sent, {}, {}, "lost"],
   ["a backlog", sent, {}, { isSettled: false }, "unsettled"],
   ["samples that disagreed", sent, { due: undefined }, {}, "maybe-optional"],
   ["a kill", killed, {}, {}, "may-come-back"],
   ["a kill, with `required`", killed, { isRequired: true }, {}, "may-come-back"],
   ["a kill and its lease", killed, {}, LEASE, "lost"],
-  ["two kills within its lease", () => killed(killed(), 900), {}, LEASE, "may-come-back"],
   ["a failed call and its lease", failedCall, {}, LEASE, "best-effort"],
   ["a failed charge and its lease", failedCall, { noun: "charge" }, LEASE, "maybe-optional"],
   ["a failed call that is required", failedCall, { isRequired: true }, LEASE, "lost"],
@@ -74,10 +79,21 @@ test.each<[string, () => HistorySketch, object, Partial<LateReading>, string]>([
   expect(warnings.map(({ harms }) => harms)).toEqual(absence === "lost" ? [] : [isOpen ? ["lost"] : undefined]);
 });
 
-test("a kill does not excuse a job that a later one had overtaken long before", () => {
+test("a job that may have met the fault of another operation is left to a repeat", () => {
+  const workerKilled = (sketch: HistorySketch, operation: string, ms: number) =>
+    sketch.fault("kill-worker", { operation }, ms, ms + 20);
+  const calls = [mail(900, "a", tieTo("next")), mail(910, "b", tieTo("next"))];
+  const once = () => workerKilled(withNext(), "op", 40);
+  expect(judged(once(), calls, {}, LEASE).missing).toEqual(["op lost"]);
+  expect(judged(workerKilled(once(), "next", 140), calls, {}, LEASE).missing).toEqual(["op met-again"]);
+});
+
+test("a slow commit excuses no missing job, unless the job may wait behind that of a killed worker", () => {
+  const slow = (sketch: HistorySketch) => sketch.fault("slow-commit", { operation: "op" }, 5, 15);
   const calls = [mail(130, "a", tieTo("next")), mail(140, "b", tieTo("next"))];
-  const missingAfter = (ms: number) => judged(killed(withNext(), ms), calls).missing;
-  expect([missingAfter(500), missingAfter(5_000)]).toEqual([["op may-come-back"], ["op lost"]]);
+  expect(judged(slow(sent()), []).missing).toEqual(["op lost"]);
+  expect(judged(slow(killed(sent(), -100)), []).missing).toEqual(["op may-come-back"]);
+  expect(judged(slow(killed(withNext(), -100)), calls).missing).toEqual(["op lost"]);
 });
 
 test("an optional call may be missing", () => {

@@ -8,11 +8,12 @@ import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
 import { validOperations } from "../evidence/final-refusal.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
+import type { WorkDoubt } from "../evidence/work-doubt.ts";
 import { fromCalls } from "./from-calls.ts";
 import { fromQuery } from "./from-query.ts";
 import { fromTotals } from "./from-totals.ts";
 import { type Account, harmsOf } from "./harm.ts";
-import { type AwaitedWork, withLateWork } from "./late-work.ts";
+import { withLateWork } from "./late-work.ts";
 import { relatedEntriesOf } from "./related-entries.ts";
 import { finalRefusalOf, type Refusal } from "./told.ts";
 
@@ -28,8 +29,8 @@ export interface Entry extends Account {
   /** Null: it is not a valid request that got a final refusal. */
   readonly refusal: Refusal | null;
   readonly harms: readonly Harm[];
-  /** Work after the response that is missing, and may still come. */
-  readonly awaited: AwaitedWork | undefined;
+  /** Why work after the response is missing, and not called lost. */
+  readonly awaited: WorkDoubt | undefined;
 }
 
 const NONE: readonly never[] = [];
@@ -54,13 +55,17 @@ export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
   const counted = new Map(
     referenceUses(history).map((use) => [use.reference, talliesOf(history, use, remembered.has(use))]),
   );
-  return referenceUses(history).map((use) => {
+  const all = referenceUses(history).map((use) => {
     const { witnesses = NONE, references } = acknowledgementsByReference(history).get(use.reference) ?? {};
+    const own = counted.get(use.reference) ?? NONE;
+    const tallies = references === undefined || references.size === 1 ? own : shared(history, own, references, counted);
+    return { use, witnesses, must: witnesses.length, tallies };
+  });
+  return all.map((one) => {
+    const { use, witnesses } = one;
     const { rejections = NONE, allowed = 0 } = acceptanceByReference(history).get(use.reference) ?? {};
     const refusal = valid.has(use) ? finalRefusalOf(history, use) : null;
-    const own = counted.get(use.reference) ?? NONE;
-    const all = references === undefined || references.size === 1 ? own : shared(history, own, references, counted);
-    const { tallies, awaited } = withLateWork(history, use, witnesses.length, all);
+    const { tallies, awaited } = withLateWork(history, one, all);
     const account = {
       told: refusal?.told ?? (rejections.length > 0 ? "rejection" : witnesses.length > 0 ? "success" : "open"),
       must: witnesses.length,

@@ -7,7 +7,6 @@ import { type DependencyFacts, type LateReading, type Outbound, siteOf } from ".
 import type { TableRules } from "../../model/run/writes.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { TableCalibration } from "../../probes/tables/table-probe.ts";
-import { lateReadingOf } from "../../runner/calls-end.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { Watched } from "../../runner/tables/open-logs.ts";
 import { rulesOf } from "../../runner/tables/table-rules.ts";
@@ -65,7 +64,7 @@ export function watchSettingsOf(
 
 function callSettingsOf(dependencies: Dependencies, file: TargetFile): CallSettings {
   const { log, plans, facts, thread } = dependencies;
-  const late = lateReadingOf(file, dependencies, plans.late !== null);
+  const late = { isSettled: plans.late !== null };
   const { port1, port2 } = new MessageChannel();
   thread?.handOver(port1);
   const firstRequestAt = log.calls.find(({ flights }) => flights.length > 0)?.at ?? 0;
@@ -77,7 +76,9 @@ function callSettingsOf(dependencies: Dependencies, file: TargetFile): CallSetti
     facts,
     footprints: plans.lesson?.footprints() ?? {},
     late,
-    patienceMs: late.isSettled ? Math.max(dependencies.late.patienceMs, (late.comesBackMs ?? 0) + late.quietMs) : 0,
+    patienceMs: late.isSettled
+      ? Math.max(dependencies.late.patienceMs, (file.work?.comesBackMs ?? 0) + dependencies.late.quietMs)
+      : 0,
     called: [...new Set(log.calls.map(({ dependency }) => dependency))],
     crowded: [...new Set(strays.map(({ call }) => siteOf(call)))],
   };

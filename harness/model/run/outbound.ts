@@ -109,10 +109,6 @@ export interface Outbound {
 export interface LateReading {
   /** They had ended. */
   readonly isSettled: boolean;
-  /** Work that is due makes its next call within this time. */
-  readonly quietMs: number;
-  /** `work.comesBackMs`, for which the reading has waited. */
-  readonly comesBackMs?: number;
 }
 
 export interface DependencyFacts {
