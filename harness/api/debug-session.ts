@@ -37,7 +37,7 @@ function recipeSession(recipe: ReportedRecipe): Session {
     ...(isRace ? ["The requests must overlap. If they miss each other, hold one of them at a breakpoint."] : []),
     played.length === 0
       ? "These lines send it with new keys:"
-      : "Its fault has been injected and healed. These lines go on from there:",
+      : "Idemproof has played the steps that curl cannot, such as a fault. These lines go on from there:",
   ];
   return { scenario: { ...recipeScenario(recipe), plan: () => played }, isPlayed: played.length > 0, manual, words };
 }

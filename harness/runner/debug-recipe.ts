@@ -24,7 +24,7 @@ export function dividedRecipe(steps: readonly Step[]): DividedRecipe {
 }
 
 function needsIdemproof(step: Step): boolean {
-  const isPlain = ["send", "burst", "persist", "wait", "observe", "interleavings"].includes(step.do);
+  const isPlain = ["send", "burst", "persist", "wait", "observe", "settle", "interleavings"].includes(step.do);
   return !isPlain || attemptsIn([step]).some(({ condition, abortAfterMs }) => condition || abortAfterMs !== undefined);
 }
 
