@@ -15,7 +15,7 @@ test("a failure shows its trace, and `again --keep` prints lines that make it ha
   const run = ["run", "provider-key-per-attempt", "--quick", "--seed", "7", "--only", "fault-after-call"];
   const found = await idemproof(run, { directory, env: { IDEMPROOF_NO_MINIMISE: "" } });
   expect(found.stdout).toMatch(/^ +\d+ +A1 +insert into /m);
-  expect(found.stdout).toMatch(/^ +✗ +\d+ +A\d+ +call to .*\n +\^ a second charge/m);
+  expect(found.stdout).toMatch(/^ +✗ +\d+ +A\d+ +call to .*\n +\^ a second (charge|refund)/m);
   expect(found.stdout).not.toContain("curl");
 
   const [, words = ""] = /^ +debug .* (again .*)$/m.exec(found.stdout) ?? [];

@@ -3,6 +3,7 @@ import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { TracedStep } from "../../model/run/trace.ts";
 import { deedsOf } from "./deeds.ts";
+import { withTies } from "./recorded-steps.ts";
 import { belongsTo, type Deed } from "./timeline.ts";
 
 /** Null: no trial has such a request. */
@@ -13,7 +14,7 @@ export function cleanDeedsOf(trials: readonly History[], endpoint: string): read
   for (const trial of calm) {
     const [first, second] = trial.attempts;
     if (first === undefined || first.attempt.endpoint !== endpoint || !isClean(trial, first, second)) continue;
-    const deeds = deedsOf(trial, trial.trace?.steps ?? [], trial.attempts);
+    const deeds = deedsOf(trial, withTies(trial, trial.trace?.steps ?? [], trial.attempts), trial.attempts);
     return deeds.filter((deed) => deed.step.at >= first.invokedAt && belongsTo(deed, [first]));
   }
   return null;

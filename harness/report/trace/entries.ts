@@ -76,8 +76,10 @@ function isShown(deed: Deed, shown: readonly Recorded[], until: number): boolean
   if (makers.length > 0) return makers.some((maker) => shown.includes(maker));
   if (step.at < (shown[0]?.invokedAt ?? 0)) return false;
   if (names.length > 0) return shown.some(({ attempt }) => names.includes(attempt.id));
-  if (step.at > until) return step.type === "call";
-  return step.type !== "statement" || step.worker !== undefined || step.isBackground === true || isChange(deed);
+  if (step.at > until) return false;
+  if (step.worker !== undefined || (step.type === "statement" && step.isBackground)) return true;
+  // After the last response, the replicas serve the setups of other operations.
+  return shown.some(({ completedAt }) => completedAt >= step.at) && isChange(deed);
 }
 
 function endMatters({ fault, from, until }: FaultWindow, events: readonly Entry[]): boolean {

@@ -158,6 +158,16 @@ test("two calls are compared by key and by field", () => {
   expect(lines).not.toContain("/amount");
 });
 
+test("what the replicas do for other operations after the last response is left out", () => {
+  const steps = [
+    sql(5, INSERT, "INSERT 0 1"),
+    sql(35, INSERT, "INSERT 0 1"),
+    call(60, {}),
+    sql(61, INSERT, "INSERT 0 1"),
+  ];
+  expect(linesOf(withSteps(twice(0, 30), steps))).toMatch(/\n6 A2 ← 201 the same body as A1$/);
+});
+
 test("a long trace folds its reads, and keeps its marks", () => {
   const reads = (from: number) =>
     Array.from({ length: 100 }, (_, index) => sql(from + index / 10, "select ? from prices", "SELECT 1"));

@@ -11,7 +11,7 @@ import { deedsOf } from "./deeds.ts";
 import { entriesOf, shownRequests } from "./entries.ts";
 import { foldedIn, keyLayerIn } from "./folding.ts";
 import { castOf, type Letters } from "./labels.ts";
-import { recordedDeedsOf } from "./recorded-steps.ts";
+import { recordedDeedsOf, withTies } from "./recorded-steps.ts";
 import { remarksOn } from "./remarks.ts";
 import { rowOf } from "./row-words.ts";
 import { belongsTo, type Entry, type Remark, type Subject } from "./timeline.ts";
@@ -50,7 +50,7 @@ function caseOf(history: History, violation: ReportedViolation, experiment: Expe
   const deeds =
     history.trace === undefined
       ? recordedDeedsOf(history, cast.requests)
-      : deedsOf(history, history.trace.steps, history.attempts, latenessIn(clean));
+      : deedsOf(history, withTies(history, history.trace.steps, cast.requests), history.attempts, latenessIn(clean));
   const from = cast.requests[0]?.invokedAt ?? 0;
   // What came before the first request belongs to its setup.
   const own = deeds.filter((deed) => deed.step.at >= from && belongsTo(deed, cast.victims));

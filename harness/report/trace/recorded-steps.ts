@@ -2,10 +2,13 @@
 import { callsOf } from "../../judge/evidence/calls-of.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { PROCESSOR } from "../../model/run/outbound.ts";
-import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
+import type { TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import { deedsOf } from "./deeds.ts";
 import type { Deed } from "./timeline.ts";
+
+/** The two records of one call read the clock one after the other. */
+const SAME_MICROS = 2_000;
 
 /** A call without a time has `Infinity`. */
 export function recordedDeedsOf(history: History, requests: readonly Recorded[]): readonly Deed[] {
@@ -20,6 +23,21 @@ export function recordedDeedsOf(history: History, requests: readonly Recorded[])
     ...untimed.map((step): Deed => ({ step, makers: [], names: step.names, fate: "committed" })),
     ...interleavedDeedsOf(history, requests),
   ];
+}
+
+/** A call without a key or a marker may still be tied to its operation, such as by an id. Both records have its time. */
+export function withTies(
+  history: History,
+  steps: readonly TracedStep[],
+  requests: readonly Recorded[],
+): readonly TracedStep[] {
+  const tied = callStepsOf(history, requests);
+  return steps.map((step) => {
+    if (step.type !== "call" || step.names.length > 0) return step;
+    const isSame = ({ route, id, at }: TracedCall): boolean =>
+      route === step.route && id === step.id && Math.abs(at - step.at) < (id === undefined ? SAME_MICROS : Infinity);
+    return { ...step, names: tied.find(isSame)?.names ?? [] };
+  });
 }
 
 function callStepsOf(history: History, requests: readonly Recorded[]): readonly TracedCall[] {
