@@ -67,11 +67,14 @@ export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN): readonly
   return [...lines, ...trace.omissions.map((omission) => paint.dim(`  ${omission}`))];
 }
 
-function rowText({ kind, text, result, mark, notes, isOfKey }: TraceRow): string {
+/** A long statement loses its lists of columns first. */
+export function shortText({ kind, text, mark, notes, isOfKey }: TraceRow): string {
   const isSql = kind === "statement" || kind === "missing";
-  const shown = isSql
-    ? shortStatement(text, mark || notes || isOfKey ? MARKED_CHARACTERS : STATEMENT_CHARACTERS)
-    : text;
+  return isSql ? shortStatement(text, mark || notes || isOfKey ? MARKED_CHARACTERS : STATEMENT_CHARACTERS) : text;
+}
+
+function rowText(row: TraceRow): string {
+  const { kind, result } = row;
   const after =
     result === undefined
       ? ""
@@ -80,7 +83,7 @@ function rowText({ kind, text, result, mark, notes, isOfKey }: TraceRow): string
         : kind === "response"
           ? ` ${result}`
           : `  → ${result}`;
-  return `${ARROWS[kind]}${shown}${after}`;
+  return `${ARROWS[kind]}${shortText(row)}${after}`;
 }
 
 /** The ends of a long log: an error is at one of them. */

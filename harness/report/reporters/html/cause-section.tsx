@@ -27,8 +27,8 @@ export interface CauseProps {
 type Heading = "h2" | "h3";
 
 const COMMANDS: Readonly<Record<string, string>> = {
-  debug: "Debug it: the service stays up, with curl lines",
-  replay: "See it fail again, ten times from the same seed",
+  debug: "Debug it in a running service",
+  replay: "See it fail again, ten times",
   rerun: "See it fail again, from the same seed",
 };
 

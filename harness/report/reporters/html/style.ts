@@ -100,7 +100,7 @@ figure { margin-top: 24px; position: relative; }
 .number, .time { color: var(--soft); font-size: 12px; text-align: end; font-variant-numeric: tabular-nums; }
 .by { font-weight: 620; font-size: 13px; overflow-wrap: anywhere; }
 .what { overflow-wrap: anywhere; }
-.what .text { font: 12.5px/20px var(--mono); }
+.what .text { font: 12.5px/18px var(--mono); }
 .statement-row .what, .call-row .what, .missing-row .what, summary .what { padding-inline-start: 16px; }
 .request-row .text, .response-row .text, .call-row .text { font-weight: 650; }
 .result, .remark { color: var(--soft); font-size: 13px; }

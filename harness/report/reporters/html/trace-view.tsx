@@ -1,7 +1,7 @@
 /** The trace of a failure: one row for each step, beside a bar for each request that is in flight. */
 import type { VNode } from "preact";
 import type { ReportedTrace, TraceRow } from "../../reported-trace.ts";
-import { foldText, makerOf, type NumberedRow, rowGroups } from "../trace-text.ts";
+import { foldText, makerOf, type NumberedRow, rowGroups, shortText } from "../trace-text.ts";
 
 /** More bars would take the room of the text. */
 const BARS_MAX = 6;
@@ -55,13 +55,17 @@ function barsOf(rows: readonly TraceRow[]): readonly Bar[] {
 
 function Row({ row, bars }: { row: NumberedRow; bars: readonly Bar[] }): VNode {
   const { kind, number, text, result, mark, notes = [], atMs } = row;
+  const shown = shortText(row);
   return (
     <li class={`row ${kind}-row${mark === undefined ? "" : " marked"}`}>
       <span class="number">{number}</span>
       <Bars bars={bars} number={number} by={row.by} />
       <span class="by">{makerOf(row)}</span>
       <div class="what">
-        <span class="text">{`${kind === "request" ? "→ " : kind === "response" ? "← " : ""}${text}`}</span>
+        <span
+          class="text"
+          title={shown === text ? undefined : text}
+        >{`${kind === "request" ? "→ " : kind === "response" ? "← " : ""}${shown}`}</span>
         {result !== undefined && (
           <span class="result">{kind === "request" || kind === "response" ? ` ${result}` : ` → ${result}`}</span>
         )}
