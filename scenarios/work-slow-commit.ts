@@ -23,10 +23,13 @@ const scenario: Scenario = {
 
   plan(context) {
     const most = COMMITS_MAX[context.isCoreOnly ? "quick" : "usual"];
+    const { leaseMs } = context.contract;
+    // The database may end a transaction that is idle for a whole lease.
+    const holdMsMax = Math.min(HOLD_MS_MAX, leaseMs === "undocumented" ? Infinity : Math.round(0.75 * leaseMs));
     return workPlan(
       context,
       (work) => {
-        const slow = { fault: "slow-commit", ms: Math.min(quietMsOf(work), HOLD_MS_MAX) } as const;
+        const slow = { fault: "slow-commit", ms: Math.min(quietMsOf(work), holdMsMax) } as const;
         const commits = phasesAt("before", "commit", work.commits, ({ isCommit }) => isCommit);
         // This includes the command that enqueues a job in Redis.
         const all = phasesAt("before", "commit", work.commits, () => true);

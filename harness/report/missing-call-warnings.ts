@@ -24,7 +24,6 @@ export function missingCallWarnings(scenarios: readonly History[]): readonly War
 
 function warningOf({ site, absence }: Missing, fact: string, hasLease: boolean): Warning | [] {
   const required = { when: "if a success needs it", line: routeListLine("required", site) };
-  const optional = { when: "if a success does not need it", line: routeListLine("optional", site) };
   const undecided = (why: string, ...choices: Warning["choices"]): Warning => ({
     name: siteOf(site),
     harms: ["lost"],
@@ -32,7 +31,9 @@ function warningOf({ site, absence }: Missing, fact: string, hasLease: boolean):
     choices,
   });
   switch (absence) {
+    // The ledger has a violation, a question, or a repeat for these.
     case "lost":
+    case "maybe-optional":
     case "met-again":
       return [];
     case "best-effort":
@@ -40,8 +41,6 @@ function warningOf({ site, absence }: Missing, fact: string, hasLease: boolean):
         message: `${fact}. A fault had hit one of its calls, and no later try came in time`,
         choices: [required],
       };
-    case "maybe-optional":
-      return undecided("The service may leave it out on purpose", required, optional);
     case "unsettled":
       return undecided("Its job may not have run yet when the run ended");
     case "may-come-back":

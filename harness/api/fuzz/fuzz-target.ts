@@ -14,6 +14,7 @@ import { sizeOf } from "../run-size.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
 import { filesOf } from "../shards/shard-plan.ts";
 import type { TargetPart, TargetParts } from "../target-parts.ts";
+import { warnOfUnfaultedWork } from "../work-warning.ts";
 import { fuzzRun } from "./fuzz-run.ts";
 
 /** Each batch reads the effects of all earlier ones, so a search slows down. */
@@ -31,6 +32,7 @@ export async function fuzzTarget(
   observer: Observer,
 ): Promise<readonly FinishedRun[]> {
   const parts = withoutGroups(all, "fuzz");
+  warnOfUnfaultedWork(parts[0].target, "fuzz");
   const choices = withSharedSeed(given);
   if ((choices.budgetMs ?? 0) > BUDGET_MS_MAX) {
     throw new Failure("usage", "--budget: expected at most 1h. To search for longer, run `fuzz` several times");

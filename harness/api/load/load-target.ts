@@ -20,6 +20,7 @@ import { version } from "../package.ts";
 import { withoutGroups } from "../part-scenarios.ts";
 import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
 import type { TargetPart } from "../target-parts.ts";
+import { warnOfUnfaultedWork } from "../work-warning.ts";
 import { readBaseline } from "./baseline-file.ts";
 import { argumentsOf, flagsOf, type LoadChoices, planOf } from "./load-choices.ts";
 import { checkWindowsAreOurs, LOAD_FILES, saveLoad, withEvidencePage } from "./load-files.ts";
@@ -39,6 +40,7 @@ export async function loadTarget(
   { signal, progress, onConcluded }: LoadObserver,
 ): Promise<LoadReport> {
   const [{ target }, ...others] = withoutGroups(parts, "load");
+  warnOfUnfaultedWork(target, "load");
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);

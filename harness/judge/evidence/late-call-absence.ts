@@ -34,7 +34,8 @@ export function absenceOf(history: History, { site, calls, attempts, witness }: 
   if (doubt !== null) return doubt === "met-again" ? doubt : "may-come-back";
   if (site.isRequired || !faults.some(({ fault }) => fault === "processor")) return "lost";
   // A job may give up after a failed call, and record that.
-  return isBestEffort ? "best-effort" : "maybe-optional";
+  if (isBestEffort) return "best-effort";
+  return history.footprints?.finished?.has(witness.attempt.reference) ? "lost" : "maybe-optional";
 }
 
 /** By route: when the last operation began that made a call there. */

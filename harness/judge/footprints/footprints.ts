@@ -5,7 +5,7 @@ import type { Footprints } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Sample, TableReading, Write } from "../../model/run/writes.ts";
 import { factsOf } from "./facts.ts";
-import { isQueriedLate } from "./late-writes.ts";
+import { isQueriedLate, looksFinished } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount } from "./measures.ts";
 import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
@@ -107,7 +107,8 @@ function talliesOf(
     const own = use.endpoints.flatMap((endpoint) => footprints.get(endpoint) ?? []);
     const count = effects.known ? (effects.value.get(use.reference)?.length ?? 0) : null;
     const isQueryLate = own.some(({ parts }) => parts.some((part) => isQueriedLate(part, use, rules)));
-    return { use, isQueryLate, tallies: tableTallies(use, own, { rules, effects: count, unstored }) };
+    const isFinished = own.some(({ parts }) => looksFinished(parts, use));
+    return { use, isQueryLate, isFinished, tallies: tableTallies(use, own, { rules, effects: count, unstored }) };
   });
   const mains = Object.keys(run.endpoints).map((endpoint) => footprints.get(endpoint)?.main);
   const executions = all.map(({ use, tallies }) => {
@@ -118,6 +119,7 @@ function talliesOf(
     tallies: new Map(all.map(({ use, tallies }) => [use.reference, tallies])),
     executions: effects.known || mains.includes(undefined) ? null : new Map(executions),
     lateQueries: new Set(all.flatMap(({ use, isQueryLate }) => (isQueryLate ? use.reference : []))),
+    finished: new Set(all.flatMap(({ use, isFinished }) => (isFinished ? use.reference : []))),
     isNamed: mains.every((main) => main?.traits.has("named")),
   };
 }

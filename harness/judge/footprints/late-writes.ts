@@ -30,3 +30,20 @@ export function unfinishedAt(part: Part, use: WrittenUse, rules: TableRules): re
     },
   ];
 }
+
+/** Its job has written all that the job of a sample writes, so the service holds the operation to be done. */
+export function looksFinished(parts: readonly Part[], { writes }: WrittenUse): boolean {
+  const ofJob = parts.filter(
+    ({ role, finish, traits, isOptional }) =>
+      (role === "effect" || role === "query") && !isOptional && (finish !== null || traits.has("late")),
+  );
+  return (
+    ofJob.length > 0 &&
+    ofJob.every((part) => {
+      const write = writeOf(part, writes);
+      const states = Object.keys(write?.states ?? {});
+      const isFinished = (write?.updates ?? 0) > 0 && states.every((state) => part.finish?.states.has(state));
+      return amountOf(part, write) === part.unit && (part.finish === null || isFinished);
+    })
+  );
+}

@@ -1,4 +1,5 @@
 /** What the calls to dependencies leave undecided. */
+
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { Question } from "../../model/run/footprint.ts";
@@ -14,6 +15,7 @@ import {
   siteOf,
 } from "../../model/run/outbound.ts";
 import { missingCalls } from "../evidence/missing-calls.ts";
+import { missingLateCalls } from "../evidence/missing-late-calls.ts";
 import { untiedCalls } from "../evidence/untied-calls.ts";
 
 export const HOW_TO_TIE = "Put ${operation} into a field of the request that the service passes on";
@@ -53,8 +55,9 @@ function identical(facts: Readonly<Record<string, DependencyFacts>>, environment
 function skipped(scenarios: readonly History[]): readonly Question[] {
   const sites = scenarios.flatMap((history) => {
     const missing = [...missingCalls(history).values()].flat();
+    const late = missingLateCalls(history).flatMap(({ site, absence }) => (absence === "maybe-optional" ? site : []));
     history.putAway();
-    return missing.filter(({ isRequired }) => isRequired === undefined);
+    return [...missing.filter(({ isRequired }) => isRequired === undefined), ...late];
   });
   return [...grouped(sites, siteOf).values()].map(([site, ...more]) => {
     return {

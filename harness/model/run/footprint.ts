@@ -13,6 +13,8 @@ export function requestShape(attempt: Attempt): string {
 export interface Footprints {
   /** The markers of operations whose job writes what the queries read. */
   readonly lateQueries?: ReadonlySet<string>;
+  /** The markers of operations whose job has written all that it writes for a clean one. */
+  readonly finished?: ReadonlySet<string>;
   /** By marker. */
   readonly tallies: ReadonlyMap<string, readonly Tally[]>;
   /** By marker: how often each operation made its main write. Null: a query decides, or some operation has none. */
