@@ -16,7 +16,7 @@ test("each message of a saved event has its own id and object, and no secret of 
     body: {
       id: "${message}",
       livemode: false,
-      data: { object: { id: "pi_${operation}", amount: 5, client_secret: "secret", note: "$${env:A}" } },
+      data: { object: { id: "${operation}", amount: 5, client_secret: "secret", note: "$${env:A}" } },
     },
   });
 });

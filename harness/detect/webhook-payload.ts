@@ -10,8 +10,6 @@ export interface Payload {
   readonly body: Written;
   /** Null: the payload does not show its sender. */
   readonly scheme: "stripe" | null;
-  /** The pointer of the id of the object that the message is about. */
-  readonly object: string | undefined;
 }
 
 const MESSAGE_IDS = [
@@ -52,19 +50,18 @@ export function payloadIn(file: string, text: string): Payload {
   const reference = leavesIn(text).find((leaf) => REFERENCE.test(leaf.pointer) && typeof leaf.value === "string");
   const marked = object ?? reference?.pointer;
   const [messageId, objectId] = [id, marked].map((pointer) => pointer && valueAt(value, pointer));
-  const [prefix = ""] = (object && /^[a-z]+_(test_|live_)?/.exec(String(objectId))) || [];
   const changed = (one: unknown, name = ""): unknown => {
     if (Array.isArray(one)) return one.map((item) => changed(item));
     if (isMap(one)) return Object.fromEntries(Object.entries(one).map(([key, item]) => [key, changed(item, key)]));
     if (name === "livemode") return false;
     if (typeof one !== "string") return one;
     if (one === messageId) return "${message}";
-    if (one === objectId) return `${prefix.replace("live", "test")}\${operation}`;
+    if (one === objectId) return "${operation}";
     return /secret$/i.test(name) ? "secret" : one.replaceAll("${", () => "$${");
   };
   const type = String(valueAt(value, textAt(value, TYPES) ?? "/none") ?? "event");
   const scheme = value["object"] === "event" ? "stripe" : null;
-  return { name: operationName(type.replaceAll("/", ".")), id, body: changed(value) as Written, scheme, object };
+  return { name: operationName(type.replaceAll("/", ".")), id, body: changed(value) as Written, scheme };
 }
 
 function textAt(value: Written, pointers: readonly string[]): string | undefined {

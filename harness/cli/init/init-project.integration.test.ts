@@ -87,7 +87,7 @@ test("init alone shows its plan, signs up, and writes a file that passes without
   const { code, stdout, stderr, text, file } = await init("--yes", "--ci");
   expect(code, stderr).toBe(0);
   expect(stdout + stderr + text).not.toContain("_mine");
-  expect(Object.keys(file).slice(0, 6)).toEqual(["name", "start", "dependencies", "callers", "operations", "contract"]);
+  expect(Object.keys(file).slice(0, 6), text).toEqual(["name", "start", "dependencies", "callers", "operations", "contract"]);
   expect(Object.keys(file.callers)).toEqual(["alice", "bob"]);
   // With a marker or another text in `item`, the stock would not change.
   expect(file.operations.orders.request.body.item).toBe("tea");

@@ -14,6 +14,7 @@ import {
 } from "../../detect/project/project.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { sqlKindOf } from "../../detect/project/stack.ts";
+import { hasStripeKey } from "../../detect/project/variables.ts";
 import type { Written } from "../../detect/sample.ts";
 import { engine } from "../../environment/testcontainers.ts";
 import { mapIn } from "../../target-file/file-value.ts";
@@ -110,6 +111,6 @@ async function composed(files: readonly string[], options: InitOptions, output: 
   const project = projectsIn(".")[0] ?? projectAt(".");
   const named = guardOf(project, "", options.envFile ?? []).variables.filter(() => options.envFile !== undefined);
   const steps: Written = start;
-  const usesStripe = variables.some(({ value }) => value.startsWith("sk_test_"));
+  const usesStripe = hasStripeKey(variables);
   return { ...NOTHING, steps, variables: [...variables, ...named], usesStripe, project, workers, notes };
 }

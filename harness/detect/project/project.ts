@@ -12,7 +12,7 @@ import { readVariables } from "./read-variables.ts";
 import { springStack } from "./spring-stack.ts";
 import { chained, onFreePort, type Stack, type StackFinder, sqlKindOf } from "./stack.ts";
 import { kindIn } from "./store-variables.ts";
-import { type Variable, variablesFor } from "./variables.ts";
+import { hasStripeKey, type Variable, variablesFor } from "./variables.ts";
 
 export interface Project {
   readonly files: ProjectFiles;
@@ -92,7 +92,7 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
         workers.length === 0 ? undefined : Object.fromEntries(workers.map(([name, one]) => [name, `exec ${one}`])),
     },
     variables,
-    usesStripe: /stripe/i.test(stack.libraries) || files.find(/api\.stripe\.com/) !== undefined,
+    usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
     problem: stack.problem ?? overrideProblem(files, commands, variables) ?? fixedAddress(files, stack, variables),
   };
 }
@@ -108,8 +108,7 @@ export function guardOf({ files, stack }: Project, commands: string, envFiles: r
   const variables = variablesFor([], assignments, stack ?? { libraries: "" }, false).filter(
     ({ name, replaces }) => replaces !== undefined || isNamed(name),
   );
-  const usesStripe = variables.some(({ value }) => value.startsWith("sk_test_"));
-  return { steps: {}, variables, usesStripe, problem: overrideProblem(files, all, variables) };
+  return { steps: {}, variables, usesStripe: hasStripeKey(variables), problem: overrideProblem(files, all, variables) };
 }
 
 /** The extension of PostgreSQL that a project needs and Idemproof's server lacks. */

@@ -84,6 +84,10 @@ export function variablesFor(
   });
 }
 
+export function hasStripeKey(variables: readonly Variable[]): boolean {
+  return variables.some(({ value }) => value.startsWith("sk_test_"));
+}
+
 function hasDriver(store: string, { libraries }: Drivers): boolean {
   if (store.includes("${redis")) return libraries === "" || /redis|valkey|bull|\brq\b|\barq\b/i.test(libraries);
   return !store.includes("${amqp") || libraries === "" || /amqp|pika|rabbit|celery|kombu/i.test(libraries);
