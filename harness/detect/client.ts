@@ -240,7 +240,7 @@ function shortened(text: string): string {
   return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
 }
 
-/** The sentence in an error, without its JSON. */
+/** The sentence in an error, without its JSON or HTML. */
 function reasonIn(body: string): string {
   const error = parseJson(body);
   // FastAPI names the field apart from the sentence.
@@ -249,7 +249,9 @@ function reasonIn(body: string): string {
     (Array.isArray(place) ? `${place.at(-1)}: ` : "") +
     (["/detail", "/detail/0/msg", "/message", "/message/0", "/error/message", "/error", "/errors/0/message", "/title"]
       .map((pointer) => valueAt(error, pointer))
-      .find((one) => typeof one === "string") ?? body)
+      .find((one) => typeof one === "string") ??
+      /<title>\s*([^<]+?)\s*<\//.exec(body)?.[1] ??
+      body)
   );
 }
 

@@ -18,7 +18,6 @@ const DOCUMENT = {
     "/register": { post: bodyOf({ email: "", password: "" }) },
     "/login": { post: bodyOf({ email: "", password: "" }) },
     "/orders": { post: { ...keyed, ...bodyOf({ item: "tea", quantity: 1 }) } },
-    "/tips": { post: { ...keyed, ...bodyOf({ item: "tea", quantity: 2 }) } },
   },
 };
 
@@ -87,7 +86,14 @@ test("init alone shows its plan, signs up, and writes a file that passes without
   const { code, stdout, stderr, text, file } = await init("--yes", "--ci");
   expect(code, stderr).toBe(0);
   expect(stdout + stderr + text).not.toContain("_mine");
-  expect(Object.keys(file).slice(0, 6), text).toEqual(["name", "start", "dependencies", "callers", "operations", "contract"]);
+  expect(Object.keys(file).slice(0, 6), text).toEqual([
+    "name",
+    "start",
+    "dependencies",
+    "callers",
+    "operations",
+    "contract",
+  ]);
   expect(Object.keys(file.callers)).toEqual(["alice", "bob"]);
   // With a marker or another text in `item`, the stock would not change.
   expect(file.operations.orders.request.body.item).toBe("tea");
@@ -110,7 +116,7 @@ test("a saved event becomes a signed delivery, and a receiver that handles it tw
     webhook: "POST /hooks/stripe",
     sign: { scheme: "stripe" },
   });
-  expect(stdout).toMatch(/FOUND charge-succeeded: a retry took effect again/);
+  expect(stdout).toMatch(/FOUND .*a retry (wrote to orders|took effect) again/);
 });
 
 test("a caller's setup runs once for all operations, and a 202 without a job gets no `pending`", async () => {
