@@ -127,7 +127,7 @@ async function record(
     if (next === null) {
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
-      const minimising = { stages, progress: options.progress, until: size.scenariosUntil };
+      const minimising = { ...options, stages, until: size.scenariosUntil };
       return isDue ? await minimise(judgement, minimising) : judgement;
     }
     work = next;

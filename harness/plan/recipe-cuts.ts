@@ -25,7 +25,7 @@ export interface Cut {
 /** Many operations or attempts are left out in this many groups. */
 const GROUPS_MAX = 4;
 /** A request under one of these faults ends only while later steps run. */
-const HOLDING: readonly string[] = ["hang", "pause-replica", "delay"];
+const HOLDING: readonly string[] = ["hang", "pause-replica", "delay", "pause-worker"];
 /** More choices than two requests have statements. */
 const SIDES_MAX = 200;
 

@@ -1,4 +1,5 @@
 /** The part of a scenario's plan that concerns some of its operations. */
+import { grouped } from "../core/grouped.ts";
 import { allSteps, requestsIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import { edited, tidied, unwrapped } from "./recipe-edit.ts";
@@ -16,6 +17,7 @@ const DIVISIBLE: readonly string[] = [
   "wait",
   "until-fired",
   "observe",
+  "settle",
 ] satisfies Step["do"][];
 
 export function isDivisible(plan: readonly Step[]): boolean {
@@ -67,4 +69,16 @@ function withReplicas(steps: readonly Step[], replicas: number): readonly Step[]
         ? [{ ...step, attempts: step.attempts.map(placed) }]
         : [step],
   });
+}
+
+/** A guess that saves trials: each operation is sent once and retried once, without waits between the steps. */
+export function shortened(slice: readonly Step[]): readonly Step[] {
+  const requests = requestsIn(slice);
+  const retries = allSteps(slice).flatMap((step) => (step.do === "persist" && !step.only ? step.attempts : []));
+  const kept = [...grouped(requests, ({ operation }) => operation).values()].flatMap(([first, ...later]) => [
+    first,
+    ...(later.some((one) => retries.includes(one)) ? later.filter((one) => retries.includes(one)) : later).slice(0, 1),
+  ]);
+  const short = slice.filter((step) => step.do !== "wait");
+  return tidied(edited(short, { attempt: (attempt) => (kept.includes(attempt) ? attempt : null) }));
 }

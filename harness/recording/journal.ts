@@ -28,6 +28,11 @@ export class Journal implements AsyncDisposable {
   /** Throws if an earlier event could not be written, because a run without its history proves nothing. */
   record(event: Event): void {
     this.recordText(JSON.stringify(event));
+    this.announce(event);
+  }
+
+  /** Tells the listeners of an event that is stored in another form. */
+  announce(event: Event): void {
     for (const listener of this.#listeners) listener(event);
   }
 

@@ -20,6 +20,12 @@ const WORDS: Readonly<Record<string, string>> = {
   "skewed-clock": "a replica gets a wrong clock",
   "sessions-ended": "the database ends its sessions",
   "database-crash": "the database crashes",
+  "slow-commit": "it is slow",
+  "commit-refused": "the store refuses it",
+  "slow-worker": "the worker is held",
+  "worker-error": "the worker gets an error",
+  "kill-worker": "the worker is killed",
+  "pause-worker": "the worker is paused",
   "store-evicts": "the store evicts keys",
   "store-restarts": "the store restarts",
   "store-fails-over": "the store fails over",
@@ -27,7 +33,13 @@ const WORDS: Readonly<Record<string, string>> = {
 
 export function faultClause(fault: FaultStep): string {
   const phase = fault.at?.phase;
-  return `${whatOf(fault)}${phase === undefined ? "" : ` ${PHASES[phase] ?? `at ${phase}`}`}`;
+  return `${whatOf(fault)}${phase === undefined ? "" : ` ${phaseWords(phase)}`}`;
+}
+
+function phaseWords(phase: string): string {
+  const [, position, noun, number] = /^(before|after)-(work|commit|call)-(\d+)$/.exec(phase) ?? [];
+  if (position !== undefined) return `${position} ${noun === "work" ? "its step" : noun} ${number}`;
+  return PHASES[phase] ?? (/^(before|after) /.test(phase) ? phase : `at ${phase}`);
 }
 
 function whatOf(fault: FaultStep): string {

@@ -10,7 +10,11 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
   const letters = lettersOf(steps);
   const fine = provingControls(recipe).filter((one) => one.fine === one.tries);
   const isOfReplica = trial.faults.some(({ fault }) => fault.endsWith("-replica") || fault === "redeploy");
-  const wording = { letters, namesReplicas: isOfReplica || fine.some(({ without }) => without === "second-replica") };
+  const wording = {
+    letters,
+    hasOverlap: ingredientsOf(steps).includes("overlap"),
+    namesReplicas: isOfReplica || fine.some(({ without }) => without === "second-replica"),
+  };
   // That a failure needs its retry is worth a line only if it needs nothing else.
   const telling = fine.filter(({ without }) => without !== "retry" || ingredientsOf(steps).length === 1);
   const controls = telling.map((one) => {

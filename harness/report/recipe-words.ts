@@ -19,6 +19,7 @@ export interface Wording {
   /** Those of the recipe, also for its controls. */
   readonly letters: ReadonlyMap<string, string>;
   readonly namesReplicas: boolean;
+  readonly hasOverlap: boolean;
 }
 
 export function recipeWords(steps: readonly Step[], wording: Wording): readonly string[] {
@@ -42,17 +43,17 @@ class Words {
   #step(step: Step): string[] {
     switch (step.do) {
       case "send":
-        if (step.attempts.length > 2 * NAMED_MAX) return [`send ${this.#several(step.attempts)} in turn`];
+        if (step.attempts.length > NAMED_MAX + 1) return [`send ${this.#several(step.attempts)} in turn`];
         return step.attempts.map((one) => `send ${this.#request(one)}`);
       case "burst":
         return [`send ${this.#several(step.attempts)} at once`];
       case "start":
-        return [`start ${this.#several(step.attempts)}`];
+        return [`${this.#wording.hasOverlap ? "start" : "send"} ${this.#several(step.attempts)}`];
       case "persist": {
         const isRetry = step.attempts.every((one) => this.#hasSent(one));
         const requests = this.#several(step.attempts, "");
         if (!isRetry) return [`send ${requests}${step.attempts.length > 1 ? " at once" : ""}`];
-        return [`retry ${requests} until the response is final`];
+        return [`${step.only === "unanswered" ? "if needed, " : ""}retry ${requests} until the response is final`];
       }
       case "together":
         return [`at the same time: ${step.lanes.map((lane) => `[${this.of(lane).join(", ")}]`).join(" and ")}`];
@@ -62,6 +63,8 @@ class Words {
         return this.#during(step);
       case "interleavings":
         return step.cases.flatMap((one) => this.#interleaving(one, step.limits.only?.moves !== undefined));
+      case "settle":
+        return this.#sent.length === 0 || step.untilBack ? [] : ["let the work finish"];
       case "wait":
         return [`wait ${Math.round(step.ms)} ms`];
       default:

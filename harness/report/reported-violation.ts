@@ -53,12 +53,13 @@ function adviceOf({
   faults,
   repair,
   facts,
+  code,
 }: Finding): Pick<ReportedViolation, "trigger" | "faults" | "advice"> {
   return {
     trigger,
     faults: [...new Set(faults.map(faultWords))].slice(0, FAULTS_LISTED_MAX),
     ...(repair && {
-      advice: { id: repair.id, title: repair.title, code: repair.code, text: repair.text, facts: [...facts] },
+      advice: { id: repair.id, title: repair.title, code: code ?? repair.code, text: repair.text, facts: [...facts] },
     }),
   };
 }

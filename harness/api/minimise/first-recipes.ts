@@ -13,6 +13,8 @@ export interface FirstRecipes {
   readonly own: string;
   /** What nearly every scenario contains. They are the controls of all other recipes too. */
   readonly plain: readonly (readonly Step[])[];
+  /** The one of them that sends a request twice in turn, to two replicas if there are two. */
+  readonly retry: readonly Step[];
   /** Parts of the scenario's plan, the smallest one first. */
   readonly slices: readonly (readonly Step[])[];
 }
@@ -42,9 +44,9 @@ export function firstRecipes(
     order === null
       ? slicesOf(history, plan, related, { replicas, observes: OBSERVING.includes(failure.invariant) })
       : interleavingOf(plan, order);
-  const own = order === null ? plannedName(last.attempt.operation) : "A";
+  const own = (order && requestsIn(slices[0] ?? [])[0]?.operation) ?? plannedName(last.attempt.operation);
   const hasRace = related.some((one) => related.some((other) => overlap(one, other)));
-  return { own, slices, plain: plainRecipes(last, own, replicas, hasRace) };
+  return { own, slices, ...plainRecipes(last, own, replicas, hasRace) };
 }
 
 function plainRecipes({ attempt: { endpoint, caller } }: Recorded, own: string, replicas: number, hasRace: boolean) {
@@ -52,13 +54,9 @@ function plainRecipes({ attempt: { endpoint, caller } }: Recorded, own: string, 
   const send = (...attempts: readonly AttemptPlan[]): readonly Step[] => [{ do: "send", attempts }];
   const racers = Array.from({ length: RACERS }, (_, index) => at(index % replicas));
   const race: readonly Step[] = [{ do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: racers }];
-  return [
-    send(at(0)),
-    send(at(0), at(0)),
-    ...(replicas > 1 ? [send(at(0), at(1))] : []),
-    send(at(0), at(0, `${own}-other`), at(0)),
-    ...(hasRace ? [race] : []),
-  ];
+  const retry = send(at(0), at(1 % replicas));
+  const interrupted = send(at(0), at(0, `${own}-other`), at(0));
+  return { retry, plain: [send(at(0)), send(at(0), at(0)), retry, interrupted, ...(hasRace ? [race] : [])] };
 }
 
 /** The operations of the failure; then also those with a similar key or a shared fault; then all. */

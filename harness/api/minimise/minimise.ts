@@ -23,6 +23,8 @@ const CAUSE_MS_MIN = 3_000;
 export interface Minimising {
   readonly stages: Stages;
   readonly progress: Progress;
+  /** The timeout that fits the measured speed of the target. */
+  readonly timeoutMs: number;
   /** The end of `--budget`, on the clock of `performance.now`. */
   readonly until: number | undefined;
 }
@@ -56,7 +58,7 @@ async function experiment(
   lead: Finding,
   { history: { scenarios } }: Judgement,
   trials: Trials,
-  { stages, until = Infinity }: Minimising,
+  { stages, timeoutMs, until = Infinity }: Minimising,
 ): Promise<Found> {
   const history = scenarios.find(({ scenario }) => scenario.id === lead.scenario);
   const given = stages.find(({ name }) => name === history?.scenario.stage);
@@ -65,6 +67,6 @@ async function experiment(
   if (given?.state.isBroken) return { reason: "The service did not recover, so no trial could run." };
   const first = history && played && firstRecipes(history, played.steps, lead, played.running.urls.length);
   if (!first || given === undefined) return { reason: "Its scenario has steps that cannot be left out one by one." };
-  const end = Math.min(until, performance.now() + stretchedMs(CAUSE_MS, given.timeoutMs));
+  const end = Math.min(until, performance.now() + stretchedMs(CAUSE_MS, timeoutMs));
   return new Search(trials, { ...given, running: played.running }, lead, first, end).result();
 }

@@ -1,7 +1,6 @@
 /** Finds the smallest recipe that still fails, by leaving out one ingredient after another. */
 import { counted } from "../../core/counted.ts";
 import {
-  allSteps,
   type BrokenInvariant,
   type Control,
   type Found,
@@ -13,6 +12,7 @@ import {
 } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import { type Cut, cutOut, cutsOf } from "../../plan/recipe-cuts.ts";
+import { shortened } from "../../plan/recipe-slice.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { FirstRecipes } from "./first-recipes.ts";
 import type { Trials } from "./trials.ts";
@@ -25,6 +25,8 @@ const TRIES = { usual: 3, rare: 48 };
 const SEARCH_MS_MAX = 300;
 /** A rare failure gets this long for each recipe. */
 const RARE_MS_MAX = 2_000;
+
+const RACE: readonly string[] = ["overlap", "second-replica", "retry"];
 
 export class Search {
   readonly #trials: Trials;
@@ -47,6 +49,11 @@ export class Search {
     if (best === undefined) return { reason: this.#whyNot() };
     for (let next: Steps | undefined = best; next !== undefined; next = await this.#smaller(best)) best = next;
     const controls = this.#cuts(best).map((cut) => ({ without: cut.without, steps: cutOut(best, [cut]) }));
+    // Most races contain this retry, and the first batch has run it.
+    if (ingredientsOf(best).every((one) => RACE.includes(one)) && ingredientsOf(best).includes("overlap")) {
+      const hasOwn = controls.some(({ without, steps }) => without === "overlap" && this.#tried(steps).tries > 0);
+      if (!hasOwn) controls.unshift({ without: "overlap", steps: this.#first.retry });
+    }
     const needed = controls.filter(({ without }) => without !== "retry" || ingredientsOf(best).length === 1);
     await this.#run([best, ...needed.map(({ steps }) => steps)], this.#triesFor(best), RARE_MS_MAX, best);
     const trial = this.#trials.of(this.#stage, best).find(({ violations }) => violations.some(this.#isIt));
@@ -70,13 +77,18 @@ export class Search {
   /** The simplest of the first recipes that fails. */
   async #repeated(): Promise<Steps | undefined> {
     const { plain, slices } = this.#first;
+    const [slice = []] = slices;
+    const isSlow = ingredientsOf(slice).includes("fault");
+    const guess = isSlow ? shortened(slice) : slice;
+    // A reading can take longer than many trials, so the first batch has the likely controls too.
+    const controls = this.#cuts(guess).filter(({ without }) => ["fault", "overlap"].includes(without));
+    const batch = [...plain, guess, ...controls.map((cut) => cutOut(guess, [cut]))].filter(hasRequest);
     const failing = (): Steps | undefined =>
-      [...plain, ...slices].filter((steps) => this.#tried(steps).failed > 0).sort(this.#byMerit)[0];
-    // The plain recipes take milliseconds, and one of them may make a slow slice unnecessary.
-    const isQuick = !allSteps(slices[0] ?? []).some((step) => step.do === "during" || step.do === "wait");
-    await this.#run([...plain, ...slices.slice(0, isQuick ? 1 : 0)], TRIES.usual, SEARCH_MS_MAX);
-    for (const slice of slices) if (failing() === undefined) await this.#run([slice], TRIES.usual, SEARCH_MS_MAX);
-    if (failing() === undefined) await this.#run([...slices.slice(0, 1), ...plain.slice(1)], TRIES.rare, RARE_MS_MAX);
+      [...batch, ...slices].filter((steps) => this.#tried(steps).failed > 0).sort(this.#byMerit)[0];
+    await this.#run(batch, TRIES.usual, SEARCH_MS_MAX);
+    for (const one of slices) if (failing() === undefined) await this.#run([one], TRIES.usual, SEARCH_MS_MAX);
+    if (failing() === undefined)
+      await this.#run([slice, ...plain.slice(1)].filter(hasRequest), TRIES.rare, RARE_MS_MAX);
     return failing();
   }
 

@@ -128,6 +128,8 @@ export class Trials implements AsyncDisposable {
     const isReading = "stage" in event && event.type !== "scenario" && !("scenario" in event && event.scenario);
     if (isReading) this.#readings.set(`${event.type} ${event.stage}`, event);
     else this.#history.record({ type: "trial", at: event.at, event });
+    // The watch of the tables follows the attempts.
+    if (event.type === "invoked" || event.type === "completed") this.#history.announce(event);
   }
 }
 

@@ -55,7 +55,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       ...(isLate && { isLate }),
       amounts: amountsOf(part, use, counted),
       ...(booking && { window: booking.window }),
-      ...(!isMain && { permit: lineFor("ignore", context.rules, part.name) }),
+      ...(!isMain && !part.isCounted && { permit: lineFor("ignore", context.rules, part.name) }),
     };
   });
   return [

@@ -4,14 +4,14 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
-import { likelyEffectCounter } from "../../judge/evidence/effect-counts.ts";
+import { effectCounter, likelyEffectCounter } from "../../judge/evidence/effect-counts.ts";
 import { isSuccess, withinRetention } from "../../judge/evidence/responses.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { falseRefusals } from "../../judge/ledger/false-refusals.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
 import { keysAlike } from "../keys-alike.ts";
-import { CREDENTIAL_SCENARIO, isBefore, isInvalid, isSameRequest, overlap } from "./attempts.ts";
+import { CREDENTIAL_SCENARIO, isBefore, isInvalid, isSameRequest, isSameResponse, overlap } from "./attempts.ts";
 
 export interface Controls {
   /**
@@ -98,7 +98,8 @@ function harmlessRetryIn(scenarios: readonly History[], endpoint: string, isElse
       const retry = attempts
         .filter(({ attempt }) => !isElsewhere || attempt.replica !== first.attempt.replica)
         .find((one) => isBefore(first, one) && isSameRequest(first, one) && isSuccess(history, one));
-      if (retry !== undefined) return retry;
+      // A count that only time ties to the operation may miss an effect.
+      if (retry !== undefined && (effectCounter(history) !== null || isSameResponse(first, retry))) return retry;
     }
   }
   return undefined;

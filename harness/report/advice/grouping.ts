@@ -50,7 +50,13 @@ export function causesOf(findings: readonly Finding[]): readonly Cause[] {
 }
 
 function byLead(one: Cause, other: Cause): number {
-  return byTrigger(one.lead, other.lead);
+  return byKind(one.lead, other.lead) || sourcesOf(other) - sourcesOf(one) || byTrigger(one.lead, other.lead);
+}
+
+/** Harm that the database and a provider both show is the more certain example. */
+function sourcesOf({ lead: { violation }, members }: Cause): number {
+  const same = members.filter((one) => one.violation.key === violation.key && one.violation.harm === violation.harm);
+  return new Set(same.map((one) => one.violation.kind.endsWith("-charge"))).size;
 }
 
 /** A violation that a recipe covers takes its diagnosis from that recipe. */
@@ -65,7 +71,8 @@ function underRecipes(clusters: readonly Cause[]): Cause[] {
 /** The worst violation of a key represents it. The others are its symptoms, so their repairs are ignored. */
 function byKey(findings: readonly Finding[]): Cause[] {
   const keyOf = ({ scenario, violation }: Finding): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
-  return [...grouped(findings.toSorted(byHarm), keyOf).values()].map((members) => ({ lead: members[0], members }));
+  const clusters = [...grouped(findings.toSorted(byHarm), keyOf).values()];
+  return clusters.map((members) => ({ lead: members[0], members }));
 }
 
 function yieldingToRivals(clusters: readonly Cause[]): Cause[] {
@@ -86,6 +93,8 @@ function explains({ lead, members }: Cause, other: Cause): boolean {
 /** `other` has no repair. */
 function accountsFor({ lead, members }: Cause, other: Finding): boolean {
   if (lead === other) return true;
+  // A guess must not hide a recipe.
+  if (other.experiment && !lead.experiment) return false;
   if (weightOf(lead) > weightOf(other) || lead.keyLayer !== other.keyLayer) return false;
   const { harm } = other.violation;
   const areUnavailable = AVAILABILITY.includes(lead.invariant) && AVAILABILITY.includes(other.invariant);
@@ -111,15 +120,21 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
  */
 function byTrigger(one: Finding, other: Finding): number {
   return (
-    weightOf(one) - weightOf(other) ||
-    Number(!one.experiment) - Number(!other.experiment) ||
-    TRIGGERS.indexOf(one.trigger) - TRIGGERS.indexOf(other.trigger) ||
-    byHarm(one, other) ||
+    byKind(one, other) ||
     Number(!one.repair) - Number(!other.repair) ||
     Number(one.rival !== undefined) - Number(other.rival !== undefined) ||
     (one.switches ?? Number.MAX_SAFE_INTEGER) - (other.switches ?? Number.MAX_SAFE_INTEGER) ||
     one.faults.length - other.faults.length ||
     one.violation.attempts.length - other.violation.attempts.length
+  );
+}
+
+function byKind(one: Finding, other: Finding): number {
+  return (
+    weightOf(one) - weightOf(other) ||
+    Number(!one.experiment) - Number(!other.experiment) ||
+    TRIGGERS.indexOf(one.trigger) - TRIGGERS.indexOf(other.trigger) ||
+    byHarm(one, other)
   );
 }
 

@@ -3,7 +3,7 @@ import { historyNamed } from "../../judge/trials.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { foundFor, isSameFailure } from "../../model/run/recipe.ts";
 import type { Diagnose } from "./diagnosis.ts";
-import { fits } from "./experiment.ts";
+import { fits, isFineWithout } from "./experiment.ts";
 import type { Finding } from "./finding.ts";
 
 export function withExperiment(finding: Finding, history: RunHistory, diagnose: Diagnose): Finding {
@@ -15,10 +15,10 @@ export function withExperiment(finding: Finding, history: RunHistory, diagnose: 
   const [failure] = recipe.violations;
   const found = diagnose(trial, failure, recipe);
   // Some facts take more requests than the smallest recipe has.
-  const { repair, facts } =
+  const { repair, facts, code } =
     found.repair === null && finding.repair !== null && fits(recipe, finding.repair.recipe) ? finding : found;
-  const { rival: _, ...original } = finding;
-  const proved = { ...original, ...found, repair, facts };
+  const { rival: _, code: __, ...original } = finding;
+  const proved = { ...original, ...found, repair, facts, ...(code && { code }) };
   const shown = { ...proved, ...failure, scenario: recipe.trial };
   return { ...proved, attempts: finding.attempts, experiment: { recipe, trial, shown } };
 }
@@ -29,7 +29,8 @@ export function covers(one: Finding, other: Finding): boolean {
   if (recipe === undefined || one.operation !== other.operation) return false;
   if (JSON.stringify(recipe.steps) === JSON.stringify(other.experiment?.recipe.steps)) return true;
   if (!recipe.violations.some((broken) => isSameFailure(broken, other))) return false;
-  if (!one.ingredients.every((ingredient) => other.ingredients.includes(ingredient))) return false;
+  const needed = one.ingredients.filter((each) => each !== "second-replica" || isFineWithout(recipe, each));
+  if (!needed.every((ingredient) => other.ingredients.includes(ingredient))) return false;
   // Faults differ from each other, and so do the ways in which two requests differ.
   const isParticular = one.ingredients.includes("fault") || one.ingredients.includes("other-request");
   return !isParticular || (one.scenario === other.scenario && one.trigger === other.trigger && !other.experiment);

@@ -29,6 +29,8 @@ export interface Evidence {
   readonly facts: readonly string[];
   /** The attempts that show them. */
   readonly attempts: readonly Recorded[];
+  /** Replaces the example of the repair, if the service has that already. */
+  readonly code?: string;
   /** These facts also fit this more specific repair. If the run proves that repair, the violation joins its cause. */
   readonly rival?: Repair;
 }

@@ -1,11 +1,12 @@
 /** Repairs for calls to dependencies. */
 import { counted } from "../../../core/counted.ts";
 import { type CallFinding, findingOf } from "../../../judge/evidence/call-findings.ts";
+import { callsOf } from "../../../judge/evidence/calls-of.ts";
 import { name } from "../../../judge/evidence/responses.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
-import { isBefore, overlap } from "../attempts.ts";
+import { isBefore, isSameRequest, overlap } from "../attempts.ts";
 import { type Incident, inOrder } from "../incident.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
@@ -38,12 +39,17 @@ export const sameProviderPayload: Repair = {
   text: "A provider refuses a used key with other parameters, so the operation cannot finish although its first call took effect. Derive every parameter from the request, or store them before the first call.",
   requires: "the retry of an equal request called a dependency with the same provider key and another payload",
   evidence(incident) {
-    const finding = found(incident, "changed-payload");
-    const refused = finding?.calls.find(({ result }) => result === "mismatch");
-    if (finding === undefined || refused === undefined) return null;
+    // The refusal of the call also leads to wrong responses, which other invariants find.
+    const { history, last, first, attempts } = incident;
+    const calls = found(incident, "changed-payload")?.calls ?? callsOf(history, last.attempt.reference);
+    const refused = calls.find(({ result, sharedWith }) => result === "mismatch" && sharedWith === undefined);
+    const executed = calls.find(({ result, key }) => result === "executed" && key === refused?.key);
+    if (executed === undefined || refused === undefined) return null;
+    if (incident.violation.call === undefined && !attempts.every((one) => isSameRequest(first, one))) return null;
+    const at = (call: OutboundCall) => attempts.find((one) => isDuring(call, one));
     return {
       facts: [`${siteOf(refused)} took effect, and then refused the same provider key with another payload.`],
-      attempts: inOrder([during(incident, finding.calls[0]), during(incident, refused) ?? incident.last]),
+      attempts: inOrder([at(executed), at(refused) ?? last]),
     };
   },
 };

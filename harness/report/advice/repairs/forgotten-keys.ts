@@ -6,9 +6,11 @@ import type { FaultWindow, Recorded } from "../../../model/run/history.ts";
 import { addedHeaders } from "../../request-difference.ts";
 import { CREDENTIAL_SCENARIO, hasOtherCredential, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";
 import { effectsFact, executions, type Pair, repeatedAfterSuccess } from "../executions.ts";
+import { isFineWithout } from "../experiment.ts";
 import { destroysState, faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
+import { keyWriteFacts, writesNoKey } from "../statements.ts";
 import { canonicalPayloads, comparePayloads } from "./identity.ts";
 import { commitKeyWithEffect } from "./interruptions.ts";
 import { countOnce, markReplays } from "./promises.ts";
@@ -66,14 +68,18 @@ export const durableKeys: Repair = {
   evidence: (incident) => afterFault(incident, (fault) => destroysState(fault) && fault.fault !== "skewed-clock"),
 };
 
+const GAPS = { "other-key": "other key comes", wait: "time passes" };
+
 export const keepKeysLonger: Repair = {
   id: "keep-keys-longer",
   title: "keep a key for as long as a retry can come",
-  code: "delete from idempotency_keys where expires_at < now()",
-  text: "Remove a key only when its retention ends, not when its job ends or when newer keys arrive.",
+  code: "one record for each key; delete it only where expires_at < now()",
+  text: "Remove or overwrite a key only when its retention ends, not when its job ends or when newer keys arrive.",
   requires: "without a fault, an early retry was replayed, and a later identical one executed again",
   recipe: { without: ["fault", "other-request"] },
   evidence(incident) {
+    const gap = (["other-key", "wait"] as const).find((one) => isFineWithout(incident.recipe, one));
+    if (gap !== undefined) return proved(incident, `The same retry is replayed if no ${GAPS[gap]} in between.`);
     const pair = plainRepeat(incident);
     if (pair === null) return null;
     const [original, retry] = pair;
@@ -129,6 +135,7 @@ export const shareKeys: Repair = {
   recipe: { without: ["fault", "overlap", "other-key"], fineWithout: "second-replica" },
   explains: [...SYMPTOMS],
   evidence(incident) {
+    if (incident.recipe !== null) return proved(incident, "The same retry is replayed if it goes to the same replica.");
     const { successes, effects, controls, first } = incident;
     const pair = plainRepeat(incident);
     const replicas = new Set(successes.map(({ attempt }) => attempt.replica)).size;
@@ -158,12 +165,22 @@ export const recogniseRetries: Repair = {
     if (incident.invariant === "totals-count-once") return addedWithoutKey(incident);
     const { successes, effects, controls, first } = incident;
     if (plainRepeat(incident) === null || effects?.length !== successes.length) return null;
+    const { failed = 0, tries = 1 } = incident.recipe ?? {};
+    const isAlways = failed === tries || writesNoKey(incident);
     const retry = successes.find((one) => isBefore(first, one) && !isElsewhere([first, one]));
-    if (retry === undefined || controls.harmlessRetry(first.attempt.endpoint, false)) return null;
+    if (retry === undefined || (!isAlways && controls.harmlessRetry(first.attempt.endpoint, false))) return null;
     const fact = `Each of the ${successes.length} successful requests made an effect.`;
     return { facts: [...repeatFacts(incident, [first, retry]), fact], attempts: [first, retry] };
   },
 };
+
+/** A control of the recipe shows what makes the service forget a key. */
+function proved(incident: Incident, control: string): Evidence | null {
+  const { first, attempts, violation } = incident;
+  const retry = attempts.at(-1);
+  if (retry === undefined || !isBefore(first, retry) || violation.harm !== "twice") return null;
+  return { facts: [`${violation.message}.`, control, ...keyWriteFacts(incident)], attempts: [first, retry] };
+}
 
 function faultFreeRepeat(incident: Incident): Pair | null {
   return incident.history.faults.length + incident.faults.length === 0 ? repeatedAfterSuccess(incident) : null;

@@ -3,20 +3,22 @@
 import { counted } from "../../../core/counted.ts";
 import { hasResponse, isMarkedReplay, isRejected, name } from "../../../judge/evidence/responses.ts";
 import { isVariation } from "../../../judge/evidence/told-apart.ts";
+import { isWorkFault } from "../../../model/run/work.ts";
+import { excerpt } from "../../../model/target/operation.ts";
 import { bodyOf, hasUnknownOutcome, isBefore, isInvalid, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
+import { lockOf } from "../statements.ts";
 import { keyCommitOf } from "../transactions.ts";
 
 export const repeatSafeWrite: Repair = {
   id: "repeat-safe-write",
   title: "make the write itself safe to repeat",
   code: "insert into … (operation_id, …) values ($1, …) on conflict (operation_id) do nothing",
-  text: "A commit can succeed although its caller sees an error or dies. Anything that then repeats the write, such as a retry loop or a worker, must find the first one. Give the effect a unique id that is derived from the key.",
-  requires: "under a fault, there are more effects than requests that can have executed",
-  recipe: { with: ["fault"] },
+  text: "A commit can succeed although its caller sees an error or dies. Anything that then repeats the write, such as a retry loop or a second worker, must find the first one. Give the effect a unique id that is derived from the key.",
+  requires: "there are more effects than requests that can have executed",
   evidence(incident) {
     const { attempts, successes, effects, faults, history, first } = incident;
     const fresh = freshSuccesses(incident);
@@ -29,13 +31,20 @@ export const repeatSafeWrite: Repair = {
         ? (fresh.includes(one) && !idle.includes(one)) || overlap(first, one) || one === first
         : one.outcome.kind !== "refused",
     );
-    if (faults.length === 0 || able.length !== 1 || (effects?.length ?? 0) < 2) return null;
+    const isPart = incident.invariant === "totals-count-once";
+    const isTwice = isPart ? incident.violation.harm === "twice" : (effects?.length ?? 0) > 1;
+    // Without a fault, or for a part of the operation, a replay may write too.
+    const isAlone = attempts.length === 1;
+    if (able.length !== 1 || !isTwice || ((faults.length === 0 || isPart) && !isAlone)) return null;
     const others =
       attempts.length === 1
         ? "No other request had its key."
         : "Every other request with its key was a replay, or never connected.";
     return {
-      facts: [`Only ${name(able[0] ?? first)} can have executed. ${others}`, effectsFact(incident)],
+      facts: [
+        `Only ${name(able[0] ?? first)} can have executed. ${others}`,
+        isPart ? `${incident.violation.message}.` : effectsFact(incident),
+      ],
       attempts: able,
     };
   },
@@ -79,7 +88,7 @@ export const commitKeyWithEffect: Repair = {
     if (violation.harm === undefined)
       return "fact" in commit ? { facts: [`${violation.message}.`, commit.fact], attempts: [last] } : null;
     const isLost = violation.harm === "lost";
-    const found = isLost ? failedAndSkipped(incident) : failedAndRepeated(incident);
+    const found = isLost ? failedAndSkipped(incident) : (failedAndRepeated(incident) ?? cameBetween(incident));
     if (found === null) return null;
     if ("fact" in commit)
       return isLost && commit.when === "after" ? null : { ...found, facts: [...found.facts, commit.fact] };
@@ -103,18 +112,21 @@ export const confirmAfterCommit: Repair = {
   requires: "the first request got a success while a write or its process failed, and there is no effect",
   recipe: { with: ["fault"] },
   evidence(incident) {
-    const { first, successes, effects, faults } = incident;
+    const { first, successes, effects, faults, witnesses, violation } = incident;
     const fault = faults.find(
       (one) => ["error", "crash"].includes(triggerOfFault(one)) && one.fault !== "processor" && one.link !== "client",
     );
-    if (fault === undefined || !successes.includes(first) || effects?.length !== 0 || hasLostStore(incident))
-      return null;
+    if (fault === undefined || !successes.includes(first) || hasLostStore(incident)) return null;
+    // A retry may have made the effect that the first response promised, under another id.
+    const isOwnLost = violation.kind === "missing-effect" && witnesses.every((one) => one === first);
+    const isPartLost = violation.harm === "lost" && isWorkFault(fault.fault);
+    if (effects?.length !== 0 && !isOwnLost && !isPartLost) return null;
     // The success may be the replay of another payload.
     if (successes.some(({ attempt }) => attempt.fingerprint !== first.attempt.fingerprint)) return null;
     return {
       facts: [
         `${name(first)} reported success ${isDuring(fault, first) ? "under" : "before"} ${faultWords(fault)}.`,
-        effectsFact(incident),
+        effects?.length === 0 ? effectsFact(incident) : `${violation.message}.`,
       ],
       attempts: isDuring(fault, first) ? [first] : [first, incident.attempts.at(-1) ?? first],
     };
@@ -159,6 +171,21 @@ function failedAndRepeated(incident: Incident): Evidence | null {
   // A store that lost a completed key leaves the same evidence.
   if (hasLostStore(incident) && !("fact" in keyCommitOf(incident))) return null;
   return { facts: [retryFact(pair), effectsFact(incident)], attempts: pair };
+}
+
+/** A duplicate came after the commit of the effect and before that of the key: past a lock, or during a fault there. */
+export function cameBetween(incident: Incident): Evidence | null {
+  const { faults, effects, attempts, first, recipe, controls } = incident;
+  if (keyCommitOf(incident).when !== "after" || (effects?.length ?? 0) < 2 || hasLostStore(incident)) return null;
+  const other = attempts.find((one) => overlap(first, one));
+  if (other === undefined || (recipe === null && controls.repeatsWithoutFault())) return null;
+  const fault = faults.find(({ phase }) => phase === "before-completion" || phase === "effect-committed");
+  const lock = faults.length === 0 ? lockOf(incident) : undefined;
+  if (fault === undefined && lock === undefined) return null;
+  const fact = fault
+    ? `${name(other)} came while ${name(first)} was hit by ${faultWords(fault)}.`
+    : `${name(first)} and ${name(other)} were in flight together, although a request runs \`${excerpt(lock ?? "")}\`.`;
+  return { facts: [fact, effectsFact(incident)], attempts: [first, other] };
 }
 
 function failedAndSkipped(incident: Incident): Evidence | null {

@@ -49,7 +49,13 @@ import {
 } from "./interruptions.ts";
 import { keepKeysUnderOverload } from "./overload.ts";
 import { countOnce, markReplays, parkPoisonMessages, requireAKey, sendRetryAfter, validateKeys } from "./promises.ts";
-import { askTheProvider, confirmOnlyCharges, stableProviderKey, storeTheDecline } from "./provider.ts";
+import {
+  askTheProvider,
+  confirmOnlyCharges,
+  stableProviderKey,
+  storeTheDecline,
+  useProviderAnswer,
+} from "./provider.ts";
 import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
 import { applyOnlyNewerEvents, fetchTheObject, lockTheObject, oneEffectPerObject } from "./related.ts";
 import {
@@ -74,6 +80,7 @@ const DUPLICATED = [
   shareKeys,
   recogniseRetries,
   keepKeysLonger,
+  useProviderAnswer,
   releaseOwnClaim,
   fenceStalledWork,
   atomicTakeover,
@@ -96,8 +103,8 @@ const LOST = [
   confirmAfterCommit,
 ];
 const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, callAfterClaim, recordBeforeCall, recordEachCall];
-const PROVIDER = [storeTheDecline, stableProviderKey, surviveDisconnect, askTheProvider];
-const REFUSED = [refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
+const PROVIDER = [storeTheDecline, useProviderAnswer, stableProviderKey, surviveDisconnect, askTheProvider];
+const REFUSED = [sameProviderPayload, refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
 const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];
 
 const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
@@ -108,9 +115,9 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "any-order-same-state": [expectEarlyEvents, oneEffectPerObject, lockTheObject, applyOnlyNewerEvents],
   "equal-times-same-state": [fetchTheObject],
   "at-most-one-effect": DUPLICATED,
-  "totals-count-once": [recogniseRetries, countOnce, commitWritesTogether],
+  "totals-count-once": [repeatSafeWrite, recogniseRetries, countOnce, commitWritesTogether, confirmAfterCommit],
   "acknowledged-effect-exists": LOST,
-  "no-effect-without-acceptance": [refusalLeavesNothing, compareBeforeTakeover],
+  "no-effect-without-acceptance": [sameProviderPayload, refusalLeavesNothing, compareBeforeTakeover],
   "refusal-is-true": [...REFUSED, resumeAfterFailure],
   "effect-matches-answer": [],
   "one-downstream-operation": [...CALLS, ...PROVIDER],

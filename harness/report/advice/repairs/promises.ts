@@ -2,18 +2,25 @@
 import type { Incident } from "../incident.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
+import { commitWritesTogether } from "./footprints.ts";
 
 export const countOnce: Repair = {
   id: "count-once",
-  title: "change the total only once for each key",
-  code: "update the total only where the key is completed for the first time",
+  title: "make every write of the operation only once for each key",
+  code: "write only in the transaction that completes the key for the first time",
   text: "A duplicate must skip every write of the operation, not only the main one. That includes a concurrent duplicate: decide by a unique key, or read the state after you get a lock.",
-  requires: "a total differs after retries from that of one request",
+  requires: "without a fault, a total differs after retries from that of one request",
   recipe: { without: ["fault"] },
-  evidence: (incident) =>
-    incident.violation.harm === "twice" && incident.attempts.length > 1
-      ? { ...stated(incident), attempts: possibleExecutions(incident) }
-      : null,
+  evidence(incident) {
+    const { violation, attempts, faults, history, last, recipe } = incident;
+    if (violation.harm !== "twice" || attempts.length < 2 || faults.length > 0) return null;
+    const found = { ...stated(incident), attempts: possibleExecutions(incident) };
+    // A write that comes late may be booked to the next operation.
+    const isByTime = history.footprints?.tallies
+      .get(last.attempt.reference)
+      ?.some(({ window }) => window !== undefined);
+    return isByTime && recipe === null ? { ...found, rival: commitWritesTogether } : found;
+  },
 };
 
 export const parkPoisonMessages: Repair = {

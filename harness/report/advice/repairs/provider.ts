@@ -1,9 +1,9 @@
 /** Repairs for calls to a payment provider. */
 
 import { counted } from "../../../core/counted.ts";
-import { chargeCountOf } from "../../../judge/evidence/calls-of.ts";
+import { callsOf, chargeCountOf, mainWritesOf } from "../../../judge/evidence/calls-of.ts";
 import { isRejected, name } from "../../../judge/evidence/responses.ts";
-import { resultWordOf } from "../../../model/run/outbound.ts";
+import { resultWordOf, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { isBefore } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
@@ -26,6 +26,33 @@ export const askTheProvider: Repair = {
     return {
       facts: [callsFact(incident), "All calls had the same provider key."],
       attempts: possibleExecutions(incident),
+    };
+  },
+};
+
+export const useProviderAnswer: Repair = {
+  id: "use-provider-answer",
+  title: "do not call again when the provider has the first call",
+  code: "if (found) return complete(found);   // before the next call",
+  text: "The retry already asks the provider. If the first call is there, finish the operation with its result. Check that the question can find that call.",
+  requires: "a call took effect, a retry read from that provider, and then the same call took effect again",
+  recipe: { with: ["fault"] },
+  explains: [askTheProvider],
+  evidence(incident) {
+    const { history, last, first, faults } = incident;
+    const own = callsOf(history, last.attempt.reference);
+    const [one, again] = mainWritesOf(history, last.attempt.reference).filter(({ result }) => result === "executed");
+    if (one === undefined || again === undefined || faults.length === 0) return null;
+    // In a trial every read is the operation's, also one that does not name it.
+    const traced = history.trace?.steps.flatMap((step) => (step.type === "call" ? step : [])) ?? [];
+    const reads = [...own, ...traced].filter((call) => call.result === "read" && call.dependency === one.dependency);
+    const read = reads.findLast(({ at }) => one.at < at && at < again.at);
+    // A read that every request makes does not ask about the first call.
+    if (read === undefined || reads.some((call) => siteOf(call) === siteOf(read) && call.at < one.at)) return null;
+    const retry = incident.attempts.findLast(({ invokedAt }) => invokedAt <= again.at) ?? last;
+    return {
+      facts: [`${siteOf(one)} took effect. Then the service read ${siteOf(read)}, and ${name(retry)} called again.`],
+      attempts: [first, retry],
     };
   },
 };

@@ -6,7 +6,9 @@ import { effectsFact, executions, freshSuccesses, mayFinishLater, type Pair, rac
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import type { Repair } from "../repair.ts";
+import { ignoresTakenKey, keyWriteFacts } from "../statements.ts";
 import { surviveDisconnect } from "./disconnect.ts";
+import { cameBetween } from "./interruptions.ts";
 import { askTheProvider } from "./provider.ts";
 
 export const handleDuplicateCollision: Repair = {
@@ -83,7 +85,7 @@ export const fenceStalledWork: Repair = {
       freshSuccesses(incident).length === 1;
     const stall = isReconciled ? reconciler : stallOf(incident);
     const hasTwoVersions = incident.history.faults.some(({ fault }) => fault === "redeploy");
-    if (stall === undefined || hasTwoVersions || faults.some(destroysState)) return null;
+    if (stall === undefined || hasTwoVersions || faults.some(destroysState) || cameBetween(incident)) return null;
     const pair = raced(incident);
     const taker = isReconciled ? incident.successes[0] : pair?.[0] === first ? pair[1] : undefined;
     if (taker === undefined || taker.invokedAt < stall.from || !isDuring(stall, taker)) return null;
@@ -120,7 +122,8 @@ export const atomicClaim: Repair = {
   title: "let only one of several concurrent duplicates do the work",
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "Decide in one atomic step that all replicas share. Only the request that really inserted the key does the work, and it commits only if it still holds the key. If you use a lock, read the key again after you get it.",
-  requires: "without a fault, concurrent requests that began within one lease took effect more than once",
+  requires:
+    "without a fault, concurrent requests within one lease took effect more than once, and retries in turn did not",
   recipe: { without: ["fault"], fineWithout: "overlap" },
   explains: [atomicTakeover, fenceStalledWork, handleDuplicateCollision, surviveDisconnect],
   evidence(incident) {
@@ -130,8 +133,13 @@ export const atomicClaim: Repair = {
       return null;
     // Another credential or another version can hide a key without any race.
     if (history.scenario.id === CREDENTIAL_SCENARIO || history.faults.some(destroysState)) return null;
+    if ((incident.recipe === null && incident.controls.repeatsWithoutFault()) || cameBetween(incident)) return null;
     const { leaseMs } = history.contract;
-    const found = { facts: raceFacts(incident, pair), attempts: pair };
+    const found = {
+      facts: [...raceFacts(incident, pair), ...keyWriteFacts(incident)],
+      attempts: pair,
+      ...(ignoresTakenKey(incident) && { code: "if the insert of the key changed no row: roll back, and replay" }),
+    };
     if (leaseMs === "undocumented") return found;
     if (pair[1].invokedAt - pair[0].invokedAt > leaseMs * 1_000) return null;
     const slow = pair.find((one) => one.completedAt - one.invokedAt > leaseMs * 1_000);
