@@ -6,6 +6,7 @@ import { faultClause } from "./fault-clause.ts";
 
 /** More operations than this are only counted. */
 const NAMED_MAX = 4;
+const STEPS_MAX = 16;
 const KEY_CHARACTERS = 40;
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
@@ -23,7 +24,15 @@ export interface Wording {
 }
 
 export function recipeWords(steps: readonly Step[], wording: Wording): readonly string[] {
-  return new Words(wording).of(steps);
+  const all = new Words(wording).of(steps);
+  const folded = all.flatMap((words, index) => {
+    const end = all.findIndex((other, at) => at > index && other !== words);
+    const times = (end < 0 ? all.length : end) - index;
+    return words === all[index - 1] ? [] : times > 1 ? `${words} (${times} times)` : words;
+  });
+  return folded.length > STEPS_MAX
+    ? [...folded.slice(0, STEPS_MAX - 1), `${folded.length - STEPS_MAX + 1} more steps`]
+    : folded;
 }
 
 class Words {
@@ -43,7 +52,8 @@ class Words {
   #step(step: Step): string[] {
     switch (step.do) {
       case "send":
-        if (step.attempts.length > NAMED_MAX + 1) return [`send ${this.#several(step.attempts)} in turn`];
+        if (new Set(step.attempts.map(({ operation }) => operation)).size > NAMED_MAX)
+          return [`send ${this.#several(step.attempts)} in turn`];
         return step.attempts.map((one) => `send ${this.#request(one)}`);
       case "burst":
         return [`send ${this.#several(step.attempts)} at once`];

@@ -2,11 +2,13 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type BrokenInvariant, requestsIn } from "../../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
+import { copies } from "../../plan/attempts.ts";
 import { isDivisible, sliceOf } from "../../plan/recipe-slice.ts";
 import { overlap } from "../../report/advice/attempts.ts";
 import { faultsAround } from "../../report/advice/faults.ts";
 import { keysAlike } from "../../report/keys-alike.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
+import { CONTEXT } from "./trials.ts";
 
 export interface FirstRecipes {
   /** The name of the operation that suffers the failure. */
@@ -15,6 +17,8 @@ export interface FirstRecipes {
   readonly plain: readonly (readonly Step[])[];
   /** The one of them that sends a request twice in turn, to two replicas if there are two. */
   readonly retry: readonly Step[];
+  /** What follows each trial, so that the judge can tell what its responses mean. */
+  readonly context: readonly Step[];
   /** Parts of the scenario's plan, the smallest one first. */
   readonly slices: readonly (readonly Step[])[];
 }
@@ -46,7 +50,8 @@ export function firstRecipes(
       : interleavingOf(plan, order);
   const own = (order && requestsIn(slices[0] ?? [])[0]?.operation) ?? plannedName(last.attempt.operation);
   const hasRace = related.some((one) => related.some((other) => overlap(one, other)));
-  return { own, slices, ...plainRecipes(last, own, replicas, hasRace) };
+  const isOfEffects = failure.violation.harm === "twice" || failure.violation.harm === "lost";
+  return { own, slices, context: isOfEffects ? [] : contextOf(related), ...plainRecipes(last, own, replicas, hasRace) };
 }
 
 function plainRecipes({ attempt: { endpoint, caller } }: Recorded, own: string, replicas: number, hasRace: boolean) {
@@ -57,6 +62,18 @@ function plainRecipes({ attempt: { endpoint, caller } }: Recorded, own: string, 
   const retry = send(at(0), at(1 % replicas));
   const interrupted = send(at(0), at(0, `${own}-other`), at(0));
   return { retry, plain: [send(at(0)), send(at(0), at(0)), retry, interrupted, ...(hasRace ? [race] : [])] };
+}
+
+/** These requests show whether responses differ between operations, and whether similar values do. */
+function contextOf(related: readonly Recorded[]): readonly Step[] {
+  const plans = related.map(({ attempt: { endpoint, caller, payload } }) => ({ endpoint, caller, payload }));
+  const varied = plans.filter(({ payload }) => payload.kind === "changed" && payload.variation !== undefined);
+  const plain = plans.map(({ endpoint, caller }) => ({ endpoint, caller })).slice(0, 1);
+  const distinct = new Map(varied.map((one) => [JSON.stringify(one), one]));
+  const attempts = [...plain, ...plain, ...distinct.values()].flatMap((one, index) =>
+    copies(index < 2 ? 2 : 1, { ...one, operation: `${CONTEXT}${index + 1}` }),
+  );
+  return [{ do: "send", attempts }];
 }
 
 /** The operations of the failure; then also those with a similar key or a shared fault; then all. */

@@ -15,7 +15,7 @@ import { type Cut, cutOut, cutsOf } from "../../plan/recipe-cuts.ts";
 import { shortened } from "../../plan/recipe-slice.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { FirstRecipes } from "./first-recipes.ts";
-import type { Trials } from "./trials.ts";
+import type { Trial, Trials } from "./trials.ts";
 
 type Steps = readonly Step[];
 
@@ -56,7 +56,7 @@ export class Search {
     }
     const needed = controls.filter(({ without }) => without !== "retry" || ingredientsOf(best).length === 1);
     await this.#run([best, ...needed.map(({ steps }) => steps)], this.#triesFor(best), RARE_MS_MAX, best);
-    const trial = this.#trials.of(this.#stage, best).find(({ violations }) => violations.some(this.#isIt));
+    const trial = this.#trialsOf(best).find(({ violations }) => violations.some(this.#isIt));
     const failure = trial?.violations.find(this.#isIt);
     if (trial === undefined || failure === undefined) throw new Error("a recipe has no failed trial");
     const others = trial.violations.filter(
@@ -117,9 +117,10 @@ export class Search {
 
   /** `like`: a recipe whose trials take about as long, if these have its fault too. */
   #run(recipes: readonly Steps[], tries: number, msMax: number, like: Steps = []): Promise<void> {
-    const ms = this.#trials.of(this.#stage, like).at(-1)?.ms ?? 0;
+    const ms = this.#trialsOf(like).at(-1)?.ms ?? 0;
     const batch = recipes.map((steps) => {
-      return { steps, tries, msMax, expectedMs: ingredientsOf(steps).includes("fault") ? ms : 0 };
+      const expectedMs = ingredientsOf(steps).includes("fault") ? ms : 0;
+      return { steps: [...steps, ...this.#first.context], tries, msMax, expectedMs };
     });
     return this.#trials.run(this.#stage, batch, this.#until);
   }
@@ -137,13 +138,17 @@ export class Search {
 
   readonly #isIt = (broken: BrokenInvariant): boolean => isSameFailure(broken, this.#failure);
 
+  #trialsOf(steps: Steps): readonly Trial[] {
+    return this.#trials.of(this.#stage, [...steps, ...this.#first.context]);
+  }
+
   #rate(steps: Steps): number {
     const { failed, tries } = this.#tried(steps);
     return failed / Math.max(1, tries);
   }
 
   #tried(steps: Steps): Tried {
-    const all = this.#trials.of(this.#stage, steps);
+    const all = this.#trialsOf(steps);
     const failed = all.filter(({ violations }) => violations.some(this.#isIt)).length;
     return { steps, tries: all.length, failed, fine: all.filter(({ isFine }) => isFine).length };
   }

@@ -17,6 +17,9 @@ import { manyListeners } from "../../runner/running-order.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { recordTraces, traced } from "../../runner/trace/recorder.ts";
 
+/** The operations that follow a recipe have names that begin so. Their own violations do not count. */
+export const CONTEXT = "context-";
+
 export interface Trial {
   readonly id: string;
   readonly ms: number;
@@ -72,7 +75,9 @@ export class Trials implements AsyncDisposable {
     const scenarios = history.scenarios.filter(({ scenario }) => begun.some(({ id }) => id === scenario.id));
     for (const verdict of judgeScenarios({ ...history, scenarios }, invariants)) {
       const { steps = [], ms = 0, id = "" } = begun.find((one) => one.id === verdict.history.scenario.id) ?? {};
-      const trial = { id, ms, isFine: verdict.result === "pass", violations: violationsIn(verdict) };
+      const violations = violationsIn(verdict);
+      const isFine = verdict.result === "pass" || (verdict.result === "fail" && violations.length === 0);
+      const trial = { id, ms, isFine, violations };
       this.#done.set(JSON.stringify([stage.name, steps]), [...this.of(stage, steps), trial]);
     }
     this.#judgingMs = performance.now() - from;
@@ -133,10 +138,13 @@ export class Trials implements AsyncDisposable {
   }
 }
 
-function violationsIn({ findings }: ScenarioVerdict): readonly BrokenInvariant[] {
+function violationsIn({ findings, history }: ScenarioVerdict): readonly BrokenInvariant[] {
+  const context = history.attempts.flatMap(({ attempt }) =>
+    attempt.operation.includes(`/${CONTEXT}`) ? attempt.id : [],
+  );
   return findings.flatMap((finding) =>
-    weight(finding) === "fail" && finding.verdict.result === "fail"
-      ? finding.verdict.violations.map((violation) => ({ invariant: finding.invariant.id, violation }))
-      : [],
+    (weight(finding) === "fail" && finding.verdict.result === "fail" ? finding.verdict.violations : [])
+      .filter(({ attempts }) => !attempts.some((id) => context.includes(id)))
+      .map((violation) => ({ invariant: finding.invariant.id, violation })),
   );
 }

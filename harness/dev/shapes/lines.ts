@@ -1,6 +1,6 @@
 /** What `npm run test:shapes` prints: a line for each service, and the totals. */
 import { counted } from "../../core/counted.ts";
-import { adviceOf, requestLogQuestions, resultOf, type Truth, truthOf } from "./score.ts";
+import { adviceOf, causeCountOf, requestLogQuestions, resultOf, type Truth, truthOf } from "./score.ts";
 import type { Trial } from "./trial.ts";
 
 const COLUMNS: Record<Truth, readonly string[]> = {
@@ -19,6 +19,7 @@ export function lineOf(trial: Trial): string {
     `${truthOf(trial)}, ${resultOf(trial, "first")}`,
     settled && `, with ${settled} ${resultOf(trial, "answered")}`,
     advice && `, advice ${advice}${answered.repair ? ` (${answered.repair})` : ""}`,
+    (causeCountOf(trial) ?? 1) > 1 ? `, causes: ${answered.causes?.map((one) => one ?? "no advice").join(", ")}` : "",
     `; ${Object.entries(counts).map((pair) => pair.join("="))}; ${Math.round(seconds)} s`,
   ].join("");
 }
@@ -26,6 +27,7 @@ export function lineOf(trial: Trial): string {
 export function totalsOf(trials: readonly Trial[]): readonly string[] {
   const advice = trials.flatMap((trial) => adviceOf(trial) ?? []);
   const adviceCounts = ["right", "wrong", "absent"].map((word) => `${countOf(advice, word)} ${word}`);
+  const causeCounts = trials.flatMap((trial) => causeCountOf(trial) ?? []);
   const questions = trials.flatMap(({ answers }) => [...answers.count, ...answers.ignore]);
   return [
     "before the answers",
@@ -34,6 +36,7 @@ export function totalsOf(trials: readonly Trial[]): readonly string[] {
     ...scoreOf(trials, "answered"),
     `questions about a request log: ${trials.flatMap(requestLogQuestions).length}`,
     `advice: ${adviceCounts.join(", ")}`,
+    `one defect is one cause: ${causeCounts.filter((count) => count === 1).length} of ${causeCounts.length}`,
   ];
 }
 

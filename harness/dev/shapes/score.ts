@@ -17,12 +17,12 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "side-before-claim": ["count-once"],
   "respond-before-commit": ["confirm-after-commit"],
   "no-keys": ["recognise-retries"],
-  "enqueue-before-commit": ["commit-writes-together", "count-once"],
+  "enqueue-before-commit": ["commit-writes-together", "count-once", "commit-key-with-effect"],
   "enqueue-after-commit": ["commit-writes-together"],
-  "pollers-share-row": ["atomic-claim"],
-  "done-before-work": ["finish-failed-work"],
-  "retry-repeats-steps": ["find-earlier-effect", "count-once"],
-  "lease-without-fencing": ["fence-stalled-work"],
+  "pollers-share-row": ["atomic-claim", "repeat-safe-write"],
+  "done-before-work": ["finish-failed-work", "confirm-after-commit"],
+  "retry-repeats-steps": ["find-earlier-effect", "count-once", "repeat-safe-write"],
+  "lease-without-fencing": ["fence-stalled-work", "repeat-safe-write"],
 };
 
 const RELATED_REPAIRS: Record<NonNullable<Axes["RELATED"]>, readonly string[]> = {
@@ -50,10 +50,17 @@ export function resultOf(trial: Trial, stage: "first" | "answered"): string {
 /** Undefined unless the defect was found. */
 export function adviceOf(trial: Trial): "right" | "wrong" | "absent" | undefined {
   if (resultOf(trial, "answered") !== "found") return undefined;
-  const { repair } = trial.answered;
-  if (repair === undefined) return "absent";
+  const { repair, causes = [] } = trial.answered;
   const { RELATED, DEFECT } = trial.axes;
-  return (RELATED === undefined ? REPAIRS[DEFECT] : RELATED_REPAIRS[RELATED]).includes(repair) ? "right" : "wrong";
+  const right = RELATED === undefined ? REPAIRS[DEFECT] : RELATED_REPAIRS[RELATED];
+  const isWrong = (one: string | null | undefined): boolean => !!one && !right.includes(one);
+  if ([repair, ...causes].some(isWrong)) return "wrong";
+  return repair === undefined ? "absent" : "right";
+}
+
+/** Each service has one defect. Undefined unless it was found. */
+export function causeCountOf(trial: Trial): number | undefined {
+  return resultOf(trial, "answered") === "found" ? trial.answered.causes?.length : undefined;
 }
 
 export function requestLogQuestions({ axes, first, answers }: Trial): readonly string[] {

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { failingCauses } from "../../api/failing-causes.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Report } from "../../report/report.ts";
 import { type Answers, answersTo, questionsOf, withAnswers } from "./answers.ts";
@@ -15,6 +16,8 @@ export interface Judgement {
   readonly verdict: "pass" | "fail" | "inconclusive" | "error";
   /** The repair of the first cause. */
   readonly repair?: string | undefined;
+  /** The repair of each cause that fails the run. Null: it has none. */
+  readonly causes?: readonly (string | null)[];
   readonly questions: readonly string[];
 }
 
@@ -104,5 +107,6 @@ async function judgementOf({ folder, main }: TrialPlan, name: string, args: read
   // Node.js also exits with 1 when it cannot load the program.
   if (verdict === undefined || !existsSync(path)) return { verdict: "error", questions: [] };
   const report = JSON.parse(readFileSync(path, "utf8")) as Report;
-  return { verdict, repair: report.causes?.[0]?.repair, questions: questionsOf(report) };
+  const causes = failingCauses(report).map(({ lead }) => lead.advice?.id ?? null);
+  return { verdict, causes, repair: report.causes?.[0]?.repair, questions: questionsOf(report) };
 }

@@ -11,6 +11,7 @@ import { type Incident, type IncidentReader, incidentReader, inOrder } from "./i
 import { ingredientsIn, triggerOfRecipe } from "./ingredients.ts";
 import { provingAttempts, triggerOf } from "./proof.ts";
 import type { Evidence, Repair } from "./repair.ts";
+import { commitWritesTogether } from "./repairs/footprints.ts";
 import { repairsFor } from "./repairs/list.ts";
 
 export interface Diagnosis extends Evidence {
@@ -45,7 +46,15 @@ function diagnosisOf(incident: Incident): Diagnosis {
   if (recipe !== null) return { ...found, attempts, faults: history.faults, ...triggerOfRecipe(recipe, history) };
   const faults = found.repair === null ? incident.faults : faultsAround(history, attempts);
   const trigger = triggerOf(incident, attempts, faults);
-  return { ...found, attempts, faults, trigger, ingredients: ingredientsIn(incident) };
+  const rival = mayBeMisbooked(incident) && { rival: commitWritesTogether };
+  return { ...found, ...rival, attempts, faults, trigger, ingredients: ingredientsIn(incident) };
+}
+
+/** Only time ties a surplus to this operation. It may be the late write of another one. */
+function mayBeMisbooked({ violation, history, last }: Incident): boolean {
+  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  const isSurplus = violation.kind === "wrong-total" && violation.harm === "twice";
+  return isSurplus && tallies.some(({ window, least, isMain }) => window !== undefined && least > 1 && !isMain);
 }
 
 function provenRepair(incident: Incident): (Evidence & { readonly repair: Repair }) | null {

@@ -56,53 +56,13 @@ export const sameProviderPayload: Repair = {
 
 export const noCallOnReplay: Repair = {
   id: "no-call-on-replay",
-  title: "make the call only when the operation runs for the first time",
-  code: "if (stored) return stored;   // before any mail or other call",
-  text: "A dependency without keys executes every call. Make the call in the branch that executes the operation, or write it to an outbox in the same transaction as the effect.",
+  title: "make the call only in the request that executes the operation",
+  code: "if (claimed) await sendMail(…);   // not for a replay, and not before the claim",
+  text: "A dependency without keys executes every call. Claim the key first. A duplicate that loses the claim, waits for it, or replays must make no call. Or write the call to an outbox in the transaction of the effect.",
   requires:
-    "a dependency without keys was called again for retries that began after the success, and the database has no second effect",
-  recipe: { without: ["fault", "overlap"] },
-  evidence(incident) {
-    const finding = withoutKeys(incident);
-    const [success] = incident.successes.toSorted((one, other) => one.completedAt - other.completedAt);
-    if (finding === undefined || success === undefined || (incident.effects?.length ?? 0) > 1) return null;
-    const retries = incident.attempts.filter((one) => isBefore(success, one));
-    if (!finding.isAwaited) return afterEachRetry(incident, finding, success, retries);
-    const retry = retries.find((one) => finding.effects.slice(finding.allowed).some((call) => isDuring(call, one)));
-    if (retry === undefined || incident.attempts.some((one) => overlap(one, retry) && !retries.includes(one)))
-      return null;
-    return {
-      facts: [
-        effectsFact(finding),
-        `${name(retry)} began after ${name(success)} had succeeded, and a call came while it ran.`,
-      ],
-      attempts: [success, retry],
-    };
-  },
-};
-
-export const callAfterClaim: Repair = {
-  id: "call-only-as-holder",
-  title: "let only the request that holds the key make the call",
-  code: "if (claimed) await sendMail(…);",
-  text: "A dependency without keys executes every call. Claim the key first. A duplicate that loses the claim or waits for it must make no call.",
-  requires:
-    "a dependency without keys was called several times while duplicates were in flight together, without a fault",
-  recipe: { without: ["fault"], fineWithout: "overlap" },
-  evidence(incident) {
-    const finding = withoutKeys(incident);
-    const [one, other] = finding?.effects ?? [];
-    if (finding === undefined || one === undefined || other === undefined) return null;
-    if (!finding.isAwaited || incident.faults.length > 0 || (incident.effects?.length ?? 0) > 1) return null;
-    const first = during(incident, one);
-    const second = incident.attempts.find((each) => first && overlap(first, each) && isDuring(other, each));
-    if (first === undefined || second === undefined) return null;
-    return {
-      facts: [effectsFact(finding), `${name(first)} and ${name(second)} were in flight together.`],
-      attempts: inOrder([first, second]),
-      rival: noCallOnReplay,
-    };
-  },
+    "a dependency without keys was called again for a retry or a concurrent duplicate, and the database has no second effect",
+  recipe: { without: ["fault"] },
+  evidence: (incident) => calledOnReplay(incident) ?? calledTogether(incident),
 };
 
 export const recordBeforeCall: Repair = {
@@ -132,6 +92,38 @@ export const recordEachCall: Repair = {
     return { facts: [effectsFact(finding), failed], attempts: incident.attempts.slice(0, 1) };
   },
 };
+
+function calledOnReplay(incident: Incident): Evidence | null {
+  const finding = withoutKeys(incident);
+  const [success] = incident.successes.toSorted((one, other) => one.completedAt - other.completedAt);
+  if (finding === undefined || success === undefined || (incident.effects?.length ?? 0) > 1) return null;
+  const retries = incident.attempts.filter((one) => isBefore(success, one));
+  if (!finding.isAwaited) return afterEachRetry(incident, finding, success, retries);
+  const retry = retries.find((one) => finding.effects.slice(finding.allowed).some((call) => isDuring(call, one)));
+  if (retry === undefined || incident.attempts.some((one) => overlap(one, retry) && !retries.includes(one)))
+    return null;
+  return {
+    facts: [
+      effectsFact(finding),
+      `${name(retry)} began after ${name(success)} had succeeded, and a call came while it ran.`,
+    ],
+    attempts: [success, retry],
+  };
+}
+
+function calledTogether(incident: Incident): Evidence | null {
+  const finding = withoutKeys(incident);
+  const [one, other] = finding?.effects ?? [];
+  if (finding === undefined || one === undefined || other === undefined) return null;
+  if (!finding.isAwaited || incident.faults.length > 0 || (incident.effects?.length ?? 0) > 1) return null;
+  const first = during(incident, one);
+  const second = incident.attempts.find((each) => first && overlap(first, each) && isDuring(other, each));
+  if (first === undefined || second === undefined) return null;
+  return {
+    facts: [effectsFact(finding), `${name(first)} and ${name(second)} were in flight together.`],
+    attempts: inOrder([first, second]),
+  };
+}
 
 /**
  * A call after the response belongs to no attempt, so this compares calls with retries. A background job that repeats

@@ -1,7 +1,7 @@
 /** Repairs for an effect that is duplicated or lost when a request fails halfway. */
 
 import { counted } from "../../../core/counted.ts";
-import { hasResponse, isMarkedReplay, isRejected, name } from "../../../judge/evidence/responses.ts";
+import { hasResponse, isMarkedReplay, isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
 import { isVariation } from "../../../judge/evidence/told-apart.ts";
 import { isWorkFault } from "../../../model/run/work.ts";
 import { excerpt } from "../../../model/target/operation.ts";
@@ -12,6 +12,7 @@ import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { lockOf } from "../statements.ts";
 import { keyCommitOf } from "../transactions.ts";
+import { surviveDisconnect } from "./disconnect.ts";
 
 export const repeatSafeWrite: Repair = {
   id: "repeat-safe-write",
@@ -77,7 +78,7 @@ export const commitKeyWithEffect: Repair = {
   code: "begin; insert the effect; complete the key; commit",
   text: "Then a failure leaves both or neither. After an error, free only a key that is not completed. If the keys are in another store, also write the key into a unique column of the effect, and let that decide.",
   requires: "key and effect do not match, and the statements or the key’s record show that they commit separately",
-  explains: [findEarlierEffect, finishFailedWork],
+  explains: [findEarlierEffect, finishFailedWork, surviveDisconnect],
   evidence(incident) {
     const {
       violation,
@@ -85,7 +86,10 @@ export const commitKeyWithEffect: Repair = {
       last,
     } = incident;
     const commit = keyCommitOf(incident);
-    if (violation.harm === undefined)
+    // The effect was committed before the key could refuse the request.
+    const isTooLate = violation.kind === "effect-of-refused-request" && commit.when === "after";
+    if (violation.kind === "effect-of-refused-request" && !(isTooLate && isMismatch(run.contract, last))) return null;
+    if (violation.harm === undefined || isTooLate)
       return "fact" in commit ? { facts: [`${violation.message}.`, commit.fact], attempts: [last] } : null;
     const isLost = violation.harm === "lost";
     const found = isLost ? failedAndSkipped(incident) : (failedAndRepeated(incident) ?? cameBetween(incident));

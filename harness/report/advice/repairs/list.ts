@@ -11,7 +11,6 @@ import {
   retryAfterThrottling,
 } from "./blocked-keys.ts";
 import {
-  callAfterClaim,
   keyPerOperation,
   noCallOnReplay,
   recordBeforeCall,
@@ -48,7 +47,7 @@ import {
   repeatSafeWrite,
 } from "./interruptions.ts";
 import { keepKeysUnderOverload } from "./overload.ts";
-import { countOnce, markReplays, parkPoisonMessages, requireAKey, sendRetryAfter, validateKeys } from "./promises.ts";
+import { countOnce, markReplays, parkPoisonMessages, sendRetryAfter, validateKeys } from "./promises.ts";
 import {
   askTheProvider,
   confirmOnlyCharges,
@@ -102,7 +101,7 @@ const LOST = [
   finishFailedWork,
   confirmAfterCommit,
 ];
-const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, callAfterClaim, recordBeforeCall, recordEachCall];
+const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, recordBeforeCall, recordEachCall];
 const PROVIDER = [storeTheDecline, useProviderAnswer, stableProviderKey, surviveDisconnect, askTheProvider];
 const REFUSED = [sameProviderPayload, refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
 const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];
@@ -117,7 +116,12 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [repeatSafeWrite, recogniseRetries, countOnce, commitWritesTogether, confirmAfterCommit],
   "acknowledged-effect-exists": LOST,
-  "no-effect-without-acceptance": [sameProviderPayload, refusalLeavesNothing, compareBeforeTakeover],
+  "no-effect-without-acceptance": [
+    sameProviderPayload,
+    refusalLeavesNothing,
+    compareBeforeTakeover,
+    commitKeyWithEffect,
+  ],
   "refusal-is-true": [...REFUSED, resumeAfterFailure],
   "effect-matches-answer": [],
   "one-downstream-operation": [...CALLS, ...PROVIDER],
@@ -130,7 +134,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "every-outcome-field-is-fingerprinted": PAYLOADS,
   "scopes-are-isolated": SCOPES,
   "distinct-keys-stay-distinct": KEYS,
-  "missing-key-is-rejected": [requireAKey],
+  "missing-key-is-rejected": [validateKeys],
   "malformed-key-is-rejected": [validateKeys],
   "internal-markers-are-inert": [],
   "conflict-only-while-in-flight": BLOCKED,

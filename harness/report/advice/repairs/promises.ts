@@ -2,7 +2,6 @@
 import type { Incident } from "../incident.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { commitWritesTogether } from "./footprints.ts";
 
 export const countOnce: Repair = {
   id: "count-once",
@@ -11,16 +10,10 @@ export const countOnce: Repair = {
   text: "A duplicate must skip every write of the operation, not only the main one. That includes a concurrent duplicate: decide by a unique key, or read the state after you get a lock.",
   requires: "without a fault, a total differs after retries from that of one request",
   recipe: { without: ["fault"] },
-  evidence(incident) {
-    const { violation, attempts, faults, history, last, recipe } = incident;
-    if (violation.harm !== "twice" || attempts.length < 2 || faults.length > 0) return null;
-    const found = { ...stated(incident), attempts: possibleExecutions(incident) };
-    // A write that comes late may be booked to the next operation.
-    const isByTime = history.footprints?.tallies
-      .get(last.attempt.reference)
-      ?.some(({ window }) => window !== undefined);
-    return isByTime && recipe === null ? { ...found, rival: commitWritesTogether } : found;
-  },
+  evidence: (incident) =>
+    incident.violation.harm === "twice" && incident.attempts.length > 1 && incident.faults.length === 0
+      ? { ...stated(incident), attempts: possibleExecutions(incident) }
+      : null,
 };
 
 export const parkPoisonMessages: Repair = {
@@ -41,21 +34,12 @@ export const markReplays: Repair = {
   evidence: (incident) => (incident.effects?.length === 1 ? stated(incident) : null),
 };
 
-export const requireAKey: Repair = {
-  id: "require-a-key",
-  title: "refuse a request without a key, as the contract says",
-  code: "the response in contract.key.missing",
-  text: "Check for the key before any work.",
-  requires: "a request without a key did not get the promised refusal",
-  evidence: stated,
-};
-
 export const validateKeys: Repair = {
   id: "validate-keys",
-  title: "refuse a malformed key, as the contract says",
-  code: "the response in contract.key.malformed",
-  text: "Check the length and the characters of the key before any work.",
-  requires: "a malformed key did not get the promised refusal",
+  title: "refuse a missing or malformed key, as the contract says",
+  code: "the response in contract.key.missing or contract.key.malformed",
+  text: "Check the key, its length, and its characters before any work.",
+  requires: "a missing or malformed key did not get the promised refusal",
   evidence: stated,
 };
 
