@@ -2,12 +2,14 @@
 import { historyNamed } from "../../judge/trials.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { foundFor, isSameFailure } from "../../model/run/recipe.ts";
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Diagnose } from "./diagnosis.ts";
 import { fits, isFineWithout } from "./experiment.ts";
 import type { Finding } from "./finding.ts";
 
 export function withExperiment(finding: Finding, history: RunHistory, diagnose: Diagnose): Finding {
   const result = foundFor(history, finding);
+  if (finding.scenario === LOAD_SCENARIO) return { ...finding, notMinimised: "Only `run` minimises its failures." };
   if (result === undefined) return finding;
   const { recipe, reason = "The history lacks its trials." } = result;
   const trial = recipe && historyNamed(history, recipe.trial);

@@ -26,9 +26,16 @@ test("the zoo fails if a caught target gets another repair than it declares, or 
   expect([["atomic-claim"], ["share-keys"], []].map(passes)).toEqual([true, false, false]);
 });
 
-test("the manual lists each repair once, with the facts that it requires", async () => {
+test("the manual lists each repair once, with the recipe and the facts that it requires", async () => {
   const page = await readFile(join(packageRoot, "docs", "repairs.md"), "utf8");
-  const rows = allRepairs.map(({ id, title, requires }) => `| \`${id}\` | ${title} | ${requires} |`);
+  const rows = allRepairs.map(({ id, title, requires, recipe = {} }) => {
+    const needs = [
+      ...(recipe.with ?? []),
+      ...(recipe.without ?? []).map((one) => `no ${one}`),
+      ...(recipe.fineWithout ? [`fine without ${recipe.fineWithout}`] : []),
+    ];
+    return `| \`${id}\` | ${title} | ${needs.join(", ") || "any"} | ${requires} |`;
+  });
   expect(
     page
       .replace(/ +/g, " ")
