@@ -139,7 +139,7 @@ function retries(all: readonly Step[]): readonly Cut[] {
   const isRepeated = ({ operation }: AttemptPlan): boolean => (operations.get(operation)?.length ?? 0) > 1;
   const groups = all.flatMap((step): (readonly AttemptPlan[])[] => {
     const attempts = "attempts" in step ? step.attempts.filter(isRepeated) : [];
-    if (attempts.length <= GROUPS_MAX && step.do !== "burst") return attempts.map((one) => [one]);
+    if (attempts.length <= 2 * GROUPS_MAX && step.do !== "burst") return attempts.map((one) => [one]);
     const half = attempts.length > GROUPS_MAX ? [attempts.slice(Math.ceil(attempts.length / 2))] : [];
     return [attempts, ...half, attempts.slice(2)].filter((some) => some.length > 0);
   });

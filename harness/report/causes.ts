@@ -6,7 +6,7 @@ import type { History } from "../model/run/history.ts";
 import { diagnoser } from "./advice/diagnosis.ts";
 import type { Finding } from "./advice/finding.ts";
 import { type Cause, causesOf } from "./advice/grouping.ts";
-import { groupOf, keyLayerOf } from "./advice/key-layers.ts";
+import { groupOf, handlerOf, keyLayerOf } from "./advice/key-layers.ts";
 import { withExperiment } from "./advice/minimised.ts";
 import { recipeFor } from "./make-recipe.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
@@ -100,6 +100,7 @@ function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History
         const finding = {
           ...diagnosis,
           operation,
+          handler: history === undefined ? "" : (groupOf(history, violation) ?? handlerOf(history.run, operation)),
           keyLayer: history === undefined ? "" : (groupOf(history, violation) ?? keyLayerOf(history.run, operation)),
           invariant: id,
           isMust: level === "must",

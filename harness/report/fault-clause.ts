@@ -1,12 +1,14 @@
 /** A planned fault as a clause, such as "it gets an error after the commit". */
-import type { FaultStep } from "../model/run/fault.ts";
+import type { FaultStep, ProcessorBehaviour } from "../model/run/fault.ts";
 import { CALLS, PHASES } from "./sequence-words.ts";
 
-const CALL_WORDS: Readonly<Record<string, string>> = {
+const CALL_WORDS: Readonly<Record<ProcessorBehaviour["do"], string>> = {
   ...CALLS,
   "close-before": "closes the connection without acting",
   "close-after": "acts, and its response is lost",
   truncate: "acts, and its response is cut short",
+  "outage-before": "has an outage before it acts",
+  "outage-after": "acts, and then has an outage",
   late: "responds late",
 };
 

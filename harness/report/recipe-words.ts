@@ -46,7 +46,10 @@ class Words {
   }
 
   of(steps: readonly Step[]): string[] {
-    return steps.flatMap((step) => this.#step(step));
+    return steps.flatMap((step, index) => {
+      const isAwaited = step.do === "start" && step.attempts.length === 1 && steps[index + 1]?.do === "join";
+      return this.#step(isAwaited ? { do: "send", attempts: step.attempts } : step);
+    });
   }
 
   #step(step: Step): string[] {

@@ -23,6 +23,14 @@ export interface FirstRecipes {
   readonly slices: readonly (readonly Step[])[];
 }
 
+interface Service {
+  readonly replicas: number;
+  /** Its effects come after its response. */
+  readonly isLate: boolean;
+}
+
+/** A pause that lets the work of a request end. Another request in between is a pause too, so this one is its control. */
+const PAUSE_MS = { usual: 200, late: 2_500 };
 /** These invariants need a reading of the ground truth during the scenario. */
 const OBSERVING: readonly string[] = ["atomic-record-and-effect", "single-takeover", "zombie-is-fenced"];
 /** Two requests miss a short race too often. */
@@ -34,7 +42,7 @@ export function firstRecipes(
   history: History,
   plan: readonly Step[],
   failure: BrokenInvariant,
-  replicas: number,
+  { replicas, isLate }: Service,
 ): FirstRecipes | null {
   const named = history.attempts.filter(({ attempt }) => failure.violation.attempts.includes(attempt.id));
   const last = named.at(-1);
@@ -51,17 +59,29 @@ export function firstRecipes(
   const own = (order && requestsIn(slices[0] ?? [])[0]?.operation) ?? plannedName(last.attempt.operation);
   const hasRace = related.some((one) => related.some((other) => overlap(one, other)));
   const isOfEffects = failure.violation.harm === "twice" || failure.violation.harm === "lost";
-  return { own, slices, context: isOfEffects ? [] : contextOf(related), ...plainRecipes(last, own, replicas, hasRace) };
+  const pauseMs = failure.violation.harm === "twice" ? PAUSE_MS[isLate ? "late" : "usual"] : 0;
+  return {
+    own,
+    slices,
+    context: isOfEffects ? [] : contextOf(related),
+    ...plainRecipes(last, own, { replicas, hasRace, pauseMs }),
+  };
 }
 
-function plainRecipes({ attempt: { endpoint, caller } }: Recorded, own: string, replicas: number, hasRace: boolean) {
+function plainRecipes(
+  { attempt: { endpoint, caller } }: Recorded,
+  own: string,
+  { replicas, hasRace, pauseMs }: { readonly replicas: number; readonly hasRace: boolean; readonly pauseMs: number },
+) {
   const at = (replica: number, operation = own): AttemptPlan => ({ operation, endpoint, caller, replica });
   const send = (...attempts: readonly AttemptPlan[]): readonly Step[] => [{ do: "send", attempts }];
   const racers = Array.from({ length: RACERS }, (_, index) => at(index % replicas));
   const race: readonly Step[] = [{ do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: racers }];
   const retry = send(at(0), at(1 % replicas));
   const interrupted = send(at(0), at(0, `${own}-other`), at(0));
-  return { retry, plain: [send(at(0)), send(at(0), at(0)), retry, interrupted, ...(hasRace ? [race] : [])] };
+  const paused: readonly Step[] = [...send(at(0)), { do: "wait", ms: pauseMs }, ...send(at(0))];
+  const further = [...(hasRace ? [race] : []), ...(pauseMs > 0 ? [paused] : [])];
+  return { retry, plain: [send(at(0)), send(at(0), at(0)), retry, interrupted, ...further] };
 }
 
 /** These requests show whether responses differ between operations, and whether similar values do. */

@@ -65,7 +65,9 @@ async function experiment(
   const played = given?.state.plans.get(lead.scenario);
   if (until - performance.now() < CAUSE_MS_MIN) return { reason: "The time of --budget was over." };
   if (given?.state.isBroken) return { reason: "The service did not recover, so no trial could run." };
-  const first = history && played && firstRecipes(history, played.steps, lead, played.running.urls.length);
+  const isLate = given?.groundTruth.isLate === true || (given?.running.workers?.delayMs ?? 0) > 0;
+  const first =
+    history && played && firstRecipes(history, played.steps, lead, { replicas: played.running.urls.length, isLate });
   if (!first || given === undefined) return { reason: "Its scenario has steps that cannot be left out one by one." };
   const end = Math.min(until, performance.now() + stretchedMs(CAUSE_MS, timeoutMs));
   return new Search(trials, { ...given, running: played.running }, lead, first, end).result();

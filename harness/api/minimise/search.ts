@@ -88,7 +88,7 @@ export class Search {
     await this.#run(batch, TRIES.usual, SEARCH_MS_MAX);
     for (const one of slices) if (failing() === undefined) await this.#run([one], TRIES.usual, SEARCH_MS_MAX);
     if (failing() === undefined)
-      await this.#run([slice, ...plain.slice(1)].filter(hasRequest), TRIES.rare, RARE_MS_MAX);
+      await this.#run([slice, this.#first.retry].filter(hasRequest), TRIES.rare, RARE_MS_MAX);
     return failing();
   }
 

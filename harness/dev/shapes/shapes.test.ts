@@ -99,7 +99,7 @@ describe("scoring", () => {
     axes: { ...PLAIN, DEFECT },
     tally: { operations: 9, inDoubt: 0, harms: twice > 0 ? { twice } : {} },
     first: { verdict, repair, questions: [] },
-    answered: { verdict, repair, questions: [] },
+    answered: { verdict, repair, causes: [repair ?? null], questions: [] },
     answers: { count: [], ignore: [] },
     seconds: 1,
   });
@@ -144,6 +144,7 @@ describe("scoring", () => {
       "  1 unprovoked: 1 passed, 0 failed, 0 inconclusive",
       "questions about a request log: 0",
       "advice: 1 right, 0 wrong, 0 absent",
+      "one defect is one cause: 1 of 1",
     ]);
   });
 });

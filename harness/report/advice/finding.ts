@@ -12,8 +12,9 @@ export interface Finding extends Diagnosis {
   readonly violation: Violation;
   /** The number of switches in the interleaving that shows it. Null: no interleaving shows it. */
   readonly switches: number | null;
-  /** Its name in the target file, and the operation whose key layer it shares. */
+  /** Its name in the target file, and the operations whose writes and whose key layer it shares. */
   readonly operation: string;
+  readonly handler: string;
   readonly keyLayer: string;
   /** Only if it was minimised. `shown`: the same failure in `trial`. */
   readonly experiment?: { readonly recipe: Recipe; readonly trial: History; readonly shown: Finding };

@@ -87,7 +87,7 @@ function explains({ lead, members }: Cause, other: Cause): boolean {
   const reaches = ({ explains = [] }: Repair): boolean =>
     explains.some((next) => next === other.lead.repair || reaches(next));
   if (lead.repair === null || weightOf(lead) > weightOf(other.lead) || !reaches(lead.repair)) return false;
-  return members.some(({ operation }) => operation === other.lead.operation);
+  return members.some(({ handler }) => handler === other.lead.handler);
 }
 
 /** `other` has no repair. */

@@ -1,4 +1,4 @@
-/** Which operations of a target share the code that handles their keys. */
+/** Which operations of a target share their code, as far as their statements show it. */
 import type { RunFacts } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
@@ -18,4 +18,11 @@ export function keyLayerOf({ endpoints }: RunFacts, operation: string): string {
 /** The members of a group of related messages share their code instead. */
 export function groupOf({ related }: History, { markers = [] }: Violation): string | undefined {
   return related?.find(({ trials }) => trials.some(({ reference }) => markers.includes(reference)))?.name;
+}
+
+/** The first operation with the same writes. It is the operation itself if they are unknown. */
+export function handlerOf({ endpoints }: RunFacts, operation: string): string {
+  const writesOf = (name: string): string => (endpoints[name]?.writes ?? []).map(({ text }) => text).join("\n");
+  const own = writesOf(operation);
+  return Object.keys(endpoints).find((name) => own !== "" && writesOf(name) === own) ?? operation;
 }

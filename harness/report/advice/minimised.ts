@@ -1,7 +1,7 @@
 /** Replaces what a history suggests about a violation by what its recipe proves. */
 import { historyNamed } from "../../judge/trials.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { foundFor, isSameFailure } from "../../model/run/recipe.ts";
+import { type BrokenInvariant, foundFor, isSameFailure } from "../../model/run/recipe.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Diagnose } from "./diagnosis.ts";
 import { fits, isFineWithout } from "./experiment.ts";
@@ -28,9 +28,12 @@ export function withExperiment(finding: Finding, history: RunHistory, diagnose: 
 /** Did `other` have all that the recipe of `one` needs, and fail as that recipe does? Then it needs no other cause. */
 export function covers(one: Finding, other: Finding): boolean {
   const recipe = one.experiment?.recipe;
-  if (recipe === undefined || one.operation !== other.operation) return false;
+  if (recipe === undefined || one.handler !== other.handler) return false;
   if (JSON.stringify(recipe.steps) === JSON.stringify(other.experiment?.recipe.steps)) return true;
-  if (!recipe.violations.some((broken) => isSameFailure(broken, other))) return false;
+  // A service that executes a retry again executes another payload too.
+  const isAlike = ({ invariant, violation }: BrokenInvariant): boolean =>
+    invariant === other.invariant && violation.kind === "extra-effect" && other.violation.harm === "twice";
+  if (!recipe.violations.some((broken) => isSameFailure(broken, other) || isAlike(broken))) return false;
   const needed = one.ingredients.filter((each) => each !== "second-replica" || isFineWithout(recipe, each));
   if (!needed.every((ingredient) => other.ingredients.includes(ingredient))) return false;
   // Faults differ from each other, and so do the ways in which two requests differ.

@@ -157,7 +157,9 @@ function sharedScope(incident: Incident, scopeOf: (one: Recorded) => string): Ev
 }
 
 /** A success, and a later one that differs from it in its payload alone. */
-function changedPayload({ successes, witnesses, faults, attempts }: Incident): Pair | null {
+function changedPayload({ successes, witnesses, faults, attempts, history }: Incident): Pair | null {
+  // The contract lets the service replay any payload, so it need not compare them.
+  if (history.contract.fingerprint === "none") return null;
   const [owner] = successes;
   if (owner === undefined || faults.length > 0) return null;
   const { caller, endpoint, query, fingerprint } = owner.attempt;

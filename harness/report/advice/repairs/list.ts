@@ -10,13 +10,7 @@ import {
   resumeAfterFailure,
   retryAfterThrottling,
 } from "./blocked-keys.ts";
-import {
-  keyPerOperation,
-  noCallOnReplay,
-  recordBeforeCall,
-  recordEachCall,
-  sameProviderPayload,
-} from "./calls.ts";
+import { keyPerOperation, noCallOnReplay, recordBeforeCall, recordEachCall, sameProviderPayload } from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { expectEarlyEvents } from "./early-events.ts";
 import { commitWritesTogether } from "./footprints.ts";
