@@ -1,15 +1,16 @@
 /** Repairs for calls to a payment provider. */
 
 import { counted } from "../../../core/counted.ts";
-import { callsOf, chargeCountOf, mainWritesOf } from "../../../judge/evidence/calls-of.ts";
+import { callsOf, chargeCountOf, usualSiteOf } from "../../../judge/evidence/calls-of.ts";
 import { isRejected, name } from "../../../judge/evidence/responses.ts";
-import { resultWordOf, siteOf } from "../../../model/run/outbound.ts";
+import { type OutboundCall, resultWordOf, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { isBefore } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Repair } from "../repair.ts";
 import { surviveDisconnect } from "./disconnect.ts";
+import { findEarlierEffect } from "./interruptions.ts";
 
 export const askTheProvider: Repair = {
   id: "ask-the-provider",
@@ -37,11 +38,14 @@ export const useProviderAnswer: Repair = {
   text: "The retry already asks the provider. If the first call is there, finish the operation with its result. Check that the question can find that call.",
   requires: "a call took effect, a retry read from that provider, and then the same call took effect again",
   recipe: { with: ["fault"] },
-  explains: [askTheProvider],
+  explains: [askTheProvider, findEarlierEffect],
   evidence(incident) {
     const { history, last, first, faults } = incident;
     const own = callsOf(history, last.attempt.reference);
-    const [one, again] = mainWritesOf(history, last.attempt.reference).filter(({ result }) => result === "executed");
+    const executed = own.filter(({ result }) => result === "executed");
+    const isRepeated = (call: OutboundCall): boolean =>
+      executed.filter((other) => siteOf(other) === siteOf(call)).length > (usualSiteOf(history, call)?.count ?? 1);
+    const [one, again] = executed.filter(isRepeated);
     if (one === undefined || again === undefined || faults.length === 0) return null;
     // In a trial every read is the operation's, also one that does not name it.
     const traced = history.trace?.steps.flatMap((step) => (step.type === "call" ? step : [])) ?? [];
