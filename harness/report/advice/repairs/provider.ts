@@ -46,7 +46,8 @@ export const useProviderAnswer: Repair = {
     const isRepeated = (call: OutboundCall): boolean =>
       executed.filter((other) => siteOf(other) === siteOf(call)).length > (usualSiteOf(history, call)?.count ?? 1);
     const [one, again] = executed.filter(isRepeated);
-    if (one === undefined || again === undefined || faults.length === 0) return null;
+    // With another provider key, the question could not find the first call.
+    if (one === undefined || again?.key !== one.key || faults.length === 0) return null;
     // In a trial every read is the operation's, also one that does not name it.
     const traced = history.trace?.steps.flatMap((step) => (step.type === "call" ? step : [])) ?? [];
     const reads = [...own, ...traced].filter((call) => call.result === "read" && call.dependency === one.dependency);
