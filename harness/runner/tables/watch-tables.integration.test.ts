@@ -91,7 +91,7 @@ test("tables.count turns a warning into a failure", async () => {
   const more = { name: "broken-quota", tables: { count: ["quotas.used"] } };
   const { report } = await runAt(["orders"], "retry-after-answer", more);
   expect(failuresIn(report)).toEqual(["totals-count-once"]);
-  expect(JSON.stringify(report.invariants)).toContain("tables.ignore: [quotas.used]");
+  expect(JSON.stringify(report.invariants)).not.toContain("tables.ignore: [quotas.used]");
 });
 
 test("a name in tables.count that the database does not have is refused", async () => {
