@@ -9,8 +9,9 @@ export interface SourceFile {
 }
 
 /** Libraries, results of builds, tests, and front ends say nothing about how the service starts. */
-const SKIPPED =
-  /^(\.|(node_modules|venv|env|site-packages|vendor|dist|build|target|coverage|generated|__\w+__|tests?|e2e|docs?|examples?|static|public|frontend|reports)$)/;
+const SKIPPED = /^(\.|(node_modules|venv|site-packages|vendor|dist|coverage|generated|__\w+__|tests?|e2e|static)$)/;
+/** Further down, these may be the names of routes or modules. */
+const SKIPPED_AT_THE_TOP = /^(env|build|target|docs?|examples?|public|frontend|reports)$/;
 const SOURCE = /\.([cm]?[jt]s|py|go|java|kt|prisma|properties)$|(^|\/)application[\w-]*\.ya?ml$/;
 const TEST = /[._](test|spec|e2e-spec|d|min)\.\w+$|(^|\/)(test_\w+|tests|conftest)\.py$/;
 /** Such a line is minified code or data, and would make the searches slow. */
@@ -73,6 +74,7 @@ export class ProjectFiles {
     const isPackage = /(^|\/)main\/(java|kotlin)(\/|$)/.test(folder);
     return this.#entries(folder)
       .filter((entry) => entry.isDirectory() && (isPackage || !SKIPPED.test(entry.name)))
+      .filter(({ name }) => folder !== "" || !SKIPPED_AT_THE_TOP.test(name))
       .map(({ name }) => join(folder, name));
   }
 

@@ -172,6 +172,14 @@ test.each<[string, Files]>([
     },
   ],
   [
+    "Fastify",
+    {
+      "app.js": 'fastify.register(require("@fastify/autoload"));',
+      "routes/api/orders/index.js": 'fastify.post("/", (request) => save(request.body.amount, request.body.note));',
+      "examples/demo.js": 'fastify.post("/demo");',
+    },
+  ],
+  [
     "NestJS",
     {
       "main.ts": 'app.setGlobalPrefix("api");',

@@ -16,7 +16,7 @@ const QUOTE = "[\"'`]";
 const PATH = `${QUOTE}(/[^"'\`\\s]*)${QUOTE}`;
 const ROUTES = [
   // Express, Fastify, FastAPI, Flask, Gin, chi, and Echo. Clients of other services have a `post` too.
-  `(?<!(?:axios|client|http|request|requests|session|api)(?:\\(\\w*\\))?)\\.(?:post|Post|POST)(?:<[^(]*>)?\\(\\s*${PATH}`,
+  `(?<!(?:axios|client|http|request|requests|session)(?:\\(\\w*\\))?)\\.(?:post|Post|POST)(?:<[^(]*>)?\\(\\s*${PATH}`,
   `\\.route\\(\\s*${PATH}[^\\n]*\\n?\\s*(?:\\.post\\(|.*${QUOTE}POST)`,
   `"POST (/[^"\\s]*)"`,
   `${QUOTE}POST${QUOTE}[^\\n]*?${PATH}`,

@@ -21,12 +21,13 @@ const PATHS = [
 const HINTS_MAX = 4;
 /** The wait before each round. A service may respond with 503 while it warms up. */
 const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
-export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 3);
+export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 7);
 
 /** `path`: that of an operation. Express responds to OPTIONS for every route. `hints`: paths from a document. */
 export async function readyRequest(traffic: Traffic, path: string, hints: readonly string[] = []): Promise<string> {
   const bases = [/^\/[\w-]+(?=\/)/, /^.*?\/v\d+(?=\/)/].flatMap((base) => base.exec(path) ?? []);
-  const paths = new Set([...hints.slice(0, HINTS_MAX), ...PATHS, ...bases.map((base) => `${base}/health`)]);
+  const own = [...bases, path.replace(/\/?([?{$].*)?$/, "")].filter(Boolean);
+  const paths = new Set([...hints.slice(0, HINTS_MAX), ...PATHS, ...own.map((base) => `${base}/health`), ...own]);
   const requests = [
     ...[...paths].map((one) => ({ method: "GET", path: one })),
     { method: "OPTIONS", path: path.replace(/\?.*/, "").replaceAll(/\$?\{[^}]*\}/g, "1") },
