@@ -23,7 +23,8 @@ export function partsWithScenarios<Part extends { readonly target: Target }>(
   chosen: readonly Scenario[],
 ): Parts<Part> {
   const [first, ...others] = parts.filter(({ target }) => scenariosOfPart(target, chosen).length > 0);
-  if (first !== undefined) return [first, ...others];
+  // The report folder must not keep the report of an earlier run.
+  if (first !== undefined) return [{ ...first, folder: undefined }, ...others];
   const ids = chosen.map(({ id }) => id).join(", ");
   throw new Failure("usage", `${parts[0].target.file.name}: no part of the target file has a use for ${ids}`);
 }

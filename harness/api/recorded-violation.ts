@@ -45,7 +45,9 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
   }
   const target = await targetAgain(recipe.source, again);
   const notes = [...versionNotes(report), ...changeNotes(recipe, target, violation)];
-  return { report, recipe, violation, scenario, target, notes };
+  // A group of related messages needs its clean trials, so it runs as a whole.
+  const { order: _, ...whole } = violation;
+  return { report, recipe, violation: target.isRelated ? whole : violation, scenario, target, notes };
 }
 
 function versionNotes(report: Report): readonly string[] {

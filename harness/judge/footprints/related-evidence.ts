@@ -95,8 +95,11 @@ export class GroupEvidence {
     if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
     if (this.#isBareInbox(rows) && this.#hasOtherEffect(rows)) return "it holds only the id and the type of each event";
     if (measure.has("envelope") && this.#hasOwnState()) return "it repeats the last event, and the state is compared";
-    const isLateWork = (one: Known): boolean =>
-      one.place !== measure.place && [one, this.rowsOf(one)].some((some) => some?.has("late") || some?.has("consumed"));
+    // Two tables that both look like a queue must not excuse each other. A row of the setup is no job.
+    const isLateWork = (one: Known): boolean => {
+      const own = this.rowsOf(one) ?? one;
+      return one.place !== measure.place && (own.has("consumed") ? !this.measures.includes(own) : own.has("late"));
+    };
     const isQueue = measure.has("consumed") && (this.group.kind === "same" || this.grows(measure));
     return isQueue && this.measures.some(isLateWork) ? "later work takes its rows, and that work is compared" : null;
   }

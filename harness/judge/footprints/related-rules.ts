@@ -114,7 +114,7 @@ export function inOrderDifference(evidence: GroupEvidence, measure: Known, trial
   const isInDoubt = measure.kind === "count" && (isOfShorterRun || isNeverInOrder);
   const mayBeLog = evidence.mayBeLog(measure) || (grows && !evidence.isQuantity(measure));
   const isAgain = trial.sent.length > members.length && (measure.kind !== "value" || trial.kind === "at-once");
-  const way = isAgain && isLarger(evidence, measure, trial, due) ? "more" : "other";
+  const way = (isAgain || measure.source === "call") && isLarger(evidence, measure, trial, due) ? "more" : "other";
   return { way, due, isProof: measure.isCounted || !(isInDoubt || mayBeLog) };
 }
 

@@ -25,7 +25,7 @@ export type RelatedTrait =
   | "envelope"
   /** It changed while no request about its object was in flight. */
   | "late"
-  /** A row was changed or deleted by later work, as a job is. */
+  /** A request wrote a row that later work changed or deleted, as a job is. */
   | "consumed"
   /** A change names its object. Others are booked by their time. */
   | "named"

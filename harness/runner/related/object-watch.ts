@@ -104,7 +104,7 @@ export class ObjectWatch {
       const now = performance.now();
       const recent = (await this.activity()).filter(({ at }) => at > now - quietMs);
       if (recent.length === 0 && now - from >= quietMs) return true;
-      if (now - from > QUIET_WITHIN_MS) return false;
+      if (now - from > QUIET_WITHIN_MS + quietMs) return false;
       const namedAt = Math.max(from, this.#namedAt);
       if (now - namedAt > BACKGROUND_MS + quietMs) for (const { place } of recent) this.background.add(place);
       await sleep(Math.max(LOOK_EVERY_MS, quietMs / 10), undefined, { signal: this.#stage.signal });

@@ -73,7 +73,9 @@ async function runGroup(group: Group, step: RelatedStep, tools: TrialTools, logs
   const needsPauses = group.kind === "inOrder" || late.isOfSetup || trials?.some((one) => one.open.length > 0);
   if (trials === null || late.isUnnamed || (late.quietMs > 0 && needsPauses)) {
     trials = await playAll({ quietMs: late.quietMs, isInStep: !late.isUnnamed });
-    late = { ...late, isQuiet: await watch.untilQuiet(Math.max(late.quietMs, EFFECT_WITHIN_MS)) };
+    // A job for an early event may fail, and come back.
+    const lastMs = Math.max(late.quietMs, EFFECT_WITHIN_MS, stage.target.file.work?.comesBackMs ?? 0);
+    late = { ...late, isQuiet: await watch.untilQuiet(lastMs) };
   }
   const omitted = [
     ...logs.omitted(),

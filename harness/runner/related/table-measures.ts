@@ -32,7 +32,7 @@ export function measureTables(
         named: changes.some(({ isNamed }) => isNamed),
         late: first.isLate,
         "message-id": change.table.primaryKey.some((column) => reader.hasType(life?.last?.[column] ?? "")),
-        consumed: changes.some((one) => one.isLate && one.commit !== first.commit),
+        consumed: !first.isLate && changes.some((one) => one.isLate && one.commit !== first.commit),
       };
       if (life?.last) measures.addRow(trial, site, cellsIn(change, life.last, reader), traits);
       else measures.add(trial, { ...site, kind: "count" }, change.kind === "insert" ? null : -1, traits);
