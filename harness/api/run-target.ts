@@ -30,7 +30,7 @@ import { filesOf, hashOf, listSetting, type ShardPlan } from "./shards/shard-pla
 import type { TargetPart, TargetParts } from "./target-parts.ts";
 
 const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the last reading";
-const DELIVERIES_LEFT_OUT = "the deliveries were not tested, because --bail ended the run at its first failure";
+const LEFT_OUT = "were not tested, because --bail ended the run at its first failure";
 
 export interface RunChoices extends EngineChoices, ShardChoices {
   readonly only?: readonly string[];
@@ -59,8 +59,8 @@ interface Work {
 
 interface BegunWork extends Work {
   readonly known: KnownFile[] | undefined;
-  /** Another part follows this one. */
-  readonly hasNext: boolean;
+  /** The parts that follow this one. */
+  readonly later: readonly TargetPart[];
   readonly shard: ShardStart | undefined;
 }
 
@@ -78,9 +78,9 @@ export async function runTarget(
   const finished: FinishedRun[] = [];
   for (const part of parts) {
     const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - finished.length) };
-    const hasNext = part !== parts.at(-1);
+    const later = parts.slice(finished.length + 1);
     const scenarios = scenariosOfPart(part.target, work.scenarios);
-    const one = await runPart(part, { ...work, scenarios, size, shard, hasNext }, choices, observer);
+    const one = await runPart(part, { ...work, scenarios, size, shard, later }, choices, observer);
     finished.push(one);
     if (observer.signal.aborted || (choices.bail && one.result === "fail")) break;
   }
@@ -189,7 +189,7 @@ async function runOnce(
     if (watch.bail?.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
     const ofBail = [
       ...(watch.bail?.aborted ? [] : [CERTAIN_AT_THE_END]),
-      ...(work.hasNext ? [DELIVERIES_LEFT_OUT] : []),
+      ...work.later.map(({ target }) => `the ${target.isRelated ? "related messages" : "deliveries"} ${LEFT_OUT}`),
     ];
     const notes = [...report.notes, ...(bail && result === "fail" ? ofBail : [])];
     return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);

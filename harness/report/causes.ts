@@ -96,12 +96,13 @@ function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History
         const history = histories.get(scenario);
         const switches = (history && orderOf(history, violation))?.switches ?? null;
         const diagnosis = diagnose(history, { invariant: id, violation });
-        const operation = diagnosis.attempts.at(-1)?.attempt.endpoint ?? "";
+        const group = history && groupOf(history, violation);
+        const operation = group ?? diagnosis.attempts.at(-1)?.attempt.endpoint ?? "";
         const finding = {
           ...diagnosis,
           operation,
-          handler: history === undefined ? "" : (groupOf(history, violation) ?? handlerOf(history.run, operation)),
-          keyLayer: history === undefined ? "" : (groupOf(history, violation) ?? keyLayerOf(history.run, operation)),
+          handler: history === undefined ? "" : (group ?? handlerOf(history.run, operation)),
+          keyLayer: history === undefined ? "" : (group ?? keyLayerOf(history.run, operation)),
           invariant: id,
           isMust: level === "must",
           scenario,

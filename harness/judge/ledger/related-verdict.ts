@@ -10,7 +10,7 @@ const OTHERS_NAMED_MAX = 3;
 /** `hasEqualTimes`: it judges only the trials with equal timestamps, and otherwise all others. */
 export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes = false): Verdict {
   if (!history.related?.some((group) => group.kind === kind))
-    return { result: "skip", excused: true, kind: "no-such-group", reason: `no group of \`related\` has \`${kind}\`` };
+    return { result: "skip", excused: true, kind: "no-such-group", reason: `no group with \`${kind}\` was run` };
   const entries = relatedEntriesOf(history).filter(({ trial }) => (trial.kind === "equal-times") === hasEqualTimes);
   if (hasEqualTimes && entries.length === 0)
     return {

@@ -131,3 +131,16 @@ test.concurrent("an old event that wins fails, also in a job, after a delete, an
     ),
   );
 }, 180_000);
+
+test.concurrent("a file that relates nothing gets the line proposed, and no pass for the order", async () => {
+  const target = await writeTargetFolder(join(folder, "unrelated"), {
+    start: { command: `exec ${process.execPath} ${SERVER}`, env: { PORT: "${port}", DATABASE_URL: "${postgres}" } },
+    ...{ operations: undefined, effects: undefined, deliveries: twoEvents("grant-twice").deliveries },
+  });
+  const reports = join(target, "reports");
+  const only = ["--only", "retry-after-answer,out-of-order"];
+  const { stdout } = await idemproof(["run", target, "--quick", ...only, "--report-dir", reports]);
+  expect(stdout).toContain("same: [grant-twice-1, grant-twice-2]");
+  const { scenarios }: Report = JSON.parse(await readFile(join(reports, "report.json"), "utf8"));
+  expect(scenarios.find(({ id }) => id === "out-of-order")).toMatchObject({ verdict: "skip", skipKind: "no-related" });
+}, 180_000);
