@@ -8,7 +8,10 @@ import { isOnlyMember, setupOfDelivery, setupOfGroup } from "./related-groups.ts
 export const PARTS = ["operations", "deliveries", "related"] as const;
 export type Part = (typeof PARTS)[number];
 
-export type FilePart = Pick<DescribedTarget, "file" | "alsoHas" | "hasGroups" | "isRelated" | "onlyMembers"> & {
+export type FilePart = Pick<
+  DescribedTarget,
+  "file" | "alsoHas" | "hasGroups" | "isRelated" | "onlyMembers" | "sharesEffects"
+> & {
   /** The file has operations too, and a setup of the deliveries is sent as they are. */
   readonly setsUpAsClient?: boolean;
 };
@@ -50,7 +53,7 @@ export function partOf(whole: TargetFile, written: unknown, asked: Part | null):
   const hasSetup = Object.values(deliveries).some(({ setup }) => setup !== undefined);
   const first = hasSetup ? Object.fromEntries(Object.entries(callers).slice(0, 1)) : { anyone: { headers: {} } };
   const file = withDeliveries({ ...shared, name, callers: withoutOthers(first), contract: {} }, deliveries, null);
-  return { file, ...others, setsUpAsClient: hasSetup };
+  return { file, ...others, setsUpAsClient: hasSetup, ...(has.operations && { sharesEffects: true }) };
 }
 
 function withoutOthers(callers: TargetFile["callers"]): TargetFile["callers"] {

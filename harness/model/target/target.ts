@@ -167,6 +167,8 @@ export interface Target {
   readonly deliveryContract?: Contract;
   /** For deliveries beside operations: the contract of their `setup`. Only that is sent as the caller. */
   readonly setupContract?: Contract;
+  /** For deliveries: `effects` may be meant for the operations of the file. */
+  readonly sharesEffects?: true;
   /** It is the part of its file that runs the groups of `related`, and nothing else. */
   readonly isRelated?: true;
   /** In that part: the members that no other part tests. */

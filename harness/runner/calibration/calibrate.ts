@@ -25,7 +25,7 @@ import { type FittedLoad, type FixedLoad, fittedLoad } from "./fitted-load.ts";
 import { keyFormOf } from "./key-quotes.ts";
 import { keepSize, lastSizeOf } from "./last-size.ts";
 import { learnCalls, learnCallsAgain } from "./learn-calls.ts";
-import { EffectsOfSetup, learnSetups } from "./learn-setups.ts";
+import { learnSetups, UnseenEffect } from "./learn-setups.ts";
 import { learnStatements, type StatementLesson } from "./learn-statements.ts";
 import { teachCalls, teachSetups, teachStatements } from "./lessons.ts";
 import { measureSpeed, warmUpReplicas } from "./measure-speed.ts";
@@ -101,7 +101,7 @@ async function withSetups(given: Stages): Promise<{ readonly stages: Stages; rea
     teachSetups(given, await learnSetups(given[0]));
     return { stages: given, notes: [] };
   } catch (error) {
-    if (!(error instanceof EffectsOfSetup) || given[0].target.setupContract === undefined) throw error;
+    if (!(error instanceof UnseenEffect) || !given[0].target.sharesEffects) throw error;
     const { effects: _, ...file } = given[0].target.file;
     const stages = changed(given, ({ target, groundTruth }) => ({
       target: { ...target, file },
@@ -109,7 +109,7 @@ async function withSetups(given: Stages): Promise<{ readonly stages: Stages; rea
     }));
     return {
       ...(await withSetups(stages)),
-      notes: ["`effects` shows only what `setup` makes, so the deliveries were judged without it"],
+      notes: ["`effects` does not show what the deliveries do, so they were judged without it"],
     };
   }
 }

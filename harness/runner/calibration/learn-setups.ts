@@ -18,8 +18,8 @@ const QUIET_WITHIN_MS = 10_000;
 
 type Rules = Record<RowSource, RowRule>;
 
-/** `effects` shows what a setup makes, and not what follows it. */
-export class EffectsOfSetup extends Failure {}
+/** `effects` does not show what follows a setup. */
+export class UnseenEffect extends Failure {}
 
 export async function learnSetups(stage: Stage): Promise<RowRules> {
   const { file } = stage.target;
@@ -114,11 +114,10 @@ async function readUntil(
 
 function noEffect(target: string, endpoint: string, names: Names, before: GroundTruthReading): Failure {
   const all = names.map(([step]) => `\${${step ?? "operation"}}`).join(" or ");
-  const isOfSetup = before.effects?.some(({ operation }) => names.some(([, value]) => `${value}` === operation));
-  const advice = isOfSetup
+  const advice = before.effects?.some(({ operation }) => names.some(([, value]) => `${value}` === operation))
     ? "It has such a row after `setup` alone. Add a condition that only the operation makes true, such as where status = 'captured'"
     : "Return one of these values in that column";
-  return new (isOfSetup ? EffectsOfSetup : Failure)(
+  return new UnseenEffect(
     "not-ready",
     `${target}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms \`effects\` got no new row whose \`operation\` is ${all}. ${advice}`,
   );
