@@ -8,6 +8,8 @@ import { phasesAt, spread, WORK, workPlan } from "../harness/plan/work-faults.ts
 
 /** A longer commit would make the request time out. */
 const HOLD_MS_MAX = 3_500;
+/** Both samples may have come just before a poll, so their delay can be shorter than the time between two polls. */
+const HOLD_MS_MIN = 800;
 const COMMITS_MAX = { quick: 3, usual: 8 };
 
 const scenario: Scenario = {
@@ -29,7 +31,8 @@ const scenario: Scenario = {
     return workPlan(
       context,
       (work) => {
-        const slow = { fault: "slow-commit", ms: Math.min(quietMsOf(work), holdMsMax) } as const;
+        const ms = Math.min(Math.max(quietMsOf(work), HOLD_MS_MIN), holdMsMax);
+        const slow = { fault: "slow-commit", ms } as const;
         const commits = phasesAt("before", "commit", work.commits, ({ isCommit }) => isCommit);
         // This includes the command that enqueues a job in Redis.
         const all = phasesAt("before", "commit", work.commits, () => true);
