@@ -49,7 +49,13 @@ export function entriesOf(found: Case, shown: readonly Recorded[], missing: read
     ...shown.map(({ completedAt }) => completedAt),
     ...late.map(({ step }) => step.at + JOB_MICROS),
   );
-  const units = new Set(found.deeds.filter((deed) => isShown(deed, shown, until)).map(unitOf));
+  // Until other operations begin, whatever a worker does may be the job of these.
+  const othersAt = history.attempts.find((one) => !found.requests.includes(one))?.invokedAt ?? Infinity;
+  const units = new Set(
+    found.deeds
+      .filter((deed) => isShown(deed, shown, deed.step.worker === undefined ? until : Math.max(until, othersAt)))
+      .map(unitOf),
+  );
   const deeds = found.deeds.filter((deed) => units.has(unitOf(deed)));
   const faults = (history.trace === undefined ? faultsAround(history, shown) : history.faults).slice(0, FAULTS_MAX);
   const events: Entry[] = [

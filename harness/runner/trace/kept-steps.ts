@@ -24,7 +24,10 @@ export function keptSteps<Scenario extends TracedScenario>(
   heard: HeardSteps,
   scenarios: readonly Scenario[],
 ): ReadonlyMap<Scenario, Pick<Trace, "steps" | "isCut">> {
-  const all = namedSteps(heard, scenarios);
+  const all = withPolls(
+    namedSteps(heard, scenarios),
+    scenarios.reduce((sum, { senders }) => sum + senders.size, 0),
+  );
   const units = [...grouped(all, (step) => (step.type === "call" ? step : step.transaction)).values()];
   const owners = new Map<TracedStep, Scenario | undefined>();
   for (const own of grouped(units, ([{ worker, replica }]) => worker ?? replica).values()) {
@@ -82,11 +85,21 @@ function namedSteps({ all }: HeardSteps, scenarios: readonly TracedScenario[]): 
     .sort((one, other) => one.at - other.at);
 }
 
+/** A worker's statement is a poll if it comes far more often than there are requests. */
+function withPolls(steps: readonly TracedStep[], requests: number): readonly TracedStep[] {
+  const textOf = (step: TracedStep): string =>
+    step.type === "statement" && step.worker !== undefined ? step.text : "";
+  const same = grouped(steps, textOf);
+  const isPoll = (step: TracedStep): boolean =>
+    textOf(step) !== "" && (same.get(textOf(step))?.length ?? 0) > 2 * requests;
+  return steps.map((step) => (step.type === "statement" && isPoll(step) ? { ...step, isBackground: true } : step));
+}
+
 /** False for a look for work that found none, and for the statements around it. */
 function isWork(step: TracedStep): boolean {
   if (step.type !== "statement") return step.type === "call";
   if (step.kind === "begin" || step.kind === "none") return false;
   if (step.names.length > 0 || step.hasFailed) return true;
   if (step.kind === "commit" || step.kind === "rollback") return false;
-  return (!step.isBackground && step.worker === undefined) || (step.kind === "write" && hasFound(step));
+  return !step.isBackground || (step.kind === "write" && hasFound(step));
 }
