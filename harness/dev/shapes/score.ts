@@ -17,12 +17,12 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "side-before-claim": ["count-once"],
   "respond-before-commit": ["confirm-after-commit"],
   "no-keys": ["recognise-retries"],
-  "enqueue-before-commit": ["commit-writes-together", "count-once", "commit-key-with-effect"],
+  "enqueue-before-commit": ["enqueue-with-commit", "commit-writes-together", "count-once", "commit-key-with-effect"],
   "enqueue-after-commit": ["commit-writes-together"],
-  "pollers-share-row": ["atomic-claim", "repeat-safe-write"],
-  "done-before-work": ["finish-failed-work", "confirm-after-commit"],
-  "retry-repeats-steps": ["find-earlier-effect", "count-once", "repeat-safe-write"],
-  "lease-without-fencing": ["fence-stalled-work", "repeat-safe-write"],
+  "pollers-share-row": ["claim-job-once", "make-job-repeatable", "atomic-claim", "repeat-safe-write"],
+  "done-before-work": ["finish-job-last", "finish-failed-work", "confirm-after-commit"],
+  "retry-repeats-steps": ["make-job-repeatable", "find-earlier-effect", "count-once", "repeat-safe-write"],
+  "lease-without-fencing": ["make-job-repeatable", "fence-stalled-work", "repeat-safe-write"],
 };
 
 const RELATED_REPAIRS: Record<NonNullable<Axes["RELATED"]>, readonly string[]> = {

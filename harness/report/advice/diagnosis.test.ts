@@ -238,3 +238,16 @@ test("a disconnect is not blamed where plain retries execute again too", () => {
   const { leads } = judged(sketch.books([...rows(2), ...rows(2, "gone")]));
   expect(leads.map(({ advice, trigger }) => [advice, trigger])).toEqual([[undefined, "plain"]]);
 });
+
+describe("a request without a retry, and a fault in its work", () => {
+  test.each([
+    ["enqueue-with-commit", "slow-commit", "op", 0],
+    ["finish-job-last", "kill-worker", "op", 0],
+    ["make-job-repeatable", "kill-worker", "op", 2],
+    ["claim-job-once", "slow-worker", "op", 2],
+    ["repeat-safe-write", "kill-worker", "another", 2],
+  ])("%s after %s for %s, with %i effects", (repair, fault, operation, effects) => {
+    const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).fault(fault, { operation }, 30, 40);
+    expect(repairOf(sketch.books(rows(effects)))).toBe(repair);
+  });
+});

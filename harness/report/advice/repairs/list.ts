@@ -59,8 +59,11 @@ import {
   replayWholeBody,
 } from "./responses.ts";
 import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
+import { claimJobOnce, enqueueWithCommit, finishJobLast, makeJobRepeatable } from "./work.ts";
 
+const WORK = [enqueueWithCommit, finishJobLast, makeJobRepeatable, claimJobOnce];
 const DUPLICATED = [
+  ...WORK,
   keepKeysUnderOverload,
   refusalLeavesNothing,
   repeatSafeWrite,
@@ -86,6 +89,7 @@ const SCOPES = [scopeByCaller, scopeByEndpoint, scopeByResource];
 const PAYLOADS = [compareExactNumbers, comparePayloads];
 const KEYS = [caseSensitiveKeys, storeWholeKeys, separateKeySuffixes];
 const LOST = [
+  ...WORK,
   ...SCOPES,
   ...PAYLOADS,
   compareBeforeTakeover,
@@ -108,7 +112,14 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "any-order-same-state": [expectEarlyEvents, oneEffectPerObject, lockTheObject, applyOnlyNewerEvents],
   "equal-times-same-state": [fetchTheObject],
   "at-most-one-effect": DUPLICATED,
-  "totals-count-once": [repeatSafeWrite, recogniseRetries, countOnce, commitWritesTogether, confirmAfterCommit],
+  "totals-count-once": [
+    ...WORK,
+    repeatSafeWrite,
+    recogniseRetries,
+    countOnce,
+    commitWritesTogether,
+    confirmAfterCommit,
+  ],
   "acknowledged-effect-exists": LOST,
   "no-effect-without-acceptance": [
     sameProviderPayload,
