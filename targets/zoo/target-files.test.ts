@@ -144,7 +144,27 @@ test.each(zooFiles.filter(({ id }) => id in OF_STORES))(
   },
 );
 
-const hasDependencies = ({ file }: (typeof zooFiles)[number]): boolean => file.dependencies !== undefined;
+/** The example of each target with a job, and the process that has its defect. */
+const OF_JOBS: Readonly<Record<string, readonly [example: string, process: string]>> = {
+  "consumer-without-inbox": ["kafka", "consumer"],
+  "job-done-before-work": ["celery", "worker"],
+  "job-outside-commit": ["pg-boss", "api"],
+  "job-repeats-steps": ["bullmq", "worker"],
+};
+
+test.each(Object.entries(OF_JOBS))(
+  "the file of %s differs from its example only in its name and one command",
+  async (id, [example, process]) => {
+    const correct = (await readTarget(join(TARGETS, "examples", "jobs", example))).file;
+    const command = expect.stringContaining(`zoo/${id}`);
+    const own = process === "api" ? { command } : { beside: { ...startOf(correct).beside, [process]: command } };
+    const start = { ...startOf(correct), directory: `../../examples/jobs/${example}`, ...own };
+    expect((await readTarget(join(TARGETS, "zoo", id))).file).toEqual({ ...correct, name: id, start });
+  },
+);
+
+const hasDependencies = ({ id, file }: (typeof zooFiles)[number]): boolean =>
+  file.dependencies !== undefined && !(id in OF_JOBS);
 
 test.each(zooFiles.filter(hasDependencies))(
   "the file of $id differs from the example only in its name",
@@ -161,7 +181,12 @@ test.each(zooFiles.filter(hasDependencies))(
 
 test.each(
   zooFiles.filter(
-    (one) => !isReceiver(one) && !hasDependencies(one) && !(one.id in OF_STORES) && !FOR_FUZZ.includes(one.id),
+    (one) =>
+      !isReceiver(one) &&
+      !hasDependencies(one) &&
+      !(one.id in OF_STORES) &&
+      !(one.id in OF_JOBS) &&
+      !FOR_FUZZ.includes(one.id),
   ),
 )(
   "the file of $id differs from the reference only in its name, its commands, and what its defect needs",
