@@ -1,5 +1,5 @@
 /** A group of related messages, as the runner sends it. Its members may come from a target file or from a stand-in. */
-import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
+import type { HttpRequest } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import type { GroupOutline } from "../../model/target/related.ts";
 
@@ -11,8 +11,6 @@ export interface Group extends GroupOutline {
   /** False: `setUp` sends nothing, so no work follows it. */
   readonly hasSetup?: boolean;
   readonly read?: Read;
-  /** Further trials, which choose the moment of each message themselves. */
-  readonly timings?: readonly Timing[];
 }
 
 export interface RelatedObject {
@@ -47,10 +45,4 @@ export interface Read {
   /** JSON pointers of the fields that may differ. */
   readonly ignore: readonly string[];
   request(object: RelatedObject): HttpRequest;
-}
-
-export interface Timing {
-  readonly words: string;
-  /** Makes the object and sends the members. Resolves to the values of the object. */
-  play(marker: string, send: (member: Member, object: RelatedObject) => Promise<Outcome>): Promise<Values>;
 }

@@ -63,7 +63,6 @@ async function runGroup(group: Group, step: RelatedStep, tools: TrialTools, logs
       if (pace === AT_ONCE && group.kind === "inOrder" && (await overdueIn(watch)).length > 0) return null;
       await player.play(others);
     }
-    for (const timing of group.timings ?? []) await player.playTiming(timing);
     if (group.kind === "same" && step.withoutInterleavings === null) await playInterleavings(tools, group, player);
     await player.play(plans.clean);
     return player.trials;

@@ -1,6 +1,6 @@
 /** Plays the trials of one group at a given pace. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Group, Timing } from "./group.ts";
+import type { Group } from "./group.ts";
 import type { ObjectWatch } from "./object-watch.ts";
 import { Trial, type TrialFacts, type TrialTools } from "./trial.ts";
 import { type TrialPlan, wordsOf } from "./trial-plans.ts";
@@ -39,20 +39,6 @@ export class TrialPlayer {
     const trial = await this.#setUp(facts);
     if (!this.#pace.isInStep && this.#group.hasSetup !== false) await this.#pause();
     await this.#watch.during(trial, () => work(trial));
-    if (!this.#pace.isInStep) await this.#pause();
-    await this.#redeliver([trial]);
-  }
-
-  async playTiming({ words, play }: Timing): Promise<void> {
-    const trial = this.#newTrial({ kind: "timing", words, variant: "plain" });
-    await this.#watch.during(trial, async () => {
-      trial.values = await play(trial.marker, async (member, { values }) => {
-        trial.values = values;
-        const [outcome] = await trial.send([member], this.#nextReplicas(false));
-        if (outcome === undefined) throw new Error(`${member.name} has no outcome`);
-        return outcome;
-      });
-    });
     if (!this.#pace.isInStep) await this.#pause();
     await this.#redeliver([trial]);
   }
