@@ -61,4 +61,4 @@ function asText([name, entries]: readonly [string, readonly Entry[]], isInFull: 
   return [name, ...lines, ...(isInFull ? [MEANINGS] : []), ""].join("\n");
 }
 
-const MEANINGS = `  ${shownPath(join(packageRoot, "docs/contracts.md"))} says what each field means`;
+const MEANINGS = `  ${shownPath(join(packageRoot, "docs/reference/contracts.md"))} says what each field means`;

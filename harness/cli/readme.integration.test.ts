@@ -6,19 +6,18 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PROJECT, runProcess } from "../dev/testing/command.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
-const pages = await Promise.all(["README.md", "docs/commands.md"].map((name) => readFile(join(PROJECT, name), "utf8")));
+const pages = await Promise.all(
+  ["README.md", "docs/reference/commands.md"].map((name) => readFile(join(PROJECT, name), "utf8")),
+);
 const commands = [...pages.join("").matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMap(([, block = ""]) =>
   block.trim().split("\n"),
 );
 /** The whole zoo takes minutes. `zoo.integration.test.ts` runs a part of it. */
-const ZOO = "npm run -s idemproof -- zoo --quick";
+const ZOO = "npx idemproof zoo --quick";
 /** Measures for a minute, and would disturb other tests. `bench.long.test.ts` runs a short bench. */
-const BENCH = "npm run -s idemproof -- bench --threshold 'first-use.p50.difference < 15ms'";
-/** Adds a million records three times. `storage.long.test.ts` does the same with few. */
-const CLEANUP =
-  "npm run -s idemproof -- bench targets/reference/target.yaml targets/reference/unbounded.yaml targets/reference/partitioned.yaml --rate 50 --expired 1000000";
+const BENCH = "npx idemproof bench --threshold 'first-use.p50.difference < 15ms'";
 /** Installation comes before the tests, and a test that runs all tests would never end. */
-const NOT_FROM_HERE = ["npm ci", "npm test", ZOO, BENCH, CLEANUP];
+const NOT_FROM_HERE = ["npm ci", "npm test", ZOO, BENCH];
 
 let server: Server;
 let directory = "";
@@ -67,8 +66,9 @@ describe("the commands of the README and the manual", () => {
       const port = typeof address === "object" && address !== null ? address.port : 0;
       // A full run would take too long here. Its reports go to a folder of this test.
       const line = command === "npm start" ? "npm start -- --quick --only retry-after-answer,client-network" : command;
-      const here = line.startsWith("npm start") ? ` --report-dir ${join(directory, "reports")}` : "";
+      const here = /^(npm start|npx idemproof run)/.test(line) ? ` --report-dir ${join(directory, "reports")}` : "";
       const adapted = `${line}${here}`
+        .replace("npx idemproof", "npm run -s idemproof --")
         .replace("127.0.0.1:3000", `127.0.0.1:${port}`)
         .replace("reports/latest/history.ndjson", join(directory, "reports", "history.ndjson"));
       const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", adapted], {});
@@ -82,11 +82,10 @@ describe("the commands of the README and the manual", () => {
     expect(commands).toContain("npm test");
     expect(commands).toContain(ZOO);
     expect(commands).toContain(BENCH);
-    expect(commands).toContain(CLEANUP);
   });
 });
 
-test.each(["README.md", "docs/targets.md"])("the target file in %s has no mistakes", async (name) => {
+test.each(["README.md", "docs/start/targets.md"])("the target file in %s has no mistakes", async (name) => {
   const [, text = ""] = /^```yaml\n([\s\S]*?)^```/m.exec(await readFile(join(PROJECT, name), "utf8")) ?? [];
   const path = join(directory, "target.yaml");
   await writeFile(path, text);

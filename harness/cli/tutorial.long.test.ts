@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { idemproof, PROJECT } from "../dev/testing/command.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 
-const page = await readFile(join(PROJECT, "docs", "tutorial.md"), "utf8");
+const page = await readFile(join(PROJECT, "docs", "start", "tutorial.md"), "utf8");
 const blocks = [...page.matchAll(/^```(\w*)\n([\s\S]*?)^```/gm)];
 const linesOf = (language: string) =>
   blocks.filter(([, one]) => one === language).flatMap(([, , text = ""]) => text.trimEnd().split("\n"));

@@ -4,7 +4,7 @@ import { profile } from "./profile.ts";
 export const neutral = profile({
   id: "neutral",
   title: "No harm, and no other promise",
-  source: "docs/contracts.md",
+  source: "docs/reference/contracts.md",
   asOf: "2026-12-25",
   key: { placement: { header: "Idempotency-Key" }, format: "uuid" },
   // Many services respond with 201 to the first request, and with 200 to a retry.

@@ -43,7 +43,7 @@ const SKIP_KEYS = `## When to skip keys altogether
 
 Keys are needed when a second call to another service would do harm, when a retry must get exactly the first response, or
 when the client cannot choose the id. Webhooks and messages bring a key with them:
-[store their id with the effect](../../docs/webhooks.md).`;
+[store their id with the effect](../../docs/guides/webhooks.md).`;
 
 export function storesPage({ command, runs, bench }: StoresResults): string {
   const measured = (name: string): BenchTarget | undefined => bench.targets.find(({ target }) => target === name);
@@ -65,7 +65,7 @@ export function storesPage({ command, runs, bench }: StoresResults): string {
       ["approach", ...OBSERVED.map(({ title }) => title)],
       APPROACHES.map(({ name }) => [`\`${name}\``, ...OBSERVED.map((one) => seen(runs.get(name), one))]),
     ),
-    `**twice**: the operation took effect again, as the target file [documents](../../docs/promises.md#documented-harm). ${NOTHING}: the approach has no such store, or this machine cannot cause the fault.`,
+    `**twice**: the operation took effect again, as the target file [documents](../../docs/guides/promises.md#documented-harm). ${NOTHING}: the approach has no such store, or this machine cannot cause the fault.`,
     "## What a first use costs",
     "More than the same operation without keys, with 95 % intervals in milliseconds. In brackets: the difference to that operation.",
     costs("first-use"),

@@ -19,12 +19,16 @@ export interface Page {
 
 export async function referencePages(): Promise<readonly Page[]> {
   return [
-    page("docs/target-file.md", "harness/model/target/target.ts", targetFilePage()),
-    page("docs/contracts.md", "harness/model/target/contract.ts and harness/contracts", contractPage()),
-    page("docs/client-file.md", "harness/model/client/client.ts, runner/client, and judge/client", clientsPage()),
-    page("docs/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
-    page("docs/invariants.md", "harness/judge/invariants/*.ts", invariantsPage()),
-    page("docs/tolerances.md", `${TOLERANCES_SOURCE} and judge/evidence/excuses.ts`, tolerancesPage()),
+    page("docs/reference/target-file.md", "harness/model/target/target.ts", targetFilePage()),
+    page("docs/reference/contracts.md", "harness/model/target/contract.ts and harness/contracts", contractPage()),
+    page(
+      "docs/reference/client-file.md",
+      "harness/model/client/client.ts, runner/client, and judge/client",
+      clientsPage(),
+    ),
+    page("docs/reference/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
+    page("docs/reference/invariants.md", "harness/judge/invariants/*.ts", invariantsPage()),
+    page("docs/reference/tolerances.md", `${TOLERANCES_SOURCE} and judge/evidence/excuses.ts`, tolerancesPage()),
   ];
 }
 

@@ -8,7 +8,7 @@ database and the mock processor that Idemproof starts. A [promise of the contrac
 scenario that tests this promise or waits for the end of the retention.
 
 A target that Idemproof starts with \`\${postgres}\`, \`\${mysql}\`, or \`\${redis}\` needs no \`slow\`, \`fails\`, and \`failpoints\`, except at
-phases around a call to \`\${processor}\`: [Idemproof holds its statements](faults.md#without-failpoints).`;
+phases around a call to \`\${processor}\`: [Idemproof holds its statements](../guides/faults.md#without-failpoints).`;
 
 const QUICK = `A quick run has every short scenario with fewer repetitions, and a fixed core of the long ones. The seed never
 chooses a check. The report names the scenarios that were left out.
@@ -18,7 +18,7 @@ chooses a check. The report names the scenarios that were left out.
 | a lost commit response | \`fault-after-commit\`; with failpoints, \`database-link\` |
 | an error and a crash after the effect | \`fault-before-completion\`, \`fault-before-commit\`, \`fault-after-commit\`, \`fault-after-call\`; without failpoints, also \`each-write-refused\` |
 | an ambiguous and a declined call to the processor | \`processor-faults\`, \`declined-charge\` |
-| a lost response of each call to a [dependency](dependencies.md), and an error and a crash after it | \`each-call-fails\`, \`fault-after-call\` |
+| a lost response of each call to a [dependency](../guides/dependencies.md), and an error and a crash after it | \`each-call-fails\`, \`fault-after-call\` |
 | a takeover | \`expired-lease\` or \`holder-lost\`, and \`takeover-race\` |
 | for a target without phases: a crash and a lost response | \`holder-killed\`, \`client-network\` |`;
 

@@ -25,7 +25,7 @@ export function targetFilePage(): string {
   };
   return [
     "# The keys of a target file",
-    "[The guide to targets](targets.md) has an example, and says how the keys work together. A key that ends in `Ms` takes milliseconds, or a time such as `2s`, `5m`, or `24h`.",
+    "[The guide to targets](../start/targets.md) has an example, and says how the keys work together. A key that ends in `Ms` takes milliseconds, or a time such as `2s`, `5m`, or `24h`.",
     table(HEAD, rowsOf(form, "", links)),
     ...SECTIONS.map((key) => sectionOf(key, form.properties?.[key] ?? {})),
   ].join("\n\n");

@@ -2,7 +2,7 @@
  * A contract is what a target promises about its keys. Publishers promise different things, so every promise is a set
  * of allowed responses. Where a publisher is silent the promise is `undocumented`: observed, never failed.
  *
- * The descriptions are published: `docs/contracts.md` and editors show them.
+ * The descriptions are published: `docs/reference/contracts.md` and editors show them.
  */
 import { z } from "zod";
 import { fieldIn } from "../../core/field.ts";

@@ -1,6 +1,6 @@
 /**
  * A target is an API under test. This schema describes its file, target.yaml. All targets use it, the reference and the
- * zoo too. A `title` completes the message "found …, expected …". Editors and `docs/target-file.md` show the
+ * zoo too. A `title` completes the message "found …, expected …". Editors and `docs/reference/target-file.md` show the
  * descriptions.
  */
 
