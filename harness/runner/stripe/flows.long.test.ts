@@ -19,6 +19,16 @@ async function runEvents(file: string, name: string) {
   return { code, output: stderr + stdout };
 }
 
+/** The example's first operation. `secret` replaces its secret, and may add keys. */
+async function runWithSecret(name: string, secret: string) {
+  const example = await readFile(join(EXAMPLES, "checkout", "target.yaml"), "utf8");
+  const file = join(directory, `${name}.yaml`);
+  const server = JSON.stringify(resolve(EXAMPLES, "checkout", "server.mjs"));
+  const text = example.replace(/^ {2}subscribe:.*(?=^contract)/ms, "");
+  await writeFile(file, text.replace("whsec_example", secret).replace("server.mjs", server));
+  return runEvents(file, name);
+}
+
 test("a shop that skips stale events passes, and its history has no secret", LIMIT, async () => {
   const { code, output } = await runEvents(join(EXAMPLES, "checkout", "target.yaml"), "node");
   expect(code, output).toBe(0);
@@ -34,12 +44,14 @@ test("a shop that fetches the current object with the Python SDK passes", { ...L
   expect(output).toMatch(/watched .*credits/);
 });
 
-test("a wrong secret ends the run with advice", LIMIT, async () => {
-  const example = await readFile(join(EXAMPLES, "checkout", "target.yaml"), "utf8");
-  const file = join(directory, "wrong-secret.yaml");
-  const server = JSON.stringify(resolve(EXAMPLES, "checkout", "server.mjs"));
-  await writeFile(file, example.replace("whsec_example", "whsec_other").replace("server.mjs", server));
-  const { code, output } = await runEvents(file, "wrong-secret");
-  expect(code, output).toBe(2);
+test("a shop that acts on none of the events does not pass", LIMIT, async () => {
+  const { code, output } = await runWithSecret("ignored", "whsec_example, events: [charge.succeeded]");
+  expect(code, output).toBe(3);
+  expect(output).toContain("none changed a table");
+});
+
+test("a wrong secret makes the run inconclusive, with advice", LIMIT, async () => {
+  const { code, output } = await runWithSecret("wrong-secret", "whsec_other");
+  expect(code, output).toBe(3);
   expect(output).toContain("Check `route` and `secret`");
 });

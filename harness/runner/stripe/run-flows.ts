@@ -16,6 +16,15 @@ import { FlowPlayer } from "./flow-player.ts";
 import { activeMessages, pausesOf } from "./flow-survey.ts";
 import { playTrials } from "./flow-trials.ts";
 
+const IGNORED =
+  "the target acknowledged Stripe's events, and none changed a table or made a call. Check `secret` in `webhook`, and add an operation whose events it handles";
+
+interface Played {
+  readonly group: RelatedGroup;
+  /** No event had a visible effect, so the trials show only what the request and the return do. */
+  readonly isIgnored: boolean;
+}
+
 /** `rounds`: how often a race is repeated. */
 export async function runFlows(rounds: number, tools: TrialTools): Promise<void> {
   const { stage, scenario } = tools;
@@ -23,7 +32,7 @@ export async function runFlows(rounds: number, tools: TrialTools): Promise<void>
   const feed = running.dependencies?.log.news;
   if (feed === undefined || sessions.events === undefined) return;
   const { operations, deliveries } = target.file;
-  let count = 0;
+  const played: Played[] = [];
   for (const name of Object.keys(operations)) {
     if (deliveries?.[name] !== undefined || target.onlyMembers?.includes(name)) continue;
     const flow = new Flow(stage, name);
@@ -33,28 +42,25 @@ export async function runFlows(rounds: number, tools: TrialTools): Promise<void>
       const first = await firstFlow(flow, tools);
       checkAccepted(flow, first);
       if (first.messages.length + first.setupEvents === 0) continue;
-      const group = await runFlow(flow, first, rounds, tools, await openLogs(stage, false, opened));
-      journal.record({ type: "related", at: now(), scenario, group });
-      count += 1;
+      played.push(await runFlow(flow, first, rounds, tools, await openLogs(stage, false, opened)));
     } finally {
       feed.otherwise = null;
       await Promise.all(opened.map((log) => log[Symbol.asyncDispose]()));
     }
   }
-  if (count === 0)
+  if (played.length === 0)
     throw new Failure(
       "not-ready",
       "no operation made an event at Stripe, so `webhook` cannot be tested: add an operation that starts a payment, or more types to `webhook.events`",
     );
+  const unused = played.every(({ isIgnored }) => isIgnored) ? [IGNORED] : [];
+  for (const { group } of played) {
+    const obstacles = [...group.obstacles, ...unused.splice(0)];
+    journal.record({ type: "related", at: now(), scenario, group: { ...group, obstacles } });
+  }
 }
 
-async function runFlow(
-  flow: Flow,
-  first: FirstFlow,
-  rounds: number,
-  tools: TrialTools,
-  logs: Logs,
-): Promise<RelatedGroup> {
+async function runFlow(flow: Flow, first: FirstFlow, rounds: number, tools: TrialTools, logs: Logs): Promise<Played> {
   const { running, secrets } = tools.stage;
   const [beganMs, beganAt] = [Date.now(), performance.now()];
   const watch = new ObjectWatch(tools.stage, logs.logs);
@@ -81,7 +87,11 @@ async function runFlow(
   const group = { ...player.group, members: [flow.request, ...members] };
   const found = await recordOf(group, tools, { watch, trials: player.trials, beganMs, tables, omitted, isQuiet });
   const obstacles = [...found.obstacles, ...remarks.obstacles.map((text) => redacted(text, secrets))];
-  return { ...found, obstacles, sameFacts: sameFactsAmong(group.members, first) };
+  const hasWritten = [...player.places.keys()].some((one) => one.way === "webhook" && members.includes(one));
+  return {
+    group: { ...found, obstacles, sameFacts: sameFactsAmong(group.members, first) },
+    isIgnored: !hasWritten && found.queries.length === 0,
+  };
 }
 
 /** The request comes first. It announces what its own calls have done. */
