@@ -15,7 +15,8 @@ test("a plan knows of the reference target's operations what the target file say
   await using failpoints = await Failpoints.open();
   const running = { ...alreadyRunning(target.file), urls: [new URL("http://127.0.0.1:1")], failpoints };
   const { endpoints, callers, bursts } = planContextOf(target, running, size, scenario);
-  expect({ endpoints, callers, bursts }).toEqual({
+  expect(endpoints.filter(({ hasSetup }) => hasSetup).map(({ name }) => name)).toEqual(["capture"]);
+  expect({ endpoints: endpoints.filter(({ hasSetup }) => !hasSetup), callers, bursts }).toEqual({
     endpoints: richTarget.endpoints.map((endpoint) => ({
       ...endpoint,
       isSigned: false,

@@ -6,7 +6,10 @@ import { readTarget } from "../../harness/target-file/target-file.ts";
 /** The build does not copy target files, so they are read from the sources. */
 const TARGETS = join(import.meta.dirname, "..", "..", "..", "targets");
 
-const reference = (await readTarget(join(TARGETS, "reference"))).file;
+const { file: whole } = await readTarget(join(TARGETS, "reference"));
+/** Only the reference's own file has an operation with a setup. */
+const { capture: _, ...withoutSetup } = whole.operations;
+const reference = { ...whole, operations: withoutSetup };
 const claims = (await shippedTargets()).filter(({ kind }) => kind === "claims");
 
 test("there are three", () => {

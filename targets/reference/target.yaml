@@ -86,6 +86,11 @@ operations:
         - committed
         - replaying
         - reconciling
+  capture:
+    setup:
+      payment: { request: { path: /payments, body: { amount: 1999, reference: "${operation}" } }, value: /id }
+    request: { method: POST, path: "/payments/${payment}/capture" }
+    success: [201]
 explore: { env: { WORK_MS: 0, CLEAN_UP_EVERY_MS: 3600000 } }
 load: { env: { RETENTION_MS: 600000 }, retentionMs: 600000 }
 contract: { extends: strict, retentionMs: 7000, leaseMs: 1000, levels: { no-blind-reexecution: must } }

@@ -97,7 +97,9 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
   }),
 };
 
-const reference = withoutBenchParts(withoutRedeploy((await readTarget(join(TARGETS, "reference"))).file));
+const reference = withoutBenchParts(
+  withoutCapture(withoutRedeploy((await readTarget(join(TARGETS, "reference"))).file)),
+);
 const zoo = await zooTargets();
 /** They have one operation and no reconciler, so that the search spends its time on their defect. */
 const FOR_FUZZ = zoo.filter(({ fuzzSeed }) => fuzzSeed !== undefined).map(({ id }) => id);
@@ -199,6 +201,11 @@ test.each(
 /** A low rate is enough to overload it. */
 function withSmallPool(file: TargetFile): TargetFile {
   return { ...file, load: { env: { POOL_SIZE: "2", RETENTION_MS: "600000" }, retentionMs: 600_000 } };
+}
+
+/** The targets whose defect needs a setup have the file capture.yaml. */
+function withoutCapture({ operations: { capture: _, ...operations }, ...file }: TargetFile): TargetFile {
+  return { ...file, operations };
 }
 
 /** The zoo has no second version to deploy. */
