@@ -153,7 +153,7 @@ export function Requests({ report }: Props): VNode {
                 Operations: `${countOf(total.operations)} started, ${countOf(total.completed)} completed`,
                 "Not started": total.notStarted > 0 && countOf(total.notStarted),
                 "Failed setups": total.failedSetups !== undefined && countOf(total.failedSetups),
-                Judged: countOf(judged.operations),
+                Checked: checkedText(judged.operations, total.operations),
                 Requests: countOf(total.requests),
                 Shed: ofRequests("shed"),
                 "All errors": ofRequests("errors"),
@@ -167,4 +167,10 @@ export function Requests({ report }: Props): VNode {
       </div>
     </section>
   );
+}
+
+/** The operations that Idemproof sends outside the measurement are checked too. */
+function checkedText(checked: number, started: number): string {
+  if (checked <= started) return countOf(checked);
+  return `${countOf(checked)}, with ${countOf(checked - started)} sent before or after the measurement`;
 }
