@@ -103,7 +103,8 @@ export const OUTCOME = endpointNeed(
 
 export const SETUP = endpointNeed(
   "`operations.*.setup`",
-  ({ hasSetup }) => hasSetup === true,
+  // A sender never gives one id to messages about two objects. The groups of `related` send new ids about one.
+  ({ hasSetup, delivery }) => hasSetup === true && delivery === null,
   "no operation acts on a resource of its own, such as a payment (operations.<name>.setup)",
   "no-setup",
 );
