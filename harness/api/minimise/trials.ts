@@ -20,6 +20,9 @@ import { recordTraces, traced } from "../../runner/trace/recorder.ts";
 /** The operations that follow a recipe have names that begin so. Their own violations do not count. */
 export const CONTEXT = "context-";
 
+/** The last reading may end this long after the time of its cause. */
+const READING_GRACE_MS = 5_000;
+
 export interface Trial {
   readonly id: string;
   readonly ms: number;
@@ -68,9 +71,12 @@ export class Trials implements AsyncDisposable {
     const begun = await this.#play(stage, batch, until - this.#judgingMs).finally(endMachineWatch);
     if (begun.length === 0) return recordTraces(stage);
     const from = performance.now();
-    await readGroundTruth(stage);
+    // A reading may wait minutes for a lost job. Then the trials of this batch stay unjudged.
+    const late = AbortSignal.timeout(Math.round(Math.max(0, until - from)) + READING_GRACE_MS);
+    await readGroundTruth({ ...stage, signal: AbortSignal.any([stage.signal, late]) });
     await recordTraces(stage);
     stage.signal.throwIfAborted();
+    if (late.aborted) return;
     const history = this.history();
     const scenarios = history.scenarios.filter(({ scenario }) => begun.some(({ id }) => id === scenario.id));
     for (const verdict of judgeScenarios({ ...history, scenarios }, invariants)) {

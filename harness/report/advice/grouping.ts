@@ -97,6 +97,9 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
   if (other.experiment && !lead.experiment) return false;
   if (weightOf(lead) > weightOf(other) || lead.keyLayer !== other.keyLayer) return false;
   const { harm } = other.violation;
+  // Requests that both win a race break promises about their responses too.
+  const isRace = lead.violation.harm === "twice" && lead.trigger === "concurrent" && other.trigger === "concurrent";
+  if (isRace && harm === undefined && lead.handler === other.handler) return true;
   const areUnavailable = AVAILABILITY.includes(lead.invariant) && AVAILABILITY.includes(other.invariant);
   if (harm === undefined)
     return (
