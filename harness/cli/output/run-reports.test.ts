@@ -32,7 +32,9 @@ test("a failure starts with the headline of report.html, and passes in every for
   const { code, stdout } = await check("fail", "--known", "known.json");
   expect(code).toBe(0);
   expect(stdout).toContain(`! ${headline} (known)`);
-  expect(stdout + (await written("report.md"))).not.toMatch(/FAIL|✗|❌/);
+  // The trace of a known failure still marks its step.
+  const outsideTraces = (await written("report.md")).replace(/^```.*?^```/gms, "");
+  expect(stdout + outsideTraces).not.toMatch(/FAIL|✗|❌/);
   expect(await written("report.html")).toContain('class="verdict pass"');
 });
 

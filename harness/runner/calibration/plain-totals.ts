@@ -34,7 +34,7 @@ export async function plainTotals(
   if (found.size > 0) return Object.fromEntries(found);
   throw new Failure(
     "not-ready",
-    `${name}: plain requests were acknowledged, and within ${EFFECT_WITHIN_MS} ms \`totals\` shows no row whose \`operation\` is the marker of one of them, such as ${attempts[0]?.reference}`,
+    `${stage.target.file.name}: plain requests were acknowledged, and within ${EFFECT_WITHIN_MS} ms \`totals\` shows no row whose \`operation\` is the marker of one of them, such as ${attempts[0]?.reference}`,
   );
 }
 
