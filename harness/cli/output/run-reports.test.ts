@@ -33,7 +33,7 @@ test("a failure starts with the headline of report.html, and passes in every for
   expect(code).toBe(0);
   expect(stdout).toContain(`! ${headline} (known)`);
   // The trace of a known failure still marks its step.
-  const outsideTraces = (await written("report.md")).replace(/^```.*?^```/gms, "");
+  const outsideTraces = (await written("report.md")).replace(/```text.*?```/gs, "");
   expect(stdout + outsideTraces).not.toMatch(/FAIL|✗|❌/);
   expect(await written("report.html")).toContain('class="verdict pass"');
 });
