@@ -6,8 +6,8 @@ import { clientSchema } from "../../model/client/client.ts";
 import { RESPONSE_FAULTS } from "../../model/client/response-fault.ts";
 import { clientScenarios } from "../../runner/client/scenarios.ts";
 import { formOf } from "../../target-file/form.ts";
+import { KeyTables } from "./key-tables.ts";
 import { code, table, text } from "./markdown.ts";
-import { HEAD, rowsOf } from "./target-file.ts";
 
 export function clientsPage(): string {
   const links = { contract: "the id of a profile, or [a contract](contracts.md)", operation: "a map like `key`" };
@@ -15,7 +15,7 @@ export function clientsPage(): string {
     "# Reference for clients",
     "[The guide to clients](../guides/clients.md) has examples, and says how a client is judged.",
     "## The keys of a client file",
-    table(HEAD, rowsOf(formOf(clientSchema), "", links)),
+    new KeyTables(links).of(formOf(clientSchema)),
     "## Scenarios",
     table(
       ["scenario", "what happens", "what must hold"],

@@ -3,18 +3,10 @@ import { promiseFields, promisesOf } from "../../cli/output/promises.ts";
 import { contracts } from "../../contracts/list.ts";
 import { contractSchema } from "../../model/target/contract.ts";
 import { type Form, formOf } from "../../target-file/form.ts";
-import { allowedBy, code, sentence, table, text } from "./markdown.ts";
+import { allowedBy, code, sentence, text } from "./markdown.ts";
 
-const INTRODUCTION = `A contract says what a target promises about its keys. In a target file, \`contract\` names a published profile and the
-promises that differ from it:
-
-\`\`\`yaml
-contract: { extends: stripe-v1, retentionMs: 20000, inFlight: { retryAfter: required } }
-\`\`\`
-
-- **undocumented**: the publisher is silent. Idemproof reports what it sees, and fails the run only for harm.
-- **A response** is a status, as in \`[409]\`. Where one status means several things, \`{ status: 409, pointer: /code, value: busy }\`
-  is the response with that text at that JSON pointer of its body.`;
+const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm fails a run. A response is a
+status, or a status with [an error code](../guides/promises.md#error-codes-and-final-refusals).`;
 
 export function contractPage(): string {
   const { properties = {} } = formOf(contractSchema);
@@ -23,14 +15,7 @@ export function contractPage(): string {
     "# What a contract can promise",
     INTRODUCTION,
     "## The published profiles",
-    table(
-      ["profile", "publisher", "read on"],
-      contracts.map(({ id, title, source, asOf }) => [
-        code(id),
-        /^https?:/.test(source) ? `[${text(title)}](${source})` : text(title),
-        asOf,
-      ]),
-    ),
+    ...[...new Set(contracts.map(({ asOf }) => asOf))].map(profilesOf),
     ...promises.map((name) => sectionOf(name, properties[name] ?? {})),
   ].join("\n\n");
 }
@@ -44,17 +29,30 @@ function sectionOf(name: string, form: Form): string {
 }
 
 function promiseOf(level: string, name: string, form: Form): string {
-  const values = `Value: ${allowedBy(form)}.`;
-  return [`${level} ${code(name)}`, sentence(form.description), values, saidOf(name)].join("\n\n");
+  const meaning = `${sentence(form.description)} Value: ${allowedBy(form)}.`;
+  return [`${level} ${code(name)}`, meaning, saidOf(name)].join("\n\n");
 }
 
-/** The profiles that say the same are listed together. */
+/** The profiles that say the same are listed together, except the largest group. */
 function saidOf(name: string): string {
   const profiles = new Map<string, string[]>();
   for (const contract of contracts) {
     const [, value = ""] = promiseFields(promisesOf(contract)).find(([field]) => field === name) ?? [];
     profiles.set(value, [...(profiles.get(value) ?? []), code(contract.id)]);
   }
-  const rows = [...profiles].map(([value, ids]) => [code(value), ids.join(", ")]);
-  return table(["value", "profiles"], rows);
+  const [usual = ""] = [...profiles].sort(([, one], [, other]) => other.length - one.length)[0] ?? [];
+  profiles.delete(usual);
+  const lines = [...profiles].map(([value, ids]) => `- ${code(value)}: ${ids.join(", ")}`);
+  return [...lines, `- ${code(usual)}: all others`].join("\n");
+}
+
+/** The profiles that were read on one day share a list. */
+function profilesOf(day: string): string {
+  const lines = contracts
+    .filter(({ asOf }) => asOf === day)
+    .map(
+      ({ id, title, source }) =>
+        `- ${code(id)}: ${/^https?:/.test(source) ? `[${text(title)}](${source})` : text(title)}`,
+    );
+  return `As of ${day}:\n\n${lines.join("\n")}`;
 }

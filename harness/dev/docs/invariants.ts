@@ -2,11 +2,15 @@
 import { invariants } from "../../judge/invariants/list.ts";
 import { code, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `Every run checks all of these invariants on every scenario. A broken **must** fails the run. A broken **should** is
-reported and does not fail the run. The same goes for an **info**. A contract can give an invariant another level
-([\`levels\`](contracts.md#levels)).`;
+const INTRODUCTION = `A run checks these rules in every scenario. Only a broken **must** fails it. A contract can change their
+[\`levels\`](contracts.md#levels).`;
 
 export function invariantsPage(): string {
-  const rows = invariants.map(({ id, level, statement }) => [code(id), level, text(statement)]);
-  return ["# All invariants", INTRODUCTION, table(["invariant", "level", "what must hold"], rows)].join("\n\n");
+  const sections = ["must", "should", "info"].flatMap((level) => {
+    const rows = invariants
+      .filter((one) => one.level === level)
+      .map(({ id, statement }) => [code(id), text(statement)]);
+    return [`## Level ${code(level)}`, table(["invariant", "what must hold"], rows)];
+  });
+  return ["# All invariants", INTRODUCTION, ...sections].join("\n\n");
 }

@@ -33,7 +33,7 @@ export async function referencePages(): Promise<readonly Page[]> {
 }
 
 function page(path: string, source: string, markdown: string): Page {
-  const head = `<!-- Do not edit this page. \`npm run docs\` writes it from ${source}. -->`;
+  const head = `<!-- \`npm run docs\` writes this page from ${source}. -->`;
   return { path, text: `${head}\n\n${markdown}\n` };
 }
 

@@ -2,25 +2,29 @@
 import type { Scenario } from "../../model/run/scenario.ts";
 import { code, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `A scenario is skipped when the target lacks what it needs, and the report says so. Keys such as \`operations.*.slow\`
-are those of [the target file](target-file.md). \`\${postgres}\` and \`\${processor}\` mean that the target uses the
-database and the mock processor that Idemproof starts. A [promise of the contract](contracts.md) is needed only by a
-scenario that tests this promise or waits for the end of the retention.
+const INTRODUCTION = `A run skips a scenario if the target lacks what it needs. The needs are [keys of the target file](target-file.md), mostly of an
+operation, and these:`;
 
-A target that Idemproof starts with \`\${postgres}\`, \`\${mysql}\`, or \`\${redis}\` needs no \`slow\`, \`fails\`, and \`failpoints\`, except at
-phases around a call to \`\${processor}\`: [Idemproof holds its statements](../guides/faults.md#without-failpoints).`;
+const HOOKS = `A service with a [store proxy](../guides/faults.md#faults-between-statements) needs no \`slow\` and no \`fails\`. \`--quick\` has every short
+scenario with fewer rounds, and a fixed **core** of the long ones: a lost commit response, an error and a crash after the effect,
+failed and declined calls, and a takeover.`;
 
-const QUICK = `A quick run has every short scenario with fewer repetitions, and a fixed core of the long ones. The seed never
-chooses a check. The report names the scenarios that were left out.
+/** Needs that many scenarios share: their text, a short name for it, and what that name means. */
+const SHARED_NEEDS = [
+  ["`contract.leaseMs` of at most 10000, or undocumented", "short lease", "a `leaseMs` of at most 10 s, or none"],
+  ["`dependencies`, or `operations.*.downstream` with `${processor}`", "a call", "`dependencies`, or `downstream`"],
+  [
+    'two replicas, or one that responds "in progress" to duplicates',
+    "a rival",
+    'two replicas, or one that responds "in progress" to duplicates',
+  ],
+  ["`start` with two replicas and a store without TLS", "proxy", "`start` with two replicas and a store without TLS"],
+  ["`start`, and work after the response", "a job", "`start`, and work after the response"],
+  ["a failpoint", "phase", "a phase that the store proxy has learned, or a [failpoint](hooks.md#failpoints)"],
+] as const;
 
-| the core | scenarios |
-| --- | --- |
-| a lost commit response | \`fault-after-commit\`; with failpoints, \`database-link\` |
-| an error and a crash after the effect | \`fault-before-completion\`, \`fault-before-commit\`, \`fault-after-commit\`, \`fault-after-call\`; without failpoints, also \`each-write-refused\` |
-| an ambiguous and a declined call to the processor | \`processor-faults\`, \`declined-charge\` |
-| a lost response of each call to a [dependency](../guides/dependencies.md), and an error and a crash after it | \`each-call-fails\`, \`fault-after-call\` |
-| a takeover | \`expired-lease\` or \`holder-lost\`, and \`takeover-race\` |
-| for a target without phases: a crash and a lost response | \`holder-killed\`, \`client-network\` |`;
+/** The title of such a scenario is all that its requirement adds to this rule. */
+const AFTER_ANY_FAULT = /^After any fault .*, a retry gets a final response, and the operation takes effect once$/;
 
 export function scenariosPage(scenarios: readonly Scenario[]): string {
   const faulty = scenarios.filter((scenario) => scenario.faulty);
@@ -28,21 +32,25 @@ export function scenariosPage(scenarios: readonly Scenario[]): string {
   return [
     "# All scenarios",
     INTRODUCTION,
-    "## What `--quick` runs",
-    QUICK,
+    SHARED_NEEDS.map(([, name, meaning]) => `- **${name}**: ${meaning}`).join("\n"),
+    HOOKS,
     "## Without faults",
     tableOf(faultFree),
     "## With faults",
-    "They run in separate environments, so that their faults do not affect the scenarios above.",
+    "Where a row only names faults, a retry must get a final response, and the operation must take effect once.",
     tableOf(faulty),
   ].join("\n\n");
 }
 
 function tableOf(scenarios: readonly Scenario[]): string {
   const rows = scenarios.map(({ id, title, requirement, needs = [] }) => [
-    `${code(id)}<br>${text(title)}`,
-    text(requirement),
-    needs.map((need) => need.text).join("; ") || "nothing more",
+    code(id),
+    text(AFTER_ANY_FAULT.test(requirement) ? title : requirement),
+    needs.map((need) => shortened(need.text)).join("; ") || "nothing",
   ]);
   return table(["scenario", "requirement", "needs"], rows);
+}
+
+function shortened(need: string): string {
+  return SHARED_NEEDS.reduce((words, [long, name]) => words.replace(long, name), need).replaceAll("operations.*.", "");
 }

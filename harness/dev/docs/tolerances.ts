@@ -9,18 +9,18 @@ export const TOLERANCES_SOURCE = "harness/model/run/tolerances.ts";
 
 const INTRODUCTION = `# Tolerances
 
-Idemproof injects faults, so a correct service returns errors too. A server error or a timeout fails a run unless recorded
-evidence explains it. After each scenario that injects a fault, every replica must serve fresh operations again
-(\`service-recovers\`).
-
-## Explanations
-
-Reports count the errors that each explanation excused: in the line \`errors excused\`, and under \`excused\` in \`report.json\`.`;
+A server error or a timeout fails a run, unless one of these explanations has evidence. Reports count them under \`errors excused\`.
+The limits follow, with times in milliseconds.`;
 
 export function tolerancesPage(): string {
   const [, ...sections] = readFileSync(join(packageRoot, TOLERANCES_SOURCE), "utf8").split(/^\/\/ /m);
-  const excuses = Object.entries(EXCUSES).map(([id, rule]) => [code(id), text(rule)]);
+  const excuses = Object.entries(EXCUSES).map(([id, rule]) => [code(id), withLinks(rule)]);
   return [INTRODUCTION, table(["Explanation", "Evidence and bound"], excuses), ...sections.map(section)].join("\n\n");
+}
+
+/** A rule may link to a page of the manual. */
+function withLinks(rule: string): string {
+  return text(rule).replace(/\\\[(\w+)\\\]\(/g, "[$1](");
 }
 
 function section(source: string): string {

@@ -1,0 +1,75 @@
+/** The tables of keys on one page. A map whose keys an earlier table has explained only refers to it. */
+import { type Form, isList } from "../../target-file/form.ts";
+import { allowedBy, code, table, text } from "./markdown.ts";
+
+/** An error message spells out each kind of value. A page that names it in dozens of rows needs only its name. */
+const SHORT_NAMES: readonly (readonly [RegExp, string])[] = [
+  [/a JSON pointer such as \/amount, or a pattern with one group such as \S+/g, "a pointer"],
+  [/a JSON pointer such as \/amount/g, "a JSON pointer"],
+  [/a path such as \/orders, its special characters percent-encoded/g, "a path"],
+  [/a method and a path such as GET \/health/g, "a route"],
+  [/a list, each element (?:a )?(text|route|pointer|JSON pointer)$/, "a list of $1s"],
+  [/a list(?: of at least 1)?, each element /, "a list, each "],
+  [/a (?:whole number|status) from /, ""],
+  [/^a map of (?:headers|variables|requests|files|commands|stores|routes)$/, "a map"],
+  [/^true or false$/, "boolean"],
+  [/(?<=^(?:`[\w-]+` or )*`[\w-]+`) or (?=`)/g, ", "],
+];
+
+type Row = readonly string[];
+
+export class KeyTables {
+  /** The value of a key that is explained elsewhere, by the key's name. */
+  readonly #links: Readonly<Record<string, string>>;
+  /** Where each map was explained, by its keys. */
+  readonly #places = new Map<string, string>();
+
+  constructor(links: Readonly<Record<string, string>>) {
+    this.#links = links;
+  }
+
+  /** `section`: the key that the table is about, for later tables that refer to it. */
+  of(form: Form, section?: string): string {
+    return table(["key", "value (default)", "meaning"], this.#rowsOf(form, "", section ? `${section}.` : ""));
+  }
+
+  #rowsOf({ properties = {}, required = [] }: Form, path: string, section: string): readonly Row[] {
+    return Object.entries(properties).flatMap(([name, inner]): readonly Row[] => {
+      const note = required.includes(name) ? " (required)" : defaultOf(inner);
+      const row = (value: string): Row => [code(path + name), value + note, text(inner.description ?? "")];
+      const link = path === "" ? this.#links[name] : undefined;
+      if (link !== undefined) return [row(link)];
+      const [suffix, map] = mapIn(inner) ?? [];
+      if (map === undefined) return [row(shortName(inner))];
+      const keys = JSON.stringify([suffix, map.properties, map.required]);
+      const place = this.#places.get(keys);
+      if (place !== undefined) return [row(`as ${code(place)}`)];
+      this.#places.set(keys, section + path + name);
+      return [row(suffix === "[]." ? "a list" : "a map"), ...this.#rowsOf(map, path + name + suffix, section)];
+    });
+  }
+}
+
+/** The map with fixed keys that a value is or holds, and how its keys follow the value's name. */
+function mapIn(form: Form): readonly [suffix: string, map: Form] | undefined {
+  const { title, items = {}, additionalProperties: named } = form;
+  if (isMap(form)) return [".", form];
+  if (title === undefined && !isList(items) && isMap(items)) return ["[].", items];
+  return typeof named === "object" && isMap(named) ? [".<name>.", named] : undefined;
+}
+
+/** A title can stand for a map whose keys have no descriptions. */
+function isMap({ title, properties }: Form): boolean {
+  if (properties === undefined) return false;
+  return title === undefined || Object.values(properties).every(({ description }) => description !== undefined);
+}
+
+function shortName(form: Form): string {
+  return SHORT_NAMES.reduce((words, [long, short]) => words.replace(long, short), allowedBy(form));
+}
+
+/** An empty default says no more than that the key is optional. */
+function defaultOf(form: Form): string {
+  const json = JSON.stringify(form.default);
+  return form.default === undefined || ["{}", "[]"].includes(json) ? "" : ` (${code(json)})`;
+}
