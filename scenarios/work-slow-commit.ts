@@ -38,6 +38,8 @@ const scenario: Scenario = {
         const all = phasesAt("before", "commit", work.commits, () => true);
         return [
           ...spread(commits, most).map((phase) => ({ phase, fault: slow })),
+          // A relay that reads on from the last id it has seen skips a row that commits after a later one.
+          ...commits.slice(-1).map((phase) => ({ phase, fault: slow, isOvertaken: true as const })),
           ...spread(all, most).map((phase) => ({ phase, fault: { fault: "commit-refused" } as const })),
         ];
       },

@@ -8,6 +8,8 @@ import { phaseOfWork, quietMsOf, type Work, type WorkPosition, type WorkStep } f
 export interface WorkFault {
   readonly fault: FaultStep;
   readonly phase: string;
+  /** A later operation commits while the fault holds this one. */
+  readonly isOvertaken?: true;
 }
 
 export const WORK: Need = {
@@ -70,7 +72,11 @@ export function workPlan(
     const { name, work } = endpoint;
     if (work === undefined) return [];
     return faultsOf(work, endpoint).flatMap((one) => {
-      const attempt = { operation: `${name} ${one.phase}: ${one.fault.fault}`, endpoint: name, caller: callers[0] };
+      const attempt = {
+        operation: `${name} ${one.phase}: ${one.fault.fault}${one.isOvertaken ? ", overtaken" : ""}`,
+        endpoint: name,
+        caller: callers[0],
+      };
       return stepsOf(one, attempt, work);
     });
   });
@@ -78,16 +84,18 @@ export function workPlan(
 }
 
 /** The client retries only if it has no final response. A further retry could repair what the fault has lost. */
-function stepsOf({ fault, phase }: WorkFault, attempt: AttemptPlan, work: Work): readonly Step[] {
+function stepsOf({ fault, phase, isOvertaken }: WorkFault, attempt: AttemptPlan, work: Work): readonly Step[] {
   const attempts = [attempt];
   const settle = { do: "settle", quietMs: quietMsOf(work) } as const;
   const paused: readonly Step[] = fault.fault === "pause-worker" ? [{ ...settle, untilBack: true }] : [];
   const held: readonly Step[] = fault.fault === "slow-worker" ? [{ do: "wait", ms: fault.ms }] : [];
+  const later = { ...attempt, operation: `${attempt.operation} by this one` };
+  const overtaking: readonly Step[] = isOvertaken ? [{ do: "start", attempts: [later], until: "final" }] : [];
   return [
     {
       do: "during",
       fault: { ...fault, at: { operation: attempt.operation, endpoint: attempt.endpoint, phase, pass: 1 } },
-      steps: [{ do: "start", attempts }, { do: "until-fired" }, ...paused, ...held],
+      steps: [{ do: "start", attempts }, { do: "until-fired" }, ...paused, ...held, ...overtaking],
     },
     { do: "join" },
     { do: "persist", attempts, only: "unanswered" },
