@@ -81,6 +81,7 @@ figure { margin-top: 24px; position: relative; }
 .broken { fill: none; stroke: var(--fault); stroke-width: 1.5; }
 .pic .halo { paint-order: stroke; stroke: var(--bg); stroke-width: 16px; stroke-linejoin: round; }
 .pic code { font: inherit; }
+.narrow { display: none; }
 /* The trace, beside its recipe and its repair. */
 .explained { display: grid; grid-template-columns: minmax(0, 1.9fr) minmax(0, 1fr); gap: 24px 40px; margin-top: 20px; align-items: start; }
 .explained.plain { grid-template-columns: minmax(0, 760px); }
@@ -166,6 +167,8 @@ footer dl { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: 2px 
 footer dd { overflow-wrap: anywhere; }
 [hidden] { display: none !important; }
 @media (max-width: 1040px) {
+.wide-pic { display: none !important; }
+.narrow { display: block; max-width: 460px; }
 .explained { grid-template-columns: minmax(0, 1fr); }
 .next { grid-template-columns: minmax(0, 1fr); }
 .head { grid-template-columns: minmax(0, 1fr); }
