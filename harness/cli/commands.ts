@@ -16,7 +16,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "init",
     group: "Test an API",
     usage: "[options] [source...]",
-    description: "write a target file from an OpenAPI document, a curl command, or one request",
+    description: "find your project, watch its service, and write a target file",
     load: async () => withVerbose((await import("./init/init.ts")).initCommand()),
   },
   {

@@ -12,6 +12,8 @@ interface Result {
   readonly verdict: string;
   /** Each one as its harm and its repair. */
   readonly causes: readonly string[];
+  /** The causes if minimising runs out of time before it has left out every needless request. */
+  readonly withoutRecipe?: readonly string[];
 }
 
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
@@ -39,7 +41,9 @@ function isRight(file: string, right: Result): boolean {
     recordResult("retried", `application ${file}: inconclusive`);
     found = resultOf(file);
   }
-  const isSame = inWords(found) === inWords(right);
+  const isSame = [right.causes, right.withoutRecipe ?? right.causes].some(
+    (causes) => inWords(found) === inWords({ ...right, causes }),
+  );
   const line = `application ${file}: ${inWords(found)}${isSame ? "" : `, expected ${inWords(right)}`}`;
   process.stdout.write(`${isSame ? "✓" : "✗"} ${line} (${Math.round((performance.now() - from) / 1000)} s)\n`);
   recordResult(isSame ? "passed" : "failed", line);

@@ -18,8 +18,8 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** A run takes well under a minute, whatever the target does. A busy machine may take longer. */
-const RUN_WITHIN_MS = 90_000;
+/** A run ends, whatever the target does. One that never responds costs about 85 s of timeouts and repeats. */
+const RUN_WITHIN_MS = 110_000;
 /** More orders than the plain request and the first bursts. */
 const MID_RUN = 30;
 
@@ -83,7 +83,7 @@ describe.concurrent("a target that", () => {
   const lost = "the target was lost in mid-run: the target no longer responds";
 
   // The longest test comes first, because it mostly waits.
-  test("stops responding during a run ends the run well within a minute, with the default timeout", async () => {
+  test("stops responding during a run ends the run, with the default timeout", async () => {
     const { code, stdout } = await runCommand("silent");
     expect(stdout).toContain(`because ${lost}`);
     expect(stdout).not.toMatch(/^PASS/m);

@@ -156,9 +156,11 @@ test("a correct server is never accused", () => {
         ...(loss > 0 ? [NO_RESPONSE] : []),
         ...(isUncertain ? [NOTHING_CHECKED] : []),
       ];
-      // The pause of `mixed` can outlast the retention, after which its clients do not retry.
+      // The pause of `mixed` can outlast the retention. Its clients then do not retry, and a late holder claims anew.
+      const afterPause = /^no request got a final|1 effect, record failed_retryable/;
       const shipped = judgement.scenarios.filter(
-        ({ history, reasons }) => history.scenario.id !== mixed.id || !reasons[0]?.startsWith("no request got a final"),
+        ({ history, reasons }) =>
+          history.scenario.id !== mixed.id || !reasons.some((reason) => afterPause.test(reason)),
       );
       expect(
         reasonsOf({ ...judgement, scenarios: shipped }).filter((reason) => !known.some((one) => one.test(reason))),

@@ -14,7 +14,7 @@ test("a total that each delivery changes is a violation, although the ledger has
     violations: [
       {
         harm: "twice",
-        message: "stock of op is -2 after 2 attempts, but -1 after a single attempt: a1 (201), a2 (201)",
+        message: "stock of op is -2 after 2 attempts, but -1 after a clean request: a1 (201), a2 (201)",
         expected: "stock: -1",
         actual: "stock: -2",
         attempts: ["a1", "a2"],

@@ -69,7 +69,7 @@ function accuse(entry: Entry, tally: Tally): Violation {
     kind: "wrong-total",
     message:
       `${column} of ${reference} is ${found} after ${counted(attempts.length, "attempt")}, but ${expected} after a ` +
-      `single attempt: ${named.map(name).join(", ")}${windowText(tally)}`,
+      `clean request: ${named.map(name).join(", ")}${windowText(tally)}`,
     expected: `${column}: ${expected}`,
     actual: `${column}: ${found}`,
     ...(permit && { permit }),
