@@ -50,7 +50,7 @@ export function faultsAt(faults: PhaseFaults): Scenario {
     yield: faults.yield ?? 0,
     faulty: true,
     isLong: true,
-    isCore: (context) => coreInjections(context, faults).length > 0,
+    ...(faults.core && { isCore: (context: PlanContext) => coreInjections(context, faults).length > 0 }),
     usesLinks: faults.link !== undefined,
     needs: needsOf(faults),
     plan: (context) => planOf(context, faults),

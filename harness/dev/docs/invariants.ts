@@ -2,7 +2,7 @@
 import { invariants } from "../../judge/invariants/list.ts";
 import { code, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `A run checks these rules in every scenario. Only a broken **must** fails it. A contract can change their
+const INTRODUCTION = `A run checks these rules in every scenario. A broken **must** fails it, and the others are only reported. A contract can change their
 [\`levels\`](contracts.md#levels).`;
 
 export function invariantsPage(): string {

@@ -13,6 +13,9 @@ const SHORT_NAMES: readonly (readonly [RegExp, string])[] = [
   [/a (?:whole number|status) from /, ""],
   [/^a map of (?:headers|variables|requests|files|commands|stores|routes)$/, "a map"],
   [/^true or false$/, "boolean"],
+  [/^a URL such as .*/, "a URL"],
+  [/each a URL such as .*/, "each a URL"],
+  [/^a list of states such as .*/, "a list of states"],
   [/(?<=^(?:`[\w-]+` or )*`[\w-]+`) or (?=`)/g, ", "],
 ];
 

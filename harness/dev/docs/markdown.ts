@@ -4,7 +4,7 @@ import { orWords } from "../../target-file/form-words.ts";
 
 /** Text between backticks is code, and so are URLs and placeholders such as `${port}`. */
 export function text(plain: string): string {
-  const parts = plain.split(/(`[^`]+`|\$\{[^}]+\}|\w+:\/\/\S*)/);
+  const parts = plain.split(/(`[^`]+`|\$\{[^}]+\}|\w+:\/\/[^\s,]*)/);
   return parts
     .map((part, index) => (index % 2 === 0 ? part.replace(/[\\*_<>[\]~$]/g, "\\$&") : code(part.replaceAll("`", ""))))
     .join("");

@@ -17,8 +17,8 @@ test.each(pages)("$path says what each of its entries means", ({ text }) => {
 });
 
 test("text shows as it was written, and only code, URLs, and placeholders are code", () => {
-  expect(text("a_b *c* <d> [e] `f|g` ${port} at http://localhost")).toBe(
-    "a\\_b \\*c\\* \\<d\\> \\[e\\] `f|g` `${port}` at `http://localhost`",
+  expect(text("a_b *c* <d> [e] `f|g` ${port} at http://localhost, too")).toBe(
+    "a\\_b \\*c\\* \\<d\\> \\[e\\] `f|g` `${port}` at `http://localhost`, too",
   );
 });
 

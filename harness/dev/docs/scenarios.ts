@@ -5,9 +5,10 @@ import { code, table, text } from "./markdown.ts";
 const INTRODUCTION = `A run skips a scenario if the target lacks what it needs. The needs are [keys of the target file](target-file.md), mostly of an
 operation, and these:`;
 
-const HOOKS = `A service with a [store proxy](../guides/faults.md#faults-between-statements) needs no \`slow\` and no \`fails\`. \`--quick\` has every short
-scenario with fewer rounds, and a fixed **core** of the long ones: a lost commit response, an error and a crash after the effect,
-failed and declined calls, and a takeover.`;
+const HOOKS = `A service with a [store proxy](../guides/faults.md#faults-between-statements) needs no \`slow\` and no \`fails\`.
+
+\`--quick\` has fewer rounds, and leaves out the scenarios that are marked **long**. Of those marked **core**, it runs what this target needs for a lost
+commit response, an error and a crash after the effect, failed and declined calls, and a takeover. The seed never chooses a check.`;
 
 /** Needs that many scenarios share: their text, a short name for it, and what that name means. */
 const SHARED_NEEDS = [
@@ -21,6 +22,13 @@ const SHARED_NEEDS = [
   ["`start` with two replicas and a store without TLS", "proxy", "`start` with two replicas and a store without TLS"],
   ["`start`, and work after the response", "a job", "`start`, and work after the response"],
   ["a failpoint", "phase", "a phase that the store proxy has learned, or a [failpoint](hooks.md#failpoints)"],
+] as const;
+
+/** Wordings that a table needs to say more plainly. */
+const PLAINER = [
+  ["outside the core, short lease", "short lease, except for its core"],
+  [", and one `", ", and also `"],
+  ["operations.*.", ""],
 ] as const;
 
 /** The title of such a scenario is all that its requirement adds to this rule. */
@@ -43,14 +51,22 @@ export function scenariosPage(scenarios: readonly Scenario[]): string {
 }
 
 function tableOf(scenarios: readonly Scenario[]): string {
-  const rows = scenarios.map(({ id, title, requirement, needs = [] }) => [
-    code(id),
-    text(AFTER_ANY_FAULT.test(requirement) ? title : requirement),
-    needs.map((need) => shortened(need.text)).join("; ") || "nothing",
-  ]);
+  const rows = scenarios.map((scenario) => {
+    const { id, title, requirement, needs = [] } = scenario;
+    return [
+      code(id) + markOf(scenario),
+      text(AFTER_ANY_FAULT.test(requirement) ? title : requirement),
+      needs.map((need) => shortened(need.text)).join("; ") || "nothing",
+    ];
+  });
   return table(["scenario", "requirement", "needs"], rows);
 }
 
+function markOf({ isLong, isCore }: Scenario): string {
+  if (!isLong) return "";
+  return isCore === undefined ? " (long)" : " (core)";
+}
+
 function shortened(need: string): string {
-  return SHARED_NEEDS.reduce((words, [long, name]) => words.replace(long, name), need).replaceAll("operations.*.", "");
+  return [...SHARED_NEEDS, ...PLAINER].reduce((words, [long, short]) => words.replaceAll(long, short), need);
 }

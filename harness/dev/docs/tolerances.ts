@@ -9,7 +9,7 @@ export const TOLERANCES_SOURCE = "harness/model/run/tolerances.ts";
 
 const INTRODUCTION = `# Tolerances
 
-A server error or a timeout fails a run, unless one of these explanations has evidence. Reports count them under \`errors excused\`.
+A server error or a timeout fails a run, unless one of these explanations has evidence. \`--verbose\` counts them under \`errors excused\`.
 The limits follow, with times in milliseconds.`;
 
 export function tolerancesPage(): string {
