@@ -1,10 +1,14 @@
 /** Reads the report.json of an earlier run, and finds a violation in it. */
+
 import { readFile, stat } from "node:fs/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../core/fail.ts";
+import { parseJson } from "../core/json.ts";
 import { type KnownFile, knownFileSchema } from "../report/known-file.ts";
 import { upToDate } from "../report/older-report.ts";
 import { type Report, type ReportedViolation, reportSchema } from "../report/report.ts";
+import { isMap } from "../target-file/file-value.ts";
+import { editedJson } from "../target-file/json-file.ts";
 
 /** A report lists only a few violations of each invariant, so a larger file is something else. */
 export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
@@ -16,15 +20,14 @@ export async function readReport(path: string): Promise<Report> {
 
 /** Reads a file for `--known`: a whole report, or the short form. */
 export async function readKnown(path: string): Promise<Report | KnownFile> {
-  const value = jsonIn(path, await textOf(path));
-  if (typeof value !== "object" || value === null || !("failures" in value)) return reportIn(path, value);
-  const file = knownFileSchema.safeParse(value);
-  if (file.success) return file.data;
-  const [issue] = file.error.issues;
-  throw new Failure(
-    "usage",
-    `${path}: found a mistake at ${issue?.path.join(".") || "the top level"} (${issue?.message}). Correct it, or write the file again with \`idemproof known <report.json>\``,
-  );
+  const text = await textOf(path);
+  const value = parseJson(text);
+  const isShort = isMap(value) ? "failures" in value : value === undefined && /"failures"\s*:/.test(text);
+  if (!isShort) return reportIn(path, jsonIn(path, text));
+  const file = editedJson(text, knownFileSchema);
+  if ("value" in file) return file.value;
+  const advice = "Correct it, or write the file again with `idemproof known <report.json>`";
+  throw new Failure("usage", `${path}:${file.mistakes[0]}. ${advice}`);
 }
 
 function reportIn(path: string, value: unknown): Report {

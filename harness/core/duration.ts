@@ -14,8 +14,11 @@ export const DURATION_PATTERN = `^(\\d+(\\.\\d+)? ?(${UNITS.map(([names]) => nam
 
 /** Null: the text is not a time, or a number in it has no unit. */
 export function msWithUnit(text: string): number | null {
-  const plain = text.trim().toLowerCase();
-  const parts = [...plain.matchAll(/(\d+(?:\.\d+)?)\s*([a-z]+)\s*/gy)];
+  const plain = text
+    .trim()
+    .toLowerCase()
+    .replaceAll(/(?<=[a-z])(,? and|,) /g, " ");
+  const parts = [...plain.matchAll(/(\d*\.\d+|\d+)\s*([a-z]+)\s*/gy)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== plain) return null;
   const ms = parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * msOfUnit(unit), 0);
   // Removes the error of floating point, as in 1.1 * 1000.

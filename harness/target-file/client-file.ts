@@ -1,4 +1,5 @@
 /** Reads client.yaml, and names every mistake in it as for a target file. */
+
 import { dirname, resolve } from "node:path";
 import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
@@ -6,11 +7,12 @@ import { namesIn } from "../core/placeholder.ts";
 import { type ClientFile, clientSchema, type DescribedClient, type Place } from "../model/client/client.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
+import { asMeant } from "./as-meant.ts";
 import { contractRules } from "./contract-rules.ts";
-import { withDurations } from "./durations.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { fileAt, textIn } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
+import { copiedSpaces } from "./foreign-text.ts";
 import { formOf } from "./form.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
 import { suggestion } from "./nearest-name.ts";
@@ -37,13 +39,14 @@ export async function readClient(path: string | undefined, choices: ClientChoice
     );
   }
   const { value: filled, secrets, mistakes: missing } = withEnvironment(withLongContract(source.value), process.env);
-  const value = withDurations(filled, () => formOf(clientSchema));
+  const value = asMeant(filled, formOf(clientSchema));
   keepSecret(secrets);
   const parsed = clientSchema.safeParse(value);
   const mistakes = [
     ...missing,
     ...(parsed.success ? unknownNames(parsed.data) : schemaMistakes(parsed.error.issues, formOf(clientSchema), value)),
     ...(isMap(value) ? contractRules(value) : []),
+    ...copiedSpaces(value),
   ].map((mistake) => ({ ...source.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake) }));
   const problems = [...source.problems, ...mistakes];
   if (!parsed.success || problems.length > 0) throw failureOf(file, problems, "client");

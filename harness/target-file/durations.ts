@@ -1,21 +1,10 @@
 /** A key of the schema that ends in `Ms` takes milliseconds, or a time with its unit: `leaseMs: 2s`. */
-import { DURATION_PATTERN, msWithUnit } from "../core/duration.ts";
+import { DURATION_PATTERN } from "../core/duration.ts";
 import { isMap } from "./file-value.ts";
-import { type Form, formsAt } from "./form.ts";
+import type { Form } from "./form.ts";
 
 export function isDurationKey(name: PropertyKey | undefined): boolean {
   return typeof name === "string" && /^ms$|Ms$/.test(name);
-}
-
-/** Turns times into milliseconds. A field of a body or a variable with such a name stays as it is. */
-export function withDurations(value: unknown, form: () => Form, path: readonly PropertyKey[] = []): unknown {
-  if (Array.isArray(value)) return value.map((inner, index) => withDurations(inner, form, [...path, index]));
-  if (isMap(value) && Object.getPrototypeOf(value) === Object.prototype) {
-    const entries = Object.entries(value).map(([name, inner]) => [name, withDurations(inner, form, [...path, name])]);
-    return Object.fromEntries(entries);
-  }
-  const ms = typeof value === "string" && isDurationKey(path.at(-1)) ? msWithUnit(value) : null;
-  return ms !== null && formsAt(form(), path).some(takesInteger) ? ms : value;
 }
 
 /** Lets a JSON Schema accept the same, so that editors do not mark it. */

@@ -47,6 +47,8 @@ function isCommand(path: Path): boolean {
 }
 
 function wrong(name: string, value: string | undefined): string | null {
+  if (!value && name.includes(":"))
+    return `found a default in \${env:${name.split(":")[0]}:…}, expected only the name of a variable`;
   if (!value)
     return `found \${env:${name}}, expected the environment to have the variable ${name}: set it before the run`;
   if (value.length >= SECRET_CHARACTERS_MIN) return null;

@@ -11,12 +11,13 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-test.each<[string, Buffer]>([
-  ["binary", Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 1, 2])],
-  ["Latin-1", Buffer.from([0x6e, 0x61, 0x6d, 0x65, 0x3a, 0x20, 0xe9])],
-  ["UTF-16", Buffer.from("\ufeffname: a", "utf16le")],
-])("a %s file is refused because it is not UTF-8 text", async (_, content) => {
-  expect(await mistakesIn(content)).toEqual(["found bytes that are not UTF-8 text, expected a target file in YAML"]);
+test("a binary file is refused, and so is a line in another encoding than the rest", async () => {
+  expect(await mistakesIn(Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 1, 2]))).toEqual([
+    "found bytes that are not text, expected a target file in YAML",
+  ]);
+  expect(await mistakesIn(Buffer.concat([Buffer.from("# é\nname: "), Buffer.from([0xe9])]))).toEqual([
+    "2: found bytes that are not UTF-8 like the rest: type the line again, and save the file as UTF-8",
+  ]);
 });
 
 test("a file with a byte order mark and Windows line ends is read", async () => {

@@ -5,7 +5,9 @@ import type { ProblemAtOffset } from "./yaml-references.ts";
 
 const FENCE = "found a Markdown fence (```), expected only the lines between the fences";
 const SPACE = "found a non-breaking space, expected an ordinary one: the text was copied from a page";
+const DASH = "found a long dash (–), expected - or --: an editor has replaced it";
 
+export const CURLY = `found a curly quote, expected a straight one (" or '): an editor has replaced it`;
 export const COMMENT = "found a comment that begins with //, expected one that begins with #";
 
 /** The first mark, which makes the parser complain about something else. */
@@ -29,12 +31,16 @@ function isBetweenNames(before: string): boolean {
   return text === "" || text === "-" || text.endsWith(":");
 }
 
-/** In a command or in SQL, such a space is a part of the word. In a body it may be meant. */
+/** Such spaces, quotes, and dashes break a command or SQL. In a body they may be meant. */
 export function copiedSpaces(value: unknown, path: Path = []): readonly Mistake[] {
   const name = String(path.at(-1));
   if (typeof value === "string") {
-    const isCode = ["command", "prepare", "sql"].includes(name);
-    return isCode && value.includes("\u00a0") ? [{ path, problem: SPACE }] : [];
+    if (!["command", "install", "migrate", "prepare", "seed", "sql"].includes(name)) return [];
+    if (value.includes("\u00a0")) return [{ path, problem: SPACE }];
+    // Within straight quotes and in a comment they are plain text.
+    const code = value.replaceAll(/'[^']*'|"[^"]*"|(^|\s)(#|--\s).*|\/\*[^*]*\*\//g, "");
+    if (/[“”‘’]/.test(code)) return [{ path, problem: CURLY }];
+    return /\s[–—]\w/.test(code) ? [{ path, problem: DASH }] : [];
   }
   if (typeof value !== "object" || value === null || name === "body") return [];
   return Object.entries(value).flatMap(([key, inner]) =>

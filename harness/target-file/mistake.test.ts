@@ -26,7 +26,7 @@ test.each([
   [{ callers: { ann: { headers: { authorization: "hunter2\n" } } } }, "a line break"],
   [{ callers: { ann: { headers: ["authorization: hunter2"] } } }, "found a list"],
   [{ callers: [{ headers: { "x-login": "hunter2" } }] }, "[redacted]"],
-  [{ urls: "http://ann:hunter2@127.0.0.1" }, "ann:[redacted]@"],
+  [{ urls: "http://ann:hunter2@127.0.0.1, http://127.0.0.2" }, "ann:[redacted]@"],
   [{ name: "${env:COPIED_TOKEN}" }, "[redacted]"],
 ])("the mistake in %j is named without the secret", (changes, words) => {
   vi.stubEnv("COPIED_TOKEN", `hunter2\u00a0${"x".repeat(100)}`);

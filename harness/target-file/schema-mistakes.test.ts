@@ -63,8 +63,8 @@ test.each<[string, ChangedLines, string]>([
   ],
   [
     "an outcome as text",
-    { more: "    outcome: /amount" },
-    '7:14: operations.create.outcome: found "/amount", expected a list of JSON pointers such as /amount, or a map of them',
+    { more: "    outcome: /amount /currency" },
+    '7:14: operations.create.outcome: found "/amount /currency", expected a list of JSON pointers such as /amount, or a map of them',
   ],
   [
     "an outcome without its slash",
@@ -72,9 +72,9 @@ test.each<[string, ChangedLines, string]>([
     '7:16: operations.create.outcome.amount: found the name "amount", expected a JSON pointer such as /amount, or a pattern with one group such as <amount>(.*?)</amount>',
   ],
   [
-    "one status instead of a list",
-    { rest: "contract: { mismatch: 422 }" },
-    '8:23: contract.mismatch: found 422, expected "undocumented", or a list of responses such as [409]',
+    "a word instead of a list",
+    { rest: "contract: { mismatch: refused }" },
+    '8:23: contract.mismatch: found "refused", expected "undocumented", or a list of responses such as [409]',
   ],
   [
     "a status out of range",
@@ -95,11 +95,6 @@ test.each<[string, ChangedLines, string]>([
     "a wrong word",
     { rest: "contract: { replay: { body: same, marker: none } }" },
     '8:29: contract.replay.body: found "same", expected "verbatim" or "current-state"',
-  ],
-  [
-    "a number as header",
-    { rest: "callers: { alice: { headers: { x-tenant: 5 } } }" },
-    "8:42: callers.alice.headers.x-tenant: found 5, expected a header value of Latin characters on one line, in quotes",
   ],
   [
     "a header on two lines",

@@ -104,7 +104,7 @@ function mistakesOfUnion(errors: readonly (readonly Issue[])[], place: Place, va
   const isEmpty = isMap(value) && Object.keys(value).length === 0;
   if (nearest === undefined || nearest.distance === second?.distance || isEmpty) {
     const candidates = ranked.length > 0 && !isEmpty ? ranked.map(({ form }) => form) : place.forms;
-    const expected = `${orWords(candidates)}${quotesToRemove(candidates, value)}${hintAt(place.base, place.forms, value)}`;
+    const expected = `${orWords(candidates)}${hintAt(place.base, place.forms, value)}`;
     return [{ path: place.base, problem: `found ${foundAt(place.base, value)}, expected ${expected}` }];
   }
   return mistakesOfAll(nearest.issues, { ...place, forms: [nearest.form] });
@@ -140,12 +140,5 @@ function expectation(issue: Issue, forms: readonly Form[], value: unknown): stri
   }
   const words = forms.length === 0 ? "another value" : orWords(forms);
   const isBare = typeof value === "number" || typeof value === "boolean";
-  return form?.type === "string" && isBare ? `${words}, in quotes` : `${words}${quotesToRemove(forms, value)}`;
-}
-
-/** A number in quotes is text. */
-function quotesToRemove(forms: readonly Form[], value: unknown): string {
-  const isNumber = typeof value === "string" && /^\d+$/.test(value);
-  const options = forms.flatMap((form) => form.anyOf ?? [form]);
-  return isNumber && options.some(({ type }) => type === "integer" || type === "number") ? ", without quotes" : "";
+  return form?.type === "string" && isBare ? `${words}, in quotes` : words;
 }

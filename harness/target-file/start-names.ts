@@ -33,9 +33,11 @@ function unknown(name: string, { path, isCommand }: StartText): string | null {
   // The shell reads an unknown name in `beside` as its own variable.
   if (isKnown(name) || path[1] === "beside") return null;
   const known = PROVIDED_NAMES.map((one) => `\${${one}}`).join(", ");
-  const shell = isCommand ? `; for a variable of the shell write $${name}` : "";
+  const variable = /^(?:env\.)?([A-Z_][A-Z\d_]*)$/.exec(name)?.[1];
+  const own = variable === undefined ? "" : `; for a variable of your environment write \${env:${variable}}`;
+  const shell = isCommand ? `; for a variable of the shell write $${name}` : own;
   const literal = path[1] === "files" ? `; for the text itself write $\${${name}}` : "";
-  return `which Idemproof does not provide, expected one of ${known}${suggestion(name, PROVIDED_NAMES)}${shell}${literal}`;
+  return `which Idemproof does not provide, expected one of ${known}${suggestion(name, PROVIDED_NAMES) || shell}${literal}`;
 }
 
 function isKnown(name: string): boolean {

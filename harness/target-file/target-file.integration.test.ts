@@ -59,7 +59,7 @@ start:
 operations:
   create:
     request: { method: GET, path: orders, body: { amount: 1, id: "\${operation}" } }
-    success: 201
+    success: created
     outcome: [/amuont]
 contract: { extends: strickt }
 effects: { sql: select id as operation from ledger, on: oracle }
@@ -72,7 +72,7 @@ effects: { sql: select id as operation from ledger, on: oracle }
     '6:3: start.raedy: found the unknown name "raedy", expected one of directory, install, migrate, prepare, seed, prepareMs, files, command, compose, env, beside, redeploy, baseline, replicas, ready, readyMs, storeProxy, toxiproxy; did you mean ready?',
     '9:24: operations.create.request.method: found "GET", expected POST, PUT, PATCH, or DELETE. A GET can only be a member of a group, as in `related: { order-paid: { same: [create, <delivery>] } }`',
     '9:35: operations.create.request.path: found "orders", expected a path such as /orders, its special characters percent-encoded',
-    "10:14: operations.create.success: found 201, expected a list of at least 1, each element a status from 100 to 599",
+    '10:14: operations.create.success: found "created", expected a list of at least 1, each element a status from 100 to 599',
     "11:15: operations.create.outcome.0: found /amuont, expected a field of request.body; did you mean /amount?",
     `12:22: contract.extends: found "strickt", expected one of ${contracts.map(({ id }) => id).join(", ")}; did you mean strict?`,
     '13:57: effects.on: found "oracle", expected postgres or mysql for Idemproof\'s database, a postgres:// or mysql:// URL, sqlite://<path>, or a list of these',
@@ -164,11 +164,6 @@ test.each([
   ],
   [targetText({ more: "    // mine" }), "7:5: found a comment that begins with //, expected one that begins with #"],
   ['{\n  // mine\n  "name": "orders"\n}', "2:3: found a comment that begins with //, expected one that begins with #"],
-  [targetText({ success: '    success: ["201"]' }), 'found "201", expected a status from 100 to 599, without quotes'],
-  [
-    targetText({ rest: 'contract: { leaseMs: "1000" }' }),
-    'found "1000", expected "undocumented", or a whole number of milliseconds, without quotes',
-  ],
 ])("what was copied or mixed up is named: %j", async (text, words) => {
   const [first = "", ...others] = await mistakesIn(text);
   expect(first).toContain(words);

@@ -10,8 +10,8 @@ import { type Contract, extendContract } from "../model/target/contract.ts";
 import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
+import { asMeant } from "./as-meant.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
-import { withDurations } from "./durations.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
@@ -84,7 +84,8 @@ function check(
   keepSecret(secrets);
   // A placeholder is no URL, and the schema would say so too.
   if (missing.length > 0) return { mistakes: missing };
-  const unfilled = withForms(withDurations(filled.value, targetForm));
+  const isExact = targetFileSchema.safeParse(filled.value).success;
+  const unfilled = withForms(isExact ? filled.value : asMeant(filled.value, targetForm()));
   const { rows, mistakes: ofData } = rowsOf(unfilled, directory);
   if (ofData.length > 0) return { mistakes: withoutRepetitions(ofData) };
   if (rows !== null) keepSecret(secretsOfRow(rows, 0).filter(isLongEnough));

@@ -1,4 +1,5 @@
 /** A YAML text that knows where each of its values is, so that a message can name the line of a mistake. */
+
 import {
   type Document,
   isAlias,
@@ -16,6 +17,7 @@ import { messageOf } from "../core/fail.ts";
 import { duplicateNames } from "./duplicate-names.ts";
 import { COMMENT } from "./foreign-text.ts";
 import { isDeeperThan, isTextDeeperThan } from "./nesting.ts";
+import { keepAsTyped } from "./typed-scalars.ts";
 import { brokenReferences, isMerge } from "./yaml-references.ts";
 import { syntaxProblems } from "./yaml-syntax.ts";
 
@@ -91,6 +93,7 @@ export class YamlSource {
     problems.push(...broken.map(({ offset, problem }) => ({ ...this.#position(offset), problem })));
     if (broken.length > 0) return undefined;
     try {
+      keepAsTyped(document);
       const value: unknown = document.toJS({ maxAliasCount: ALIASES_MAX });
       if (!isDeeperThan(value, DEPTH_MAX)) return value;
       problems.push({ line: 1, column: 1, problem: TOO_DEEP });

@@ -1,6 +1,6 @@
 /** Puts the parser's errors into our own words, and leaves out those that only follow from an earlier one. */
 import { type Document, isMap, type YAMLError } from "yaml";
-import { COMMENT, copiedMarks } from "./foreign-text.ts";
+import { COMMENT, CURLY, copiedMarks } from "./foreign-text.ts";
 import type { ProblemAtOffset } from "./yaml-references.ts";
 
 /** After one mistake the parser reports many more. The first ones are near the mistake. */
@@ -20,7 +20,9 @@ export function syntaxProblems({ errors, warnings, contents }: Document, text: s
   const others = errors.filter(({ code }) => code !== "DUPLICATE_KEY");
   const [unquoted] = others.flatMap(({ pos }) => unquotedName(text, pos[0]) ?? []);
   // The errors behind an unquoted name disappear when the quotes are there.
-  const independent = others.filter(({ pos }) => pos[0] < (unquoted?.offset ?? Infinity)).slice(0, ERRORS_MAX);
+  // So do those behind a wrong indentation.
+  const listedMax = others[0]?.code === "BAD_INDENT" ? 1 : ERRORS_MAX;
+  const independent = others.filter(({ pos }) => pos[0] < (unquoted?.offset ?? Infinity)).slice(0, listedMax);
   return [
     ...(unquoted === undefined ? [] : [unquoted]),
     ...[...duplicates, ...independent, ...warnings].map((error) => ({
@@ -36,6 +38,21 @@ const TYPED = [
   {
     pattern: /(?<=^\s*|[,[{]\s*)\/\//,
     problem: COMMENT,
+  },
+  {
+    pattern: /^(<{7}|={7}|>{7})/,
+    problem: "found a mark of a merge conflict, expected only one version of these lines",
+  },
+  { pattern: /(?<=[[{,:]\s*)[“”‘’]/, problem: CURLY },
+  {
+    pattern: /(?<=^ *)[–—•] /,
+    problem: "found a long dash or a bullet, expected a hyphen (-) before an item of a list",
+  },
+  { pattern: /(?<=^ *-)[\w"/]/, problem: "found no space after the hyphen, expected one, as in `- 201`" },
+  { pattern: /(?<=^ *[\w-]+:)[^\s/]/, problem: "found no space after the colon, expected one, as in `name: value`" },
+  {
+    pattern: /(?<=^ *(export )?[\w-]+ ?)=/,
+    problem: "found = after a name, expected a colon and a space, as in `name: value`",
   },
 ];
 
@@ -73,9 +90,22 @@ function inWords({ code, message, pos }: YAMLError, text: string): string {
       return "found a second document (---), expected one";
     case "BLOCK_AS_IMPLICIT_KEY":
       return "found a second colon in one line, expected quotes around text that holds a colon and a space";
+    case "BAD_INDENT":
+      return /^Flow/.test(message)
+        ? "found a { or [ that is not closed, expected } or ] before this place"
+        : "found a wrong indentation, expected as many spaces as before the other names of this map";
+    case "BAD_SCALAR_START":
+    case "BAD_ALIAS":
+      return `found a value that begins with ${text[pos[0]]}, expected quotes around it`;
+    case "BAD_DQ_ESCAPE":
+      return "found a backslash within double quotes, expected two (\\\\), or single quotes around the text";
+    case "MULTILINE_IMPLICIT_KEY":
+      return "found a line without a colon and a space, expected `name: value`";
     case "TAG_RESOLVE_FAILED":
       return `found a tag (${message}), expected plain YAML`;
     default:
+      if (/^Unexpected scalar at node end/.test(message))
+        return "found text after a closing quote or bracket, expected single quotes around the whole value";
       return `found invalid YAML: ${message.slice(0, MESSAGE_CHARACTERS_MAX).split("\n")[0]}`;
   }
 }

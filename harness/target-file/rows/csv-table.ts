@@ -1,5 +1,7 @@
 /** Reads CSV as spreadsheets save it. No message shows a cell, because it may be a token. */
+
 import { CsvError, parse } from "csv-parse/sync";
+import { counted } from "../../core/counted.ts";
 import { columnIdOf, type DataTable, type WantedColumns } from "./data-table.ts";
 import { DataMistake } from "./data-text.ts";
 
@@ -41,7 +43,10 @@ export function csvTable(text: string, wanted: WantedColumns): DataTable {
     const isShort = places.some(({ place }) => place >= row.length);
     if (isShort || row.slice(ids.length).some((cell) => cell !== "")) {
       const advice = isShort ? "" : `: put a value with ${nameOf(delimiter)} in quotes`;
-      throw new DataMistake(own, `found ${row.length} cells, expected ${ids.length}, one for each column${advice}`);
+      throw new DataMistake(
+        own,
+        `found ${counted(row.length, "cell")}, expected ${ids.length}, one for each column${advice}`,
+      );
     }
     lines.push(own);
     for (const { place, cells } of places) cells.push(row[place] ?? "");
