@@ -46,6 +46,7 @@ export function cutsOf(steps: readonly Step[], own: string): readonly Cut[] {
     ...(has("second-replica") && !has("fault") ? [{ ...ONE_REPLICA, isOnlyControl: has("overlap") }] : []),
     ...all.filter((step) => step.do === "wait").map((step) => withoutStep("wait", step)),
     ...retries(all).toReversed(),
+    ...conditions(requests),
   ];
 }
 
@@ -69,7 +70,7 @@ const UNFAULTED: Cut = {
     attempt.waitsUntilFired || !isFaulted(attempt) ? attempt : withoutFields(attempt, ["condition", "abortAfterMs"]),
 };
 
-const ONE_REPLICA: Cut = { without: "second-replica", attempt: (attempt) => ({ ...attempt, replica: 0 }) };
+export const ONE_REPLICA: Cut = { without: "second-replica", attempt: (attempt) => ({ ...attempt, replica: 0 }) };
 
 const IN_TURN: Cut = { without: "overlap", step: inTurn };
 
@@ -128,6 +129,14 @@ function variants(requests: readonly AttemptPlan[]): readonly Cut[] {
     ),
     ...cut(["key"], single.filter(isOwnKey)),
   ];
+}
+
+/** Plans make retries slow or failing too, although most of those never reach the handler. */
+function conditions(requests: readonly AttemptPlan[]): readonly Cut[] {
+  const later = requests.filter(({ condition }) => condition !== undefined && condition !== null).slice(1);
+  const attempt: Cut["attempt"] = (one, original) =>
+    later.includes(original) ? withoutFields(one, ["condition"]) : one;
+  return later.length === 0 ? [] : [{ without: "retry", attempt }];
 }
 
 /** Each attempt of an operation that has several. Of a large burst, all but two, or half of it. */

@@ -3,6 +3,7 @@
 import { grouped } from "../core/grouped.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { History } from "../model/run/history.ts";
+import { candidatesOf } from "./advice/candidates.ts";
 import { diagnoser } from "./advice/diagnosis.ts";
 import type { Finding } from "./advice/finding.ts";
 import { type Cause, causesOf } from "./advice/grouping.ts";
@@ -58,11 +59,10 @@ export function failuresOf(judgement: Judgement): Failures {
   };
 }
 
-/** The lead of the first cause that fails the run and has had no experiment. */
-export function nextToMinimise(judgement: Judgement): Finding | undefined {
+/** Violations of the first cause that fails the run and has had no experiment, the most promising one first. */
+export function nextToMinimise(judgement: Judgement): readonly Finding[] {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
-  const leads = causesOf(findingsOf(judgement, histories)).map(({ lead }) => lead);
-  return leads.find((one) => one.isMust && one.experiment === undefined && one.notMinimised === undefined);
+  return candidatesOf(causesOf(findingsOf(judgement, histories)));
 }
 
 function operationsOf({ members }: Cause): Pick<ReportedCause, "operations"> {

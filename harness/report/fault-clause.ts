@@ -1,5 +1,7 @@
 /** A planned fault as a clause, such as "it gets an error after the commit". */
 import type { FaultStep, ProcessorBehaviour } from "../model/run/fault.ts";
+import { isPhaseOfWork } from "../model/run/work.ts";
+import { faultWords } from "./fault-words.ts";
 import { CALLS, PHASES } from "./sequence-words.ts";
 
 const CALL_WORDS: Readonly<Record<ProcessorBehaviour["do"], string>> = {
@@ -7,8 +9,8 @@ const CALL_WORDS: Readonly<Record<ProcessorBehaviour["do"], string>> = {
   "close-before": "closes the connection without acting",
   "close-after": "acts, and its response is lost",
   truncate: "acts, and its response is cut short",
-  "outage-before": "has an outage before it acts",
-  "outage-after": "acts, and then has an outage",
+  "outage-before": "fails for a while, without acting",
+  "outage-after": "acts, and then fails for a while",
   late: "responds late",
 };
 
@@ -33,8 +35,11 @@ const WORDS: Readonly<Record<string, string>> = {
   "store-fails-over": "the store fails over",
 } satisfies Partial<Record<FaultStep["fault"], string>>;
 
-export function faultClause(fault: FaultStep): string {
+/** `struck`: what the fault hit in a trial. It says more than the number of a step. */
+export function faultClause(fault: FaultStep, struck?: string): string {
   const phase = fault.at?.phase;
+  if (struck !== undefined && fault.fault === "write-refused") return `the database refuses ${struck}`;
+  if (struck !== undefined && isPhaseOfWork(phase ?? "")) return `${whatOf(fault)} ${struck}`;
   return `${whatOf(fault)}${phase === undefined ? "" : ` ${phaseWords(phase)}`}`;
 }
 
@@ -49,8 +54,8 @@ function whatOf(fault: FaultStep): string {
   if (fault.fault === "write-refused") return `the database refuses write or commit number ${fault.moment}`;
   if (fault.fault === "processor")
     return `${fault.call ?? "the provider"} ${fault.behaviours.map((one) => CALL_WORDS[one.do]).join(", then ")}`;
-  if ("link" in fault) return `the ${fault.link} link has the fault ${fault.fault}`;
-  const words = WORDS[fault.fault] ?? `the fault ${fault.fault} fires`;
+  const link = "link" in fault ? fault.link : null;
+  const words = WORDS[fault.fault] ?? `inject ${faultWords({ fault: fault.fault, link, replica: null, phase: null })}`;
   if (fault.at !== undefined) return words.replace("a replica", "its replica");
   return words.replace("a replica", `replica ${fault.replica ?? 0}`);
 }

@@ -1,6 +1,6 @@
 /** Makes the recipe of a cause for the report. */
 import type { History } from "../model/run/history.ts";
-import { ingredientsOf, type Recipe } from "../model/run/recipe.ts";
+import { allSteps, ingredientsOf, type Recipe } from "../model/run/recipe.ts";
 import { neededIngredients, provingControls } from "./advice/experiment.ts";
 import { lettersOf, recipeWords } from "./recipe-words.ts";
 import type { ReportedRecipe, ReportedViolation } from "./report.ts";
@@ -13,6 +13,7 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
   const wording = {
     letters,
     hasOverlap: ingredientsOf(steps).includes("overlap"),
+    struck: allSteps(steps).filter((step) => step.do === "during").length === 1 ? trial.faults[0]?.struck : undefined,
     namesReplicas: isOfReplica || fine.some(({ without }) => without === "second-replica"),
   };
   // That a failure needs its retry is worth a line only if it needs nothing else.

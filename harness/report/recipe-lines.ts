@@ -6,6 +6,7 @@ type Line = readonly [label: string, text: string];
 
 /** Further controls are only in report.json. */
 const CONTROLS_MAX = 3;
+const TOO_RARE = "The failure is too rare to show that it needs each of these steps.";
 
 export function recipeLines({ recipe, notMinimised, operations = [], lead }: ToldCause): readonly Line[] {
   const others = operations.filter((name) => name !== lead.operation);
@@ -17,6 +18,7 @@ export function recipeLines({ recipe, notMinimised, operations = [], lead }: Tol
     ["fails", `${recipe.words.join(", ")} (${recipe.failed} of ${recipe.tries})`],
     ...fine.map((one): Line => ["is fine", `${one.words.join(", ")} (${one.fine} of ${one.tries})`]),
     ...needsLines(recipe),
+    ...(fine.length === 0 && recipe.failed < recipe.tries ? [["note", TOO_RARE] as const] : []),
     ...alsoIn,
   ];
 }

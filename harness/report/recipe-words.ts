@@ -21,6 +21,8 @@ export interface Wording {
   readonly letters: ReadonlyMap<string, string>;
   readonly namesReplicas: boolean;
   readonly hasOverlap: boolean;
+  /** What the only fault of the recipe hit. */
+  readonly struck?: string | undefined;
 }
 
 export function recipeWords(steps: readonly Step[], wording: Wording): readonly string[] {
@@ -90,7 +92,7 @@ class Words {
     const victim = fault.fault === "processor" ? fault.operation : fault.at?.operation;
     const only = inside.length === 1 && !fault.fault.endsWith("-replica") ? inside[0]?.operation : undefined;
     const operation = victim ?? only;
-    const clause = faultClause(fault);
+    const clause = faultClause(fault, this.#wording.struck);
     if (operation !== undefined) {
       this.#clauses.set(operation, [...(this.#clauses.get(operation) ?? []), clause]);
       return this.of([...steps, ...meanwhile]);

@@ -10,6 +10,7 @@ import { reportedInterleaving } from "./reported-interleaving.ts";
 
 /** Further faults are only in the history. */
 const FAULTS_LISTED_MAX = 4;
+const SQL = /\b(insert into|update \w+|delete from|select …)/;
 
 /** `isLead`: it represents a cause. The others are symptoms, and get no advice of their own. */
 export function reportedViolation(
@@ -53,13 +54,21 @@ function adviceOf({
   faults,
   repair,
   facts,
-  code,
+  text,
+  hasStatements,
 }: Finding): Pick<ReportedViolation, "trigger" | "faults" | "advice"> {
   return {
     trigger,
     faults: [...new Set(faults.map(faultWords))].slice(0, FAULTS_LISTED_MAX),
     ...(repair && {
-      advice: { id: repair.id, title: repair.title, code: code ?? repair.code, text: repair.text, facts: [...facts] },
+      advice: {
+        id: repair.id,
+        title: repair.title,
+        // The service may have these statements already.
+        code: hasStatements && SQL.test(repair.code) ? "" : repair.code,
+        text: text ?? repair.text,
+        facts: [...facts],
+      },
     }),
   };
 }

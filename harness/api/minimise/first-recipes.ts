@@ -17,6 +17,8 @@ export interface FirstRecipes {
   readonly plain: readonly (readonly Step[])[];
   /** The one of them that sends a request twice in turn, to two replicas if there are two. */
   readonly retry: readonly Step[];
+  /** The one of them that sends duplicates at once. It is empty if the failure had no such requests. */
+  readonly race: readonly Step[];
   /** What follows each trial, so that the judge can tell what its responses mean. */
   readonly context: readonly Step[];
   /** Parts of the scenario's plan, the smallest one first. */
@@ -81,7 +83,7 @@ function plainRecipes(
   const interrupted = send(at(0), at(0, `${own}-other`), at(0));
   const paused: readonly Step[] = [...send(at(0)), { do: "wait", ms: pauseMs }, ...send(at(0))];
   const further = [...(hasRace ? [race] : []), ...(pauseMs > 0 ? [paused] : [])];
-  return { retry, plain: [send(at(0)), send(at(0), at(0)), retry, interrupted, ...further] };
+  return { retry, race: hasRace ? race : [], plain: [send(at(0)), send(at(0), at(0)), retry, interrupted, ...further] };
 }
 
 /** These requests show whether responses differ between operations, and whether similar values do. */

@@ -29,46 +29,75 @@ export interface Minimising {
   readonly until: number | undefined;
 }
 
+type Result = readonly [Finding, Found];
+
 export async function minimise(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const { stages, progress } = minimising;
   const [{ journal, now, signal, secrets }] = stages;
   await using trials = new Trials(judgement.history, journal);
   const results: Minimised[] = [];
   let current = judgement;
-  while (results.length < CAUSES_MAX && !signal.aborted) {
-    const lead = nextToMinimise(current);
+  for (let count = 1; count <= CAUSES_MAX && !signal.aborted; count += 1) {
+    const candidates = nextToMinimise(current);
+    const [lead] = candidates;
     if (lead === undefined) break;
-    const { invariant, violation } = lead;
-    const failure = `${lead.scenario} broke ${invariant}: ${excerpt(redacted(violation.message, secrets))}`;
+    const failure = `${lead.scenario} broke ${lead.invariant}: ${excerpt(redacted(lead.violation.message, secrets))}`;
     progress.failure?.(`${failure}. Minimising it; --no-minimise skips this`);
-    progress.step(`minimising cause ${results.length + 1}`);
-    const found = await experiment(lead, judgement, trials, minimising).catch((error: unknown) => ({
-      reason: signal.aborted ? "It was interrupted." : `A trial could not run: ${redacted(messageOf(error), secrets)}.`,
-    }));
-    const result = { invariant, key: violation.key, attempt: violation.attempts[0], ...found };
-    journal.record({ type: "minimised", at: now(), result });
-    results.push(result);
+    progress.step(`minimising failure ${count}`);
+    const found = await experiment(candidates, judgement, trials, minimising).catch((error: unknown): Result[] => {
+      const why = signal.aborted ? "It was interrupted" : `A trial could not run: ${messageOf(error)}`;
+      return [[lead, { reason: `${redacted(why, secrets)}.` }]];
+    });
+    for (const [{ invariant, violation }, one] of found) {
+      const result = { invariant, key: violation.key, attempt: violation.attempts[0], ...one };
+      journal.record({ type: "minimised", at: now(), result });
+      results.push(result);
+    }
     const experiments = { trials: trials.history(), results: [...results] };
     current = { ...judgement, history: { ...judgement.history, experiments } };
   }
   return current;
 }
 
+/** Minimises the first candidate that fails in every trial, or else the one that fails most often. */
 async function experiment(
-  lead: Finding,
-  { history: { scenarios } }: Judgement,
+  candidates: readonly Finding[],
+  judgement: Judgement,
   trials: Trials,
   { stages, timeoutMs, until = Infinity }: Minimising,
-): Promise<Found> {
-  const history = scenarios.find(({ scenario }) => scenario.id === lead.scenario);
+): Promise<readonly Result[]> {
+  const began = performance.now();
+  if (until - began < CAUSE_MS_MIN) return candidates.map((one) => [one, { reason: "The time of --budget was over." }]);
+  const end = Math.min(until, began + stretchedMs(CAUSE_MS, timeoutMs));
+  const results: Result[] = [];
+  const begun: { readonly finding: Finding; readonly search: Search; readonly rate: number }[] = [];
+  for (const finding of candidates) {
+    // A rare recipe needs the rest of the time for its controls.
+    const isLate = performance.now() > (began + end) / 2 && begun.some(({ rate }) => rate > 0);
+    if (isLate || begun.at(-1)?.rate === 1) break;
+    const search = searchFor(finding, judgement, { trials, stages, end });
+    if (typeof search === "string") results.push([finding, { reason: search }]);
+    else begun.push({ finding, search, rate: await search.repeat() });
+  }
+  const [best, ...others] = begun.toSorted((one, other) => other.rate - one.rate);
+  if (best !== undefined) results.push([best.finding, await best.search.result()]);
+  const unrepeated = others.filter(({ rate, search }) => rate === 0 && search.whyNot().tries);
+  return [...results, ...unrepeated.map(({ finding, search }): Result => [finding, search.whyNot()])];
+}
+
+/** A text says why there can be no search. */
+function searchFor(
+  finding: Finding,
+  { history: { scenarios } }: Judgement,
+  { trials, stages, end }: { readonly trials: Trials; readonly stages: Stages; readonly end: number },
+): Search | string {
+  const history = scenarios.find(({ scenario }) => scenario.id === finding.scenario);
   const given = stages.find(({ name }) => name === history?.scenario.stage);
-  const played = given?.state.plans.get(lead.scenario);
-  if (until - performance.now() < CAUSE_MS_MIN) return { reason: "The time of --budget was over." };
-  if (given?.state.isBroken) return { reason: "The service did not recover, so no trial could run." };
+  const played = given?.state.plans.get(finding.scenario);
+  if (given?.state.isBroken) return "The service did not recover, so no trial could run.";
   const isLate = given?.groundTruth.isLate === true || (given?.running.workers?.delayMs ?? 0) > 0;
   const first =
-    history && played && firstRecipes(history, played.steps, lead, { replicas: played.running.urls.length, isLate });
-  if (!first || given === undefined) return { reason: "Its scenario has steps that cannot be left out one by one." };
-  const end = Math.min(until, performance.now() + stretchedMs(CAUSE_MS, timeoutMs));
-  return new Search(trials, { ...given, running: played.running }, lead, first, end).result();
+    history && played && firstRecipes(history, played.steps, finding, { replicas: played.running.urls.length, isLate });
+  if (!first || given === undefined) return "Its scenario has steps that cannot be left out one by one.";
+  return new Search(trials, { ...given, running: played.running }, finding, first, end);
 }

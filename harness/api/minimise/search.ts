@@ -11,7 +11,7 @@ import {
   type Tried,
 } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
-import { type Cut, cutOut, cutsOf } from "../../plan/recipe-cuts.ts";
+import { type Cut, cutOut, cutsOf, ONE_REPLICA } from "../../plan/recipe-cuts.ts";
 import { shortened } from "../../plan/recipe-slice.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { FirstRecipes } from "./first-recipes.ts";
@@ -19,12 +19,15 @@ import type { Trial, Trials } from "./trials.ts";
 
 type Steps = readonly Step[];
 
-/** The trials of a recipe. A rare failure gets more. */
-const TRIES = { usual: 3, rare: 48 };
+/** The trials of a recipe. A burst can miss a race, and a rare failure needs many. */
+const TRIES = { usual: 3, burst: 8, rare: 150 };
 /** While the search goes on, a slow recipe gets one trial. */
 const SEARCH_MS_MAX = 300;
 /** A rare failure gets this long for each recipe. */
 const RARE_MS_MAX = 2_000;
+
+/** A recipe that fails less often than this is rare. */
+const RARE_RATE = 0.5;
 
 const RACE: readonly string[] = ["overlap", "second-replica", "retry"];
 
@@ -44,9 +47,23 @@ export class Search {
     this.#until = until;
   }
 
+  /** Runs the first recipes. Returns the share of failed trials of the simplest one that fails. */
+  async repeat(): Promise<number> {
+    const run = (recipes: readonly Steps[]) => this.#run(recipes, TRIES.usual, SEARCH_MS_MAX);
+    await run(this.#firstBatch());
+    for (const one of this.#first.slices) if (this.#failing() === undefined) await run([one]);
+    return this.#rate(this.#failing() ?? []);
+  }
+
+  /** After `repeat`. */
   async result(): Promise<Found> {
-    let best = await this.#repeated();
-    if (best === undefined) return { reason: this.#whyNot() };
+    const { slices, retry } = this.#first;
+    const found = this.#failing();
+    // A failure that strikes at random may have struck a larger recipe first.
+    const rare = found === undefined ? [retry, slices[0] ?? []] : this.#rate(found) < RARE_RATE ? [retry] : [];
+    await this.#run(rare.filter(hasRequest), TRIES.rare, RARE_MS_MAX);
+    let best = this.#failing();
+    if (best === undefined) return this.whyNot();
     for (let next: Steps | undefined = best; next !== undefined; next = await this.#smaller(best)) best = next;
     const controls = this.#cuts(best).map((cut) => ({ without: cut.without, steps: cutOut(best, [cut]) }));
     // Most races contain this retry, and the first batch has run it.
@@ -54,6 +71,7 @@ export class Search {
       const hasOwn = controls.some(({ without, steps }) => without === "overlap" && this.#tried(steps).tries > 0);
       if (!hasOwn) controls.unshift({ without: "overlap", steps: this.#first.retry });
     }
+    controls.push(...(await this.#onOneReplica(best)));
     const needed = controls.filter(({ without }) => without !== "retry" || ingredientsOf(best).length === 1);
     await this.#run([best, ...needed.map(({ steps }) => steps)], this.#triesFor(best), RARE_MS_MAX, best);
     const trial = this.#trialsOf(best).find(({ violations }) => violations.some(this.#isIt));
@@ -74,22 +92,45 @@ export class Search {
     };
   }
 
-  /** The simplest of the first recipes that fails. */
-  async #repeated(): Promise<Steps | undefined> {
+  /** For a failure that no trial has repeated. */
+  whyNot(): Found {
+    const { slices } = this.#first;
+    const tries = slices.reduce((sum, steps) => sum + this.#tried(steps).tries, 0);
+    if (tries > 0)
+      return { tries, reason: `It did not fail again when its requests ran alone (${counted(tries, "trial")}).` };
+    return {
+      reason:
+        slices.length === 0
+          ? "Plain requests and retries did not fail in this way."
+          : "There was no time to repeat it.",
+    };
+  }
+
+  #firstBatch(): readonly Steps[] {
     const { plain, slices } = this.#first;
     const [slice = []] = slices;
-    const isSlow = ingredientsOf(slice).includes("fault");
-    const guess = isSlow ? shortened(slice) : slice;
+    const guess = ingredientsOf(slice).includes("fault") ? shortened(slice) : slice;
     // A reading can take longer than many trials, so the first batch has the likely controls too.
     const controls = this.#cuts(guess).filter(({ without }) => ["fault", "overlap"].includes(without));
-    const batch = [...plain, guess, ...controls.map((cut) => cutOut(guess, [cut]))].filter(hasRequest);
-    const failing = (): Steps | undefined =>
-      [...batch, ...slices].filter((steps) => this.#tried(steps).failed > 0).sort(this.#byMerit)[0];
-    await this.#run(batch, TRIES.usual, SEARCH_MS_MAX);
-    for (const one of slices) if (failing() === undefined) await this.#run([one], TRIES.usual, SEARCH_MS_MAX);
-    if (failing() === undefined)
-      await this.#run([slice, this.#first.retry].filter(hasRequest), TRIES.rare, RARE_MS_MAX);
-    return failing();
+    return [...plain, guess, ...controls.map((cut) => cutOut(guess, [cut]))].filter(hasRequest);
+  }
+
+  /** The simplest of the first recipes that fails. */
+  #failing(): Steps | undefined {
+    const tried = [...this.#firstBatch(), ...this.#first.slices];
+    return tried.filter((steps) => this.#tried(steps).failed > 0).sort(this.#byMerit)[0];
+  }
+
+  /** An interleaving needs two replicas. A burst that fails on two can show whether the race does. */
+  async #onOneReplica(best: Steps): Promise<readonly Pick<Control, "without" | "steps">[]> {
+    const { race } = this.#first;
+    const { failed, tries } = this.#tried(race);
+    const isPlainRace = ingredientsOf(best).every((one) => RACE.includes(one));
+    if (!isPlainRace || !best.some((step) => step.do === "interleavings") || failed < Math.max(tries, TRIES.usual))
+      return [];
+    const steps = cutOut(race, [ONE_REPLICA]);
+    await this.#run([steps], TRIES.burst, RARE_MS_MAX);
+    return this.#tried(steps).tries < TRIES.burst ? [] : [{ without: "second-replica", steps }];
   }
 
   /** Undefined: the recipe needs all that it has, as far as the time allowed to try. */
@@ -151,14 +192,6 @@ export class Search {
     const all = this.#trialsOf(steps);
     const failed = all.filter(({ violations }) => violations.some(this.#isIt)).length;
     return { steps, tries: all.length, failed, fine: all.filter(({ isFine }) => isFine).length };
-  }
-
-  #whyNot(): string {
-    const tries = this.#first.slices.reduce((sum, steps) => sum + this.#tried(steps).tries, 0);
-    if (tries > 0) return `It did not fail again when its requests ran alone (${counted(tries, "trial")}).`;
-    return this.#first.slices.length === 0
-      ? "Plain requests and retries did not fail in this way."
-      : "There was no time to repeat it.";
   }
 }
 

@@ -18,6 +18,7 @@ interface Options {
   readonly only?: string;
   readonly renamed?: true;
   readonly retry?: true;
+  readonly rerun?: true;
   readonly main: string;
   readonly keep?: true;
   readonly reportDir: string;
@@ -35,6 +36,7 @@ const program: Command = new Command("npm run test:shapes --")
   .option("--only <scenarios>", "run only these scenarios, separated by commas")
   .option("--renamed", "run each service under other names too")
   .option("--retry", "repeat a run once if it is inconclusive without a question")
+  .option("--rerun", "if a service fails only after the answers, run it again, so that its failures are minimised")
   .option("--main <file>", "the main.js of another build", join(import.meta.dirname, "..", "..", "cli", "main.js"))
   .option("--keep", "keep the reports and histories of right results too")
   .option("--report-dir <path>", "the folder for the services and their reports", join("reports", "latest", "shapes"))
@@ -60,7 +62,8 @@ if (options.list) {
 function planOf(name: string, axes: Axes): TrialPlan {
   const only = options.only === undefined ? [] : ["--only", options.only];
   const folder = resolve(options.reportDir, name);
-  return { axes, folder, main: resolve(options.main), options: ["--seed", String(options.seed), ...only] };
+  const given = ["--seed", String(options.seed), ...only];
+  return { axes, folder, main: resolve(options.main), options: given, reruns: options.rerun };
 }
 
 async function work(): Promise<void> {

@@ -17,12 +17,12 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "side-before-claim": ["count-once"],
   "respond-before-commit": ["confirm-after-commit"],
   "no-keys": ["recognise-retries"],
-  "enqueue-before-commit": ["enqueue-with-commit", "commit-writes-together", "count-once", "commit-key-with-effect"],
-  "enqueue-after-commit": ["commit-writes-together"],
-  "pollers-share-row": ["claim-job-once", "make-job-repeatable", "atomic-claim", "repeat-safe-write"],
-  "done-before-work": ["finish-job-last", "finish-failed-work", "confirm-after-commit"],
-  "retry-repeats-steps": ["make-job-repeatable", "find-earlier-effect", "count-once", "repeat-safe-write"],
-  "lease-without-fencing": ["make-job-repeatable", "fence-stalled-work", "repeat-safe-write"],
+  "enqueue-before-commit": ["enqueue-with-commit", "commit-writes-together"],
+  "enqueue-after-commit": ["enqueue-with-commit", "commit-writes-together"],
+  "pollers-share-row": ["claim-job-once"],
+  "done-before-work": ["finish-job-last"],
+  "retry-repeats-steps": ["make-job-repeatable"],
+  "lease-without-fencing": ["make-job-repeatable"],
 };
 
 const RELATED_REPAIRS: Record<NonNullable<Axes["RELATED"]>, readonly string[]> = {

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { parse, stringify } from "yaml";
 import { failingCauses } from "../../api/failing-causes.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Report } from "../../report/report.ts";
@@ -18,6 +19,8 @@ export interface Judgement {
   readonly repair?: string | undefined;
   /** The repair of each cause that fails the run. Null: it has none. */
   readonly causes?: readonly (string | null)[];
+  /** The scenarios that show these causes. */
+  readonly scenarios?: readonly string[];
   readonly questions: readonly string[];
 }
 
@@ -39,6 +42,8 @@ export interface TrialPlan {
   readonly main: string;
   /** Further options of `idemproof run`. */
   readonly options: readonly string[];
+  /** If only the answers make it fail, run its failed scenarios again with them, so that they are minimised. */
+  readonly reruns?: boolean | undefined;
 }
 
 const VERDICTS: Readonly<Record<number, Judgement["verdict"]>> = { 0: "pass", 1: "fail", 3: "inconclusive" };
@@ -55,7 +60,19 @@ export async function runTrial(plan: TrialPlan): Promise<Trial> {
   writeFileSync(join(folder, "target.yaml"), target);
   const first = await judgementOf(plan, "run", ["run", targetOf(axes), "--quick", ...options]);
   const tally = readTally(tallyFolder, axes.SIDE !== "none");
-  return { axes, tally, first, ...(await answer(plan, first)), seconds: (performance.now() - began) / 1000 };
+  const { answered, answers } = await answer(plan, first);
+  const isDue = plan.reruns && first.verdict !== "fail" && answered.verdict === "fail";
+  const last = isDue ? await rerun(plan, target, answers, answered) : answered;
+  return { axes, tally, first, answered: last, answers, seconds: (performance.now() - began) / 1000 };
+}
+
+/** A failure that does not show again keeps its first judgement. */
+async function rerun(plan: TrialPlan, target: string, answers: Answers, answered: Judgement): Promise<Judgement> {
+  const file = parse(target) as { tables?: object };
+  writeFileSync(join(plan.folder, "answered.yaml"), stringify({ ...file, tables: { ...file.tables, ...answers } }));
+  const only = ["--only", (answered.scenarios ?? []).join()];
+  const again = await judgementOf(plan, "rerun", ["run", "answered.yaml", "--quick", ...plan.options, ...only]);
+  return again.verdict === "fail" ? again : answered;
 }
 
 function targetOf({ RELATED }: Axes): string {
@@ -70,7 +87,7 @@ export function commandOf({ axes, folder, main, options }: TrialPlan): string {
 
 /** Removes the large files of a trial. Its target file still runs. */
 export function dropReports({ folder }: TrialPlan): void {
-  for (const name of ["run", "answered", "answered.ndjson"])
+  for (const name of ["run", "rerun", "answered", "answered.ndjson"])
     rmSync(join(folder, name), { recursive: true, force: true });
 }
 
@@ -108,5 +125,6 @@ async function judgementOf({ folder, main }: TrialPlan, name: string, args: read
   if (verdict === undefined || !existsSync(path)) return { verdict: "error", questions: [] };
   const report = JSON.parse(readFileSync(path, "utf8")) as Report;
   const causes = failingCauses(report).map(({ lead }) => lead.advice?.id ?? null);
-  return { verdict, causes, repair: report.causes?.[0]?.repair, questions: questionsOf(report) };
+  const scenarios = [...new Set(failingCauses(report).flatMap((cause) => cause.scenarios))];
+  return { verdict, causes, scenarios, repair: report.causes?.[0]?.repair, questions: questionsOf(report) };
 }

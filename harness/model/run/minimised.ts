@@ -8,4 +8,6 @@ export interface Minimised<Recipe = object> {
   readonly recipe?: Recipe;
   /** Then: why, in a sentence. */
   readonly reason?: string;
+  /** Then: how many trials its own requests had. */
+  readonly tries?: number;
 }

@@ -51,7 +51,7 @@ export interface Recipe extends Tried {
 }
 
 /** A recipe, or why there is none. */
-export type Found = Pick<Minimised<Recipe>, "recipe" | "reason">;
+export type Found = Pick<Minimised<Recipe>, "recipe" | "reason" | "tries">;
 
 export function foundFor({ experiments }: RunHistory, { invariant, violation }: BrokenInvariant): Found | undefined {
   const results = (experiments?.results ?? []) as readonly Minimised<Recipe>[];

@@ -101,13 +101,13 @@ describe("one transaction", () => {
 
   test.each([completedIn(2), {}])("is not advised to a service that has one, or may have one", (setting) => {
     expect(repairOf(failed().books(rows(2)), setting)).toBe("find-earlier-effect");
-    expect(repairOf(failed().books([]), setting)).toBe("finish-failed-work");
+    expect(repairOf(failed().books([]), setting)).toBe("resume-after-failure");
   });
 
   test("is not advised if one request made both effects", () => {
     const sketch = new HistorySketch().fault("sessions-ended", {}, 5, 10).attempt({}, 0, 20, created(2));
-    expect(repairOf(sketch.books(rows(2)), completedIn(3))).toBe("repeat-safe-write");
-    expect(repairOf(sketch.attempt({}, 30, 50, created(2)))).toBe("repeat-safe-write");
+    expect(repairOf(sketch.books(rows(2)), completedIn(3))).toBe("find-earlier-effect");
+    expect(repairOf(sketch.attempt({}, 30, 50, created(2)))).toBe("find-earlier-effect");
   });
 
   test("is not advised if only the client hung up", () => {
@@ -245,7 +245,7 @@ describe("a request without a retry, and a fault in its work", () => {
     ["finish-job-last", "kill-worker", "op", 0],
     ["make-job-repeatable", "kill-worker", "op", 2],
     ["claim-job-once", "slow-worker", "op", 2],
-    ["repeat-safe-write", "kill-worker", "another", 2],
+    ["find-earlier-effect", "kill-worker", "another", 2],
   ])("%s after %s for %s, with %i effects", (repair, fault, operation, effects) => {
     const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).fault(fault, { operation }, 30, 40);
     expect(repairOf(sketch.books(rows(effects)))).toBe(repair);

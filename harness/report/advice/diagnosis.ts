@@ -8,18 +8,23 @@ import { controlsOf } from "./controls.ts";
 import { fits } from "./experiment.ts";
 import { faultsAround } from "./faults.ts";
 import { type Incident, type IncidentReader, incidentReader, inOrder } from "./incident.ts";
-import { ingredientsIn, triggerOfRecipe } from "./ingredients.ts";
+import { ingredientsIn, mayBeChance, triggerOfRecipe } from "./ingredients.ts";
 import { provingAttempts, triggerOf } from "./proof.ts";
 import type { Evidence, Repair } from "./repair.ts";
 import { commitWritesTogether } from "./repairs/footprints.ts";
 import { repairsFor } from "./repairs/list.ts";
+import { statementFacts, statementsOf } from "./statements.ts";
 
 export interface Diagnosis extends Evidence {
   readonly repair: Repair | null;
+  /** The service's own statements are known. */
+  readonly hasStatements?: boolean;
   readonly trigger: Trigger;
   readonly faults: readonly FaultWindow[];
   /** What its recipe needs. Without a recipe: all that may have had a part in it. */
   readonly ingredients: readonly Ingredient[];
+  /** Its scenario did not plan the timing that it may have needed. */
+  readonly mayBeChance?: boolean;
 }
 
 /** With a `recipe`, only a repair that fits it is chosen. */
@@ -43,11 +48,13 @@ function diagnosisOf(incident: Incident): Diagnosis {
   const { history, recipe } = incident;
   const found = provenRepair(incident) ?? { repair: null, facts: [], attempts: provingAttempts(incident) };
   const attempts = inOrder([...found.attempts, ...interleaved(incident)]);
-  if (recipe !== null) return { ...found, attempts, faults: history.faults, ...triggerOfRecipe(recipe, history) };
+  if (recipe !== null)
+    return { ...found, attempts, faults: history.faults, mayBeChance: false, ...triggerOfRecipe(recipe, history) };
   const faults = found.repair === null ? incident.faults : faultsAround(history, attempts);
   const trigger = triggerOf(incident, attempts, faults);
   const rival = mayBeMisbooked(incident) && { rival: commitWritesTogether };
-  return { ...found, ...rival, attempts, faults, trigger, ingredients: ingredientsIn(incident) };
+  const ingredients = ingredientsIn(incident);
+  return { ...found, ...rival, attempts, faults, trigger, ingredients, mayBeChance: mayBeChance(incident) };
 }
 
 /** Only time ties a surplus to this operation. It may be the late write of another one. */
@@ -57,11 +64,13 @@ function mayBeMisbooked({ violation, history, last }: Incident): boolean {
   return isSurplus && tallies.some(({ window, least, isMain }) => window !== undefined && least > 1 && !isMain);
 }
 
-function provenRepair(incident: Incident): (Evidence & { readonly repair: Repair }) | null {
+function provenRepair(incident: Incident): Pick<Diagnosis, keyof Evidence | "repair" | "hasStatements"> | null {
   for (const repair of repairsFor(incident.invariant)) {
     if (incident.recipe !== null && !fits(incident.recipe, repair.recipe)) continue;
     const evidence = repair.evidence(incident);
-    if (evidence !== null) return { ...evidence, repair };
+    if (evidence === null) continue;
+    const facts = [...statementFacts(incident, evidence.text ? undefined : repair.statement), ...evidence.facts];
+    return { ...evidence, facts, repair, hasStatements: statementsOf(incident).length > 0 };
   }
   return null;
 }

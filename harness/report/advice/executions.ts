@@ -5,6 +5,7 @@ import type { Recorded } from "../../model/run/history.ts";
 import { bodyOf, hasUnknownOutcome, isBefore, overlap, statusOf } from "./attempts.ts";
 import { isDuring, triggerOfFault } from "./faults.ts";
 import { type Incident, inOrder } from "./incident.ts";
+import { writesOf } from "./statements.ts";
 
 export type Pair = readonly [Recorded, Recorded];
 
@@ -29,9 +30,13 @@ export function executions(incident: Incident): readonly Recorded[] {
 }
 
 /** The effect may be written after the response, so that a worker can duplicate it without any retry. */
-export function mayFinishLater({ history, first, successes }: Incident): boolean {
-  const { pending, writes = [] } = endpointOf(history, first);
+export function mayFinishLater(incident: Incident): boolean {
+  const { history, first, successes } = incident;
+  const { pending } = endpointOf(history, first);
+  const writes = writesOf(incident);
   if (writes.some(({ isEffect }) => isEffect)) return false;
+  const main = history.footprints?.tallies.get(first.attempt.reference)?.find(({ isMain }) => isMain);
+  if (main !== undefined && !history.effects.known) return main.isLate === true;
   return writes.length > 0 || pending !== undefined || successes.some((one) => statusOf(one) === 202);
 }
 

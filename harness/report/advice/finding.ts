@@ -20,4 +20,6 @@ export interface Finding extends Diagnosis {
   readonly experiment?: { readonly recipe: Recipe; readonly trial: History; readonly shown: Finding };
   /** Why it could not be minimised. */
   readonly notMinimised?: string;
+  /** It had trials, and none of them failed. */
+  readonly isUnrepeated?: boolean;
 }

@@ -10,7 +10,7 @@ import { HARM_IDS } from "../../model/target/harm.ts";
 import { withoutIds } from "../../model/target/operation.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
 import type { Finding } from "./finding.ts";
-import { covers } from "./minimised.ts";
+import { covers, hasSameSymptom } from "./minimised.ts";
 import type { Repair } from "./repair.ts";
 
 export interface Cause {
@@ -59,13 +59,24 @@ function sourcesOf({ lead: { violation }, members }: Cause): number {
   return new Set(same.map((one) => one.violation.kind.endsWith("-charge"))).size;
 }
 
-/** A violation that a recipe covers takes its diagnosis from that recipe. */
+/**
+ * A violation that a recipe covers takes its diagnosis from that recipe. One that needed an accident is no proof of a
+ * second defect, so it joins a recipe with its symptom.
+ */
 function underRecipes(clusters: readonly Cause[]): Cause[] {
-  const proved = clusters.flatMap(({ lead }) => (lead.experiment ? lead : [])).sort(byTrigger);
-  return clusters.map(({ lead, members }) => ({
-    lead: proved.find((one) => one === lead || (weightOf(one) <= weightOf(lead) && covers(one, lead))) ?? lead,
-    members,
-  }));
+  const leads = clusters.map(({ lead }) => lead);
+  const proved = leads.filter(({ experiment }) => experiment).sort(byTrigger);
+  const unrepeated = leads.filter(({ isUnrepeated }) => isUnrepeated);
+  const leadFor = (lead: Finding): Finding => {
+    const covering = proved.find((one) => one === lead || (weightOf(one) <= weightOf(lead) && covers(one, lead)));
+    if (covering !== undefined) return covering;
+    const tried = unrepeated.find(
+      (one) => hasSameSymptom(one, lead) && (one.scenario === lead.scenario || lead.mayBeChance),
+    );
+    const isChance = tried !== undefined || lead.mayBeChance;
+    return proved.find((one) => isChance && hasSameSymptom(one, lead)) ?? tried ?? lead;
+  };
+  return clusters.map(({ lead, members }) => ({ lead: leadFor(lead), members }));
 }
 
 /** The worst violation of a key represents it. The others are its symptoms, so their repairs are ignored. */

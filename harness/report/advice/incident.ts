@@ -49,8 +49,9 @@ export function incidentReader(history: History, controls: Controls): IncidentRe
     if (last === undefined) return null;
     const attempts = byKey.get(subjectOf(last)) ?? ([last] as const);
     const references = [...new Set(witnesses.map(({ attempt }) => attempt.reference))];
+    const repeats = invariant === "totals-count-once" ? mainRepeats(history, last.attempt.reference) : null;
     return {
-      invariant,
+      invariant: repeats === null ? invariant : "at-most-one-effect",
       violation,
       history,
       controls,
@@ -61,12 +62,20 @@ export function incidentReader(history: History, controls: Controls): IncidentRe
       first: attempts[0],
       successes: attempts.filter((one) => isSuccess(history, one)),
       faults: faultsAround(history, attempts),
-      effects: shownEffects(history, references),
+      effects: repeats ?? shownEffects(history, references),
       calls: violation.call
         ? keyedCallsOf(history, violation)
         : references.flatMap((one) => mainWritesOf(history, one)),
     };
   };
+}
+
+/** An operation that adds to its row leaves one row, however often it executes. The sum then counts the executions. */
+function mainRepeats({ effects, footprints }: History, operation: string): readonly Effect[] | null {
+  const tallies = effects.known ? [] : (footprints?.tallies.get(operation) ?? []);
+  const main = tallies.find(({ isMain, most }) => isMain && most > 1);
+  const sum = tallies.find(({ site, isProof, least }) => isProof && least > 1 && site.startsWith(`${main?.site}.`));
+  return sum === undefined ? null : Array<Effect>(sum.least).fill({ operation, columns: {} });
 }
 
 /** The repairs for provider keys apply to a dependency only where the keys of one operation differ. */

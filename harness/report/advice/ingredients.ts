@@ -2,7 +2,7 @@
 import type { History } from "../../model/run/history.ts";
 import { INGREDIENTS, type Ingredient, type Recipe } from "../../model/run/recipe.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
-import { hasOtherCredential, hasUnknownOutcome, isSameRequest, overlap } from "./attempts.ts";
+import { hasOtherCredential, hasTimedOut, hasUnknownOutcome, isSameRequest, overlap } from "./attempts.ts";
 import { neededIngredients } from "./experiment.ts";
 import { triggerOfFault } from "./faults.ts";
 import type { Incident } from "./incident.ts";
@@ -25,6 +25,20 @@ export function ingredientsIn({ attempts, first, faults, history }: Incident): r
     retry: true,
   };
   return INGREDIENTS.filter((one) => has[one]);
+}
+
+/** No fault was aimed at its operation, but a request timed out, or the harm is in the work of a job. */
+export function mayBeChance(incident: Incident): boolean {
+  const { attempts, faults } = incident;
+  if (faults.some(({ operation }) => operation !== null)) return false;
+  return isOfJob(incident) || (faults.length === 0 && attempts.some(hasTimedOut));
+}
+
+/** Only writes that follow the response are missing or repeated. */
+export function isOfJob({ history, last }: Incident): boolean {
+  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  const wrong = tallies.filter(({ isProof, least, most }) => isProof && (least > 1 || most < 1));
+  return wrong.length > 0 && wrong.every(({ isLate }) => isLate);
 }
 
 export function triggerOfRecipe(

@@ -13,16 +13,31 @@ export function withExperiment(finding: Finding, history: RunHistory, diagnose: 
   if (result === undefined) return finding;
   const { recipe, reason = "The history lacks its trials." } = result;
   const trial = recipe && historyNamed(history, recipe.trial);
-  if (recipe === undefined || trial === undefined) return { ...finding, notMinimised: reason };
+  if (recipe === undefined || trial === undefined)
+    return { ...(result.tries ? unrepeated(finding) : finding), notMinimised: reason };
   const [failure] = recipe.violations;
   const found = diagnose(trial, failure, recipe);
   // Some facts take more requests than the smallest recipe has.
-  const { repair, facts, code } =
-    found.repair === null && finding.repair !== null && fits(recipe, finding.repair.recipe) ? finding : found;
-  const { rival: _, code: __, ...original } = finding;
-  const proved = { ...original, ...found, repair, facts, ...(code && { code }) };
+  const {
+    repair,
+    facts,
+    text,
+    hasStatements = false,
+  } = found.repair === null && finding.repair !== null && fits(recipe, finding.repair.recipe) ? finding : found;
+  const { rival: _, text: __, ...original } = finding;
+  const proved = { ...original, ...found, repair, facts, hasStatements, ...(text && { text }) };
   const shown = { ...proved, ...failure, scenario: recipe.trial };
   return { ...proved, attempts: finding.attempts, experiment: { recipe, trial, shown } };
+}
+
+/** Something that its scenario did not plan had a part in it. So a repair that rests on a recipe would be a guess. */
+function unrepeated(finding: Finding): Finding {
+  return { ...finding, isUnrepeated: true, repair: null, facts: [] };
+}
+
+/** The same harm at the same place, whatever led to it. */
+export function hasSameSymptom(one: Finding, other: Finding): boolean {
+  return one.handler === other.handler && isSameFailure(one, other);
 }
 
 /** Did `other` have all that the recipe of `one` needs, and fail as that recipe does? Then it needs no other cause. */

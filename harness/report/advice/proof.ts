@@ -5,7 +5,7 @@ import { isRejected } from "../../judge/evidence/responses.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
-import { hasOtherCredential, hasUnknownOutcome, isInvalid, isSameRequest, overlap } from "./attempts.ts";
+import { hasOtherCredential, hasTimedOut, hasUnknownOutcome, isInvalid, isSameRequest, overlap } from "./attempts.ts";
 import { executions, freshSuccesses } from "./executions.ts";
 import { triggerOfFault } from "./faults.ts";
 import { type Incident, inOrder } from "./incident.ts";
@@ -46,6 +46,7 @@ export function triggerOf(incident: Incident, shown: readonly Recorded[], faults
   const { attempt, outcome } = incident.first;
   if (attempt.condition === "fails" || (outcome.kind === "indeterminate" && outcome.reason === "aborted"))
     return "error";
+  if (shown.some(hasTimedOut)) return "stall";
   // A fault that reached none of these attempts may have left something behind.
   const earlier = incident.history.faults.findLast(({ from }) => from <= incident.last.completedAt);
   if (earlier !== undefined && incident.history.interleavings.length === 0) return triggerOfFault(earlier);

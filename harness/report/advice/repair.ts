@@ -5,15 +5,18 @@
 import type { Recorded } from "../../model/run/history.ts";
 import type { RecipeNeeds } from "./experiment.ts";
 import type { Incident } from "./incident.ts";
+import type { KeyStatement } from "./statements.ts";
 
 export interface Repair {
   /** Published in report.json, and declared by the targets of the zoo. */
   readonly id: string;
   /** What to do. It says nothing about the present code that the facts do not prove. */
   readonly title: string;
-  /** An example, with the names of a typical service. */
+  /** An example, with the names of a typical service. SQL is shown only if the service's own statements are unknown. */
   readonly code: string;
   readonly text: string;
+  /** The facts name this statement of the service. */
+  readonly statement?: KeyStatement;
   /** The facts that `evidence` looks for, in words. */
   readonly requires: string;
   /** A failure that was minimised gets this repair only with such a recipe. Default: with any. */
@@ -29,8 +32,8 @@ export interface Evidence {
   readonly facts: readonly string[];
   /** The attempts that show them. */
   readonly attempts: readonly Recorded[];
-  /** Replaces the example of the repair, if the service has that already. */
-  readonly code?: string;
+  /** Replaces the text of the repair, if the trace shows more exactly what is missing. */
+  readonly text?: string;
   /** These facts also fit this more specific repair. If the run proves that repair, the violation joins its cause. */
   readonly rival?: Repair;
 }

@@ -1,14 +1,52 @@
 /** The service's own statements, so that advice can name them and does not propose them again. */
+import { shortStatement } from "../../core/short-statement.ts";
 import { endpointOf } from "../../judge/evidence/responses.ts";
-import { excerpt } from "../../model/target/operation.ts";
+import type { PlainWrite } from "../../model/run/plain-write.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import type { Incident } from "./incident.ts";
 
-const LOCK = /advisory_(xact_)?lock|get_lock\(|for update/;
-const IGNORING = /on conflict.* do nothing|^insert (or )?ignore|on duplicate key update/;
+/** Which statement with the key a repair is about. */
+export type KeyStatement = "first-use" | "first-write" | "last-write";
+
+export const LOCK = /advisory_(xact_)?lock|get_lock\(|for update/;
+const WRITE = /^(?:insert(?: ignore)? into|replace into|update|delete from)\s+([\w.$]+)/;
+/** The proxy takes a call of a function for a write. These take a lock, or tell an id. */
+const STORES_NOTHING = /^select (pg_(?!logical_emit)|get_lock|release_lock)/;
+const QUOTED_CHARACTERS = 160;
+
+const FACTS: Readonly<Record<KeyStatement, string>> = {
+  "first-use": "The first statement with the key is",
+  "first-write": "The first write with the key is",
+  "last-write": "The last write with the key is",
+};
+
+/** The writes of a fault-free request. Without an `effects` query, the change stream says which is the effect. */
+export function writesOf({ history, last }: Incident): readonly PlainWrite[] {
+  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  const main = history.effects.known ? [] : tallies.flatMap(({ isMain, site }) => (isMain ? site.split(".") : []));
+  const isMain = (write: PlainWrite): boolean =>
+    main.includes(tableOf(write)?.split(".").at(-1) ?? "") ||
+    (write.text.includes("pg_logical_emit_message") && main.some((site) => site.startsWith("message:")));
+  return (endpointOf(history, last).writes ?? [])
+    .filter(({ text }) => !STORES_NOTHING.test(text))
+    .map((one) => (isMain(one) ? { ...one, isEffect: true } : one));
+}
+
+/** Null for a Redis command, and for a statement that can write several tables. */
+export function tableOf({ text }: { readonly text: string }): string | null {
+  return WRITE.exec(text)?.[1] ?? null;
+}
+
+export function headOf({ text }: PlainWrite): string {
+  return WRITE.exec(text)?.[0] ?? text;
+}
+
+export function quoted(text: string): string {
+  return `\`${shortStatement(text, QUOTED_CHARACTERS)}\``;
+}
 
 /** Those of a fault-free request, and those that an interleaving or a trial has recorded. */
-function statementsOf({ history, violation, last }: Incident): readonly string[] {
+export function statementsOf({ history, violation, last }: Incident): readonly string[] {
   const { writes = [] } = endpointOf(history, last);
   const traced = history.trace?.steps.flatMap((step) => (step.type === "statement" && !step.isBackground ? step : []));
   return [...(traced ?? []), ...(orderOf(history, violation)?.steps ?? []), ...writes].map(({ text }) => text);
@@ -18,26 +56,36 @@ export function lockOf(incident: Incident): string | undefined {
   return statementsOf(incident).find((text) => LOCK.test(text));
 }
 
-/** The first statement with which a fault-free request writes its key, as a fact. */
-export function keyWriteFacts(incident: Incident): readonly string[] {
-  const write = keyWriteOf(incident);
-  return write === undefined ? [] : [`A request first writes its key with \`${excerpt(write)}\`.`];
+export function statementFacts(incident: Incident, which: KeyStatement | undefined): readonly string[] {
+  const text = which && keyStatementOf(incident, which);
+  return which && text ? [`${FACTS[which]} ${quoted(text)}.`] : [];
 }
 
-/** The key's insert does nothing if the key exists. */
-export function ignoresTakenKey(incident: Incident): boolean {
-  return IGNORING.test(keyWriteOf(incident) ?? "");
-}
-
-function keyWriteOf(incident: Incident): string | undefined {
-  const { writes = [] } = endpointOf(incident.history, incident.last);
-  const start = writes.find(({ hasKey, text }) => hasKey && !text.startsWith("select"))?.text;
+function keyStatementOf(incident: Incident, which: KeyStatement): string | undefined {
+  if (which === "first-use") {
+    const steps = incident.history.trace?.steps.filter((step) => step.type === "statement") ?? [];
+    return steps.find(({ hasKey, text }) => hasKey && !STORES_NOTHING.test(text))?.text;
+  }
+  const writes = writesOf(incident).filter(({ hasKey }) => hasKey);
+  // A log or the effect may have the key too. The record of the key comes first.
+  const own = writes.filter((one) => tableOf(one) === tableOf(writes[0] ?? one));
+  const start = own.at(which === "first-write" ? 0 : -1)?.text;
   // A fault-free write is stored without its end.
   return start && (statementsOf(incident).find((text) => text.startsWith(start)) ?? start);
 }
 
+/** The statement that wrote a table too often, if a trial ran it more than once. */
+export function repeatedWriteOf({ history, last }: Incident): string | undefined {
+  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  const tables = tallies.flatMap(({ site, isProof, least }) => (isProof && least > 1 ? site.split(".") : []));
+  const texts = (history.trace?.steps ?? []).flatMap((step) =>
+    step.type === "statement" && !step.isBackground && step.writes.some((one) => tables.includes(one)) ? step.text : [],
+  );
+  return texts.find((text, index) => texts.indexOf(text) < index);
+}
+
 /** The writes of a fault-free request were seen, and none has the client's key. */
-export function writesNoKey({ history, last }: Incident): boolean {
-  const { writes = [] } = endpointOf(history, last);
+export function writesNoKey(incident: Incident): boolean {
+  const writes = writesOf(incident);
   return writes.length > 0 && !writes.some(({ hasKey }) => hasKey);
 }

@@ -1,7 +1,7 @@
 /** Whether a fault-free request writes its key in the transaction of its effect. */
-import { endpointOf } from "../../judge/evidence/responses.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { Incident } from "./incident.ts";
+import { headOf, tableOf, writesOf } from "./statements.ts";
 
 export type KeyCommit =
   /** `maybe-together`: a write in the transaction of the effect may be the key's record. */
@@ -9,8 +9,8 @@ export type KeyCommit =
   /** The last write of the key commits before the effect, or after it. */
   | { readonly when: "before" | "after"; readonly fact: string };
 
-export function keyCommitOf({ history, last }: Incident): KeyCommit {
-  const writes = (endpointOf(history, last).writes ?? []).filter(({ text }) => !STORES_NOTHING.test(text));
+export function keyCommitOf(incident: Incident): KeyCommit {
+  const writes = writesOf(incident);
   const effect = writes.find(({ isEffect }) => isEffect);
   if (effect === undefined) return { when: "unknown" };
   // A record is often completed by its row id, without the key among the values.
@@ -29,15 +29,10 @@ export function keyCommitOf({ history, last }: Incident): KeyCommit {
   };
 }
 
-/** The proxy takes a call of a function for a write. These take a lock, or tell an id. */
-const STORES_NOTHING = /^select (pg_|get_lock|release_lock)/;
-const WRITE = /^(?:insert(?: ignore)? into|replace into|update|delete from)\s+([\w.$]+)/;
-
-/** Null for a Redis command, and for a statement that can write several tables. */
-function tableOf({ text }: PlainWrite): string | null {
-  return WRITE.exec(text)?.[1] ?? null;
-}
-
-function headOf({ text }: PlainWrite): string {
-  return WRITE.exec(text)?.[0] ?? text;
+/** A fault-free request commits a claim before its effect, and completes it after the effect has committed. */
+export function completesClaimLate(incident: Incident): boolean {
+  const writes = writesOf(incident);
+  const effect = writes.find(({ isEffect }) => isEffect);
+  const hasClaim = writes.some(({ hasKey, commit }) => hasKey && commit < (effect?.commit ?? 0));
+  return hasClaim && keyCommitOf(incident).when === "after";
 }

@@ -7,31 +7,22 @@ import {
   isServerError,
   name,
 } from "../../../judge/evidence/responses.ts";
-import { excerpt } from "../../../model/target/operation.ts";
-import {
-  apart,
-  bodyOf,
-  hasUnknownOutcome,
-  isBefore,
-  isInvalid,
-  isSameRequest,
-  isSameResponse,
-  statusOf,
-} from "../attempts.ts";
+import { apart, isBefore, isInvalid, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
 import { effectsFact } from "../executions.ts";
 import { faultWords, isDuring } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import type { Repair } from "../repair.ts";
-import { sendRetryAfter } from "./promises.ts";
+import { keepThePromise } from "./promises.ts";
 
 export const expireClaims: Repair = {
   id: "expire-claims",
   title: "let a retry take over an abandoned key within the lease",
   code: "update idempotency_keys set token = … where key = $1 and leased_until < now()",
   text: "A request that died cannot free its key. Set the expiry in the same command as the claim, and measure it by the clock of the store.",
+  statement: "first-write",
   requires: "a fault interrupted the first request, and a retry was still told to wait after the lease",
   recipe: { with: ["fault"] },
-  explains: [sendRetryAfter],
+  explains: [keepThePromise],
   evidence(incident) {
     const {
       first,
@@ -97,6 +88,7 @@ export const doNotReplayFailures: Repair = {
   title: "do not replay a server error that left no effect",
   code: "failed before any effect: free the key",
   text: "A stored 5xx makes every retry fail, although the request is valid.",
+  statement: "last-write",
   requires: "there is no effect, and a retry got the first 5xx again, marked as a replay",
   recipe: { with: ["fault"] },
   evidence(incident) {
@@ -106,30 +98,6 @@ export const doNotReplayFailures: Repair = {
     return {
       facts: [`${name(last)} got the error of ${name(first)}, marked as a replay.`, effectsFact(incident)],
       attempts: [first, last],
-    };
-  },
-};
-
-export const resumeAfterFailure: Repair = {
-  id: "resume-after-failure",
-  title: "let a retry finish what the failed request began",
-  code: "retry: find what exists for this key, do the rest, and respond with the result",
-  text: "Data that a failed request leaves behind must not cause its retry to be refused. Resume from that data, or remove it when the request fails.",
-  requires: "a valid request failed under a fault, and its retry got a final refusal",
-  recipe: { with: ["fault"] },
-  evidence(incident) {
-    const { witnesses, last, history, faults, successes } = incident;
-    const failed = witnesses.find((one) => hasUnknownOutcome(one) && isBefore(one, last));
-    if (failed === undefined || successes.length > 0 || isInvalid(failed) || !isRejected(history, last)) return null;
-    if (faults.length === 0 && failed.attempt.condition !== "fails") return null;
-    // The operation is complete, and its retry would be refused without the fault too.
-    if (incident.violation.harm === "wrong-answer" && incident.controls.refusesPlainRetries()) return null;
-    return {
-      facts: [
-        `${name(failed)} was valid and failed under a fault.`,
-        `Its retry ${name(last)} was refused: ${excerpt(bodyOf(last))}`,
-      ],
-      attempts: [failed, last],
     };
   },
 };

@@ -1,7 +1,7 @@
 /** Repairs for a retry that executes again after the first request has succeeded. */
 
 import { counted } from "../../../core/counted.ts";
-import { endpointOf, isSuccess, name } from "../../../judge/evidence/responses.ts";
+import { isSuccess, name } from "../../../judge/evidence/responses.ts";
 import type { FaultWindow, Recorded } from "../../../model/run/history.ts";
 import { addedHeaders } from "../../request-difference.ts";
 import { CREDENTIAL_SCENARIO, hasOtherCredential, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";
@@ -10,10 +10,10 @@ import { isFineWithout } from "../experiment.ts";
 import { destroysState, faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { keyWriteFacts, writesNoKey } from "../statements.ts";
+import { writesNoKey } from "../statements.ts";
 import { canonicalPayloads, comparePayloads } from "./identity.ts";
 import { commitKeyWithEffect } from "./interruptions.ts";
-import { countOnce, markReplays } from "./promises.ts";
+import { countOnce, keepThePromise } from "./promises.ts";
 import { stableProviderKey, storeTheDecline } from "./provider.ts";
 import { atomicClaim, releaseOwnClaim } from "./races.ts";
 
@@ -38,6 +38,7 @@ export const scopeByAccount: Repair = {
   title: "tie keys to the account, not to its token",
   code: "unique (account, endpoint, key)",
   text: "A client may renew its token between two attempts. Look the key up with the account that the token proves.",
+  statement: "first-use",
   requires: "a retry with another credential executed again, although retries with the same one are replayed",
   recipe: { with: ["other-request"], without: ["fault", "overlap"] },
   evidence(incident) {
@@ -52,6 +53,7 @@ export const keysSurviveDeployment: Repair = {
   title: "let a new version find the keys of the old one",
   code: "select … from idempotency_keys where key = $1",
   text: "Clients retry across a deployment. Both versions must look a key up in the same place and under the same name.",
+  statement: "first-use",
   requires: "a retry executed again after another version was deployed",
   recipe: { with: ["fault"] },
   evidence: (incident) => afterFault(incident, ({ fault }) => fault === "redeploy"),
@@ -62,6 +64,7 @@ export const durableKeys: Repair = {
   title: "detect retries by a record that is as durable as the effect",
   code: "a unique key in a logged table of the database that holds the effects",
   text: "Memory, a cache, an unlogged table, or an asynchronous replica can lose a key while its effect stays. A key that is missing there must not start the work again.",
+  statement: "first-use",
   requires: "a retry of a success executed again after an eviction, a failover, or a restart",
   recipe: { with: ["fault"] },
   explains: [keysSurviveDeployment],
@@ -75,6 +78,7 @@ export const keepKeysLonger: Repair = {
   title: "keep a key for as long as a retry can come",
   code: "one record for each key; delete it only where expires_at < now()",
   text: "Remove or overwrite a key only when its retention ends, not when its job ends or when newer keys arrive.",
+  statement: "first-write",
   requires: "without a fault, an early retry was replayed, and a later identical one executed again",
   recipe: { without: ["fault", "other-request"] },
   evidence(incident) {
@@ -123,7 +127,7 @@ const SYMPTOMS = [
   stableProviderKey,
   storeTheDecline,
   countOnce,
-  markReplays,
+  keepThePromise,
 ];
 
 export const shareKeys: Repair = {
@@ -131,6 +135,7 @@ export const shareKeys: Repair = {
   title: "keep the keys where every replica sees them",
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "A retry can reach any replica or region. One store must decide about a key for all of them.",
+  statement: "first-use",
   requires: "sequential retries made exactly one effect for each replica, and no retry to another replica was replayed",
   recipe: { without: ["fault", "overlap", "other-key"], fineWithout: "second-replica" },
   explains: [...SYMPTOMS],
@@ -157,8 +162,9 @@ export const recogniseRetries: Repair = {
   title: "replay a completed key instead of doing the work again",
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "Check that the service reads the key where the client sends it, and that nothing in its lookup changes between attempts. For a completed key, send the first response and skip the work.",
+  statement: "first-use",
   requires:
-    "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed; or a retry added to a total and got a new response, and no write has the key",
+    "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed; or a retry added to a total, and no write has the key",
   recipe: { without: ["fault", "overlap", "other-request", "other-key", "second-replica", "wait"] },
   explains: [...SYMPTOMS],
   evidence(incident) {
@@ -179,7 +185,7 @@ function proved(incident: Incident, control: string): Evidence | null {
   const { first, attempts, violation } = incident;
   const retry = attempts.at(-1);
   if (retry === undefined || !isBefore(first, retry) || violation.harm !== "twice") return null;
-  return { facts: [`${violation.message}.`, control, ...keyWriteFacts(incident)], attempts: [first, retry] };
+  return { facts: [`${violation.message}.`, control], attempts: [first, retry] };
 }
 
 function faultFreeRepeat(incident: Incident): Pair | null {
@@ -187,17 +193,16 @@ function faultFreeRepeat(incident: Incident): Pair | null {
 }
 
 /** An operation that adds to a row leaves one effect, however often it executes. */
-function addedWithoutKey({ history, violation, attempts, successes, first, faults }: Incident): Evidence | null {
-  const { writes = [] } = endpointOf(history, first);
-  if (violation.harm !== "twice" || faults.length > 0 || writes.length === 0) return null;
-  if (writes.some(({ hasKey }) => hasKey) || !attempts.every((one) => isSameRequest(first, one))) return null;
+function addedWithoutKey(incident: Incident): Evidence | null {
+  const { history, violation, attempts, successes, first, faults } = incident;
+  if (violation.harm !== "twice" || faults.length > 0 || !writesNoKey(incident)) return null;
+  if (!attempts.every((one) => isSameRequest(first, one))) return null;
   const retry = successes.find((one) => isBefore(first, one) && !isElsewhere([first, one]));
-  if (retry === undefined || !successes.includes(first) || isSameResponse(first, retry)) return null;
-  const facts = [
-    `${violation.message}.`,
-    `${name(retry)} got a different response than ${name(first)}, from the same replica.`,
-    "No write of a fault-free request was seen to contain the client’s key.",
-  ];
+  if (retry === undefined || !successes.includes(first)) return null;
+  // A service without keys may still know a retry by its payload, and skip the main write.
+  const main = history.footprints?.tallies.get(first.attempt.reference)?.find(({ isMain }) => isMain);
+  if (isSameResponse(first, retry) && (main?.most ?? 1) < 2) return null;
+  const facts = [`${violation.message}.`, "No write of a fault-free request was seen to contain the client’s key."];
   return { facts, attempts: [first, retry] };
 }
 

@@ -42,6 +42,7 @@ export const compareBeforeTakeover: Repair = {
   title: "let only the same payload take over an unfinished key",
   code: "update keys set … where key = $1 and lease_end < now() and fingerprint = $2",
   text: "The first request may have done a part of its work. Another payload must not continue it.",
+  statement: "first-write",
   requires:
     "a request called the provider and was interrupted, and another payload got a success for its key without a call",
   recipe: { with: ["fault"] },
@@ -99,6 +100,7 @@ export const scopeByCaller: Repair = {
   title: "make the caller part of the key",
   code: "unique (caller, endpoint, key)",
   text: "Two customers may choose the same key. Look it up together with the account that the credentials prove.",
+  statement: "first-use",
   requires:
     "a request with the key of another caller got that caller’s response or a mismatch, or a success without an effect",
   recipe: { with: ["other-request"], without: ["fault"] },
@@ -110,6 +112,7 @@ export const scopeByEndpoint: Repair = {
   title: "keep the keys of each endpoint apart",
   code: "unique (endpoint, key)",
   text: "One key or event id can reach several endpoints. Each endpoint must process it, even if another one has already seen it.",
+  statement: "first-use",
   requires:
     "a request with a key from another endpoint or query got that response or a mismatch, or a success without an effect",
   recipe: { with: ["other-request"], without: ["fault"] },

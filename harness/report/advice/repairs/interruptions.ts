@@ -9,76 +9,41 @@ import { bodyOf, hasUnknownOutcome, isBefore, isInvalid, isSameResponse, overlap
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
+import { passageOf } from "../key-steps.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { lockOf } from "../statements.ts";
+import { lockOf, quoted } from "../statements.ts";
 import { keyCommitOf } from "../transactions.ts";
 import { surviveDisconnect } from "./disconnect.ts";
-
-export const repeatSafeWrite: Repair = {
-  id: "repeat-safe-write",
-  title: "make the write itself safe to repeat",
-  code: "insert into … (operation_id, …) values ($1, …) on conflict (operation_id) do nothing",
-  text: "A commit can succeed although its caller sees an error or dies. Anything that then repeats the write, such as a retry loop or a second worker, must find the first one. Give the effect a unique id that is derived from the key.",
-  requires: "there are more effects than requests that can have executed",
-  evidence(incident) {
-    const { attempts, successes, effects, faults, history, first } = incident;
-    const fresh = freshSuccesses(incident);
-    // Retries that are sent to the job of the first request start no work.
-    const hasOneJob = history.jobs.some((job) => fresh.every(({ attempt }) => job.attempts.includes(attempt.id)));
-    const idle = hasOneJob || nameOneEffect(incident) ? fresh.slice(1) : [];
-    // A request that raced can have executed before it sent a replay.
-    const able = attempts.filter((one) =>
-      successes.includes(one)
-        ? (fresh.includes(one) && !idle.includes(one)) || overlap(first, one) || one === first
-        : one.outcome.kind !== "refused",
-    );
-    const isPart = incident.invariant === "totals-count-once";
-    const isTwice = isPart ? incident.violation.harm === "twice" : (effects?.length ?? 0) > 1;
-    // Without a fault, or for a part of the operation, a replay may write too.
-    const isAlone = attempts.length === 1;
-    if (able.length !== 1 || !isTwice || ((faults.length === 0 || isPart) && !isAlone)) return null;
-    const others =
-      attempts.length === 1
-        ? "No other request had its key."
-        : "Every other request with its key was a replay, or never connected.";
-    return {
-      facts: [
-        `Only ${name(able[0] ?? first)} can have executed. ${others}`,
-        isPart ? `${incident.violation.message}.` : effectsFact(incident),
-      ],
-      attempts: able,
-    };
-  },
-};
 
 export const findEarlierEffect: Repair = {
   id: "find-earlier-effect",
   title: "let a repeated execution find the effect of the first one",
   code: "insert into … (operation_id, …) values ($1, …) on conflict (operation_id) do nothing",
-  text: "An error or a lost connection does not prove a rollback. Give the effect a unique id that is derived from the key, and respond with the effect that exists. Never treat a key as unused only because its request failed.",
-  requires:
-    "a request got a 5xx or no response, one retry succeeded, and there are more effects than successful executions",
-  recipe: { with: ["fault"] },
-  evidence: (incident) => failedAndRepeated(incident),
+  text: "An error or a lost connection does not prove a rollback. Whatever repeats the write must find the first one: a retry of the client, a retry loop, or a second worker. Give the effect a unique id that is derived from the key, and respond with the effect that exists.",
+  requires: "there are more effects than successful executions, after a 5xx, a lost response, or a single request",
+  evidence: (incident) =>
+    repeatedAlone(incident) ?? (incident.invariant === "totals-count-once" ? null : failedAndRepeated(incident)),
 };
 
-export const finishFailedWork: Repair = {
-  id: "finish-failed-work",
-  title: "confirm a retry only if the work was done",
-  code: "retry of an unfinished key: do the work, then respond",
-  text: "A stored key or message id does not prove that its work was committed.",
-  requires: "a request got an error or no response, its retry got a success, and there is no effect",
+export const resumeAfterFailure: Repair = {
+  id: "resume-after-failure",
+  title: "let a retry finish what the failed request began",
+  code: "retry: find what exists for this key, do the rest, and respond with the result",
+  text: "A stored key, a message id, or other data of a failed request does not prove that its work was committed. Resume from that data, or remove it when the request fails.",
+  statement: "first-write",
+  requires: "a valid request failed under a fault, and its retry got a final refusal, or a success without an effect",
   recipe: { with: ["fault"] },
-  evidence: (incident) => failedAndSkipped(incident),
+  evidence: (incident) =>
+    incident.violation.harm === "lost" ? failedAndSkipped(incident) : failedAndRefused(incident),
 };
 
 export const commitKeyWithEffect: Repair = {
   id: "commit-key-with-effect",
   title: "commit the key and the effect in one transaction",
   code: "begin; insert the effect; complete the key; commit",
-  text: "Then a failure leaves both or neither. After an error, free only a key that is not completed. If the keys are in another store, also write the key into a unique column of the effect, and let that decide.",
+  text: "Then a failure leaves both or neither. Commit only if the request still holds the key. After an error, free only a key that is not completed. If the keys are in another store, also write the key into a unique column of the effect, and let that decide.",
   requires: "key and effect do not match, and the statements or the key’s record show that they commit separately",
-  explains: [findEarlierEffect, finishFailedWork, surviveDisconnect],
+  explains: [findEarlierEffect, resumeAfterFailure, surviveDisconnect],
   evidence(incident) {
     const {
       violation,
@@ -169,6 +134,37 @@ export const refusalLeavesNothing: Repair = {
   },
 };
 
+/** A retry loop or a second worker repeated the write of one request. */
+function repeatedAlone(incident: Incident): Evidence | null {
+  const { attempts, successes, effects, faults, history, first } = incident;
+  const fresh = freshSuccesses(incident);
+  // Retries that are sent to the job of the first request start no work.
+  const hasOneJob = history.jobs.some((job) => fresh.every(({ attempt }) => job.attempts.includes(attempt.id)));
+  const idle = hasOneJob || nameOneEffect(incident) ? fresh.slice(1) : [];
+  // A request that raced can have executed before it sent a replay.
+  const able = attempts.filter((one) =>
+    successes.includes(one)
+      ? (fresh.includes(one) && !idle.includes(one)) || overlap(first, one) || one === first
+      : one.outcome.kind !== "refused",
+  );
+  const isPart = incident.invariant === "totals-count-once";
+  const isTwice = isPart ? incident.violation.harm === "twice" : (effects?.length ?? 0) > 1;
+  // Without a fault, or for a part of the operation, a replay may write too.
+  const isAlone = attempts.length === 1;
+  if (able.length !== 1 || !isTwice || ((faults.length === 0 || isPart) && !isAlone)) return null;
+  const others =
+    attempts.length === 1
+      ? "No other request had its key."
+      : "Every other request with its key was a replay, or never connected.";
+  return {
+    facts: [
+      `Only ${name(able[0] ?? first)} can have executed. ${others}`,
+      isPart ? `${incident.violation.message}.` : effectsFact(incident),
+    ],
+    attempts: able,
+  };
+}
+
 function failedAndRepeated(incident: Incident): Evidence | null {
   const pair = repeatedAfterFailure(incident);
   if (pair === null || incident.controls.repeatsWithoutFault() || (incident.effects?.length ?? 0) < 2) return null;
@@ -185,10 +181,15 @@ export function cameBetween(incident: Incident): Evidence | null {
   if (other === undefined || (recipe === null && controls.repeatsWithoutFault())) return null;
   const fault = faults.find(({ phase }) => phase === "before-completion" || phase === "effect-committed");
   const lock = faults.length === 0 ? lockOf(incident) : undefined;
+  const passage = passageOf(incident);
+  if (passage?.how === "taken-over") {
+    const fact = `${name(passage.by ?? other)} took the unfinished key over with ${quoted(passage.text)}.`;
+    return { facts: [fact, effectsFact(incident)], attempts: [first, passage.by ?? other] };
+  }
   if (fault === undefined && lock === undefined) return null;
   const fact = fault
     ? `${name(other)} came while ${name(first)} was hit by ${faultWords(fault)}.`
-    : `${name(first)} and ${name(other)} were in flight together, although a request runs \`${excerpt(lock ?? "")}\`.`;
+    : `${name(first)} and ${name(other)} were in flight together, although a request runs ${quoted(lock ?? "")}.`;
   return { facts: [fact, effectsFact(incident)], attempts: [first, other] };
 }
 
@@ -206,6 +207,22 @@ function failedAndSkipped(incident: Incident): Evidence | null {
     (one) => isDuring(one, retry) && (one.firedAt > retry.invokedAt || (one.operation === null && !destroysState(one))),
   );
   return hasOwnFault ? null : { facts: [retryFact([first, retry]), effectsFact(incident)], attempts: [first, retry] };
+}
+
+function failedAndRefused(incident: Incident): Evidence | null {
+  const { witnesses, last, history, faults, successes } = incident;
+  const failed = witnesses.find((one) => hasUnknownOutcome(one) && isBefore(one, last));
+  if (failed === undefined || successes.length > 0 || isInvalid(failed) || !isRejected(history, last)) return null;
+  if (faults.length === 0 && failed.attempt.condition !== "fails") return null;
+  // The operation is complete, and its retry would be refused without the fault too.
+  if (incident.violation.harm === "wrong-answer" && incident.controls.refusesPlainRetries()) return null;
+  return {
+    facts: [
+      `${name(failed)} was valid and failed under a fault.`,
+      `Its retry ${name(last)} was refused: ${excerpt(bodyOf(last))}`,
+    ],
+    attempts: [failed, last],
+  };
 }
 
 /** The first request was hit by a fault, and every success names the same one of the effects. */

@@ -3,13 +3,7 @@
 import type { InvariantId } from "../../../model/run/invariant.ts";
 import type { Repair } from "../repair.ts";
 import { endIdleSessions, recoverFromLostConnections } from "./availability.ts";
-import {
-  doNotReplayFailures,
-  endClaimOnError,
-  expireClaims,
-  resumeAfterFailure,
-  retryAfterThrottling,
-} from "./blocked-keys.ts";
+import { doNotReplayFailures, endClaimOnError, expireClaims, retryAfterThrottling } from "./blocked-keys.ts";
 import { keyPerOperation, noCallOnReplay, recordBeforeCall, recordEachCall, sameProviderPayload } from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { expectEarlyEvents } from "./early-events.ts";
@@ -36,12 +30,11 @@ import {
   commitKeyWithEffect,
   confirmAfterCommit,
   findEarlierEffect,
-  finishFailedWork,
   refusalLeavesNothing,
-  repeatSafeWrite,
+  resumeAfterFailure,
 } from "./interruptions.ts";
 import { keepKeysUnderOverload } from "./overload.ts";
-import { countOnce, markReplays, parkPoisonMessages, sendRetryAfter, validateKeys } from "./promises.ts";
+import { countOnce, keepThePromise, parkPoisonMessages } from "./promises.ts";
 import {
   askTheProvider,
   confirmOnlyCharges,
@@ -51,13 +44,7 @@ import {
 } from "./provider.ts";
 import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
 import { applyOnlyNewerEvents, fetchTheObject, lockTheObject, oneEffectPerObject } from "./related.ts";
-import {
-  keyBeforeBusinessRules,
-  refusalKeepsRecord,
-  replayFirstResponse,
-  replayHeaders,
-  replayWholeBody,
-} from "./responses.ts";
+import { keyBeforeBusinessRules, refusalKeepsRecord, replayFirstResponse } from "./responses.ts";
 import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
 import { claimJobOnce, enqueueWithCommit, finishJobLast, makeJobRepeatable } from "./work.ts";
 
@@ -65,8 +52,8 @@ const WORK = [enqueueWithCommit, finishJobLast, makeJobRepeatable, claimJobOnce]
 const DUPLICATED = [
   ...WORK,
   keepKeysUnderOverload,
+  releaseOwnClaim,
   refusalLeavesNothing,
-  repeatSafeWrite,
   stripInternalHeaders,
   scopeByAccount,
   canonicalPayloads,
@@ -77,7 +64,6 @@ const DUPLICATED = [
   recogniseRetries,
   keepKeysLonger,
   useProviderAnswer,
-  releaseOwnClaim,
   fenceStalledWork,
   atomicTakeover,
   atomicClaim,
@@ -96,7 +82,7 @@ const LOST = [
   ...KEYS,
   confirmOnlyCharges,
   commitKeyWithEffect,
-  finishFailedWork,
+  resumeAfterFailure,
   confirmAfterCommit,
 ];
 const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, recordBeforeCall, recordEachCall];
@@ -114,7 +100,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [
     ...WORK,
-    repeatSafeWrite,
+    findEarlierEffect,
     recogniseRetries,
     countOnce,
     commitWritesTogether,
@@ -132,18 +118,18 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "one-downstream-operation": [...CALLS, ...PROVIDER],
   "no-blind-reexecution": PROVIDER,
   "atomic-record-and-effect": [storeWholeKeys, commitKeyWithEffect],
-  "replay-is-identical": [replayHeaders, replayWholeBody, replayFirstResponse],
-  "replay-is-marked": [markReplays],
+  "replay-is-identical": [replayFirstResponse],
+  "replay-is-marked": [keepThePromise],
   "no-replay-across-mismatch": PAYLOADS,
   "equal-requests-replay": [canonicalPayloads],
   "every-outcome-field-is-fingerprinted": PAYLOADS,
   "scopes-are-isolated": SCOPES,
   "distinct-keys-stay-distinct": KEYS,
-  "missing-key-is-rejected": [validateKeys],
-  "malformed-key-is-rejected": [validateKeys],
+  "missing-key-is-rejected": [keepThePromise],
+  "malformed-key-is-rejected": [keepThePromise],
   "internal-markers-are-inert": [],
   "conflict-only-while-in-flight": BLOCKED,
-  "conflict-invites-retry": [sendRetryAfter],
+  "conflict-invites-retry": [keepThePromise],
   "duplicates-get-a-promised-answer": REFUSED,
   "original-survives-rejection": [refusalKeepsRecord],
   "error-policy-is-kept": [endClaimOnError, doNotReplayFailures],

@@ -1,19 +1,26 @@
 /** Repairs that ask for exactly what the violation found missing. The violation is their only fact. */
 import type { Incident } from "../incident.ts";
+import { isOfJob } from "../ingredients.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
+import { quoted, repeatedWriteOf } from "../statements.ts";
 
 export const countOnce: Repair = {
   id: "count-once",
   title: "make every write of the operation only once for each key",
   code: "write only in the transaction that completes the key for the first time",
-  text: "A duplicate must skip every write of the operation, not only the main one. That includes a concurrent duplicate: decide by a unique key, or read the state after you get a lock.",
+  text: "A duplicate must skip every write of the operation, not only the main one. Move this write into the transaction that completes the key. That includes a concurrent duplicate: decide by a unique key, or read the state after you get a lock.",
   requires: "without a fault, a total differs after retries from that of one request",
   recipe: { without: ["fault"] },
-  evidence: (incident) =>
-    incident.violation.harm === "twice" && incident.attempts.length > 1 && incident.faults.length === 0
-      ? { ...stated(incident), attempts: possibleExecutions(incident) }
-      : null,
+  evidence(incident) {
+    const { violation, attempts, faults } = incident;
+    if (violation.harm !== "twice" || attempts.length < 2 || faults.length > 0) return null;
+    // A job that runs twice repeats its writes without any retry.
+    if (incident.recipe === null && isOfJob(incident)) return null;
+    const write = repeatedWriteOf(incident);
+    const fact = write === undefined ? `${violation.message}.` : `A duplicate ran ${quoted(write)} again.`;
+    return { facts: [fact], attempts: possibleExecutions(incident) };
+  },
 };
 
 export const parkPoisonMessages: Repair = {
@@ -25,31 +32,14 @@ export const parkPoisonMessages: Repair = {
   evidence: stated,
 };
 
-export const markReplays: Repair = {
-  id: "mark-replays",
-  title: "mark every replay, and only replays",
-  code: "the header in contract.replay.marker",
-  text: "Add the header exactly when the response is a stored one.",
-  requires: "one effect, and a replay without the marker or a first response with it",
-  evidence: (incident) => (incident.effects?.length === 1 ? stated(incident) : null),
-};
-
-export const validateKeys: Repair = {
-  id: "validate-keys",
-  title: "refuse a missing or malformed key, as the contract says",
-  code: "the response in contract.key.missing or contract.key.malformed",
-  text: "Check the key, its length, and its characters before any work.",
-  requires: "a missing or malformed key did not get the promised refusal",
-  evidence: stated,
-};
-
-export const sendRetryAfter: Repair = {
-  id: "send-retry-after",
-  title: "tell a waiting client when to retry",
-  code: "retry-after: 1",
-  text: "Name a time after which the client can expect a final response, no longer than the lease.",
-  requires: "a conflict had no Retry-After, or one that the contract does not allow",
-  evidence: stated,
+export const keepThePromise: Repair = {
+  id: "keep-the-promise",
+  title: "respond as the contract promises, or change the contract",
+  code: "the response or the header that the line “expected” names",
+  text: "Clients rely on it. Check a key before any work, mark exactly the stored responses as replays, and tell a waiting client a time within the lease.",
+  requires:
+    "the response to a missing or malformed key, the mark of a replay, or `Retry-After` differs from the contract",
+  evidence: (incident) => ((incident.effects?.length ?? 0) > 1 ? null : stated(incident)),
 };
 
 function stated({ violation, witnesses, last }: Incident): Evidence {

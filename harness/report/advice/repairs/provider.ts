@@ -11,6 +11,7 @@ import { possibleExecutions } from "../proof.ts";
 import type { Repair } from "../repair.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { findEarlierEffect } from "./interruptions.ts";
+import { hasLateCall } from "./work.ts";
 
 export const askTheProvider: Repair = {
   id: "ask-the-provider",
@@ -111,7 +112,7 @@ export const confirmOnlyCharges: Repair = {
       successes: [success],
       history,
     } = incident;
-    if (success === undefined || calls.length === 0) return null;
+    if (success === undefined || calls.length === 0 || hasLateCall(incident)) return null;
     if (!history.calls.known || chargeCountOf(history, success.attempt.reference) > 0) return null;
     return {
       facts: [callsFact(incident), `${name(success)} reported success, and the provider has charged nothing.`],
@@ -125,5 +126,5 @@ function hasOneKey({ calls }: Incident): boolean {
 }
 
 function callsFact({ calls }: Incident): string {
-  return `The provider got ${counted(calls.length, "call")} for the operation: ${excerpt(calls.map(resultWordOf).join(", "))}.`;
+  return `The provider got ${counted(calls.length, "call")} for the operation. Their results: ${excerpt(calls.map(resultWordOf).join(", "))}.`;
 }

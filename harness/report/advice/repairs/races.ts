@@ -3,12 +3,16 @@ import { isConflict, isServerError, name } from "../../../judge/evidence/respons
 import type { FaultWindow } from "../../../model/run/history.ts";
 import { apart, bodyOf, CREDENTIAL_SCENARIO, hasUnknownOutcome, isBefore, overlap, statusOf } from "../attempts.ts";
 import { effectsFact, executions, freshSuccesses, mayFinishLater, type Pair, raced } from "../executions.ts";
+import { isFineWithout } from "../experiment.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
-import type { Repair } from "../repair.ts";
-import { ignoresTakenKey, keyWriteFacts } from "../statements.ts";
+import { type Passage, passageOf } from "../key-steps.ts";
+import { possibleExecutions } from "../proof.ts";
+import type { Evidence, Repair } from "../repair.ts";
+import { quoted } from "../statements.ts";
+import { completesClaimLate } from "../transactions.ts";
 import { surviveDisconnect } from "./disconnect.ts";
-import { cameBetween } from "./interruptions.ts";
+import { cameBetween, commitKeyWithEffect, findEarlierEffect } from "./interruptions.ts";
 import { askTheProvider } from "./provider.ts";
 
 export const handleDuplicateCollision: Repair = {
@@ -45,14 +49,19 @@ export const handleDuplicateCollision: Repair = {
 
 export const releaseOwnClaim: Repair = {
   id: "release-own-claim",
-  title: "let a failing request free only a claim that it still holds",
+  title: "free a key only if this request holds it and has not completed it",
   code: "delete from idempotency_keys where key = $1 and token = $2 and state <> 'completed'",
-  text: "Give each claim a new token. A request that fails late must not free the key of the request that took over.",
-  requires: "a stalled request failed after its retry had succeeded, and the next retry executed again",
-  recipe: { with: ["fault"] },
-  explains: [askTheProvider],
+  text: "Give each claim a new token, and put the token and the unfinished state into the condition of the delete. An error does not prove that the work was rolled back, or that the key is still yours.",
+  requires:
+    "a request that did not succeed deleted a completed key or the claim of another one; or a stalled request failed after its retry had succeeded, and the next retry executed again",
+  explains: [askTheProvider, findEarlierEffect],
   evidence(incident) {
     const { first, faults } = incident;
+    const passage = passageOf(incident);
+    if (passage?.how === "removed") {
+      const fact = `${whoOf(passage)} removed the key with ${quoted(passage.text)}, when it was completed or held by another request.`;
+      return { facts: [fact, effectsFact(incident)], attempts: [...possibleExecutions(incident), passage.by ?? first] };
+    }
     const [taker, again] = executions(incident);
     if (taker === undefined || again === undefined || !isServerError(first) || faults.some(destroysState)) return null;
     if (stallOf(incident) === undefined || !overlap(first, taker) || !isBefore(first, again) || !isBefore(taker, again))
@@ -73,11 +82,13 @@ export const fenceStalledWork: Repair = {
   title: "stop stalled work from committing after a retry has taken over",
   code: "update idempotency_keys set state = 'completed' … where key = $1 and token = $2",
   text: "Give every claim and every takeover a new token, and check it in the transaction of the effect. 0 rows: roll back. No lease is long enough to replace this check.",
-  requires: "a retry succeeded while a request or the reconciler was stalled, and both took effect",
-  recipe: { with: ["fault"] },
+  statement: "last-write",
+  requires: "a retry succeeded while a request or the reconciler was stalled or slow, and both took effect",
   explains: [askTheProvider],
   evidence(incident) {
     const { first, faults } = incident;
+    if (faults.length === 0) return tookOver(incident);
+    const rival = completesClaimLate(incident) && { rival: commitKeyWithEffect };
     const reconciler = faults.find(({ fault, phase }) => fault === "delay" && phase === "reconciling");
     const isReconciled =
       reconciler !== undefined &&
@@ -96,6 +107,7 @@ export const fenceStalledWork: Repair = {
         effectsFact(incident),
       ],
       attempts: [first, taker],
+      ...rival,
     };
   },
 };
@@ -105,6 +117,7 @@ export const atomicTakeover: Repair = {
   title: "let only one retry take over an unfinished key",
   code: "update idempotency_keys set token = $3, state = 'in_progress' … where key = $1 and token = $2",
   text: "Take the key over in one statement that checks the state that you read. 1 row: do the work. 0 rows: another retry was faster.",
+  statement: "first-write",
   requires: "after a request failed, two concurrent retries both took effect",
   recipe: { with: ["fault"] },
   evidence(incident) {
@@ -122,6 +135,7 @@ export const atomicClaim: Repair = {
   title: "let only one of several concurrent duplicates do the work",
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "Decide in one atomic step that all replicas share. Only the request that really inserted the key does the work, and it commits only if it still holds the key. If you use a lock, read the key again after you get it.",
+  statement: "first-use",
   requires:
     "without a fault, concurrent requests within one lease took effect more than once, and retries in turn did not",
   recipe: { without: ["fault"], fineWithout: "overlap" },
@@ -135,11 +149,10 @@ export const atomicClaim: Repair = {
     if (history.scenario.id === CREDENTIAL_SCENARIO || history.faults.some(destroysState)) return null;
     if ((incident.recipe === null && incident.controls.repeatsWithoutFault()) || cameBetween(incident)) return null;
     const { leaseMs } = history.contract;
-    const found = {
-      facts: [...raceFacts(incident, pair), ...keyWriteFacts(incident)],
-      attempts: pair,
-      ...(ignoresTakenKey(incident) && { code: "if the insert of the key changed no row: roll back, and replay" }),
-    };
+    const { fact, ...text } = gapOf(incident);
+    const found = { facts: [...(fact ? [fact] : []), ...raceFacts(incident, pair)], attempts: pair, ...text };
+    // A claim whose lease ends before the key is completed lets a duplicate in too.
+    if (completesClaimLate(incident)) return { ...found, rival: commitKeyWithEffect };
     if (leaseMs === "undocumented") return found;
     if (pair[1].invokedAt - pair[0].invokedAt > leaseMs * 1_000) return null;
     const slow = pair.find((one) => one.completedAt - one.invokedAt > leaseMs * 1_000);
@@ -148,6 +161,51 @@ export const atomicClaim: Repair = {
     return { ...found, facts: [...found.facts, warning], rival: fenceStalledWork };
   },
 };
+
+/** What the claim of this service lacks. */
+function gapOf(incident: Incident): { readonly fact?: string; readonly text?: string } {
+  if (isFineWithout(incident.recipe, "second-replica"))
+    return {
+      fact: "Concurrent duplicates took effect once when they went to the same replica.",
+      text: "What keeps duplicates apart seems to live in one process, such as a mutex or a map. Decide in the store that all replicas share: write a unique key before the effect or in its transaction, and replay if it exists.",
+    };
+  const passage = passageOf(incident);
+  if (passage === null) return {};
+  const [who, statement] = [whoOf(passage), quoted(passage.text)];
+  switch (passage.how) {
+    case "read-before-lock":
+      return {
+        fact: `${who} ran ${statement} before it had its lock, and not after.`,
+        text: "Read the key again after you get the lock. Another request may have completed it while this one waited.",
+      };
+    case "ignored":
+      return {
+        fact: `${who} could not write the key with ${statement}, and committed its effect anyway.`,
+        text: "The store already tells the request that it lost. Write the key before the effect or in its transaction. If that changes no row, roll back and replay.",
+      };
+    case "not-unique":
+      return {
+        fact: `Both requests inserted the key with ${statement}.`,
+        text: "Give the key a unique constraint, and insert it before the effect or in its transaction. The request that violates it must roll back and replay.",
+      };
+    default:
+      return {};
+  }
+}
+
+/** No fault stalled the first request. It was slow enough by itself. */
+function tookOver(incident: Incident): Evidence | null {
+  const passage = passageOf(incident);
+  const pair = raced(incident);
+  if (passage?.how !== "taken-over" || pair === null || pair[0] !== incident.first || cameBetween(incident))
+    return null;
+  const fact = `${whoOf(passage)} took the key over with ${quoted(passage.text)} while the other request still ran.`;
+  return { facts: [fact, ...raceFacts(incident, pair)], attempts: pair };
+}
+
+function whoOf({ by }: Passage): string {
+  return by === undefined ? "A request" : name(by);
+}
 
 /** A request can do the work, and then fail or replay when it finds that the key is taken. */
 function lostRace(incident: Incident): Pair | null {

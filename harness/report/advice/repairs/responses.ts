@@ -4,47 +4,24 @@ import { excerpt } from "../../../model/target/operation.ts";
 import { bodyOf, isBefore, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
 import { effectsFact, type Pair } from "../executions.ts";
 import type { Incident } from "../incident.ts";
-import type { Evidence, Repair } from "../repair.ts";
-
-export const replayHeaders: Repair = {
-  id: "replay-headers",
-  title: "replay the headers of the first response too",
-  code: "status, headers, body",
-  text: "Store the promised headers with the response, and send them to every retry.",
-  requires: "one effect, and a retry with the same status and body, but another promised header",
-  evidence(incident) {
-    const pair = replayed(incident);
-    return pair !== null && isSameResponse(...pair) ? difference(incident, pair) : null;
-  },
-};
-
-export const replayWholeBody: Repair = {
-  id: "replay-whole-body",
-  title: "store and replay the whole body",
-  code: "body text not null",
-  text: "Check every limit on its length. If a response does not fit, fail before the effect commits.",
-  requires: "one effect, and a retry whose body is the beginning of the first body",
-  evidence(incident) {
-    const pair = replayed(incident);
-    if (pair === null) return null;
-    const [whole, part] = [bodyOf(pair[0]), bodyOf(pair[1])];
-    if (part === "" || part === whole || !whole.startsWith(part)) return null;
-    return {
-      facts: [`${name(pair[1])} got only the first ${part.length} characters of the body of ${name(pair[0])}.`],
-      attempts: pair,
-    };
-  },
-};
+import type { Repair } from "../repair.ts";
 
 export const replayFirstResponse: Repair = {
   id: "replay-first-response",
   title: "send every retry the first response, unchanged",
   code: "status, headers, body",
-  text: "Keep the bytes that the first request got, never overwrite them, and replay those. Store a body before compression, or together with its Content-Encoding.",
+  text: "Store the status, the promised headers, and the whole body as the first request got them. Never overwrite them, and replay those. Store a body before compression, or together with its Content-Encoding.",
+  statement: "last-write",
   requires: "one effect, no fault, and two successes of one request that differ",
   evidence(incident) {
     const pair = replayed(incident);
-    return pair === null ? null : difference(incident, pair);
+    if (pair === null) return null;
+    const [whole, part] = [bodyOf(pair[0]), bodyOf(pair[1])];
+    const isCut = part !== "" && part !== whole && whole.startsWith(part);
+    const fact = isCut
+      ? `${name(pair[1])} got only the first ${part.length} characters of the body of ${name(pair[0])}.`
+      : `${incident.violation.message}.`;
+    return { facts: [fact, effectsFact(incident)], attempts: pair };
   },
 };
 
@@ -113,8 +90,4 @@ export const refusalKeepsRecord: Repair = {
 function replayed({ witnesses: [first], last, successes, effects, faults }: Incident): Pair | null {
   if (first === undefined || first === last || effects?.length !== 1 || faults.length > 0) return null;
   return successes.includes(first) && successes.includes(last) && isSameRequest(first, last) ? [first, last] : null;
-}
-
-function difference(incident: Incident, attempts: Pair): Evidence {
-  return { facts: [`${incident.violation.message}.`, effectsFact(incident)], attempts };
 }

@@ -1,6 +1,9 @@
-/** Repairs for the work after a response. One request had no retry, so its key plays no part. */
+/** Repairs for the work after a response. One request started that work, so its key plays no part. */
+import { callsOf, usualSiteOf } from "../../../judge/evidence/calls-of.ts";
 import { name } from "../../../judge/evidence/responses.ts";
+import { isBefore } from "../attempts.ts";
 import { faultWords } from "../faults.ts";
+import type { Incident } from "../incident.ts";
 import type { Repair } from "../repair.ts";
 
 export const enqueueWithCommit: Repair = {
@@ -18,9 +21,9 @@ export const finishJobLast: Repair = {
   title: "keep a job until its work is done, and run it again after a failure",
   code: "take the job with a lease; do the work; then acknowledge it or mark it as done",
   text: "A job that is acknowledged or marked as done before its work, or that has no retries, does not survive a failure of its worker.",
-  requires: "a single request succeeded, its worker failed or was killed, and its work did not come back",
+  requires: "a single request succeeded, its worker or a call of it failed, and its work did not come back",
   recipe: { with: ["fault"] },
-  evidence: afterOwnFault("lost", ["kill-worker", "worker-error"]),
+  evidence: afterOwnFault("lost", ["kill-worker", "worker-error", "processor"]),
 };
 
 export const makeJobRepeatable: Repair = {
@@ -37,18 +40,26 @@ export const claimJobOnce: Repair = {
   id: "claim-job-once",
   title: "let only one worker take a job",
   code: "select … from jobs where state = 'queued' for update skip locked",
-  text: "Two workers can read the same job before either has marked it. Lock the row, or take it with a conditional update.",
+  text: "Two workers can read the same job before either has marked it. Read and mark a job in one step: in one conditional update, or in the transaction that holds its lock.",
   requires: "a single request succeeded, one worker was slow to claim its job, and its work happened twice",
   recipe: { with: ["fault"] },
+  explains: [makeJobRepeatable],
   evidence: afterOwnFault("twice", ["slow-worker"]),
 };
 
+/** The operation calls a dependency after its response. */
+export function hasLateCall({ history, last }: Incident): boolean {
+  return callsOf(history, last.attempt.reference).some((call) => usualSiteOf(history, call)?.isAwaited === false);
+}
+
 function afterOwnFault(harm: "lost" | "twice", faults: readonly string[]): Repair["evidence"] {
-  return ({ history, violation, attempts, successes, first }) => {
-    if (violation.harm !== harm || attempts.length !== 1 || successes.length !== 1) return null;
+  return (incident) => {
+    const { history, violation, attempts, successes, first } = incident;
+    // Later requests only got a replay.
+    const isAlone = successes[0] === first && attempts.every((one) => one === first || isBefore(first, one));
+    if (violation.harm !== harm || !isAlone || (harm === "twice" && attempts.length > 1)) return null;
     const fault = history.faults.find((one) => one.operation === first.attempt.operation && faults.includes(one.fault));
-    if (fault === undefined) return null;
-    const facts = [`${name(first)} succeeded and had no retry.`, `Its fault was ${faultWords(fault)}.`];
-    return { facts: [...facts, `${violation.message}.`], attempts };
+    if (fault === undefined || (fault.fault === "processor" && !hasLateCall(incident))) return null;
+    return { facts: [`${name(first)} succeeded, and its work met ${faultWords(fault)}.`], attempts: [first] };
   };
 }

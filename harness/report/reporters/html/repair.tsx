@@ -13,7 +13,7 @@ export function Repair({ violation: { advice, permit }, Heading }: RepairProps):
   return (
     <div>
       <Heading>{advice === undefined ? "No diagnosis" : `Repair: ${advice.title}`}</Heading>
-      {advice !== undefined && <pre class="code">{advice.code}</pre>}
+      {advice?.code && <pre class="code">{advice.code}</pre>}
       <p>{advice?.text ?? NO_DIAGNOSIS}</p>
       {facts !== undefined && (
         <p>

@@ -1,0 +1,104 @@
+/** Reads from the trace of a trial how a second request got past the key. */
+import { isSuccess } from "../../judge/evidence/responses.ts";
+import type { Recorded } from "../../model/run/history.ts";
+import type { TracedStatement } from "../../model/run/trace.ts";
+import { deedsOf } from "../trace/deeds.ts";
+import { type Deed, isChange, isLasting, isStatement, rowsOf } from "../trace/timeline.ts";
+import type { Incident } from "./incident.ts";
+import { LOCK, writesOf } from "./statements.ts";
+
+type Statement = Deed<TracedStatement>;
+
+export interface Passage {
+  /**
+   * `removed`: a request deleted a record that was complete, or that another one held. `read-before-lock`: it did not
+   * look again under its lock. `ignored`: its write of the key changed nothing, and it went on. `taken-over`: it got a
+   * key that another request had claimed. `not-unique`: both requests inserted the key.
+   */
+  readonly how: "removed" | "read-before-lock" | "ignored" | "taken-over" | "not-unique";
+  readonly text: string;
+  /** Undefined: the trace cannot tell which of several requests it was. */
+  readonly by: Recorded | undefined;
+}
+
+const REMOVAL = /^(delete from|del|unlink) /;
+
+/** Null: there is no trace, or it shows none of these. */
+export function passageOf(incident: Incident): Passage | null {
+  const { history, attempts } = incident;
+  const own = deedsOf(history, history.trace?.steps ?? [], history.attempts)
+    .filter(isStatement)
+    .filter(({ makers }) => makers.length > 0 && makers.every((one) => attempts.includes(one)));
+  const effects = writesOf(incident).filter(({ isEffect }) => isEffect);
+  const executions = own.filter((deed) => isLasting(deed) && effects.some((one) => isLike(deed, one)));
+  const [first] = executions;
+  const second = executions.find(({ makers }) => !makers.some((one) => first?.makers.includes(one)));
+  const removal = own.find((deed) => isWrongRemoval(incident, deed, own));
+  if (removal !== undefined) return passage("removed", removal);
+  if (first === undefined || second?.makers.length !== 1) return null;
+  const stepsOf = ({ makers: [maker] }: Statement) => own.filter(({ makers }) => makers.every((one) => one === maker));
+  return [second, first].flatMap((one) => pastKey(stepsOf(one), one) ?? []).at(0) ?? bothHold(own, first, second);
+}
+
+/** A request may free its own claim. */
+function isWrongRemoval(incident: Incident, removal: Statement, all: readonly Statement[]): boolean {
+  const { step, makers } = removal;
+  const writes = writesOf(incident);
+  if (!step.hasKey || !REMOVAL.test(step.text) || !isLasting(removal)) return false;
+  if (writes.some((one) => isLike(removal, one)) || makers.every((one) => isSuccess(incident.history, one)))
+    return false;
+  const held = all.findLast(
+    (one) =>
+      one.step.at < (step.endedAt ?? step.at) &&
+      !REMOVAL.test(one.step.text) &&
+      one.step.writes.some((table) => step.writes.includes(table)) &&
+      isChange(one) &&
+      one.fate !== "undone",
+  );
+  if (held === undefined) return false;
+  const effect = writes.find(({ isEffect }) => isEffect);
+  const written = writes.find((one) => isLike(held, one));
+  const isComplete = effect !== undefined && written !== undefined && written.commit >= effect.commit;
+  return isComplete || !held.makers.some((one) => makers.includes(one));
+}
+
+/** `steps`: those of the request that made `effect`. */
+function pastKey(steps: readonly Statement[], effect: Statement): Passage | null {
+  const before = steps.slice(0, steps.indexOf(effect));
+  const lock = before.findIndex(({ step }) => LOCK.test(step.text));
+  const isLookUp = ({ step }: Statement): boolean =>
+    step.hasKey === true && (/\bfrom\b/.test(step.text) || step.kind === "read");
+  const stale = before.slice(0, Math.max(0, lock)).findLast(isLookUp);
+  if (stale !== undefined && !before.slice(lock + 1).some(isLookUp) && !before[lock]?.step.text.includes(" from "))
+    return passage("read-before-lock", stale);
+  const writes = steps.filter(
+    ({ step }) => step.hasKey && step.writes.length > 0 && !REMOVAL.test(step.text) && !LOCK.test(step.text),
+  );
+  const [claim] = writes;
+  const hasClaimed = writes.some((one) => (one === claim || before.includes(one)) && isChange(one));
+  return claim && !hasClaimed && (rowsOf(claim.step) === 0 || claim.step.hasFailed) ? passage("ignored", claim) : null;
+}
+
+/** Each of the two requests changed the record of the key. */
+function bothHold(all: readonly Statement[], first: Statement, second: Statement): Passage | null {
+  const [one, other] = [first, second]
+    .flatMap(({ makers: [maker] }) => {
+      const isOwn = (deed: Statement): boolean => deed.makers.every((each) => each === maker) && isLasting(deed);
+      return all.find((deed) => deed.step.hasKey && !LOCK.test(deed.step.text) && isOwn(deed)) ?? [];
+    })
+    .sort((a, b) => a.step.at - b.step.at);
+  if (one === undefined || other === undefined || all.some(({ step }) => REMOVAL.test(step.text))) return null;
+  if (/^update |\bdo update\b/.test(other.step.text) && other.step.at < second.step.at)
+    return passage("taken-over", other);
+  const isPlainInsert = /^insert /.test(other.step.text) && !/\bupdate\b/.test(other.step.text);
+  return isPlainInsert && one.step.text === other.step.text ? passage("not-unique", other) : null;
+}
+
+/** A fault-free write is stored without its end. */
+function isLike({ step }: Statement, write: { readonly text: string }): boolean {
+  return step.text.startsWith(write.text);
+}
+
+function passage(how: Passage["how"], { step, makers }: Statement): Passage {
+  return { how, text: step.text, by: makers.length === 1 ? makers[0] : undefined };
+}
