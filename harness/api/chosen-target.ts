@@ -39,6 +39,6 @@ function checkCombination(path: string | undefined, options: DirectOptions): voi
   if (given.length === 0) return;
   throw new Failure(
     "usage",
-    `found ${given.join(", ")} without --url, expected --url too. For a target file, write this into the file`,
+    `found ${given.join(", ")} without --url, expected --url too. With a target file, write these settings into the file`,
   );
 }

@@ -110,7 +110,7 @@ async function record(
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found });
   journal.record({ type: "run", format: 1, at: first.now(), run });
   if (!repeatsReference) {
-    options.progress.step("the target refuses a marker that it already has, so no two keys get the same body");
+    options.progress.step("the service refuses the same body under a second key, so no scenario sends that");
   }
   const size = {
     ...options.size,
@@ -148,7 +148,9 @@ async function recordToTheEnd(
   await endBackground(stages, options).finally(endMachineWatch);
   const backS = Math.ceil(Math.max(...stages.map(comesBackInMs)) / 1000);
   options.progress.step(
-    backS > 1 ? `waiting ${backS} s for jobs to come back (work.comesBackMs)` : "waiting until the system is quiet",
+    backS > 1
+      ? `waiting ${backS} s for jobs to come back (work.comesBackMs)`
+      : "waiting until the service stops writing",
   );
   await Promise.all(stages.map(readGroundTruth));
   const end = await endingOf(stages, played);

@@ -14,7 +14,9 @@ test("a target that starts quickly has time for interleavings and for repeats", 
 });
 
 test("without --budget, a target that starts slowly still gets interleavings", () => {
-  const notes = ["the target was ready after 30 s, so the interleavings got 10 s from then on, or more for the floor"];
+  const notes = [
+    "the target was ready after 30 s, so the interleavings got 10 s from then on, or more to finish those with one switch",
+  ];
   expect(readyAfter(30_000, 20_000, false)).toMatchObject({ searchMs: 10_000, notes });
 });
 

@@ -82,7 +82,9 @@ export class ExploreBudget {
     const advice = `--budget ${seconds(2 * (this.#readyAt + SEARCH_MS.granted))}s`;
     return this.#isChosen
       ? [`${start}, and the budget of ${seconds(this.#ms)} s includes its start; ${advice} runs more`]
-      : [`${start}, so the interleavings got ${seconds(SEARCH_MS.granted)} s from then on, or more for the floor`];
+      : [
+          `${start}, so the interleavings got ${seconds(SEARCH_MS.granted)} s from then on, or more to finish those with one switch`,
+        ];
   }
 
   get #endsAt(): number {

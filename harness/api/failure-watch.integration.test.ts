@@ -33,7 +33,9 @@ test("a failure is printed once when it is found, and --bail ends the run there 
   const { api, command } = await project();
   api.isBroken = true;
   const whole = await command(...RUN, "--report-dir", "whole");
-  expect(whole.stderr.match(/^failed: .*?:/gm)).toEqual(["failed: retry-after-answer broke at-most-one-effect:"]);
+  expect(whole.stderr.match(/^failed: .*?:/gm)).toEqual([
+    "failed: scenario retry-after-answer violated at-most-one-effect:",
+  ]);
 
   const bailed = await command(...RUN, "--bail", "--json");
   const report = reportSchema.parse(JSON.parse(bailed.stdout));

@@ -164,7 +164,7 @@ export class FailureWatch implements ScenarioWatch {
   #tell(id: string, { invariant, violation }: Suspect, { secrets }: Stage): void {
     if (this.#isOver) return;
     this.#failed.add(id);
-    this.#progress.failure?.(`${id} broke ${invariant}: ${excerpt(redacted(violation.message, secrets))}`);
+    this.#progress.failure?.(`scenario ${id} violated ${invariant}: ${excerpt(redacted(violation.message, secrets))}`);
     this.#isOver = this.#choices.bail || this.#failed.size >= LINES_MAX;
     if (this.#choices.bail) this.#bail.abort();
   }

@@ -1,7 +1,7 @@
 /** Finds the target that a user names: by the path of its file, or by a name that `idemproof list targets` prints. */
 import { access, readdir } from "node:fs/promises";
 import { Failure } from "../core/fail.ts";
-import { suggestion } from "../target-file/nearest-name.ts";
+import { suggestion } from "../core/nearest-name.ts";
 import { shippedTargets } from "./targets.ts";
 
 /** An existing path wins over a name. A text that cannot be a name is a path, and reading it says what is wrong. */

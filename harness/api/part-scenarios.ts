@@ -26,7 +26,7 @@ export function partsWithScenarios<Part extends { readonly target: Target }>(
   // The report folder must not keep the report of an earlier run.
   if (first !== undefined) return [{ ...first, folder: undefined }, ...others];
   const ids = chosen.map(({ id }) => id).join(", ");
-  throw new Failure("usage", `${parts[0].target.file.name}: no part of the target file has a use for ${ids}`);
+  throw new Failure("usage", `${parts[0].target.file.name}: nothing in the target file can be tested by ${ids}`);
 }
 
 /** For a command that sends each message about an object of its own. */
@@ -39,7 +39,7 @@ export function withoutGroups<Part extends { readonly target: Target }>(
   if (related === undefined) return parts;
   const names = groupOutlinesOf(related.file).map(({ name }) => name);
   const text = `\`${command}\` does not test related messages (${names.join(", ")}): \`idemproof run\` does`;
-  if (first === undefined) throw new Failure("usage", `${related.file.name} has nothing but groups, and ${text}`);
+  if (first === undefined) throw new Failure("usage", `${related.file.name} has only related messages, and ${text}`);
   const unsent = related.onlyMembers?.length ? `. It never sends ${related.onlyMembers.join(", ")}` : "";
   warn(`${text}${unsent}`);
   return [first, ...others];

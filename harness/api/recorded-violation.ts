@@ -52,7 +52,7 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
 
 function versionNotes(report: Report): readonly string[] {
   if (report.version === version) return [];
-  return [`the report is from idemproof ${report.version}, this is ${version}: the plans may differ`];
+  return [`the report is from idemproof ${report.version}, this is ${version}: the requests may differ`];
 }
 
 /** A changed target is refused, since the replay would seem to prove something about the run that was reported. */
@@ -67,13 +67,13 @@ function changeNotes(
   // The first release also hashed defaults, so a default that was added since then looks like a change.
   if (digestCovers === undefined) {
     return [
-      `${file ?? "the target"} has changed since the run, or this version reads it differently: the plans may differ`,
+      `${file ?? "the target"} has changed since the run, or this version reads it differently: the requests may differ`,
     ];
   }
   const [what, remedy] =
     file === null ? ["what --url, --body, and --header describe", "Give them as in the run"] : [file, "Restore it"];
   throw new Failure(
     "usage",
-    `${what} has changed since the run, so the seed would lead to other plans. ${remedy}, or run the scenario against the target as it is now:\n  ${repeat}`,
+    `${what} has changed since the run, so the same seed would send other requests. ${remedy}, or run the scenario against the target as it is now:\n  ${repeat}`,
   );
 }

@@ -29,7 +29,7 @@ import { asShard, finishIdle } from "./shards/idle-shard.ts";
 import { filesOf, hashOf, listSetting, type ShardPlan } from "./shards/shard-plan.ts";
 import type { TargetPart, TargetParts } from "./target-parts.ts";
 
-const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the last reading";
+const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the final check";
 const LEFT_OUT = "were not tested, because --bail ended the run at its first failure";
 
 export interface RunChoices extends EngineChoices, ShardChoices {
@@ -166,7 +166,7 @@ async function runPart(
   for (let bail = choices.bail ?? false; ; bail = false) {
     const finished = await runOnce({ ...part, directory }, work, { ...choices, bail }, observer);
     if (finished !== null) return finished;
-    warn("the last reading did not confirm the failure that ended the run, so the run starts again without --bail");
+    warn("the final check did not confirm the failure that ended the run, so the run starts again without --bail");
   }
 }
 

@@ -3,8 +3,8 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Failure } from "../core/fail.ts";
+import { suggestions } from "../core/nearest-name.ts";
 import type { Scenario } from "../model/run/scenario.ts";
-import { suggestions } from "../target-file/nearest-name.ts";
 import { packageRoot } from "./package.ts";
 
 const FOLDER = join(packageRoot, "dist", "scenarios");

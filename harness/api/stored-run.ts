@@ -24,7 +24,8 @@ export async function storedRun(path: string): Promise<StoredRun> {
     return { report: reportOf(judgement), judgement };
   } catch (error) {
     if (error instanceof Failure) throw error;
-    const advice = "Expected complete events, as a run writes them. If the file was not edited, please report this";
+    const advice =
+      "Expected a history.ndjson as a run wrote it. If you did not edit the file, please report this as a bug";
     const message = `${path}: the history cannot be judged (${messageOf(error)}). ${advice}`;
     throw new Failure("usage", message, { cause: error });
   }

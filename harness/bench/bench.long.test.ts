@@ -98,7 +98,7 @@ test("refused first uses count with the time that they waited, and make the benc
   expect(firstUse).toMatchObject({ samples: 30, strayedAs: [{ status: 400 }], unmeasured: 0 });
   expect(firstUse.maxMicros).toBeGreaterThan(500_000);
   expect(report.result).toBe("inconclusive");
-  expect(report.reasons.join()).toContain("got a response that the class is not about (400)");
+  expect(report.reasons.join()).toContain("got an unexpected response (400)");
 });
 
 test.each([429, 503])("load that is shed with %d is a figure, and no violation or warning", async (status) => {
@@ -163,11 +163,9 @@ test("a target that pauses right before the end still kept up with the rate", as
 test("without a baseline, first use is compared with replay, and the report says so", async () => {
   const report = await benchWith({ hasBaseline: false });
   expect(report.targets[0]?.comparedWith).toBe("replay");
-  expect(classIn(report, "baseline").left).toContain("first use is compared with replay");
+  expect(classIn(report, "baseline").left).toContain("compares first uses with replays");
   expect(classIn(report, "first-use").figures[0]?.difference).not.toBeNull();
-  expect(benchTerminal(report, false)).toContain(
-    "baseline is not measured: tested has no request without its key layer",
-  );
+  expect(benchTerminal(report, false)).toContain("baseline is not measured: tested has no `baseline`");
 });
 
 test("a target whose slow request is not slow is reported before the load", async () => {
@@ -272,7 +270,7 @@ describe("the command", () => {
       "wal-bytes": 0,
     });
     // On a busy machine the bench may find the target too slow, but nothing else.
-    const ofLoad = /did not keep up|\d+ of \d+ conflict requests got a response that the class is not about/;
+    const ofLoad = /did not keep up|\d+ of \d+ conflict requests got an unexpected response/;
     expect(report.reasons.filter((reason) => !ofLoad.test(reason))).toEqual([]);
     expect(ran.code).toBe(report.result === "pass" ? 0 : 3);
   });

@@ -57,7 +57,7 @@ export async function bench(
     loaded = await underLoad(benches, schedule, options);
     // One after another, because a cleanup slows down every database on this machine.
     if (loaded.lost === null) for (const one of benches) await one.measureCleanup(options);
-    options.progress.step("waiting until the system is quiet");
+    options.progress.step("waiting until the service stops writing");
     for (const { stage } of benches) await readGroundTruth(stage);
     const lost = loaded.lost ?? lossIn(benches);
     const ending: Ending = lost === null ? "done" : "target-lost";

@@ -74,7 +74,7 @@ class ClassCosts {
       if (strays.length === 0) return { costs };
     }
     return {
-      reason: `the costs of one ${name} request were not measured: all requests must get the response that the class is about, and one got ${strays[0]}`,
+      reason: `the costs of one ${name} request were not measured: all requests must get the expected response, and one got ${strays[0]}`,
     };
   }
 

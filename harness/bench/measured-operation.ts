@@ -4,11 +4,11 @@
  */
 
 import { Failure } from "../core/fail.ts";
+import { suggestion } from "../core/nearest-name.ts";
 import { changeableFields } from "../model/target/payload.ts";
 import { withRequest } from "../model/target/request-variant.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 import type { BenchClass } from "../report/bench-class.ts";
-import { suggestion } from "../target-file/nearest-name.ts";
 
 export interface MeasuredOperation {
   /** The operation's baseline and its large variant are further operations of this target. */
@@ -108,12 +108,12 @@ function reasonsAgainst(
 ): Partial<Record<BenchClass, string>> {
   const reasons: Partial<Record<BenchClass, string>> = {};
   if (!hasBaseline) {
-    reasons.baseline = `${file.name} has no request without its key layer (baseline), so that first use is compared with replay`;
+    reasons.baseline = `${file.name} has no \`baseline\`, a request without key handling. So the bench compares first uses with replays`;
   }
   if (!again) reasons.again = "measured with --aa only";
   const { answers } = contract.inFlight;
   if (operation.slow === undefined) {
-    reasons.conflict = "the target file has no slow request (slow), so that no duplicate can meet one in flight";
+    reasons.conflict = "the target file has no slow request (slow), so no duplicate can arrive while one is in flight";
   } else if (answers === "undocumented") {
     reasons.conflict = "the contract does not document the response to a duplicate in flight";
   } else if (answers.length === 0) {

@@ -41,7 +41,7 @@ const CLEANED_WITHIN_MS = 5_000;
 const POLL_MS = 200;
 /** A "large" response must be at least this many times as long as a small one. */
 const LARGER_MIN = 1.5;
-const NO_CYCLE = "the room after a cleanup was not measured";
+const NO_CYCLE = "the disk space after a cleanup was not measured";
 
 /** Throws a `Failure` if the database cannot be reached. */
 export async function measureStorage(

@@ -115,7 +115,7 @@ export class TargetBench implements AsyncDisposable {
       if (store.isDurable === undefined || (await store.isDurable(url))) continue;
       throw new Failure(
         "not-ready",
-        "the database runs with fsync off, so that commits cost nothing and the figures would be too good: switch fsync on",
+        "the database runs with fsync off, so commits cost nothing and the figures would be too good: switch fsync on",
       );
     }
     stage.journal.record({ type: "run", format: 1, at: stage.now(), run: this.#facts(options) });

@@ -1,6 +1,6 @@
 /** The parts of `--threshold` that `bench` and `load` read in the same way. `text` is always the whole threshold. */
 import { Failure } from "../core/fail.ts";
-import { nearestName } from "../target-file/nearest-name.ts";
+import { nearestName } from "../core/nearest-name.ts";
 
 /** In microseconds. */
 const UNITS: Readonly<Record<string, number>> = { us: 1, µs: 1, ms: 1_000, s: 1_000_000 };

@@ -153,7 +153,7 @@ function costOf(cost: Cost, kind: Kind, { class: name, costs, costsOfReference }
   if (base === undefined) {
     return { reason: `${name} has nothing to be compared with: ${cost} of a baseline were not measured` };
   }
-  if (kind === "ratio" && base === 0) return { reason: `${cost} of the baseline are 0, so that there is no ratio` };
+  if (kind === "ratio" && base === 0) return { reason: `${cost} of the baseline are 0, so there is no ratio` };
   return exact(kind === "difference" ? value - base : value / base);
 }
 

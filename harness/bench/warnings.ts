@@ -33,7 +33,7 @@ export function generatorWarnings(generated: Generated | null, { load, lateMicro
     warnings.push(`${notKeptUp}: with ${mostInFlight} in flight, ${notStarted} were not started: lower --rate`);
   } else if (notStarted === 0 && inFlightAtEnd > Math.max(inFlightHalfway * GROWTH_MAX, inFlightOfSlowMoments(load))) {
     warnings.push(
-      `${notKeptUp}: ${inFlightHalfway} were in flight halfway, and at least ${inFlightAtEnd} towards the end, so that the latencies depend on the length of the bench: lower --rate`,
+      `${notKeptUp}: ${inFlightHalfway} were in flight halfway, and at least ${inFlightAtEnd} towards the end, so the latencies depend on the length of the bench: lower --rate`,
     );
   }
   return warnings;
@@ -51,7 +51,7 @@ export function targetWarnings({ target, verdict, reasons, againHoldsZero, class
   if (verdict !== "pass") warnings.push(...(reasons.length === 0 ? ["nothing was judged"] : reasons));
   if (againHoldsZero === false) {
     warnings.push(
-      "A/A found a difference at p50 between equal requests, so that the other differences cannot be trusted: run the bench again, for longer",
+      "A/A found a difference at p50 between equal requests, so the other differences cannot be trusted: run the bench again, for longer",
     );
   }
   if (unanswered > samples * UNANSWERED_SHARE_MAX) {
@@ -77,9 +77,7 @@ function classWarnings(report: ClassReport): string[] {
   const isAllowed =
     name === "conflict" ? unmeasured <= sent * UNMEASURED_SHARE_MAX : unexpected <= sent * STRAYED_SHARE_MAX;
   if (left !== null || isAllowed) return [];
-  return [
-    `${unexpected} of ${sent} ${name} requests got a response that the class is not about${statusesText(strayedAs)}`,
-  ];
+  return [`${unexpected} of ${sent} ${name} requests got an unexpected response${statusesText(strayedAs)}`];
 }
 
 export function cleanupWarnings({ target, cleanup }: BenchTarget, { lateMicrosMax }: LoadLimits): string[] {
@@ -94,7 +92,7 @@ export function cleanupWarnings({ target, cleanup }: BenchTarget, { lateMicrosMa
 }
 
 function lateText(found: number, allowed: number): string {
-  return `one start in a hundred by more than ${millis(found)}, and ${millis(allowed)} is allowed`;
+  return `1 % of the requests started more than ${millis(found)} late, and ${millis(allowed)} is allowed`;
 }
 
 function millis(micros: number): string {

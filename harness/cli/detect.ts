@@ -87,7 +87,7 @@ function asText({ target, contract, promises, nearest: near }: Detected): string
     `idemproof detect ${target}  contract ${contract}`,
     row(" ", "promise", "the service", "the file"),
     ...lines,
-    `${promises.filter(({ agrees }) => !agrees).length} of ${promises.length - open} promises differ; the requests do not decide ${open} more`,
+    `${promises.filter(({ agrees }) => !agrees).length} of ${promises.length - open} promises differ; the responses say nothing about ${open} more`,
     `nearest published contracts: ${near.map(({ id, agreeing, of }) => `${id} (${agreeing} of ${of})`).join(", ")}`,
     "",
   ].join("\n");

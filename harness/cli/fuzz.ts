@@ -33,7 +33,7 @@ export function fuzzCommand(): Command {
     .option("--seed <number>", "seed for the sequences (default: a new one, which the report names)", upTo(SEED_MAX, 0))
     .option(
       "--concurrency <number>",
-      "run at most so many sequences at once (default: up to 24)",
+      "run at most this many sequences at once (default: up to 24)",
       upTo(CONCURRENCY_MAX, 2),
     )
     .option(

@@ -82,7 +82,7 @@ test("values of the environment and personal data are in no output, and a run st
 test("a missing variable is a usage error that names the variable and its line", async () => {
   const { code, stderr } = await run({ ...ENV, SHOP_URL: "", SHOP_TOKEN: "" });
   expect(stderr).toMatch(
-    /target\.yaml:2:\d+: urls\.0: found \$\{env:SHOP_URL\}, expected the environment to have the variable/,
+    /target\.yaml:2:\d+: urls\.0: found \$\{env:SHOP_URL\}, but the variable SHOP_URL is empty or not set/,
   );
   expect(stderr).toContain("SHOP_TOKEN");
   expect(code).toBe(2);

@@ -44,7 +44,7 @@ export function runCommand(): Command {
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)
     .option("--bail", "end the run at the first failure, and write its reports")
-    .option("--no-minimise", "after a failure, do not search for the smallest recipe that still fails")
+    .option("--no-minimise", "after a failure, do not search for the fewest steps that still fail")
     .addOption(new Option("--no-minimize").hideHelp())
     .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)
     .option("--dry-run", "send nothing, and say how many requests and which faults a run would have")

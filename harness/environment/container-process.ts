@@ -51,12 +51,12 @@ async function start({ server, label }: ContainerRequest, containers: Engine): P
   } catch (error) {
     if (await hasImage(containers, image)) {
       throw new Error(
-        `found that a container of ${image} does not start (${messageOf(error)}), expected it to: check the image (${imageVariable} names another)`,
+        `a container of ${image} does not start (${messageOf(error)}): check the image, or name another one in ${imageVariable}`,
         { cause: error },
       );
     }
     throw new Error(
-      `found no image ${image} and none to pull (${messageOf(error)}), expected one: pull it, or name one that is there in ${imageVariable}`,
+      `found no image ${image} and could not pull it (${messageOf(error)}): pull it, or name a local image in ${imageVariable}`,
       { cause: error },
     );
   }

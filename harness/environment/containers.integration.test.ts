@@ -121,8 +121,8 @@ describe("with a Docker engine", { tags: "docker" }, () => {
   test("exit code 2 and plain words when the image does not exist", async () => {
     const args = ["run", "--database", "container", "--report-dir", join(logs, randomUUID())];
     const { code, stderr } = await idemproof(args, { env: { IDEMPROOF_POSTGRES_IMAGE: "127.0.0.1:1/no-such:image" } });
-    expect(stderr).toContain("--database container: found no image 127.0.0.1:1/no-such:image and none to pull (");
-    expect(stderr).toContain("pull it, or name one that is there in IDEMPROOF_POSTGRES_IMAGE, or leave --database out");
+    expect(stderr).toContain("--database container: found no image 127.0.0.1:1/no-such:image and could not pull it (");
+    expect(stderr).toContain("pull it, or name a local image in IDEMPROOF_POSTGRES_IMAGE, or leave --database out");
     expect(stderr).not.toMatch(/left behind|^\s+at /m);
     expect(code).toBe(2);
   });

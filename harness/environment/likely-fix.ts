@@ -57,7 +57,7 @@ const RULES: readonly Rule[] = [
   [
     /pg_(?:type_typname_nsp|class_relname_nsp|namespace_nspname)_index|relation "[^"]+" already exists/,
     () =>
-      "replicas that create tables at the same moment disturb each other. Put the statements into start.migrate, which runs once before them",
+      "two replicas tried to create the same table. Create the tables in start.migrate, which runs once before the replicas start",
   ],
   [
     /relation \\?"([\w.]+)\\?" does not exist|Table '([\w.]+)' doesn't exist|no such table: ([\w.]+)/,
@@ -66,12 +66,11 @@ const RULES: readonly Rule[] = [
   [
     /ECONNREFUSED \S+:5432\b|(?:port |:)5432\b.{0,40}(?:onnection refused|refused)|Can't reach database server at \S+5432\b/,
     () =>
-      'the service connects to its usual database. Give it that of the run in start.env, such as DATABASE_URL: "${postgres}"',
+      'the service connects to its usual database. Give it the test database in start.env, such as DATABASE_URL: "${postgres}"',
   ],
   [
     /ECONNREFUSED \S+:6379\b|:6379\b.{0,40}onnection refused/,
-    () =>
-      'the service connects to its usual Redis. Give it that of the run in start.env, such as REDIS_URL: "${redis}"',
+    () => 'the service connects to its usual Redis. Give it the test Redis in start.env, such as REDIS_URL: "${redis}"',
   ],
   [
     /KeyError: '([A-Z][A-Z\d_]+)'|[Ee]nvironment variable not found: (\w+)|Could not resolve placeholder '([A-Z][A-Z\d_]+)'|Set the (\w+) environment variable/,

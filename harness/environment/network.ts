@@ -24,7 +24,7 @@ type Found = { readonly toxiproxy: Toxiproxy } | { readonly lacking: string };
 
 export const NO_NETWORK: Network = { links: null, state: "absent", ended: () => null };
 
-export const WITHOUT_TOXIPROXY: LinkState = { skip: "start.toxiproxy is false, so no link can get a fault" };
+export const WITHOUT_TOXIPROXY: LinkState = { skip: "start.toxiproxy is false, so no network fault can be injected" };
 
 export function startNetwork(reaper: Reaper, options: EnvironmentOptions): Promise<Network> {
   return new Promise((resolve, reject) => {

@@ -166,7 +166,7 @@ class StartedReplica implements Replica {
     const { ready } = start;
     if (ready === undefined) {
       if (isConsuming?.(this.#number)) return;
-      throw new Error("it takes no messages from a queue, expected a consumer at the broker in ${amqp}");
+      throw new Error("it does not consume from a queue yet, expected a consumer at the broker in ${amqp}");
     }
     const outcome = await this.#askReady(ready);
     if (outcome.kind !== "responded") {

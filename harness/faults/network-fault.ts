@@ -28,5 +28,5 @@ export function healedOn(link: FaultyLink, cure: Cure = async () => undefined): 
 export function faultyLink(name: LinkName, { controls, replica }: Surroundings): FaultyLink {
   const link = controls.link?.(name, replica) ?? null;
   if (link !== null) return link;
-  throw new Failure("usage", `the ${name} link of replica ${replica} does not lead through Toxiproxy`);
+  throw new Failure("usage", `the ${name} link of replica ${replica} does not go through Toxiproxy`);
 }

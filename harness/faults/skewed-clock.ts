@@ -8,7 +8,7 @@ import { type Fault, healedBy } from "../model/run/injection.ts";
 import { restarting } from "./restarting.ts";
 
 const NOT_MOVED =
-  "libfaketime does not move the clock of this target: its program does not ask the C library for the time, like programs in Go";
+  "libfaketime does not move the clock of this target: it does not get the time from the C library (Go programs do not)";
 const NOT_SEEN =
   "the target's responses have no Date header, so Idemproof cannot see whether libfaketime moves its clock";
 

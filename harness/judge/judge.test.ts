@@ -245,7 +245,7 @@ describe("an incomplete run is not a pass", () => {
     events.splice(-2, 0, { ...fault, at: 1, operation: "op", phase: "claimed", state: "armed" });
     const judgement = judge(historyOf(events), passing);
     expect(judgement.result).toBe("inconclusive");
-    expect(judgement.scenarios[0]?.reasons).toEqual(["1 fault never fired: hang at claimed of op"]);
+    expect(judgement.scenarios[0]?.reasons).toEqual(["1 fault never fired: a hang at claimed of op"]);
   });
 
   test("attempts without a response that a fault elsewhere does not explain", () => {

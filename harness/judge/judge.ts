@@ -243,7 +243,7 @@ function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
 function forestalledNotes({ scenario, forestalledFaults: [first, ...others] }: History): readonly string[] {
   if (first === undefined) return [];
   const why = isOfWork(first)
-    ? "the job took another way"
+    ? "the job ran other steps"
     : "the target's own background recovery finished the operation first";
   return [`${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first}`];
 }

@@ -1,10 +1,11 @@
 /** What a scenario says about work that is missing and not called lost. */
 
 import { counted } from "../core/counted.ts";
+import { faultName } from "../model/run/fault-name.ts";
 import type { History } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
-import { isWorkFault } from "../model/run/work.ts";
+import { isWorkFault, WORK_FAULTS } from "../model/run/work.ts";
 import { missingLateCalls } from "./evidence/missing-late-calls.ts";
 import { isInLastTry } from "./evidence/tries.ts";
 import type { WorkDoubt } from "./evidence/work-doubt.ts";
@@ -43,17 +44,19 @@ export function lateWorkReasons(history: History): readonly Reason[] {
   const missed = forestalledFaults.filter(isOfWork).length;
   return [
     ...(open.length > 0
-      ? [`the work of ${counted(open.length, "operation")} is missing, and may have met the fault of another one`]
+      ? [
+          `the work of ${counted(open.length, "operation")} is missing, perhaps because of a fault that was meant for another operation`,
+        ]
       : []),
     ...(missed > fired
-      ? [`${missed} of ${missed + fired} faults never fired, because no worker came to their step`]
+      ? [`${missed} of ${missed + fired} faults never fired, because no worker reached their step`]
       : []),
   ].map((text) => ({ text, remedy: "run-again" }));
 }
 
 /** `words`: a fault that did not fire. They begin with its name. */
 export function isOfWork(words: string): boolean {
-  return isWorkFault(words.split(" ", 1).join());
+  return WORK_FAULTS.some((id) => words.startsWith(faultName(id)));
 }
 
 function inDoubt(history: History, why: WorkDoubt): readonly Entry[] {

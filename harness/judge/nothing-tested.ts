@@ -21,7 +21,7 @@ export function impossibility(history: History): string | null {
 export function nothingTestedReasons(history: History): readonly Reason[] {
   const { attempts, scenario, contract } = history;
   if (cameTooLate(history))
-    return [{ text: "the slow request had ended before the fault, which then hit nothing", remedy: "run-again" }];
+    return [{ text: "the slow request ended before the fault could reach it", remedy: "run-again" }];
   if (attempts.length === 0 || isUnderLoad(scenario) || impossibility(history) !== null) return [];
   // A server error can be the subject: one that was asked for, promised, or stored.
   const { failedBeforeEffect } = contract.stored;

@@ -134,7 +134,7 @@ test("an unresolved key is listed with all that is known", () => {
 
 test("without ground truth nothing is compared, and the reason is given", () => {
   const blind = reconciled(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20).build());
-  expect(blind.reason).toBe("the target file names no ground truth (effects)");
+  expect(blind.reason).toBe("the target file has no `effects` query");
   expect(together([blind]).reason).toBe(blind.reason);
   const seeing = reconciled(new HistorySketch().attempt({}, 0, 20).books(one).build());
   expect(together([blind, seeing])).toMatchObject({ reason: null, counts: { "exactly-once": 1 } });

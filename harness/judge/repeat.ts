@@ -28,7 +28,7 @@ export function repeatFor(
 export function reasonTexts(history: History, reasons: readonly Reason[]): readonly string[] {
   const { repeats = [] } = history.scenario;
   const advice = wasRepeatedWhileBusy(history)
-    ? "The machine lacked CPU: run it on an idle one"
+    ? "The machine was too busy: run the test on an idle machine"
     : "Look for the cause in the target's log, or leave the scenario out with --except";
   return reasons.map(({ text, remedy }, index) =>
     index === 0 && remedy !== undefined && repeats.length > 0

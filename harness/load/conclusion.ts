@@ -46,7 +46,7 @@ export function conclude(
   if (doubts.length === 0 && !isPart) doubts.push(...withoutSuccess(measured));
   const missed = [
     ...(isFound ? ofThresholds("missed") : []),
-    ...(!isFound && measured.ending === "done" ? ["the service held none of the rates that were tried"] : []),
+    ...(!isFound && measured.ending === "done" ? ["the service could not sustain any rate that was tried"] : []),
     ...disruptions
       .filter(({ recovery }) => recovery === "not-recovered")
       .map(({ label }) => `no recovery after: ${label}`),
@@ -123,7 +123,7 @@ function generatorDoubt(
   held: LoadStep | undefined,
 ): string | null {
   const advice = "Lower the rate, give it a machine of its own, or split the load with --shard";
-  if (generatorFailure !== null) return `the generator failed requests itself: ${generatorFailure}`;
+  if (generatorFailure !== null) return `the generator could not send some requests: ${generatorFailure}`;
   if (load.mode === "search" && (held?.offeredRate ?? 0) >= RATE_MAX * 0.99)
     return `the search ends at ${rateText(RATE_MAX)} operations/s`;
   const wasLate = (step: LoadStep): boolean => isLate(step, { load });

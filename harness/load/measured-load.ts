@@ -107,7 +107,9 @@ function undecidedGaps({ facts }: ReadyTarget, findings: Findings, hasGroundTrut
   const names = findings.weakEvidence.filter(isQuestion).map(({ name }) => name);
   const isBlind = !hasGroundTruth && findings.blindSpots.length === 0;
   return [
-    ...(names.length > 0 ? [`it is undecided whether ${names.join(", ")} may repeat: answer each question`] : []),
+    ...(names.length > 0
+      ? [`Idemproof cannot tell whether ${names.join(", ")} may repeat: answer each question with one of its lines`]
+      : []),
     ...findings.blindSpots,
     ...(isBlind
       ? ["the load watched no effect: let Idemproof start the database, name it in `tables.on`, or add `effects`"]

@@ -12,7 +12,7 @@ export interface Place {
 export const EFFECT_COMMITTED = "effect-committed";
 
 export const NOT_IN_CORE: Skip = {
-  skip: "left out, because --quick runs only the core of the long scenarios",
+  skip: "left out, because --quick runs only the main cases of the long scenarios",
   kind: "quick",
 };
 const TAKING_OVER = "taking-over";

@@ -30,7 +30,8 @@ export function batchScenario(id: string, batch: Batch): Scenario {
     batch,
     plan(context) {
       const [lack] = sequences.flatMap((sequence) => lacksOf(context, sequence));
-      if (lack !== undefined) return { lacking: `the sequence needs ${lack}, which is not there: run \`fuzz\` again` };
+      if (lack !== undefined)
+        return { lacking: `the sequence needs ${lack}, which this target no longer has: run \`fuzz\` again` };
       const lanes = lanesOf(sequences, laneCountOf(context)).map((lane, number): readonly Step[] => [
         { do: "wait", ms: number * STAGGER_MS },
         ...lane.flatMap((sequence) => sequenceSteps({ context, sequence, index: sequences.indexOf(sequence) })),

@@ -145,7 +145,7 @@ export class GroundTruthProbe {
     }
     if (!this.#lacks(last, this.#seen)) return last;
     const failure =
-      "the ground truth no longer shows the effects of the first requests: found only a part of the rows, such as one page, expected all";
+      "`effects` no longer shows the effects of the first requests: found only a part of the rows, such as one page, expected all";
     return { effects: null, records: null, quiet: false, failure };
   }
 
@@ -200,8 +200,7 @@ export class GroundTruthProbe {
       }
       for (const place of [source.on].flat()) {
         const url = place.includes("://") ? place : databases[place];
-        if (url === undefined)
-          throw new Error(`${name}: the ground truth is read from ${place}, but this run has no such database`);
+        if (url === undefined) throw new Error(`${name}: found \`on: ${place}\`, but this run has no such database`);
         byUrl.set(url, [...(byUrl.get(url) ?? []), { name, sql: source.sql }]);
       }
     }

@@ -55,14 +55,16 @@ function groundTruth<Value>(
   value: Value | null | undefined,
 ): GroundTruth<Value> {
   if (!hasGroundTruth)
-    return { known: false, absent: true, kind: KINDS[what], reason: `the target file names no ground truth (${what})` };
-  if (final === null) return { known: false, absent: false, reason: "the ground truth was never read to the end" };
+    return { known: false, absent: true, kind: KINDS[what], reason: `the target file has no \`${what}\` query` };
+  if (final === null)
+    return { known: false, absent: false, reason: "the run ended before it read the effects for the last time" };
   if (final.failure !== null) {
-    return { known: false, absent: false, reason: `the ground truth could not be read: ${final.failure}` };
+    return { known: false, absent: false, reason: `a query of the target file failed: ${final.failure}` };
   }
-  if (!final.quiet) return { known: false, absent: false, reason: "the system never became quiet" };
+  if (!final.quiet)
+    return { known: false, absent: false, reason: "the database was still changing at the end of the run" };
   if (value === null || value === undefined) {
-    return { known: false, absent: false, reason: `the last reading of the ground truth holds no ${what}` };
+    return { known: false, absent: false, reason: `the last reading has no result for \`${what}\`` };
   }
   return { known: true, value };
 }

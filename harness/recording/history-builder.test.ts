@@ -179,7 +179,7 @@ describe("placed faults", () => {
   test("that never fired are missed, and were never active", () => {
     const { faults, missedFaults } = historyWith({ ...armed, ...place, at: 1_000, state: "armed" });
     expect(faults).toEqual([]);
-    expect(missedFaults).toEqual(["hang at claimed of op"]);
+    expect(missedFaults).toEqual(["a hang at claimed of op"]);
   });
 
   test("that had nothing to act on are missed, and have the name that people know", () => {
@@ -279,11 +279,11 @@ describe("the readings of the ground truth", () => {
   });
 
   test.each([
-    ["never read to the end", []],
+    ["ended before it read the effects", []],
     ["could not be read: connection refused", [finalGroundTruth({ effects: null, failure: "connection refused" })]],
-    ["never became quiet", [finalGroundTruth({ quiet: false })]],
+    ["still changing at the end", [finalGroundTruth({ quiet: false })]],
     ["holds no effects", [finalGroundTruth({ effects: null })]],
-    ["never became quiet", [finalGroundTruth({}), finalGroundTruth({ quiet: false })]],
+    ["still changing at the end", [finalGroundTruth({}), finalGroundTruth({ quiet: false })]],
   ])("are unknown, but not absent, if they %s", (reason, events) => {
     const [history] = historyOf(withEvents(new HistorySketch().attempt({}, 0, 20), ...events)).scenarios;
     expect(history?.effects).toMatchObject({ known: false, absent: false, reason: expect.stringContaining(reason) });

@@ -1,5 +1,7 @@
 /** The faults of one scenario: when each was active, and which ones never fired. */
+
 import type { Event } from "../model/run/event.ts";
+import { faultName } from "../model/run/fault-name.ts";
 import type { FaultWindow, History } from "../model/run/history.ts";
 
 type FaultEvent = Extract<Event, { type: "fault" }>;
@@ -84,7 +86,7 @@ function windowOf(id: string, event: FaultEvent): FaultWindow {
   return event.isLastTried ? { ...window, isLastTried: true } : window;
 }
 
-function wordsFor({ fault, label = fault, operation, phase, state, struck }: FaultEvent): string {
+function wordsFor({ fault, label = faultName(fault), operation, phase, state, struck }: FaultEvent): string {
   if (state === "forestalled" && struck !== undefined) return `${label} ${struck}`;
   const where = phase === undefined ? "" : ` at ${phase}`;
   return operation === undefined ? `${label}${where}` : `${label}${where} of ${operation}`;

@@ -81,7 +81,7 @@ function untied(calls: readonly OutboundCall[], scenarios: readonly History[]): 
     if (count === 0) return [];
     const operations = scenarios.reduce((sum, history) => sum + history.operations.length, 0);
     return {
-      message: `${count} of ${counted(group.length, "call")} to ${siteOf(group[0])} could not be tied to one of the ${operations} operations, so a repeat among them may be missed. ${HOW_TO_TIE}`,
+      message: `${count} of ${counted(group.length, "call")} to ${siteOf(group[0])} could not be matched to one of the ${operations} operations, so a duplicate among them may be missed. ${HOW_TO_TIE}`,
       choices: [...safeChoices(group[0])],
     };
   });
@@ -114,7 +114,7 @@ function retriedDeclines(scenarios: readonly History[]): readonly Warning[] {
     );
   });
   return bySite(declines).map(([call]) => ({
-    message: `after ${siteOf(call)} had declined a call, every attempt got a 5xx. Clients retry a 5xx without end, so respond with a 4xx such as 402`,
+    message: `after ${siteOf(call)} had declined a call, every attempt got a 5xx. Clients keep retrying a 5xx, so respond with a 4xx such as 402`,
     choices: [],
   }));
 }

@@ -1,46 +1,6 @@
 /** An injected fault in words that need no manual. */
+import { faultName } from "../model/run/fault-name.ts";
 import type { FaultWindow } from "../model/run/history.ts";
-
-const FAULTS: Readonly<Record<string, string>> = {
-  delay: "a delay",
-  throw: "an injected error",
-  hang: "a hang",
-  processor: "a fault of the called provider",
-  "lost-holder": "a lost request",
-  "held-statement": "a held statement",
-  "pause-replica": "a freeze of the process",
-  "kill-replica": "a kill of the process",
-  "stop-replica": "a restart of the process",
-  "replica-ended": "an exit of the process",
-  "slow-commit": "a slow commit",
-  "commit-refused": "a commit that the store refuses",
-  "slow-worker": "a delay of the worker",
-  "kill-worker": "a kill of the worker",
-  "pause-worker": "a freeze of the worker",
-  "worker-error": "an injected error in the worker",
-  redeploy: "a deployment of another version",
-  "skewed-clock": "a restart with a wrong clock",
-  "write-refused": "a write that the database refuses",
-  "sessions-ended": "the end of all database sessions",
-  "database-crash": "a crash of the database",
-  "store-evicts": "an eviction of keys from the store",
-  "store-restarts": "a restart of the store",
-  "store-fails-over": "a failover of the store",
-  "serialization-failure": "a serialization failure",
-  deadlock: "a deadlock",
-  "statement-timeout": "a statement timeout",
-  "connections-exhausted": "a lack of database connections",
-  latency: "a slow network",
-  bandwidth: "a slow network",
-  slicer: "a network that sends small pieces",
-  "slow-close": "connections that close late",
-  "reset-before-arrival": "a reset before the request arrives",
-  "reset-after-execution": "a reset before the response",
-  "truncated-answer": "a response that is cut off",
-  "black-hole-request": "a lost request",
-  "black-hole-answer": "a lost response",
-  "link-down": "a connection that is down",
-};
 
 type Fault = Pick<FaultWindow, "fault" | "replica" | "link" | "phase" | "struck">;
 
@@ -48,7 +8,7 @@ type Fault = Pick<FaultWindow, "fault" | "replica" | "link" | "phase" | "struck"
 export function faultWords({ fault, replica, link, phase, struck }: Fault): string {
   const place = struck ?? (phase === null ? null : phaseWords(phase));
   return [
-    FAULTS[fault] ?? `the fault ${fault}`,
+    faultName(fault),
     ...(link === null ? [] : [`on the ${link} link`]),
     ...(replica === null ? [] : [`at replica ${replica}`]),
     ...(place === null ? [] : [`(${place})`]),

@@ -13,7 +13,7 @@ function printed(sketch: HistorySketch): string {
 }
 
 test("the terminal counts the scenarios that used only the first of several operations", () => {
-  expect(printed(first())).toContain("partly checked: 1 of 1 scenario that ran used only the first operation, create");
+  expect(printed(first())).toContain("1 of 1 scenario that ran used only the first operation, create");
   expect(printed(first().receiver())).toMatch(/first delivery, create → .* under deliveries/);
 });
 

@@ -24,7 +24,7 @@ export function firstOperationRemarks({
   watched,
   scenarios,
   fuzz,
-}: Report): readonly { kind: "partial"; text: string; fixes: readonly string[] }[] {
+}: Report): readonly { kind: "coverage"; text: string; fixes: readonly string[] }[] {
   // `fuzz` draws its operations at random, so their order does not matter.
   if (watched?.firstOperationOnly === undefined || fuzz !== undefined) return [];
   const { operation, scenarios: ids } = watched.firstOperationOnly;
@@ -32,9 +32,9 @@ export function firstOperationRemarks({
   const [kind, key] = watched.isReceiver ? ["delivery", "deliveries"] : ["operation", "operations"];
   return [
     {
-      kind: "partial",
+      kind: "coverage",
       text: `${ids.length} of ${counted(all, "scenario")} that ran used only the first ${kind}, ${operation}`,
-      fixes: [`to run them with another one, put it first under ${key}`],
+      fixes: [`put the most important one first under ${key}`],
     },
   ];
 }

@@ -16,5 +16,5 @@ export function interleavingRemarks({
   if (gaps.length === 0) return [];
   const more = gaps.length > GAPS_LISTED_MAX ? [`and ${gaps.length - GAPS_LISTED_MAX} more in report.json`] : [];
   const listed = [...gaps.slice(0, GAPS_LISTED_MAX), ...more].join("; ");
-  return [{ kind: "partial", text: `the coverage of interleavings is partial: ${listed}` }];
+  return [{ kind: "partial", text: `not all interleavings ran: ${listed}` }];
 }

@@ -8,8 +8,8 @@ const BUSY_SLOWDOWN = 2;
 
 const CHOSEN_BY = {
   measurement: "",
-  "earlier-run": " as in the last run",
-  "target-file": " by the target file",
+  "earlier-run": ", as in the last run",
+  "target-file": ", as the target file says",
 } as const;
 
 export function loadRemarks({
@@ -37,7 +37,10 @@ export function loadText(
     ...(slowdown >= BUSY_SLOWDOWN ? ["busy machine"] : []),
   ];
   const mayChange = sizing?.isNearLimit && sizing.by !== "target-file";
-  const advice = mayChange ? `; near a limit → \`size: ${sizing.name}\` keeps it on every machine` : "";
-  const name = sizing === undefined ? "" : ` ${sizing.name}${CHOSEN_BY[sizing.by]}`;
+  const advice = mayChange
+    ? `; another machine may choose another size → to keep this one, add \`size: ${sizing.name}\``
+    : "";
+  // Beside --quick, "full" would read as a contradiction.
+  const name = sizing === undefined || sizing.name === "full" ? "" : ` ${sizing.name}${CHOSEN_BY[sizing.by]}`;
   return `run size${name}: ${choices.join(", ")} (${findings.join(", ")})${advice}`;
 }

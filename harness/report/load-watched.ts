@@ -78,7 +78,7 @@ function defaultLimitLines({ steps, thresholds, result }: LoadReport): readonly 
     limit !== undefined && thresholds.every(({ text }) => text !== limit);
   const limit = steps.find(({ kind, keepsUp, missed }) => kind === "rate" && keepsUp && isDefault(missed))?.missed;
   if (limit === undefined || result !== "pass") return [];
-  return [`${limit} is a default limit, which does not fail a load. To make it one that does: --threshold '${limit}'`];
+  return [`${limit} is a default limit, which does not fail a load. To enforce it: --threshold '${limit}'`];
 }
 
 function distinct<One>(all: readonly One[], keyOf: (one: One) => string): One[] {

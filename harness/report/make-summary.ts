@@ -91,7 +91,8 @@ function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
 function ofEffects(harm: "twice" | "lost", report: Report): Finding {
   const keys = report.reconciliation.counts[harm === "twice" ? "duplicated" : "lost"];
   // Earlier releases counted some keys as harmed without a violation.
-  if (keys > 0) return { state: "inconclusive", reason: "no invariant explains the keys that are counted as harmed" };
+  if (keys > 0)
+    return { state: "inconclusive", reason: "some keys are counted as duplicated or lost, but no invariant failed" };
   const { undecided = 0 } = report.reconciliation.counts;
   if (harm === "lost" && undecided > 0)
     return { state: "partial", reason: `apart from ${counted(undecided, "operation")} that the run could not decide` };

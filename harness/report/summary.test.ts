@@ -62,7 +62,7 @@ test("the exit code, the summary, the keys, every format, the matrix, and the re
 
 test("a run that breaks only a promise says so in a line of its own", () => {
   const text = printed(reportOf(judged(retried(answer(201, { id: 2 })).books([effect("op")]))));
-  expect(text).toMatch(/✓ duplicate effects.*✗ broken promises +found in 1 scenario\n.*^FAIL/ms);
+  expect(text).toMatch(/✓ duplicate effects.*✗ broken promises +found in 1 scenario: [a-z-]+\n.*^FAIL/ms);
   expect(printed(reportOf(judged(retried().books([effect("op")]))))).not.toContain("broken promises");
 });
 
@@ -123,6 +123,8 @@ test("every format names each store that was not watched, and the writes that we
   const report = reportOf(withTables({ omitted, footprints }));
   for (const text of [printed(report), markdownReport(report), htmlReport(report, []), junitReport(report)]) {
     for (const line of omitted) expect(text).toContain(line);
-    expect(text).toContain("not judged: jobs (requests do not explain it); views (not the same for each request)");
+    expect(text).toContain(
+      "not judged: jobs (it also changes without requests); views (not the same for each request)",
+    );
   }
 });

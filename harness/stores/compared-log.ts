@@ -62,7 +62,7 @@ export class ComparedLog implements ChangeLog {
   get omitted(): readonly string[] {
     const large = this.#large.map(({ name }) => name).join(", ");
     return [
-      `${this.#source.reason}, so its tables are compared now and then: a row that is inserted and deleted between two readings is not seen`,
+      `${this.#source.reason}, so its tables are compared at intervals: a row that is inserted and deleted between two readings is not seen`,
       ...(large === "" ? [] : [`tables with more than ${FIRST_ROWS_MAX} rows are not compared: ${large}`]),
     ];
   }

@@ -5,5 +5,7 @@ import type { Mistake } from "./mistake.ts";
 export function withoutKeyLayer(map: Json, path: Path, names: readonly string[]): readonly Mistake[] {
   const given = valueIn(map, path);
   if (!isMap(given) || names.some((name) => given[name] !== undefined)) return [];
-  return [{ path, problem: `found an empty map, expected ${names.join(" or ")}, to leave out the key layer` }];
+  return [
+    { path, problem: `found an empty map, expected ${names.join(" or ")}, which switch off the handling of keys` },
+  ];
 }

@@ -3,6 +3,7 @@
 import { dirname, resolve } from "node:path";
 import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
+import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { type ClientFile, clientSchema, type DescribedClient, type Place } from "../model/client/client.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
@@ -15,7 +16,6 @@ import { isMap } from "./file-value.ts";
 import { copiedSpaces } from "./foreign-text.ts";
 import { formOf } from "./form.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
-import { suggestion } from "./nearest-name.ts";
 import { schemaMistakes } from "./schema-mistakes.ts";
 import { failureOf, withLongContract } from "./target-file.ts";
 import { YamlSource } from "./yaml-source.ts";

@@ -1,9 +1,9 @@
 /** Rules for names in a contract: its profile, and invariants whose level it changes. */
 import { contracts } from "../contracts/list.ts";
+import { suggestion } from "../core/nearest-name.ts";
 import { INVARIANT_IDS } from "../model/run/invariant.ts";
 import { type Json, mapIn, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
-import { suggestion } from "./nearest-name.ts";
 
 export function contractRules(file: Json): readonly Mistake[] {
   return [...profile(file), ...levels(file)];

@@ -1,9 +1,10 @@
 /** Rules for `dependencies`: each must have responses, and an address that the target gets. */
+
+import { suggestion } from "../core/nearest-name.ts";
 import { namesIn, URL_PARTS, withoutParts } from "../core/placeholder.ts";
 import { STRIPE_EVENTS, sharedPortIn } from "../model/target/target-dependencies.ts";
 import { isMap, type Json, mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
-import { suggestion } from "./nearest-name.ts";
 import { startTexts } from "./start-texts.ts";
 
 const NAME = /^[A-Za-z]\w*$/;
@@ -71,7 +72,7 @@ function badName(name: string): string | null {
 function badKeys(one: Json, earlierHosts: readonly unknown[]): string | null {
   const has = (key: string): boolean => one[key] !== undefined;
   if (!["preset", "respond", "forward"].some(has))
-    return "found no responses, expected `preset`, `respond`, or `forward`";
+    return "found no way to respond to calls, expected `preset`, `respond`, or `forward`";
   if (has("preset") && has("forward"))
     return "found `preset` and `forward`, expected one of them: to forward with keys, add `key: { header: Idempotency-Key }`";
   const ofHttp = one["preset"] === "smtp" ? ["respond", "key", "host", "safe"].find(has) : undefined;

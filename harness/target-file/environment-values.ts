@@ -50,8 +50,8 @@ function wrong(name: string, value: string | undefined): string | null {
   if (!value && name.includes(":"))
     return `found a default in \${env:${name.split(":")[0]}:…}, expected only the name of a variable`;
   if (!value)
-    return `found \${env:${name}}, expected the environment to have the variable ${name}: set it before the run`;
+    return `found \${env:${name}}, but the variable ${name} is empty or not set: run \`export ${name}=…\` first`;
   if (value.length >= SECRET_CHARACTERS_MIN) return null;
   // It would have to be removed from every place where these letters occur by chance.
-  return `found \${env:${name}} with fewer than ${SECRET_CHARACTERS_MIN} characters, expected a longer value: so short a text cannot be kept out of reports`;
+  return `found \${env:${name}} with fewer than ${SECRET_CHARACTERS_MIN} characters, expected a longer value: such a short text cannot be hidden in reports. If it is no secret, write it into the file`;
 }

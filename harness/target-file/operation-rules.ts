@@ -44,7 +44,7 @@ function reference(file: Json, operation: Json): readonly Mistake[] {
   if (text.includes("${operation}")) return [];
   const [other] = namesIn(text);
   const seen = other === undefined ? "no ${operation}" : `\${${other}} and no \${operation}`;
-  const problem = `found ${seen} in path or body, expected it in one of them: the column \`operation\` of the effects must hold it`;
+  const problem = `found ${seen} in path or body, expected a field such as note: "\${operation}" that the service stores: \`effects\` returns it in the column \`operation\``;
   return [{ path: ["request"], isName: true, problem }];
 }
 

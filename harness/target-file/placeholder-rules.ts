@@ -1,8 +1,9 @@
 /** Rules for `${name}` in requests. Nothing replaces an unknown one, so the target would receive it as it stands. */
+
+import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
-import { suggestion } from "./nearest-name.ts";
 import { sharedStepsOf } from "./related-groups.ts";
 
 /** In headers and URLs an unknown name is a mistake. */
@@ -55,7 +56,7 @@ function unknownIn(text: string, known: readonly string[]): readonly string[] {
 
 function problemOf(name: string, known: readonly string[]): string {
   const all = [...known.map((one) => `\${${one}}`), "${env:NAME} for a variable of the environment"];
-  return `found \${${name}}, which nothing replaces, expected ${all.join(", ")}, or $\${${name}} for the text itself${suggestion(name, known)}`;
+  return `found \${${name}}, which is not defined, expected ${all.join(", ")}, or $\${${name}} for the text itself${suggestion(name, known)}`;
 }
 
 interface PlacedText {

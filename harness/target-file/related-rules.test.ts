@@ -56,7 +56,7 @@ test.each([
   ["    inOrder:", "    same: [created, paid]\n    inOrder:", /^15:3: .*both `same` and `inOrder`.*two groups/],
   ['{ order: "${order}" }', "{ order: 7 }", /^8:3: .*no shared object, expected \$\{operation\} or \$\{order\}/],
   ['{ order: "${order}" }', '{ id: "evt_${operation}" }', /^8:3: .*no shared object/],
-  ['{ order: "${order}" }', '{ order: "${ordr}" }', /^8:3: .*\$\{ordr\}, which nothing replaces.*did you mean order\?/],
+  ['{ order: "${order}" }', '{ order: "${ordr}" }', /^8:3: .*\$\{ordr\}, which is not defined.*did you mean order\?/],
   ["/plans/${operation}", "/plans", /^17:5: .*no shared object/],
   [", value: /id } }", " } }", /^13:14: .*found no value/],
   ["[return-page, paid]", "[checkout, paid]", /^6:\d+: .*A GET can only be a member of a group/],

@@ -1,10 +1,10 @@
 /** Rules for `related`: a group has two or more known members, and all of them name its object. */
 import { stepsOf } from "../core/json.ts";
+import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { GROUP_KINDS } from "../model/target/related.ts";
 import { isMap, type Json, listIn, mapIn, type Path, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
-import { suggestion } from "./nearest-name.ts";
 import { groupNamesIn, groupsWith, membersOf, pathOfMember, SECTIONS, setupOfGroup } from "./related-groups.ts";
 
 /** Five members have 120 orders. */
@@ -91,7 +91,7 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
     const own = names.filter((name) => shared.includes(name));
     const problems = [
       unknown !== undefined &&
-        `found \${${unknown}}, which nothing replaces, expected ${list}, or a step of that name in related.${group}.setup${suggestion(unknown, shared)}`,
+        `found \${${unknown}}, which is not defined, expected ${list}, or a step of that name in related.${group}.setup${suggestion(unknown, shared)}`,
       own.length === 0 &&
         `found no shared object, expected ${list} in its path or body: all members of related.${group} must be about one object`,
       ofSetup !== undefined &&

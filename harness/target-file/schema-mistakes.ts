@@ -3,12 +3,12 @@
  * reaches the author of the file.
  */
 import type { z } from "zod";
+import { nearestName, suggestion } from "../core/nearest-name.ts";
 import { isDurationKey } from "./durations.ts";
 import { isMap, valueIn } from "./file-value.ts";
 import { type Form, formsAt, namesIn } from "./form.ts";
 import { orWords } from "./form-words.ts";
 import { found, foundAt, type Mistake } from "./mistake.ts";
-import { nearestName, suggestion } from "./nearest-name.ts";
 import { outdented } from "./outdented.ts";
 import { unknownName } from "./unknown-name.ts";
 

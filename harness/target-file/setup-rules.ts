@@ -69,7 +69,7 @@ function problemOf(name: string, step: Json, isUsed: boolean): string | null {
   if (sources > 1) return "found value and header, expected one of them";
   if (sources === 0) return isUsed ? `found no value, expected one such as /id: a request has \${${name}}` : null;
   if (!name.includes("-")) return null;
-  return `found the name ${name}, expected ${name.replaceAll("-", "_")}: the name of a value has no dash`;
+  return `found the name ${name}, expected ${name.replaceAll("-", "_")}: such a name cannot have a dash`;
 }
 
 function loginAddress(file: Json, caller: Path): readonly Mistake[] {

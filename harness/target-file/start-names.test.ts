@@ -14,7 +14,7 @@ function fileWith(start: object) {
 }
 
 test.each([
-  [{ install: "build ${postgres}" }, "start.install runs once for all environments"],
+  [{ install: "build ${postgres}" }, "which start.install cannot use"],
   [{ migrate: { command: "up ${port.admin}" } }, "which only replicas have"],
   [{ beside: { bus: "bus ${port.bus}" } }, "expected ${sharedPort.bus}"],
   [{ env: { A: "${postgres.port}/${postgres.name}" } }, "${postgres.database}"],

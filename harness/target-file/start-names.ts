@@ -1,11 +1,11 @@
 /** Rules for `${name}` in `start`. The target would receive a name that nothing replaces as it stands. */
 
+import { suggestion } from "../core/nearest-name.ts";
 import { isReplicaName, kindOf, namesIn, REPLICA_NAMES, URL_PARTS } from "../core/placeholder.ts";
 import { STORES } from "../stores/list.ts";
 import { dependencyNameProblem } from "./dependency-rules.ts";
 import { type Json, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
-import { suggestion } from "./nearest-name.ts";
 import { type StartText, startTexts } from "./start-texts.ts";
 
 const STORE_NAMES = STORES.map(({ id }) => id);
@@ -52,7 +52,8 @@ function misnamedPart(name: string, all: readonly string[]): string | null {
 }
 
 function misplaced(name: string, { path: [, key] }: StartText, file: Json): string | null {
-  if (key === "install") return "expected no such name here: start.install runs once for all environments";
+  if (key === "install")
+    return "which start.install cannot use, because it runs before any server starts. Move this step to start.migrate";
   if (key === "beside") {
     return name.startsWith("port.") ? `which only replicas have, expected \${sharedPort${name.slice(4)}}` : null;
   }

@@ -1,10 +1,11 @@
 /** Rules for how Idemproof reaches a target: it starts the target, or the target is already running. */
+
+import { nearestName } from "../core/nearest-name.ts";
 import { withoutKeyLayer } from "./baseline-rule.ts";
 import { composeRules, usesCompose } from "./compose-rules.ts";
 import { takesOnlyMessages } from "./deliveries.ts";
 import { isMap, type Json, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
-import { nearestName } from "./nearest-name.ts";
 import { startNameRules } from "./start-names.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";
 
@@ -47,7 +48,8 @@ function port(file: Json): readonly Mistake[] {
   const isStarted = typeof valueIn(file, ["start", "command"]) === "string";
   if (!isStarted || namesGivenToReplicas(file).has("port")) return [];
   if (isConsumer(file) && valueIn(file, ["start", "ready"]) === undefined) return [];
-  const problem = "found no ${port} in env or command, expected it there: Idemproof sends its requests to that port";
+  const problem =
+    'found no ${port} in env or command, expected a line such as PORT: "${port}" in env: Idemproof sends its requests to that port';
   return [{ path: ["start"], isName: true, problem }];
 }
 

@@ -66,12 +66,12 @@ effects: { sql: select id as operation from ledger, on: oracle }
 `);
   expect(mistakes).toEqual([
     '1:7: name: found "my orders", expected a name of ASCII letters, digits, dots, dashes and underscores',
-    "2:1: start: found no ${port} in env or command, expected it there: Idemproof sends its requests to that port",
+    '2:1: start: found no ${port} in env or command, expected a line such as PORT: "${port}" in env: Idemproof sends its requests to that port',
     "4:16: start.env.PORT: found ${prot}, which Idemproof does not provide, expected one of ${port}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, ${mysql}, ${redis}, ${amqp}, ${processor}, ${failpoints}; did you mean port?",
     "5:13: start.replicas: found 99, expected a whole number from 1 to 16",
     '6:3: start.raedy: found the unknown name "raedy", expected one of directory, install, migrate, prepare, seed, prepareMs, files, command, compose, env, beside, redeploy, baseline, replicas, ready, readyMs, storeProxy, toxiproxy; did you mean ready?',
     '9:24: operations.create.request.method: found "GET", expected POST, PUT, PATCH, or DELETE. A GET can only be a member of a group, as in `related: { order-paid: { same: [create, <delivery>] } }`',
-    '9:35: operations.create.request.path: found "orders", expected a path such as /orders, its special characters percent-encoded',
+    '9:35: operations.create.request.path: found "orders", expected a path such as /orders, without a host, and with %20 for a space',
     '10:14: operations.create.success: found "created", expected a list of at least 1, each element a status from 100 to 599',
     "11:15: operations.create.outcome.0: found /amuont, expected a field of request.body; did you mean /amount?",
     `12:22: contract.extends: found "strickt", expected one of ${contracts.map(({ id }) => id).join(", ")}; did you mean strict?`,
@@ -181,7 +181,7 @@ test("an unknown name is a mistake in a header and a warning in a body, and its 
   const header = (text: string): string =>
     targetText({ rest: `callers: { alice: { headers: { x-tenant: "${text}" } } }` });
   expect(await mistakesIn(header("${tenant}"))).toEqual([
-    expect.stringContaining("found ${tenant}, which nothing replaces, expected ${env:NAME} for a variable"),
+    expect.stringContaining("found ${tenant}, which is not defined, expected ${env:NAME} for a variable"),
   ]);
   expect(await mistakesIn(header("$${tenant}"))).toEqual([]);
   const read = (id: string) => ({

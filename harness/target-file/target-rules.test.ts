@@ -20,7 +20,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "a command that does not learn its port",
     { start: "start: { command: node server.js, env: { URL: '${postgres}' }, ready: GET / }" },
-    "2:1: start: found no ${port} in env or command, expected it there: Idemproof sends its requests to that port",
+    '2:1: start: found no ${port} in env or command, expected a line such as PORT: "${port}" in env: Idemproof sends its requests to that port',
   ],
   [
     "a variable of the shell, written as a name of the lab",
@@ -55,7 +55,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "effects that cannot be found by a reference",
     { operations: "operations:\n  create:\n    request: { method: POST, path: /orders, body: { id: '${order}' } }" },
-    "5:5: operations.create.request: found ${order} and no ${operation} in path or body, expected it in one of them: the column `operation` of the effects must hold it",
+    '5:5: operations.create.request: found ${order} and no ${operation} in path or body, expected a field such as note: "${operation}" that the service stores: `effects` returns it in the column `operation`',
   ],
   [
     "a spelling that drops the reference",
@@ -102,7 +102,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "a number that a double cannot hold",
     { more: "    invalid: { amount: 9007199254740993 }" },
-    "7:24: operations.create.invalid.amount: found a number beyond 2^53, which is read as 9007199254740992, expected the exact number as text: { raw: … } or a body in quotes",
+    "7:24: operations.create.invalid.amount: found a number beyond 2^53, which is read as 9007199254740992, expected it in quotes. To send it as a number, write the whole body as JSON in quotes, or use { raw: … }",
   ],
   [
     "a key in the body of a request without one",
@@ -125,7 +125,7 @@ test.each<[string, ChangedLines, string]>([
   [
     "a baseline that leads the usual way",
     { more: "    baseline: {}" },
-    "7:15: operations.create.baseline: found an empty map, expected path or headers, to leave out the key layer",
+    "7:15: operations.create.baseline: found an empty map, expected path or headers, which switch off the handling of keys",
   ],
   [
     "a second start that equals the first",
@@ -133,7 +133,7 @@ test.each<[string, ChangedLines, string]>([
       start:
         "start: { command: node server.js, env: { PORT: '${port}', URL: '${postgres}' }, ready: GET /health, baseline: {} }",
     },
-    "2:111: start.baseline: found an empty map, expected command or env, to leave out the key layer",
+    "2:111: start.baseline: found an empty map, expected command or env, which switch off the handling of keys",
   ],
   [
     "a name in the second start that Idemproof does not provide",

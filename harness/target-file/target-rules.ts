@@ -62,7 +62,7 @@ function emptyMaps(file: Json): readonly Mistake[] {
 function inexactNumbers(value: unknown, path: Path): readonly Mistake[] {
   if (typeof value === "number") {
     if (!Number.isInteger(value) || Number.isSafeInteger(value)) return [];
-    const problem = `found a number beyond 2^53, which is read as ${value}, expected the exact number as text: { raw: … } or a body in quotes`;
+    const problem = `found a number beyond 2^53, which is read as ${value}, expected it in quotes. To send it as a number, write the whole body as JSON in quotes, or use { raw: … }`;
     return [{ path, problem }];
   }
   if (typeof value !== "object" || value === null) return [];

@@ -1,7 +1,8 @@
 /** The mistake of a name that the schema does not know, with a hint at what was meant or where the name belongs. */
+
+import { nearestName } from "../core/nearest-name.ts";
 import { type Form, namesIn, placesOf } from "./form.ts";
 import { found, type Mistake } from "./mistake.ts";
-import { nearestName } from "./nearest-name.ts";
 
 /** What other tools call the same thing. */
 const OTHER_NAMES = new Map([

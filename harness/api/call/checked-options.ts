@@ -1,7 +1,7 @@
 /** Checks the options of a call. An unknown name is an error: a mistyped `failOnLimits` must not lead to a pass. */
 import { existsSync, statSync } from "node:fs";
+import { suggestion } from "../../core/nearest-name.ts";
 import { EXPECTED_SHARD, type Shard, shardIn, shardSchema, shardText } from "../../model/run/shard.ts";
-import { suggestion } from "../../target-file/nearest-name.ts";
 import { backendIn, type EnvironmentChoices, expectedBackend } from "../backends.ts";
 import { IdemproofError } from "../idemproof-error.ts";
 import type { CheckOptions, ExploreOptions, FuzzOptions, MergeOptions, RunOptions } from "../public-types.ts";

@@ -57,7 +57,7 @@ export function planOf(choices: LoadChoices): LoadPlan {
   checkStart(choices, shape);
   const thresholds = (choices.thresholds ?? []).filter((text) => !isChangeLimit(text)).map(loadThresholdOf);
   if (thresholds.some(({ figure }) => figure === "recovery") && shape.mode !== "search" && !hasFaults(choices)) {
-    throw new Failure("usage", "found a threshold for the recovery, and nothing to recover from. Add --faults");
+    throw new Failure("usage", "found a threshold for the recovery, but this load injects no fault. Add --faults");
   }
   return {
     shape,
@@ -80,7 +80,7 @@ function changeLimitsOf({ thresholds = [], baseline, shard }: LoadChoices): Load
   const limits = thresholds.filter(isChangeLimit).map(changeLimitOf);
   // The baseline of shards can be given to their merge.
   if (limits.length === 0 || baseline !== undefined || (shard?.count ?? 1) > 1) return limits;
-  throw new Failure("usage", "found a threshold that names the baseline, and no baseline. Add --baseline <load.json>");
+  throw new Failure("usage", "found a threshold that names the baseline, but no baseline. Add --baseline <load.json>");
 }
 
 function hasFaults({ faults }: LoadChoices): boolean {
@@ -128,7 +128,7 @@ function checkStart({ shard, startAt }: LoadChoices, shape: Shape): void {
     const flag = shard === undefined ? "--start-at" : "--shard";
     throw new Failure(
       "usage",
-      `found ${flag} without --rate, --stages, or --connections, expected one of them: a search cannot be shared`,
+      `found ${flag} without --rate, --stages, or --connections, expected one of them: shards cannot share a search for the highest rate`,
     );
   }
   if (shard !== undefined && shard.count > 1 && startAt === undefined) {

@@ -66,7 +66,9 @@ function merged(starts: readonly LoadStart[], mark: ShardMark): LoadReport {
     duplicated: starts.reduce((sum, { duplicated }) => sum + duplicated, 0),
   };
   const reruns = starts.filter((start) => !best.includes(start));
-  const notes = reruns.map((start) => `${named(start)} is a further start: its harm counts, and its figures do not`);
+  const notes = reruns.map(
+    (start) => `${named(start)} is a rerun of that shard: its violations count, but its latencies and rates do not`,
+  );
   const [first = withoutFigures(mark), ...others] = best.flatMap(({ report }) => report ?? []);
   const withHarm = (report: LoadReport, { violations, duplicated }: typeof harm): LoadReport => ({
     ...report,

@@ -44,7 +44,7 @@ export function addBenchOptions(command: Command): Command {
     .option("--rate <number>", "requests per second of all targets together", upTo(100_000), RATE)
     .option(
       "--duration <time>",
-      "how long to measure, after a warm-up of a tenth of that; a bare number is seconds",
+      "how long to measure; the warm-up adds a tenth of this time; a bare number is seconds",
       seconds,
       SECONDS,
     )

@@ -46,7 +46,7 @@ async function serve(path: string | undefined, options: Options): Promise<void> 
   const more = Object.entries(others).flatMap(([name, value]) => (/^(url|ca)/.test(name) ? `${name} ${value}` : []));
   process.stdout.write(`${options.json ? JSON.stringify(addresses.names) : [url, ...more].join("\n")}\n`);
   console.error(
-    `Keeps the contract ${client.contract.id} on any path. GET /lab/account shows what took effect. Ctrl-C stops it.`,
+    `This mock API follows the contract ${client.contract.id} on any path. GET /lab/account shows what took effect. Ctrl-C stops it.`,
   );
   await stopped;
 }

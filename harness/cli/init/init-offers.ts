@@ -1,13 +1,13 @@
 /** The operations of an OpenAPI document that `init` offers, and those that the user names. */
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
+import { suggestion } from "../../core/nearest-name.ts";
 import { oneLine } from "../../detect/client.ts";
 import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
 import { isAboutAccounts } from "../../detect/openapi/accounts.ts";
 import { isDestructive } from "../../detect/openapi/meaning.ts";
 import { lineOf, type Write } from "../../detect/openapi/operations.ts";
 import { ranked } from "../../detect/sample.ts";
-import { suggestion } from "../../target-file/nearest-name.ts";
 import type { InitChoices } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
 

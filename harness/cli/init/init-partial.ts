@@ -2,13 +2,13 @@
 import { stat } from "node:fs/promises";
 import { contracts } from "../../contracts/list.ts";
 import { Failure } from "../../core/fail.ts";
+import { suggestion } from "../../core/nearest-name.ts";
 import { givenCandidate } from "../../detect/given-request.ts";
 import type { KeyPlace } from "../../detect/key-place.ts";
 import { type Candidate, isMap, type Written } from "../../detect/sample.ts";
 import { targetSchema } from "../../model/target/target.ts";
 import { fileAt, textIn } from "../../target-file/file-text.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { suggestion } from "../../target-file/nearest-name.ts";
 import { failureOf, withLongContract } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/yaml-source.ts";
 

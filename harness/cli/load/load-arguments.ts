@@ -1,8 +1,8 @@
 /** Reads the values of the options of `idemproof load`, as people type them. */
 import { InvalidArgumentError } from "commander";
+import { suggestion } from "../../core/nearest-name.ts";
 import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
 import { type LoadStage, type Mix, RATE_MAX } from "../../load/load-plan.ts";
-import { suggestion } from "../../target-file/nearest-name.ts";
 import { typedMs } from "../options/duration.ts";
 
 const EXPECTED_RATE = `operations per second, up to ${RATE_MAX}`;
@@ -56,7 +56,7 @@ export function faultsOf(text: string, before: readonly FaultId[] = []): readonl
 /** Milliseconds, or a time with its unit. */
 export function millisecondsOf(text: string): number {
   if (/^\d$/.test(text))
-    throw new InvalidArgumentError(`Expected a unit after so small a number: ${text}s or ${text}ms.`);
+    throw new InvalidArgumentError(`This number is small, so it needs a unit: ${text}s or ${text}ms.`);
   const ms = /^\d+$/.test(text) ? Number(text) : typedMs(text);
   if (ms !== null && ms >= 1 && ms <= 600_000) return Math.round(ms);
   throw new InvalidArgumentError("Expected milliseconds from 1 to 600000, or a time such as 2s.");

@@ -98,7 +98,7 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
 
   test("does not take one page of the effects for lost operations", async () => {
     const { code, report } = await loaded(await targetWith({ SLOTS: "50", DEFECT: "one-page" }), OVERLOAD);
-    expect([code, report.reasons]).toEqual([3, [expect.stringContaining("only a part of them")]]);
+    expect([code, report.reasons]).toEqual([3, [expect.stringContaining("only a part of the rows")]]);
   });
 
   test("does not accuse a service whose queue is longer than its retention", async () => {

@@ -35,9 +35,9 @@ export function loadCommand(): Command {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   const command = new Command("load")
     .argument("[target]", "a target file, or a folder with a target.yaml (default: the reference target)")
-    .option("--rate <number>", "start so many operations per second (default: search for the highest rate)", rateOf)
+    .option("--rate <number>", "start this many operations per second (default: search for the highest rate)", rateOf)
     .option("--stages <list>", "ramp from rate to rate, such as 30s:100,2m:1000", stagesOf)
-    .option("--connections <number>", "keep so many requests in flight, with autocannon", upTo(CONNECTIONS_MAX))
+    .option("--connections <number>", "keep this many requests in flight, with autocannon", upTo(CONNECTIONS_MAX))
     .option(
       "--duration <time>",
       "how long to send (default: 30s; 10s for --connections and for the rate that a search finds; 60s with faults)",
@@ -53,7 +53,7 @@ export function loadCommand(): Command {
     .option("--fault <id>", `inject only these faults: ${FAULT_IDS.join(", ")} (repeatable)`, faultsOf)
     .option(
       "--mix <shares>",
-      `percent of operations with a further request (default: duplicates=${mix.duplicates},retries=${mix.retries},mismatches=${mix.mismatches})`,
+      `percent of operations that get a second request (default: duplicates=${mix.duplicates},retries=${mix.retries},mismatches=${mix.mismatches})`,
       mixOf,
     )
     .addOption(new Option("--pace <gaps>", "the gaps between operations (default: constant)").choices(PACES))
@@ -74,7 +74,7 @@ export function loadCommand(): Command {
       "serve the figures for Prometheus at http://127.0.0.1:<port>/metrics",
       upTo(65_535),
     )
-    .option("--no-watch", "watch neither tables nor calls: measure the capacity without that cost")
+    .option("--no-watch", "do not watch tables and calls, because watching lowers the measured capacity")
     .option("--keep-history", "keep the history of every request, however much disk that takes");
   return addEnvironmentOptions(addShardOptions(command, "the load"))
     .option("--start-at <time>", "when to start, such as 2030-01-31T12:00:00Z; the same for all shards", startOf)

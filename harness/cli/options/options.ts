@@ -4,7 +4,10 @@ import { type Command, InvalidArgumentError } from "commander";
 import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../../api/run-size.ts";
 
 /** `quickScenarios` says which scenarios a quick run includes. */
-export function addSizeOptions(command: Command, quickScenarios = "a fixed core of the long scenarios"): Command {
+export function addSizeOptions(
+  command: Command,
+  quickScenarios = "only the main cases of the long scenarios",
+): Command {
   return command
     .option(
       "--seed <number>",

@@ -1,5 +1,5 @@
 /** Commander suggests commands and flags. This adds a suggestion for their values, and for commands that people expect. */
-import { nearestName } from "../../target-file/nearest-name.ts";
+import { nearestName } from "../../core/nearest-name.ts";
 
 const EXPECTED_COMMANDS: Readonly<Record<string, string>> = {
   validate: "run --dry-run",

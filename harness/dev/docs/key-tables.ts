@@ -6,7 +6,7 @@ import { allowedBy, code, table, text } from "./markdown.ts";
 const SHORT_NAMES: readonly (readonly [RegExp, string])[] = [
   [/a JSON pointer such as \/amount, or a pattern with one group such as \S+/g, "a pointer"],
   [/a JSON pointer such as \/amount/g, "a JSON pointer"],
-  [/a path such as \/orders, its special characters percent-encoded/g, "a path"],
+  [/a path such as \/orders, without a host, and with %20 for a space/g, "a path"],
   [/a method and a path such as GET \/health/g, "a route"],
   [/a list, each element (?:a )?(text|route|pointer|JSON pointer)$/, "a list of $1s"],
   [/a list(?: of at least 1)?, each element /, "a list, each "],

@@ -98,7 +98,7 @@ describe.concurrent("a target that", () => {
   test.each<[string, string]>([
     ["exits", "got a connection that was closed before the response, expected 201; replica 0 ended with exit code 3"],
     ["silent", "got no response within 1500 ms, expected 201; the target's output is in the folder logs"],
-    ["fails", 'got 500 with {"error":"out of order"}, expected 201; check request, success and callers'],
+    ["fails", 'got 500 with {"error":"out of order"}, expected 201; check `request`, `success`, and `callers`'],
     ["not-found", 'got 404 with {"error":"unknown"}, expected 201'],
     ["closes", "got a connection that was closed before the response, expected 201"],
     ["resets", "got a connection that was reset before the response, expected 201"],
@@ -108,10 +108,7 @@ describe.concurrent("a target that", () => {
     ["huge", "got a response too large to read completely, expected 201"],
     ["half-an-answer", "got a response that was cut off, expected 201"],
     ["refuses", "expected 201; the target's output is in the folder logs"],
-    [
-      "loses",
-      "create was acknowledged, and within 3000 ms the ground truth shows no effect whose `operation` is its marker",
-    ],
+    ["loses", "create was acknowledged, and within 3000 ms `effects` returned no row whose `operation` is its marker"],
   ])("%s at its first order is not ready, and the message says why", async (behaviour, words) => {
     const error = await runHere(behaviour, 0, []);
     expect(error).toMatchObject({ name: "Failure", code: "not-ready", message: expect.stringContaining(words) });
@@ -135,7 +132,7 @@ describe.concurrent("a target that", () => {
     test("in another place than its file says is not ready", async () => {
       expect(await runHere("none", 0, [], { records: { ...records, rows: "/none" } })).toMatchObject({
         code: "not-ready",
-        message: expect.stringContaining("the ground truth shows no record of its key"),
+        message: expect.stringContaining("`records` returned no row with its key"),
       });
     });
   });

@@ -37,7 +37,7 @@ export class FrameSplitter {
 
 function lengthOf(head: Buffer): number {
   if (head.subarray(0, GREETING.length).equals(GREETING)) return GREETING_BYTES;
-  if (!TYPES.includes(head.readUInt8(0))) throw new RangeError("it is no frame of AMQP 0-9-1");
+  if (!TYPES.includes(head.readUInt8(0))) throw new RangeError("it is not a frame of AMQP 0-9-1");
   return HEAD_BYTES + head.readUInt32BE(3) + END_BYTES;
 }
 

@@ -4,7 +4,7 @@ import { Failure } from "../../core/fail.ts";
 /** In the output of the service. */
 const NO_NETWORK = /ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|unreachable|name resolution|no such host|UnknownHost|not resolve/i;
 const HINT =
-  "The stack cannot reach other machines. If it must install packages, and uses no store outside, set start.compose.outbound: true";
+  "The compose stack cannot reach other machines. If it must install packages, and uses no database outside the stack, set start.compose.outbound: true";
 
 export function withIsolationHint(error: unknown): unknown {
   if (!(error instanceof Failure) || error.service?.at !== "start") return error;

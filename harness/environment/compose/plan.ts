@@ -1,5 +1,7 @@
 /** What all environments of a run know about a stack: its services, images, stores, and mounts. It is made once. */
+
 import { Failure } from "../../core/fail.ts";
+import { suggestion } from "../../core/nearest-name.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import { warn } from "../../core/warning.ts";
@@ -78,7 +80,10 @@ function startedPart(project: Project, { service, without, stores }: ComposeStar
     const others = Object.keys(project.services).filter((name) => name !== service);
     const unknown = names.find((name) => !others.includes(name));
     if (unknown !== undefined)
-      throw new Failure("usage", `start.compose.${key}: found ${unknown}, expected one of ${others.join(", ")}`);
+      throw new Failure(
+        "usage",
+        `start.compose.${key}: found ${unknown}, expected one of ${others.join(", ")}${suggestion(unknown, others)}`,
+      );
   }
   const started = Object.entries(project.services).filter(
     ([name, { scale, deploy }]) => name === service || (!without.includes(name) && (deploy?.replicas ?? scale) !== 0),
@@ -96,7 +101,7 @@ function checkSeveral({ work, start }: Plan["file"], { services }: Project, test
   const known = [...Object.keys(services).filter((name) => name !== tested), ...Object.keys(start?.beside ?? {})];
   const unknown = work?.several?.find((name) => !known.includes(name));
   if (unknown === undefined) return;
-  const note = unknown === tested ? ". Workers inside the replicas need no line" : "";
+  const note = unknown === tested ? ". Workers inside the replicas need no line" : suggestion(unknown, known);
   throw new Failure("usage", `work.several: found ${unknown}, expected one of ${known.join(", ")}${note}`);
 }
 
@@ -106,14 +111,17 @@ function onlyPort({ services }: Project, name: string, exposed: readonly string[
   const [port, other] = ports;
   if (port !== undefined && other === undefined) return port;
   const found = port === undefined ? "no port" : `the ports ${ports.join(", ")}`;
-  throw new Failure("usage", `start.compose.port: ${name} declares ${found}, expected the port of its API here`);
+  throw new Failure(
+    "usage",
+    `start.compose.port: ${name} declares ${found}, expected one: write the port of its API, as in \`port: 3000\``,
+  );
 }
 
 function warnAboutLimits({ services }: Project, mounts: Plan["mounts"]): void {
   for (const [name, { image = "", networks = {} }] of Object.entries(services)) {
     const dropped = (mounts[name] ?? []).filter(({ action }) => action === "drop").map(({ mount }) => mount.source);
     if (dropped.length > 0)
-      warn(`${name} starts without ${dropped.join(", ")}: the stack must not reach this machine's data`);
+      warn(`${name} starts without ${dropped.join(", ")}: a test must not touch the data on this machine`);
     if (Object.values(networks).some((network) => network !== null && "ipv4_address" in network))
       warn(`${name} starts without its fixed IP address, which a running copy may use. Its host names still work`);
     if (/pgbouncer|pgpool|pgcat|proxysql/.test(image))

@@ -1,8 +1,10 @@
 /** The team's compose project, as `docker compose config` resolves it: merged, interpolated, and in the long syntax. */
+
 import { execFile } from "node:child_process";
 import { chmod, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { suggestion } from "../../core/nearest-name.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import type { ComposeStart } from "../../model/target/target-compose.ts";
 import { fixLine } from "../likely-fix.ts";
@@ -83,8 +85,11 @@ export async function readProject(source: Source, directory: string): Promise<Pr
   const { services } = await resolved({ ...source, profiles: ["*"] }, directory);
   const [profile] = (services[service] as { profiles?: string[] } | undefined)?.profiles ?? [];
   if (profile !== undefined) return resolved({ ...source, profiles: [...profiles, profile] }, directory);
-  const known = Object.keys(services).join(", ");
-  throw new Failure("usage", `start.compose.service: found ${service}, expected one of ${known}`);
+  const known = Object.keys(services);
+  throw new Failure(
+    "usage",
+    `start.compose.service: found ${service}, expected one of ${known.join(", ")}${suggestion(service, known)}`,
+  );
 }
 
 async function resolved(source: Source, directory: string): Promise<Project> {

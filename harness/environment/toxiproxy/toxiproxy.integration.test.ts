@@ -304,7 +304,7 @@ test("without any server, the error lists every way to get one, and why each fai
   const name = `toxiproxy_2.12.0_${process.platform}_${process.arch === "x64" ? "amd64" : process.arch}.tar.gz`;
   await expect(machine.start()).rejects.toMatchObject({
     code: "unavailable",
-    message: `network faults need Toxiproxy, and none was found. Each of these helps:
+    message: `network faults need Toxiproxy, and none was found. Do one of these:
   - give the URL of a running one in --toxiproxy or IDEMPROOF_TOXIPROXY_URL (not given)
   - put toxiproxy-server on PATH (not found)
   - put toxiproxy-server 2.12.0 at ${machine.cached} (not found)

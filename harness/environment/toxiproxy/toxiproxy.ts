@@ -99,7 +99,7 @@ async function firstOf(ways: readonly Way[], { signal, onStep }: StartContext): 
     }
   }
   const list = tried.map((way) => `\n  - ${way}`).join("");
-  throw new Failure("unavailable", `network faults need Toxiproxy, and none was found. Each of these helps:${list}`);
+  throw new Failure("unavailable", `network faults need Toxiproxy, and none was found. Do one of these:${list}`);
 }
 
 function waysTo(context: StartContext, releases: Releases): readonly Way[] {

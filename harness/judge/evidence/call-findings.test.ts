@@ -182,7 +182,7 @@ test("a success without a charge is lost, but a call without a tie accuses no op
   const { history, warnings } = judged(retried(), [untied], { uncertain: ["op"] });
   expect([acknowledgedEffectExists.check(history).result, warnings]).toEqual([
     "pass",
-    [expect.stringContaining("could not be tied")],
+    [expect.stringContaining("could not be matched")],
   ]);
 });
 

@@ -44,7 +44,9 @@ export function lockAdvice(history: History): readonly string[] {
     lock.holder === null
       ? "its retries timed out. Let a claim expire"
       : "other requests waited for its database locks. Let the database end idle transactions (`idle_in_transaction_session_timeout` in PostgreSQL, `idle_transaction_timeout` in MariaDB, `wait_timeout` in MySQL)";
-  return [`while Idemproof kept a request frozen, ${advice}, and set \`contract.leaseMs\` to have that limit checked`];
+  return [
+    `while Idemproof kept a request frozen, ${advice}, and set \`contract.leaseMs\` so that a run checks that limit`,
+  ];
 }
 
 function longLocks(history: History, leaseMs: number): readonly LongLock[] {

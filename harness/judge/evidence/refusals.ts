@@ -17,7 +17,7 @@ function unnoticed(history: History, refusals: readonly FaultWindow[]): readonly
   if (found.length === 0) return [];
   const places = [...new Set(found.map(({ struck }) => struck))].join("; ");
   return [
-    `${history.scenario.id}: the database refused ${refusals.length} writes and commits, and ${found.length} of them failed no request (${places}): the target repeats them or goes on without them, or they belonged to a background job`,
+    `${history.scenario.id}: the database refused ${refusals.length} writes and commits, and ${found.length} of them failed no request (${places}): the service repeated or ignored them, or they belonged to a background job`,
   ];
 }
 

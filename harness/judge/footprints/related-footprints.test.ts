@@ -81,5 +81,5 @@ test("a member that is never accepted, or members that change nothing, are no pa
   expect(judged("same", {}, clean, {}, { b: "402" }).obstacles).toEqual([
     expect.stringContaining("b was never accepted"),
   ]);
-  expect(judged("same", {}, clean, {}).obstacles).toEqual([expect.stringContaining("changed nothing")]);
+  expect(judged("same", {}, clean, {}).obstacles).toEqual([expect.stringContaining("changed only logs")]);
 });

@@ -113,7 +113,7 @@ function obstaclesOf(evidence: GroupEvidence): readonly string[] {
     effects.length === 0
       ? tables.length === 0
         ? `no table was watched, and nothing else showed what the members do: let Idemproof start the database, name it in \`tables.on\`, or ${read}`
-        : `the members changed nothing but logs and inboxes: check that they name the object of \`setup\`, or ${read}`
+        : `the members changed only logs and inboxes: check that they name the object of \`setup\`, or ${read}`
       : kind === "inOrder" && !effects.some(isState)
         ? `each event only adds rows, and they do not show which one counts: ${read}`
         : [];
@@ -146,7 +146,7 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
       : []),
     ...Object.entries(unfinished?.refused ?? {}).map(
       ([member, last]) =>
-        `after ${unfinished?.words}, every delivery of ${member} got ${last}. A sender would go on for days`,
+        `after ${unfinished?.words}, every delivery of ${member} got ${last}. A real sender would retry for days`,
     ),
   ];
 }

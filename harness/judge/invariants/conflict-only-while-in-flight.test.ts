@@ -29,7 +29,7 @@ test("a conflict when the only other attempt was over is a violation", () => {
       {
         kind: "conflict-without-duplicate",
         message:
-          'a2 (409) got an "in progress" response, but among 3 attempts with key key, no other one can have been running',
+          'a2 (409) got an "in progress" response, but among 3 attempts with key key, no other one was still running',
         expected: 'a response other than "in progress", because no request was running',
         actual: "a2 (409)",
         key: "key",

@@ -142,7 +142,7 @@ function accuse(contract: Contract, use: KeyUse, conflict: RecordedResponse): Vi
       message:
         `${name(conflict)} reused the key ${key} of ${name(before)} with a different payload and got ` +
         `${conflict.outcome.status}, which means "in progress", but the contract promises ${promised} for a ` +
-        `mismatch; among ${counted(attempts.length, "attempt")}, no other one can have been running`,
+        `mismatch; among ${counted(attempts.length, "attempt")}, no other one was still running`,
       expected: promised,
       actual: name(conflict),
     });
@@ -156,7 +156,7 @@ function accuse(contract: Contract, use: KeyUse, conflict: RecordedResponse): Vi
     kind: "conflict-without-duplicate",
     message:
       `${name(conflict)} got an "in progress" response, but among ${counted(attempts.length, "attempt")} with key ` +
-      `${key}, no other one can have been running`,
+      `${key}, no other one was still running`,
     expected: 'a response other than "in progress", because no request was running',
     actual: name(conflict),
   });

@@ -226,10 +226,10 @@ test("a frozen holder's key is stuck whether its retries hang or get a conflict,
       .attempt({ ...client, replica: 1 }, 200, 210, others)
       .attempt({ ...client, replica: 1 }, LIMIT_MS + 300, LIMIT_MS + 310, others);
   expect(check(frozen(hung))).toMatchObject({
-    violations: [{ harm: "stuck", message: expect.stringContaining("after pause-replica on replica 0") }],
+    violations: [{ harm: "stuck", message: expect.stringContaining("after a freeze of the process on replica 0") }],
   });
   expect(check(frozen(conflict))).toMatchObject({
-    violations: [{ harm: "stuck", message: expect.stringContaining("after pause-replica on replica 0") }],
+    violations: [{ harm: "stuck", message: expect.stringContaining("after a freeze of the process on replica 0") }],
   });
 });
 

@@ -1,5 +1,6 @@
 /** No key is stuck: a client that obeys Retry-After gets a final response within lease plus margin. */
 
+import { faultName } from "../../model/run/fault-name.ts";
 import { natureOf } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import {
@@ -189,7 +190,7 @@ function reasonOf(history: History, last: Recorded): string {
   const found = lostHolder(history, last);
   if (found === undefined) return "";
   const where = found.replica === null ? "" : ` on replica ${found.replica}`;
-  return `, after ${found.fault}${where} at ${seconds(found.from)}`;
+  return `, after ${faultName(found.fault)}${where} at ${seconds(found.from)}`;
 }
 
 /** The rate limit has ended, but the key still gets the throttling response. */

@@ -74,7 +74,7 @@ test("a target file without totals leaves nothing to check", () => {
   expect(totalsCountOnce.check(twice().books([]).build())).toEqual({
     result: "skip",
     kind: "no-totals",
-    reason: "the target file names no ground truth (totals)",
+    reason: "the target file has no `totals` query",
     excused: true,
   });
 });

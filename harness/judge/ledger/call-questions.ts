@@ -18,7 +18,7 @@ import { missingCalls } from "../evidence/missing-calls.ts";
 import { missingLateCalls } from "../evidence/missing-late-calls.ts";
 import { untiedCalls } from "../evidence/untied-calls.ts";
 
-export const HOW_TO_TIE = "Put ${operation} into a field of the request that the service passes on";
+export const HOW_TO_TIE = "To match them, put ${operation} into a request field that the service copies into this call";
 
 export function callQuestions({ run, scenarios }: RunHistory): readonly Question[] {
   if (run?.dependencies === undefined) return [];
@@ -31,7 +31,7 @@ function unbalanced(scenarios: readonly History[]): readonly Question[] {
   return [...grouped(found, ({ call }) => siteOf(call)).values()].map(([{ call, count, may, must }]) => ({
     name: siteOf(call),
     harms: [count > may ? "twice" : "lost"],
-    message: `${siteOf(call)} executed ${counted(count, "call")} without a known operation, but the operations ${count > may ? `explain at most ${may}` : `need at least ${must}`}. ${HOW_TO_TIE}`,
+    message: `${siteOf(call)} executed ${counted(count, "call")} that could not be matched to an operation, expected ${count > may ? `at most ${may}` : `at least ${must}`}. ${HOW_TO_TIE}`,
     choices: safeChoices(call),
   }));
 }
@@ -66,7 +66,7 @@ function skipped(scenarios: readonly History[]): readonly Question[] {
       message: `${counted(more.length + 1, "operation")} succeeded without the ${site.noun} that a fault-free one makes with ${siteOf(site)}`,
       choices: [
         { when: "if a success needs it", line: routeListLine("required", site) },
-        { when: "if the service makes up for it later", line: routeListLine("optional", site) },
+        { when: "if the service makes this call later", line: routeListLine("optional", site) },
       ],
     };
   });

@@ -84,7 +84,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const names = warnings.map(({ name }) => name).join(", ");
   return [
     ...(warnings.length > 0
-      ? [`it is undecided whether writes to ${names} are effects: add one of the two lines of each question`]
+      ? [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its two lines`]
       : []),
     ...callQuestions(history).map(({ message }) => message),
     ...blindSpots,

@@ -38,7 +38,7 @@ const BEHIND_MICROS_MAX = 300_000_000;
 const LATE_QUIET_MS_MAX = 6_000;
 
 const PARTIAL_EFFECTS =
-  "effects are missing, and so is that of the first or the last plain request. `effects` seems to return only a part of them, such as one page: make it return all";
+  "effects are missing, even for the first or the last sample request. `effects` seems to return only a part of the rows, such as one page: make it return all";
 const LATE_EFFECTS = `effects came more than ${WATCHED_MICROS.unfinished / 1e6} s after their operations, which is too late to check them`;
 
 export interface JudgeSettings {
@@ -105,13 +105,13 @@ export class WindowJudge implements AsyncDisposable {
     const isOverdue = ({ verdict, closedAt }: JudgedWindow): boolean =>
       !verdict && this.now() - closedAt > BEHIND_MICROS_MAX;
     if (this.#watch !== null && [...this.#windows.values()].some(isOverdue))
-      return `the watch fell ${BEHIND_MICROS_MAX / 1e6} s behind${this.#failure === null ? "" : ` (${this.#failure})`}. Lower the rate, or add --no-watch`;
+      return `the reading of table changes fell ${BEHIND_MICROS_MAX / 1e6} s behind${this.#failure === null ? "" : ` (${this.#failure})`}. Lower the rate, or add --no-watch`;
     if (this.#settings.keepsAll) return null;
     if (bytesOf(this.#evidence) > EVIDENCE_BYTES_MAX)
       return `the histories that did not pass fill ${EVIDENCE_BYTES_MAX / MIB} MiB`;
     const unjudged = [...this.#windows.values()].filter(({ verdict }) => verdict === null);
     if (bytesOf(unjudged) <= UNJUDGED_BYTES_MAX) return null;
-    return `${UNJUDGED_BYTES_MAX / MIB} MiB of requests wait for the judge${this.#failure === null ? "" : ` (${this.#failure})`}`;
+    return `${UNJUDGED_BYTES_MAX / MIB} MiB of recorded requests are still not checked${this.#failure === null ? "" : ` (${this.#failure})`}`;
   }
 
   /** Judges the new windows, and retires the old ones. */
@@ -281,5 +281,5 @@ function bytesOf(windows: Iterable<JudgedWindow>): number {
 }
 
 function unreadable(failure: string): string {
-  return `the ground truth could not be read: ${failure}`;
+  return `a query of the target file failed: ${failure}`;
 }

@@ -174,7 +174,7 @@ function markSuspect(seconds: ReadonlyMap<number, Second>, { from, until }: Span
 
 function joined(shares: readonly Share[]): Share {
   const [first] = shares;
-  if (first === undefined) throw new Error("no window was judged by this place");
+  if (first === undefined) throw new Error("its changes could not be counted at any time");
   const twice = shares.some(({ proves }) => proves.twice);
   const lost = shares.every(({ proves, must }) => proves.lost || must === 0);
   const [isTied, isNamed] = [shares.every((one) => one.isTied), shares.every((one) => one.isNamed)];

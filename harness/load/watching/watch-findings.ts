@@ -72,7 +72,7 @@ function ofSources({ streams, settings, tables, calls, parts: { clean } }: LoadW
       .flatMap((text) => (missing.some((one) => text.includes(one)) ? [] : omission(clean(text)))),
     ...(unexplained.length === 0
       ? []
-      : [omission(`not judged: ${unexplained.join(", ")} (requests do not explain it)`)]),
+      : [omission(`not judged: ${unexplained.join(", ")} (it also changes without requests)`)]),
   ];
 }
 
@@ -111,7 +111,9 @@ class Place {
       // A shard knows only its own setups. These changes name those of other shards, which judge them.
       if (must === 0 && site !== null && tables?.sampled.isNamedBySetup(site.table, parts.withSetup))
         return NO_FINDINGS;
-      return gapOf(`changes to ${name} name no operation, so shards cannot count them. Run the load in one process`);
+      return gapOf(
+        `changes to ${name} cannot be matched to operations, so shards cannot count them. Run the load in one process`,
+      );
     }
     if (surplus > 0) return this.#ofSurplus();
     if (lacking > 0) return this.#ofLoss();

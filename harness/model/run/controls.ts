@@ -17,7 +17,7 @@ export interface Controls {
   readonly redeployed?: Variables;
   /** Missing where the machine has no libfaketime. */
   readonly skewedClock?: SkewedClock;
-  /** Null: the link does not lead through Toxiproxy. */
+  /** Null: the link does not go through Toxiproxy. */
   readonly link?: (name: LinkName, replica: number) => FaultyLink | null;
   /**
    * Tells the processor or a dependency what to do with the next calls for a marker. The cure says whether there was

@@ -27,4 +27,4 @@ export const headers = z
   .record(headerName, text(/^[\t\x20-\x7e\x80-\x9f\xa1-\xff]*$/, "a header value of Latin characters on one line"))
   .meta({ title: "a map of headers" });
 
-export const path = text(/^\/[!-~]*$/, "a path such as /orders, its special characters percent-encoded");
+export const path = text(/^\/[!-~]*$/, "a path such as /orders, without a host, and with %20 for a space");

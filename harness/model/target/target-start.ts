@@ -117,7 +117,7 @@ export const start = z.strictObject({
   toxiproxy: z
     .boolean()
     .optional()
-    .describe("`false` for a service that cannot bear Toxiproxy. A run then injects no faults of the network"),
+    .describe("`false` for a service that cannot bear Toxiproxy. A run then injects no network faults"),
 });
 
 type Start = z.output<typeof start>;

@@ -1,4 +1,5 @@
 /** The report of `explore` for the terminal: how many interleavings were run, and what failed. */
+
 import pc from "picocolors";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
@@ -6,6 +7,7 @@ import { caseText, scenariosRunText } from "./interleaving-text.ts";
 import { printable } from "./printable.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { failures, type TerminalOptions } from "./terminal.ts";
+import { reasonLine } from "./terminal-summary.ts";
 
 export function exploredReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
@@ -36,7 +38,7 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
     ...remarksOf(report)
       .filter(({ kind }) => kind !== "detail")
       .map(remarkText),
-    ...report.reasons.map((reason) => colors.yellow(`because ${reason}`)),
+    ...report.reasons.map((reason) => colors.yellow(reasonLine(reason, report.verdict))),
     summary(report),
   ];
   return `${lines.join("\n")}\n`;

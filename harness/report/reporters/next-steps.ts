@@ -23,7 +23,7 @@ function leaseSteps({ scenarios, invariants }: Report): readonly Gap[] {
   const hasLease = scenarios.some(({ id, attempts }) => id === "fault-during-takeover" && attempts > 0);
   const isUnnamed = invariants.some(({ id, skipKind }) => id === "single-takeover" && skipKind === "not-promised");
   if (!hasLease || !isUnnamed) return [];
-  const topic = "its lease, since a retry took over the key of a lost request";
+  const topic = "how long a key stays locked, since a retry took over the key of a lost request";
   return [{ topic, fix: "contract.leaseMs: 2s, and start the service with that lease", rank: RANKS.seen }];
 }
 

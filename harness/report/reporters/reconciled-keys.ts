@@ -10,7 +10,7 @@ const WORDS: Readonly<Record<keyof Reconciled["counts"], string>> = {
   lost: "lost",
   ghost: "refused but executed",
   refused: "refused without an effect",
-  "resolved-unknown": "without a final response but consistent",
+  "resolved-unknown": "without a final response but with at most one effect",
   "unresolved-unknown": "without a final response and inconsistent",
   "failed-for-good": "failed at every retry",
   undecided: "undecided",
@@ -25,7 +25,7 @@ export function countsText({ counts, notCompared, reason }: Reconciled): string 
     const count = counts[name as keyof typeof WORDS] ?? 0;
     return count > 0 || ALWAYS.includes(name) ? `${count} ${text}` : [];
   });
-  return [...words, ...(notCompared > 0 ? [`${notCompared} beyond retention`] : [])].join(", ");
+  return [...words, ...(notCompared > 0 ? [`${notCompared} reused after they had expired`] : [])].join(", ");
 }
 
 export function knownText({ lastAnswer, effects, charges, record }: Reconciled["unresolved"][number]): string {

@@ -145,7 +145,7 @@ test("what became of the keys is shown as one line of counts and one line for ea
 test("a run without ground truth says that its keys were not reconciled", () => {
   const report = reportOn(new HistorySketch().withoutGroundTruth().attempt({}, 0, 20));
   expect(terminalReport(report, { color: false, callerHeaders: {} })).toContain(
-    "\nkeys: not reconciled: the target file names no ground truth (effects)\n",
+    "\nkeys: not reconciled: the target file has no `effects` query\n",
   );
 });
 

@@ -21,7 +21,7 @@ const STORAGE = {
 const BLOAT = PROJECTION_HEAD.indexOf("bloat");
 
 test("bloat that was not measured is shown as a dash", () => {
-  const unknown = { ...STORAGE, cycle: null, cycleLeft: "the room after a cleanup was not measured" };
+  const unknown = { ...STORAGE, cycle: null, cycleLeft: "the disk space after a cleanup was not measured" };
   expect(projectionRows(unknown)[0]?.[BLOAT]).toBe("–");
 });
 

@@ -1,8 +1,10 @@
 /** The summary in words: one row for each harm, and one if a promise is broken. Every format prints these rows. */
+
 import { HARM_IDS } from "../../model/target/harm.ts";
 import type { Report } from "../report.ts";
 import type { Summary, SummaryResult } from "../summary.ts";
 import { counted } from "./counted.ts";
+import { fewNames } from "./few-names.ts";
 
 export interface SummaryRow {
   readonly id: keyof Summary;
@@ -40,9 +42,14 @@ function withQuestions({ questions, scenarios }: SummaryResult, { state, text }:
 function wordsOf(
   id: keyof Summary,
   { state, scenarios, reason }: SummaryResult,
-  { known, watched, failsOnLimits }: Report,
+  { known, watched, failsOnLimits, invariants }: Report,
 ): Words {
-  const found = `found in ${counted(scenarios.length, "scenario")}`;
+  // A broken promise may be listed only as a part of another cause, so the row names it.
+  const promises = invariants
+    .filter(({ level, violations }) => level === "must" && violations.some(({ harm }) => harm === undefined))
+    .map((invariant) => invariant.id);
+  const which = id === "promises" && promises.length > 0 ? `: ${fewNames(promises)}` : "";
+  const found = `found in ${counted(scenarios.length, "scenario")}${state === "broken" ? which : ""}`;
   switch (state) {
     case "held":
       return { state: "pass", text: "none found" };

@@ -64,7 +64,7 @@ test("an inconclusive run gives its reason right above the summary, even if no i
   const report: Report = { ...passed, verdict: "inconclusive", scenarios };
   for (const print of [briefReport, terminalReport]) {
     expect(print(report, OPTIONS).trimEnd().split("\n").slice(-2)).toEqual([
-      "because 1 scenario is inconclusive: race: no burst overlapped",
+      "inconclusive because 1 scenario is inconclusive: race: no burst overlapped",
       expect.stringMatching(
         /^INCONCLUSIVE {2}\d+ invariants hold, 0 violated, \d+ skipped; 1 of \d+ scenarios inconclusive/,
       ),

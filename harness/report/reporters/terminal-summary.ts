@@ -59,6 +59,12 @@ export function inconclusiveReason(report: Report, result: Verdict): readonly st
   return [`${counted(count, "scenario")} ${count === 1 ? "is inconclusive:" : "are inconclusive, such as"} ${reason}`];
 }
 
+/** Beside another result, a reason says what stays undecided. `result` is null for the cause of a failure. */
+export function reasonLine(reason: string, result: Verdict | null): string {
+  if (result === null) return `failed because ${reason}`;
+  return `${result === "inconclusive" ? "" : "partly "}inconclusive because ${reason}`;
+}
+
 const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
 /** Scripts read the last line, so its start and its end keep their form. */
@@ -79,13 +85,13 @@ export function summaryLines(report: Report, result: Verdict, colors: Colors): s
   });
   const known = broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
   const scope = isResponsesOnly(report) ? "; judged responses only" : "";
-  const byLimit =
+  const byLimit: readonly string[] =
     result === (report.known?.result ?? report.verdict)
       ? []
       : ["a documented limit was seen, and --fail-on-limits is set"];
   return [
     ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
-      colors.yellow(`because ${reason}`),
+      colors.yellow(reasonLine(reason, byLimit.includes(reason) ? null : result)),
     ),
     `${paint(result, colors)(colors.bold(result.toUpperCase()))}  ${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s`,
   ];

@@ -69,7 +69,7 @@ function byInvariant({ invariants }: Report): NonNullable<Report["causes"]> {
 
 /** The line that permits the behaviour, as advice; empty if there is none. */
 export function permitText({ permit }: ReportedViolation): string {
-  return permit === undefined ? "" : `if your API means this, set ${permit} in the target file`;
+  return permit === undefined ? "" : `if this is intended, set ${permit} in the target file`;
 }
 
 export function limitText({ says, source, count, scenario }: NonNullable<Report["limits"]>[number]): string {

@@ -123,7 +123,7 @@ export async function checkSlowness(stage: Stage, builder: AttemptBuilder, endpo
   const took = Math.round(sent.tookMs);
   throw new Failure(
     "not-ready",
-    `${file.name}: a ${endpoint} with the additions of \`slow\` got its response after ${took} ms, expected about ${slow.ms} ms: does the handler know these headers, and are they for tests only?`,
+    `${file.name}: a ${endpoint} with the additions of \`slow\` got its response after ${took} ms, expected about ${slow.ms} ms: the handler must read the headers in \`slow\` and wait. Otherwise remove \`slow\``,
   );
 }
 
@@ -170,7 +170,7 @@ export async function checkPlainRequest(
     if (tries < JOB_TRIES) return checkPlainRequest(stage, builder, plan, tries + 1);
     throw new Failure(
       "not-ready",
-      `${stage.target.file.name}: the jobs of ${tries} plain requests of ${endpoint} failed (${failure}), expected one that takes effect: check request and callers in the target file`,
+      `${stage.target.file.name}: the jobs of ${tries} plain requests of ${endpoint} failed (${failure}), expected one that takes effect: check \`request\` and \`callers\` in the target file`,
       { service: { at: "request" } },
     );
   }
@@ -247,7 +247,8 @@ async function advice(stage: Stage, outcome: Outcome): Promise<string> {
   const ofCall = refusedCallAdvice(stage);
   if (ofCall !== null) return ofCall;
   if (outcome.kind === "responded") {
-    if (stage.target.file.deliveries === undefined) return "check request, success and callers in the target file";
+    if (stage.target.file.deliveries === undefined)
+      return "check `request`, `success`, and `callers` in the target file";
     if (![400, 401, 403].includes(outcome.status)) return "check `deliveries` in the target file";
     const keys = outcome.status === 400 ? "`body` and `sign`" : "`sign`";
     return `check ${keys} in the target file: its scheme and its secret must be those of the receiver`;
@@ -276,7 +277,7 @@ async function checkEffect(stage: Stage, endpoint: string, reference: string): P
   throw new Failure(
     "not-ready",
     last.failure === null
-      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms the ground truth shows no effect whose \`operation\` is its marker ${reference}: either \`effects\` reads something else, or the target loses what it acknowledges${webhookHint(stage.target.file)}${stage.target.file.deliveries ? `. If the message is about something that must exist first, such as an order, add deliveries.${endpoint}.setup` : ""}`
+      ? `${name}: ${endpoint} was acknowledged, and within ${EFFECT_WITHIN_MS} ms \`effects\` returned no row whose \`operation\` is its marker ${reference}: either the query reads the wrong table or column, or the service lost the write${webhookHint(stage.target.file)}${stage.target.file.deliveries ? `. If the message is about something that must exist first, such as an order, add deliveries.${endpoint}.setup` : ""}`
       : unreadableText(stage.target, last.failure),
   );
 }
@@ -303,7 +304,7 @@ async function checkRecord(stage: Stage, endpoint: string, key: string | null): 
   }
   const found =
     states.length === 0
-      ? `the ground truth shows no record of its key ${key}: either \`records\` reads something else, or the target keeps none`
+      ? `\`records\` returned no row with its key ${key}: correct the query, or remove it if the service stores no keys`
       : `the record of its key ${key} has the state ${states.join(", ")}, expected one of ${records.completed.join(", ")}: name the state of a finished request in \`records.completed\``;
   throw new Failure(
     "not-ready",

@@ -4,5 +4,5 @@ import type { Target } from "../../model/target/target.ts";
 /** `failure` starts with the key of the query, if one of them failed. */
 export function unreadableText({ file, places = {} }: Target, failure: string): string {
   const [, place = file.name] = Object.entries(places).find(([key]) => failure.startsWith(`${key}:`)) ?? [];
-  return `${place}: the ground truth cannot be read: ${failure}`;
+  return `${place}: a query of the target file failed: ${failure}`;
 }

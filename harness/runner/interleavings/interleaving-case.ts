@@ -32,7 +32,7 @@ export class InterleavingCase {
   readonly #limits: InterleavingLimits;
   readonly #tools: CaseTools;
   readonly #search: InterleavingSearch;
-  /** An interleaving that did not go as planned, and gets a second try. */
+  /** An interleaving that did not run in the planned order, and gets a second try. */
   #retry: Interleaving | null = null;
   #operations = 0;
   /** Requests that got a server error, or no response. */
@@ -218,7 +218,7 @@ export class InterleavingCase {
     const { contract } = this.#tools.stage.target;
     const retry = await this.#tools.send(this.#build(0, operation, 1));
     if (this.lost !== null && contract.leaseMs === "undocumented" && retry && isToldToWait(contract, retry.outcome)) {
-      this.lost.reason = `the claim of a lost request outlasted ${assumedLeaseMs(contract)} ms; set contract.leaseMs`;
+      this.lost.reason = `a lost request still held its key after ${assumedLeaseMs(contract)} ms; set contract.leaseMs`;
     }
     if (!this.#case.isSymmetric) await this.#tools.send(this.#build(1, operation, 0));
   }

@@ -28,7 +28,7 @@ test("functions and triggers of the application make the coverage partial, and b
   expect(interleavingRemarks({ orders: [{ gaps }, { gaps }] })).toEqual([
     {
       kind: "partial",
-      text: "the coverage of interleavings is partial: no switch inside the function claim; no switch inside what a write to inbox triggers",
+      text: "not all interleavings ran: no switch inside the function claim; no switch inside what a write to inbox triggers",
     },
   ]);
 });

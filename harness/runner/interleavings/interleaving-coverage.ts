@@ -42,7 +42,8 @@ export class InterleavingCoverage {
   /** Why some of the interleavings prove less. */
   get warning(): string | null {
     const { cutShort } = this.givenUp;
-    if (cutShort > 0) return `in ${cutShort} of them the requests took too long to be controlled until they ended`;
+    if (cutShort > 0)
+      return `in ${cutShort} of them the requests took too long, so their last statements ran in any order`;
     if (this.excused > 0) return `in ${this.excused} of them a timeout or a deadlock ended a request`;
     return this.runs > 0 && !this.#hasHeld ? "no statement reached the store proxy" : null;
   }
@@ -66,7 +67,7 @@ export class InterleavingCoverage {
       return `the time ran out before ${counted(left, "interleaving")} with at most one switch; they need about ${command}`;
     }
     if (cutShortOfFloor > 0) {
-      return `in ${counted(cutShortOfFloor, "interleaving")} with at most one switch the requests took too long to be controlled until they ended; shorten their waits with explore.env`;
+      return `in ${counted(cutShortOfFloor, "interleaving")} with at most one switch the requests took too long, so their last statements ran in any order; shorten their waits with explore.env`;
     }
     return this.#hasHeld
       ? null

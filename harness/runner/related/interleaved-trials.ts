@@ -64,6 +64,6 @@ async function playPair(tools: TrialTools, pair: Pair, player: TrialPlayer, part
   journal.record({
     ...{ type: "explored", at: now(), scenario, endpoint, start: "fresh", played, left },
     switches: left === 0 ? null : search.level - 1,
-    ...(missed > 0 && { gaps: [`${missed} of ${played} interleavings did not go as planned`] }),
+    ...(missed > 0 && { gaps: [`${missed} of ${played} interleavings did not run in the planned order`] }),
   });
 }

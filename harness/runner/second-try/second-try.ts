@@ -68,7 +68,7 @@ async function skipCheck(): Promise<void> {}
 
 function cannotBear({ file }: Target, { title, line, loss }: Suspect, cause: Failure): Failure {
   const lines = [
-    `${file.name} cannot bear ${title}: it fails with it, and works without it. This is no finding about its keys.`,
+    `${file.name} fails with ${title}, and works without it. This says nothing about its idempotency keys.`,
     `To switch it off, add \`${line}\` to the target file. A run then ${loss}.`,
     `The failure was: ${cause.message}`,
   ];

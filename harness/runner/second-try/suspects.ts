@@ -36,7 +36,7 @@ const TOXIPROXY: Suspect = {
   option: "usesLinks",
   title: "Toxiproxy",
   line: "start: { toxiproxy: false }",
-  loss: "injects no faults of the network",
+  loss: "injects no network faults",
 };
 
 /** Those of the parts in use that reach this service. `isWatching`: the change logs were open when it failed. */

@@ -1,6 +1,7 @@
 /** Opens the change streams of a run, and learns what one plain request writes. */
 
 import { Failure } from "../../core/fail.ts";
+import { suggestion } from "../../core/nearest-name.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
 import { isListed } from "../../model/run/writes.ts";
@@ -94,7 +95,8 @@ function checkCounted({ name: target, tables }: TargetFile, logs: readonly Chang
     );
   const unknown = tables?.count?.find((name) => !exists(name));
   if (unknown === undefined) return;
-  const known = [...new Set(shapes.map(({ name }) => name))].sort().slice(0, 20).join(", ");
+  const names = [...new Set(shapes.map(({ name }) => name))].sort();
+  const known = `${names.slice(0, 20).join(", ")}${suggestion(unknown, names)}`;
   throw new Failure(
     "usage",
     `${target}: tables.count: found ${JSON.stringify(unknown)}, expected a table or table.column of the database, such as ${known}`,

@@ -44,7 +44,7 @@ export function adviceOn(error: unknown): string {
   if (CERTIFICATE_CODES.includes(codeOf(error))) {
     return "add sslrootcert=<file> to the URL, with the certificate of the authority that signed the server's";
   }
-  if (codeOf(error) === "ERR_TLS_CERT_ALTNAME_INVALID") return "give the server by a name that its certificate has";
+  if (codeOf(error) === "ERR_TLS_CERT_ALTNAME_INVALID") return "use a host name that is in the server's certificate";
   if (/no encryption|SSL off|SSL required/i.test(message))
     return "add sslmode=verify-full to the URL: the server asks for TLS";
   if (/expected 13 or newer/.test(message))
