@@ -16,7 +16,7 @@ const scenario: Scenario = {
     endpointNeed(
       "`operations.*.equal`, or a `contract.fingerprint` that is canonical or undocumented",
       ({ spellings }) => spellings.length > 0,
-      "the target file and the contract give no second spelling of a request",
+      "the target file and the contract name no second way to serialize a request",
       "no-spelling",
     ),
   ],

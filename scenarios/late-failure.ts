@@ -39,7 +39,7 @@ const scenario: Scenario = {
     endpointNeed(
       "a failpoint `claimed`",
       canFailLate,
-      "no operation that can fail has a failpoint claimed (operations.<name>.failpoints in the target file)",
+      "no operation that can fail has the failpoint `claimed` (operations.<name>.failpoints in the target file)",
       "no-failpoints",
     ),
     TAKEOVER,

@@ -3,7 +3,7 @@ import { hasPayloads, interleavingsOf } from "../harness/plan/interleavings.ts";
 
 export default interleavingsOf({
   id: "orders-of-equal-requests",
-  title: "Every interleaving of two equal requests",
+  title: "Interleavings of two equal requests",
   requirement:
     "In every interleaving of the database statements of two identical requests, the operation takes effect once",
   exercises: ["at-most-one-effect", "replay-is-identical"],

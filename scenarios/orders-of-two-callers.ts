@@ -6,7 +6,7 @@ import { TWO_CALLERS } from "../harness/plan/needs.ts";
 
 export default interleavingsOf({
   id: "orders-of-two-callers",
-  title: "Every interleaving of two callers with one key",
+  title: "Interleavings of two callers with one key",
   requirement:
     "In every interleaving of the database statements of two callers with one key, each " +
     "caller gets its own effect and response",

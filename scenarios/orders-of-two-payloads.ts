@@ -6,7 +6,7 @@ import { OUTCOME } from "../harness/plan/needs.ts";
 
 export default interleavingsOf({
   id: "orders-of-two-payloads",
-  title: "Every interleaving of two payloads with one key",
+  title: "Interleavings of two payloads with one key",
   requirement:
     "In every interleaving of the database statements of two payloads with one key, at most one payload is accepted",
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],

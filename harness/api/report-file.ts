@@ -27,7 +27,7 @@ export async function readKnown(path: string): Promise<Report | KnownFile> {
   const file = editedJson(text, knownFileSchema);
   if ("value" in file) return file.value;
   const advice = "Correct it, or write the file again with `idemproof known <report.json>`";
-  throw new Failure("usage", `${path}:${file.mistakes[0]}. ${advice}`);
+  throw new Failure("usage", `${path}:${file.mistakes[0]}\n${advice}`);
 }
 
 function reportIn(path: string, value: unknown): Report {

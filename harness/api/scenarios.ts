@@ -28,7 +28,7 @@ function checkIds(option: string, given: readonly string[] | undefined, ids: rea
   const unknown = given?.filter((id) => !ids.includes(id)) ?? [];
   // A script may pass an empty variable. That must not run all scenarios.
   if (given === undefined || (given.length > 0 && unknown.length === 0)) return;
-  const expected = `scenarios out of those that \`idemproof list scenarios\` prints${suggestions(unknown, ids)}`;
+  const expected = `the id of a scenario, as \`idemproof list scenarios\` prints it${suggestions(unknown, ids)}`;
   throw new Failure("usage", `${option}: found ${unknown.join(", ") || "nothing"}, expected ${expected}`);
 }
 

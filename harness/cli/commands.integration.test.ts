@@ -127,9 +127,9 @@ test("list contracts prints every promise as a target file would contain it", as
 
 test.each([
   [["fly"], "unknown command 'fly'"],
-  [["run", "--only", "nothing"], "expected scenarios out of"],
+  [["run", "--only", "nothing"], "expected the id of a scenario"],
   [["run", "--only", "duplicate-at-once"], "did you mean duplicates-at-once?"],
-  [["run", "--only", ""], "--only: found nothing, expected scenarios out of"],
+  [["run", "--only", ""], "--only: found nothing, expected the id of a scenario"],
   [["run", "--report-dir", ""], "Expected the path of a folder"],
   [["run", "--rounds", "0"], "Expected a whole number from 1 to"],
   [["run", "no-such.yaml"], "no-such.yaml: the target file cannot be read"],
@@ -147,7 +147,7 @@ test.each([
     ["run", "targets/reference", "--url", "http://127.0.0.1:1", "--request", "POST /"],
     "found both the target file targets/reference and --url, expected one of them",
   ],
-  [["zoo", "--target", "unicorn"], "expected targets out of"],
+  [["zoo", "--target", "unicorn"], "found unicorn, expected one of"],
 ])("%j is a usage error in plain words", async (args, words) => {
   const { code, stderr } = await idemproof([
     ...args,

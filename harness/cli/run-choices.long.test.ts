@@ -74,7 +74,7 @@ test.each([
 
 test.each([
   [["--budget", "soon"], "Expected a time such as 90s, 5m, or 1h."],
-  [["--except", "nothing"], "--except: found nothing, expected scenarios out of"],
+  [["--except", "nothing"], "--except: found nothing, expected the id of a scenario"],
   [["--only", "missing-key", "--except", "missing-key"], "--except: found every scenario that --only names"],
   [["--known", "no-such.json"], "no-such.json: the report cannot be read"],
 ])("run %j is a usage error in plain words", async (args, words) => {

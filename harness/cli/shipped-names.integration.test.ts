@@ -17,7 +17,7 @@ afterAll(() => rm(directory, { recursive: true, force: true }));
 
 test("a name that `list targets` prints works from any folder", async () => {
   const { stderr } = await idemproof(["run", "check-then-act", ...TARGET_ONLY], { directory });
-  expect(stderr).toContain("--only: found nothing, expected scenarios out of");
+  expect(stderr).toContain("--only: found nothing, expected the id of a scenario");
 });
 
 test("an existing path wins over the name of a target", async () => {

@@ -59,7 +59,7 @@ function groundTruth<Value>(
   if (final === null)
     return { known: false, absent: false, reason: "the run ended before it read the effects for the last time" };
   if (final.failure !== null) {
-    return { known: false, absent: false, reason: `a query of the target file failed: ${final.failure}` };
+    return { known: false, absent: false, reason: `the effects could not be read: ${final.failure}` };
   }
   if (!final.quiet)
     return { known: false, absent: false, reason: "the database was still changing at the end of the run" };

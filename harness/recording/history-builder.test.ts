@@ -282,7 +282,7 @@ describe("the readings of the ground truth", () => {
     ["ended before it read the effects", []],
     ["could not be read: connection refused", [finalGroundTruth({ effects: null, failure: "connection refused" })]],
     ["still changing at the end", [finalGroundTruth({ quiet: false })]],
-    ["holds no effects", [finalGroundTruth({ effects: null })]],
+    ["has no result for `effects`", [finalGroundTruth({ effects: null })]],
     ["still changing at the end", [finalGroundTruth({}), finalGroundTruth({ quiet: false })]],
   ])("are unknown, but not absent, if they %s", (reason, events) => {
     const [history] = historyOf(withEvents(new HistorySketch().attempt({}, 0, 20), ...events)).scenarios;

@@ -62,7 +62,9 @@ test("the exit code, the summary, the keys, every format, the matrix, and the re
 
 test("a run that breaks only a promise says so in a line of its own", () => {
   const text = printed(reportOf(judged(retried(answer(201, { id: 2 })).books([effect("op")]))));
-  expect(text).toMatch(/✓ duplicate effects.*✗ broken promises +found in 1 scenario: [a-z-]+\n.*^FAIL/ms);
+  expect(text).toMatch(
+    /✓ duplicate effects.*✗ broken promises +found in 1 scenario: replay-is-identical, [a-z-]+\n.*^FAIL/ms,
+  );
   expect(printed(reportOf(judged(retried().books([effect("op")]))))).not.toContain("broken promises");
 });
 

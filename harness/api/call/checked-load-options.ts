@@ -25,7 +25,7 @@ const RULES: Record<keyof LoadOptions, Rule> = {
   thresholds: arrayOf('limits such as "p99 < 250ms"'),
   baseline: BASELINE,
   faults: ruleOf(
-    `true, or an array out of ${FAULT_IDS.join(", ")}`,
+    `true, or an array with any of ${FAULT_IDS.join(", ")}`,
     z.union([z.boolean(), z.array(z.enum(FAULT_IDS))]),
   ),
   mix: ruleOf(

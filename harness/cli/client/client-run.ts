@@ -58,7 +58,7 @@ export function narrowed(
   if (unknown.length > 0) {
     throw new Failure(
       "usage",
-      `found ${unknown.join(", ")}, expected scenarios out of ${known.join(", ")}${suggestions(unknown, known)}`,
+      `found ${unknown.join(", ")}, expected one of the scenarios ${known.join(", ")}${suggestions(unknown, known)}`,
     );
   }
   const isChosen = (id: string): boolean =>

@@ -56,7 +56,7 @@ export function faultsOf(text: string, before: readonly FaultId[] = []): readonl
 /** Milliseconds, or a time with its unit. */
 export function millisecondsOf(text: string): number {
   if (/^\d$/.test(text))
-    throw new InvalidArgumentError(`This number is small, so it needs a unit: ${text}s or ${text}ms.`);
+    throw new InvalidArgumentError(`Expected a unit, because this number is small: ${text}s or ${text}ms.`);
   const ms = /^\d+$/.test(text) ? Number(text) : typedMs(text);
   if (ms !== null && ms >= 1 && ms <= 600_000) return Math.round(ms);
   throw new InvalidArgumentError("Expected milliseconds from 1 to 600000, or a time such as 2s.");

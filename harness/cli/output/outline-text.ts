@@ -1,4 +1,6 @@
 /** The result of `run --dry-run`, for people and for programs. */
+import { grouped } from "../../core/grouped.ts";
+import { faultName } from "../../model/run/fault-name.ts";
 import type { Outline } from "../../runner/outline.ts";
 
 export function outlineText(outline: Outline, asJson: boolean): string {
@@ -8,7 +10,7 @@ export function outlineText(outline: Outline, asJson: boolean): string {
   const lines = [
     `${target}: ${scenarios.length} of ${scenarios.length + skipped.length} scenarios, about ${total} requests. Nothing was sent`,
     `requests   ${counts(requests)}`,
-    `faults     ${counts(faults) || "none"}`,
+    `faults     ${faultCounts(faults) || "none"}`,
     ...skipped.map(({ id, reason }) => `skipped    ${id}: ${reason}`),
   ];
   return `${lines.join("\n")}\n`;
@@ -17,5 +19,12 @@ export function outlineText(outline: Outline, asJson: boolean): string {
 function counts(byName: Readonly<Record<string, number>>): string {
   return Object.entries(byName)
     .map(([name, count]) => `${name} ${count}`)
+    .join(", ");
+}
+
+function faultCounts(byId: Readonly<Record<string, number>>): string {
+  const injected = Object.entries(byId).filter(([id]) => id !== "undisturbed");
+  return [...grouped(injected, ([id]) => faultName(id))]
+    .map(([name, same]) => `${name} (${same.reduce((sum, [, count]) => sum + count, 0)})`)
     .join(", ");
 }

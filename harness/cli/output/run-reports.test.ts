@@ -43,5 +43,5 @@ test("a misspelt field in a short known file is an error, because it would accep
   await writeFile(join(directory, "wrong.json"), JSON.stringify({ format: 1, failures }));
   const { code, stderr } = await command("known", "wrong.json");
   expect(code).toBe(2);
-  expect(stderr).toMatch(/failures\.0 .*operaton/);
+  expect(stderr).toMatch(/wrong\.json:1:\d+: failures\.0\.operaton: .*did you mean operation/);
 });

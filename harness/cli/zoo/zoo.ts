@@ -86,7 +86,7 @@ function chosen<Member extends { readonly id: string }>(
   if (unknown.length > 0) {
     throw new Failure(
       "usage",
-      `--target: found ${unknown.join(", ")}, expected targets out of ${known.join(", ")}${suggestions(unknown, known)}`,
+      `--target: found ${unknown.join(", ")}, expected one of ${known.join(", ")}${suggestions(unknown, known)}`,
     );
   }
   return zoo.filter(({ id }) => ids === undefined || ids.includes(id));

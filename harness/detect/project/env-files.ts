@@ -15,16 +15,19 @@ const ENV_FILE = /^\.env([._-][\w.-]+)?$|^[\w.-]+\.env$|^\.flaskenv$|^env[._-](e
 const SAMPLE = /example|sample|template|dist$|tpl$/;
 /** An application loads these only in another mode, or if its code names them. */
 const OF_ANOTHER_MODE = /prod|stag|test|\bci\b|\bbak|backup|\bold/;
-const QUOTED = /"((?:\\.|[^"\\])*)"|'([^']*)'|`([^`]*)`/.source;
+const QUOTED = /"((?:\\.|[^"\\])*)"|'([^']*)'|[`“‘]([^`”’]*)[`”’]/.source;
 const LINE = new RegExp(
-  `^[^\\S\\n]*(?:(?:export|set)\\s+)?([A-Za-z_][\\w.-]*)[^\\S\\n]*(?:=|: )[^\\S\\n]*(?:(?:${QUOTED})[^\\S\\n]*(?:#.*)?|(.*))$`,
+  `^[^\\S\\n]*(?:(?:export|set|declare -x)\\s+|\\$env:)?([A-Za-z_][\\w.-]*)[^\\S\\n]*(?:=|: )[^\\S\\n]*(?:(?:${QUOTED});?[^\\S\\n]*(?:#.*)?|(.*))$`,
   "gm",
 );
 
 export function assignmentsIn(text: string): readonly (readonly [name: string, value: string])[] {
   return [...text.matchAll(LINE)].map(([, name = "", double, single, ticked, bare = ""]) => [
     name,
-    double ?? single ?? ticked ?? bare.replace(/(^|\s)#.*/, "").trim(),
+    double?.replaceAll(/\\([n"\\])/g, (_, letter) => (letter === "n" ? "\n" : letter)) ??
+      single ??
+      ticked ??
+      bare.replace(/(^|\s)#.*/, "").trim(),
   ]);
 }
 

@@ -7,9 +7,9 @@ import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import type { ComposeStart } from "../../model/target/target-compose.ts";
-import { fixLine } from "../likely-fix.ts";
 import { ownEnvironment } from "../process/reaper.ts";
-import { unsetFix, warnOfUnset } from "./unset-variables.ts";
+import { configProblem } from "./config-problem.ts";
+import { warnOfUnset } from "./unset-variables.ts";
 
 export interface Mount {
   readonly type: string;
@@ -121,19 +121,11 @@ function config({ file = [], envFile = [], profiles = [] }: Source, cwd: string,
   return new Promise((done, reject) => {
     execFile("docker", ["compose", ...args, "config", ...more], options, (error, stdout, stderr) => {
       if (error !== null)
-        return reject(new Failure("usage", `start.compose: ${problemOf(error, stderr)}`, { cause: error }));
+        return reject(new Failure("usage", `start.compose: ${configProblem(error, stderr)}`, { cause: error }));
       warnOfUnset(stderr);
       done(stdout);
     });
   });
-}
-
-function problemOf({ code, message }: { readonly code?: unknown; readonly message: string }, stderr: string): string {
-  if (code === "ENOENT") return "found no docker command: install Docker with its Compose plugin";
-  if (/is not a docker command|unknown command: docker|unknown flag: --(file|format|env-file|profile)/.test(stderr))
-    return "found no `docker compose` command: install the Compose plugin of Docker, version 2 or newer";
-  const lines = stderr.split("\n").filter((line) => line.trim() !== "" && !/level=warn|^WARN/.test(line));
-  return `docker compose cannot read the file: ${lines.join("; ") || message}${fixLine(unsetFix(stderr))}`;
 }
 
 /** A compose file with these exact values. Compose would otherwise interpolate them again. */

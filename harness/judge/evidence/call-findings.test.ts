@@ -197,7 +197,7 @@ test("a read with a parameter that is not modelled prevents a pass, and is not b
     charge(11, { noun: "read", result: "undeclared", parameter: "x" }),
   ]);
   expect(undeclaredCallReasons(run)).toEqual([expect.stringContaining('stripe: { ignoredParameters: ["x"] }')]);
-  expect(warnings).toEqual([expect.stringContaining("no fault of the service")]);
+  expect(warnings).toEqual([expect.stringContaining("not to blame")]);
 });
 
 test("a violation that may follow from a parameter that is not modelled is inconclusive", () => {

@@ -281,5 +281,5 @@ function bytesOf(windows: Iterable<JudgedWindow>): number {
 }
 
 function unreadable(failure: string): string {
-  return `a query of the target file failed: ${failure}`;
+  return `the effects could not be read: ${failure}`;
 }

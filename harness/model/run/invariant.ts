@@ -130,7 +130,8 @@ export function undocumented(promise: string): Verdict {
 /** A skip, because the contract defines no such thing. */
 export function unnamed(thing: string): Verdict {
   const kind = thing === "deliveries" ? "no-deliveries" : "not-promised";
-  return { result: "skip", kind, reason: `the contract names no ${thing}`, excused: true };
+  const source = thing === "deliveries" ? "the target file" : "the contract";
+  return { result: "skip", kind, reason: `${source} names no ${thing}`, excused: true };
 }
 
 /** The result without ground truth: excused if the target file names none, inconclusive if it was not read. */

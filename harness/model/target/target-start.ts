@@ -112,12 +112,12 @@ export const start = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "`false` for a service that cannot bear the store proxy. A run then has no interleavings, and no faults between statements",
+      "`false` for a service that fails with the store proxy. A run then has no interleavings, and no faults between statements",
     ),
   toxiproxy: z
     .boolean()
     .optional()
-    .describe("`false` for a service that cannot bear Toxiproxy. A run then injects no network faults"),
+    .describe("`false` for a service that fails with Toxiproxy. A run then injects no network faults"),
 });
 
 type Start = z.output<typeof start>;

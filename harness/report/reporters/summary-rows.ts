@@ -46,7 +46,10 @@ function wordsOf(
 ): Words {
   // A broken promise may be listed only as a part of another cause, so the row names it.
   const promises = invariants
-    .filter(({ level, violations }) => level === "must" && violations.some(({ harm }) => harm === undefined))
+    .filter(
+      ({ level, violations }) =>
+        level === "must" && violations.some(({ harm, scenario }) => !harm && scenarios.includes(scenario)),
+    )
     .map((invariant) => invariant.id);
   const which = id === "promises" && promises.length > 0 ? `: ${fewNames(promises)}` : "";
   const found = `found in ${counted(scenarios.length, "scenario")}${state === "broken" ? which : ""}`;

@@ -33,7 +33,7 @@ export async function measureQueries(
 ): Promise<readonly (typeof ROW_SOURCES)[number][] | string> {
   if (ROW_SOURCES.every((source) => stage.target.file[source] === undefined)) return [];
   const reading = await allRowsOf(stage).read();
-  if (reading.failure !== null) return `a query of the target file failed: ${reading.failure}`;
+  if (reading.failure !== null) return `the effects could not be read: ${reading.failure}`;
   const ownerOf = ownersAmong([...readers.keys()]);
   return ROW_SOURCES.filter((name) => {
     const site = { source: name === "effects" ? "query" : "total", place: `\`${name}\`` } as const;

@@ -27,18 +27,18 @@ async function runWith(weakness: string, start: object = {}) {
 
 test("a service that fails only while its tables are watched is not blamed", async () => {
   const { code, stderr } = await runWith("identity");
-  expect(stderr).toMatch(/cannot bear the watching of its tables.*`tables: { watch: false }`.*500 with Error: drift/s);
+  expect(stderr).toMatch(/fails with the watching of its tables.*`tables: { watch: false }`.*500 with Error: drift/s);
   expect(code).toBe(2);
 });
 
 test("a service that does not start behind the store proxy gets the line that makes it pass", async () => {
   const { code, stderr } = await runWith("port");
-  expect(stderr).toMatch(/cannot bear the store proxy.*`start: { storeProxy: false }`.*wrong port/s);
+  expect(stderr).toMatch(/fails with the store proxy.*`start: { storeProxy: false }`.*wrong port/s);
   expect([code, (await runWith("port", { storeProxy: false })).code]).toEqual([2, 0]);
 });
 
 test("a service that also fails without the watching is judged", async () => {
   const { code, stderr } = await runWith("retry");
-  expect(stderr).not.toContain("cannot bear");
+  expect(stderr).not.toContain("works without it");
   expect(code).toBe(1);
 });

@@ -5,7 +5,7 @@ import type { Injection, StoreControls } from "../../model/run/controls.ts";
 const RESPONSE_MS = 5_000;
 /** Each try evicts some hundred keys. */
 const TRIES_MAX = 100;
-const NOTHING_TO_EVICT = "Redis held no key with an expiry after the requests, so it had nothing to evict";
+const NOTHING_TO_EVICT = "Redis had no key with an expiry, so it had nothing to evict";
 
 export function evictionOf(url: string): NonNullable<StoreControls["evict"]> {
   return () => evictAll(url);

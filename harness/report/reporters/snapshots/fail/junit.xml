@@ -217,7 +217,7 @@ page: report.html#once-completed-always-completed.2]]></failure>
       <skipped><![CDATA[not checked]]></skipped>
     </testcase>
     <testcase classname="check-then-act.summary" name="no broken promises" time="0">
-      <failure message="found in 1 scenario"><![CDATA[found in 1 scenario]]></failure>
+      <failure message="found in 1 scenario: at-most-one-effect, replay-is-identical, once-completed-always-completed"><![CDATA[found in 1 scenario: at-most-one-effect, replay-is-identical, once-completed-always-completed]]></failure>
     </testcase>
     <testcase classname="check-then-act.summary" name="what was watched" time="0">
       <system-out><![CDATA[watched the effects query
