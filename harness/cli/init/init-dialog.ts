@@ -14,6 +14,7 @@ export class Dialog implements Disposable {
   readonly #isAccepted: boolean;
   readonly #terminal: Interface | null;
   readonly #lines: AsyncIterator<string> | undefined;
+  #hasNoHeader = false;
 
   constructor(isAccepted: boolean) {
     this.#isAccepted = isAccepted;
@@ -98,11 +99,11 @@ export class Dialog implements Disposable {
 
   /** After a refusal. `asked`: a login with `${env:NAME}` for each answer. Null: the user gave no credentials. */
   async caller(refusal: string, asked: Written | undefined): Promise<Written | null> {
-    if (this.#lines === undefined) return null;
+    if (this.#lines === undefined || this.#hasNoHeader) return null;
     process.stderr.write(`${oneLine(refusal.replace(/, expected a 2xx.*/, ""))}\n`);
     process.stderr.write("the file will hold your answers as they are. For a real secret, write ${env:NAME}\n");
     if (asked?.["login"] === undefined) {
-      return this.#ask(
+      const caller = await this.#ask(
         "Which header identifies a caller, such as authorization: Bearer abc? [none]",
         null,
         (response) => {
@@ -114,6 +115,8 @@ export class Dialog implements Disposable {
           return { headers: { [name.toLowerCase()]: value } } as Written | null;
         },
       );
+      this.#hasNoHeader = caller === null;
+      return caller;
     }
     let text = JSON.stringify(asked);
     for (const name of new Set(text.match(/(?<=\$\{env:IDEMPROOF_AUTH_)\w+/g))) {

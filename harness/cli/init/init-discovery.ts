@@ -1,19 +1,26 @@
 /** Finds the operations of a service if the user names none: in the document that it serves, in a file, or in its code. */
 import { join } from "node:path";
 import { checkHosts } from "../../api/hosts.ts";
-import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { isCredentialHeader, USUAL_PLACE } from "../../detect/key-place.ts";
+import { learnRequests } from "../../detect/learn-requests.ts";
 import { bodiesOf } from "../../detect/openapi/bodies.ts";
 import { type ApiDocument, mapOf, readDocument } from "../../detect/openapi/document.ts";
 import { writesOf } from "../../detect/openapi/operations.ts";
+import { type Documented, documentedRequests } from "../../detect/project/documented-requests.ts";
+import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
-import { documentOf, routesIn } from "../../detect/project/routes.ts";
+import { documentOf, postWith, routesIn } from "../../detect/project/routes.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
+import { servedRoutes } from "../../detect/served-routes.ts";
 import { type SignedUp, signedUp } from "../../detect/sign-up.ts";
 import { trafficTo } from "../../detect/traffic.ts";
-import { valueIn } from "../../target-file/file-value.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
+import type { Dialog } from "./init-dialog.ts";
 import { servedDocument } from "./init-download.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import { withStart } from "./init-trial.ts";
@@ -24,13 +31,20 @@ export interface Discovered extends ApiDocument {
   /** The bodies are guesses from the code. */
   readonly isGuessed: boolean;
   readonly users: SignedUp | null;
+  /** The credentials that the service accepted, if it refused requests without them. */
+  readonly caller: Written | null;
 }
 
 const DOCUMENT_FILE = /(^|\/)(openapi|swagger)[\w.-]*\.(json|ya?ml)$/;
 const ANY_REQUEST = { method: "POST", path: "/", headers: {}, body: "" };
 
-/** Starts one replica. A service that runs already gets only GET requests. */
-export async function discovered(given: Given, files: ProjectFiles, options: InitOptions): Promise<Discovered> {
+/** Starts one replica, and tries the requests there. A service that runs already gets only GET requests. */
+export async function discovered(
+  given: Given,
+  files: ProjectFiles,
+  options: InitOptions & { readonly headers: Headers },
+  dialog: Dialog,
+): Promise<Discovered> {
   const isStarted = "start" in given.place;
   const ready = valueIn(given.place, ["start", "ready"]);
   const { callers: _, ...own } = given.own ?? {};
@@ -42,14 +56,41 @@ export async function discovered(given: Given, files: ProjectFiles, options: Ini
     takesAnyResponse: ready === undefined,
   };
   const hasCallers = Object.keys(mapOf(given.own?.["callers"])).length > 0 || options.header !== undefined;
-  const maySignUp = isStarted && !hasCallers && valueIn(given.place, ["start", "seed"]) === undefined;
   return firstLook(target, environment, async ({ urls }, signal) => {
+    const traffic = trafficTo(urls, signal);
     const served = urls[0] && (await servedDocument(urls[0], documentPaths(files), {}, signal));
-    const found = served ? { ...served, title: `GET ${served.path}`, isGuessed: false } : await inFolder(files);
-    if (!found.isGuessed) addBodies(found.root, documentOf(files, routesIn(files)));
-    const users = maySignUp ? await signedUp(trafficTo(urls, signal), writesOf(found.root)) : null;
-    return { ...found, users };
+    const described = served ? { ...served, title: `GET ${served.path}` } : await inFolder(files);
+    const documented = documentedRequests(files);
+    const routes = isStarted && !described ? await servedRoutes(traffic, routesIn(files)) : routesIn(files);
+    const guessed = documentOf(files, routes);
+    const shown = documented.map(({ path, body }) => [path, postWith(body)]);
+    const root = routes.length > 0 ? guessed : { ...guessed, paths: Object.fromEntries(shown) };
+    const found = { ...(described ?? { root, unread: [], title: "the code" }), isGuessed: !described };
+    if (described) addBodies(found.root, guessed);
+    if (!isStarted) return { ...found, users: null, caller: null };
+    const users = hasCallers ? null : await signedUp(traffic, writesOf(found.root));
+    const hints = { documented, hasLimits: files.find(/insufficient|out.of.stock/i) !== undefined };
+    const headers = { ...keyHeadersOf(mapIn(given.place, ["start", "env"]), files), ...options.headers };
+    const known = { ...alone, own: given.own ?? {}, caller: { headers }, ...(users && { callers: users.callers }) };
+    const refusalOf = (caller: Written) => learnRequests(traffic, { ...known, caller }, found.root, hints);
+    const refusal = await refusalOf(known.caller);
+    if (refusal === null || hasCallers || users !== null) return { ...found, users, caller: null };
+    for (const caller of documentedCallers(documented))
+      if ((await refusalOf(caller)) === null) return { ...found, users, caller };
+    // A document says which credentials it wants, so the question about them comes later.
+    const caller = described ? null : await dialog.caller(withoutEnvironment(refusal), undefined);
+    if (caller !== null) await refusalOf(caller);
+    return { ...found, users, caller };
   });
+}
+
+/** The credentials for a local service that a README shows. */
+function documentedCallers(documented: readonly Documented[]): readonly Written[] {
+  const all = documented.map(({ headers }) => Object.entries(headers).filter(([name]) => isCredentialHeader(name)));
+  return all
+    .filter((one) => one.length > 0)
+    .slice(0, 1)
+    .map((one) => ({ headers: Object.fromEntries(one) }));
 }
 
 /** A generated document often has no fields, because the code lacks the annotations. */
@@ -74,7 +115,7 @@ function documentPaths(files: ProjectFiles): readonly string[] {
   });
 }
 
-async function inFolder(files: ProjectFiles): Promise<Omit<Discovered, "users">> {
+async function inFolder(files: ProjectFiles): Promise<(ApiDocument & { readonly title: string }) | null> {
   const paths = [
     ...files.paths,
     ...["json", "yaml", "yml"].flatMap((one) => [`docs/openapi.${one}`, `docs/swagger.${one}`]),
@@ -82,7 +123,7 @@ async function inFolder(files: ProjectFiles): Promise<Omit<Discovered, "users">>
   for (const path of paths.filter((one) => DOCUMENT_FILE.test(one) && files.has(one))) {
     // Such a name may also be that of a generator's settings.
     const document = await readDocument(join(files.directory, path)).catch(() => null);
-    if (document !== null) return { ...document, title: path, isGuessed: false };
+    if (document !== null) return { ...document, title: path };
   }
-  return { root: documentOf(files, routesIn(files)), unread: [], title: "the code", isGuessed: true };
+  return null;
 }

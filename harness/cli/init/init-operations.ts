@@ -83,15 +83,14 @@ async function withCredentials(trial: Trial, source: InitSource, session: Sessio
     if (caller !== null)
       return withCredentials({ ...trial, given: { ...given, caller }, isInstalled: true }, source, session);
     if (!mayAsk || source.found === undefined) throw await session.output.failure(error, given, source);
-    // The next init finds all operations again, with all that their document says.
-    const candidates = source.found === "served" ? [] : source.candidates;
+    // The next init finds all operations again, and can then try them.
     const asked = source.askedCaller ?? { headers: { authorization: "Bearer ${env:IDEMPROOF_AUTH_TOKEN}" } };
     const variables = [...new Set(JSON.stringify(asked).match(/(?<=\$\{env:)\w+/g))];
     const fix = `set ${variables.join(" and ")}, or write the credentials of a test user into \`callers\``;
     throw await session.output.failure(
       error,
       { ...given, caller: asked },
-      { candidates, notes: [fix, ...source.notes] },
+      { candidates: [], notes: [fix, ...source.notes] },
     );
   }
 }

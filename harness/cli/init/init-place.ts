@@ -17,6 +17,7 @@ const REASONS = {
   "start/readyMs": "for a slow start",
   "start/env/DATABASE_URL": "an empty database for each run",
   "start/files/idemproof_settings.py": "your settings, with a database of the run",
+  "start/env/LISTEN_ADDRESS": "instead of the fixed port",
   "start/files/port.cjs": "replaces the fixed port",
 };
 
@@ -101,7 +102,9 @@ function directoryOf(partial: PartialFile | null, { steps, title }: Service, out
 
 function assumesPostgres(options: InitOptions, partial: PartialFile | null, service: Service, start: Written): boolean {
   const named = namesIn(JSON.stringify(start)).map(kindOf);
-  const hasFile = JSON.stringify([options.database, partial?.value["effects"], start]).match(/sqlite:|\/app\.db/);
+  const hasFile = JSON.stringify([options.database, partial?.value["effects"], start]).match(
+    /sqlite:|\/app\.db|cd \$\{scratch/,
+  );
   // `--env 'DB=${postgres}'` comes with DATABASE_URL too.
   const isComplete = partial?.value["start"] !== undefined || service.title !== undefined;
   const others = SQL_STORES.filter(({ id }) => id !== "postgres" || isComplete);

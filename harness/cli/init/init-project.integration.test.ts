@@ -106,6 +106,47 @@ test("init alone shows its plan, signs up, and writes a file that passes without
   expect(ran.code, ran.stdout + ran.stderr).toBe(0);
 });
 
+/** Its prefix, a header, and a field show only in its responses. */
+const BANK = `
+const routes = new Map(), [balances, responses] = [new Map(), new Map()];
+const app = { post: (path, handle) => routes.set(["", "api", "v1"].join("/") + path, handle) };
+app.post("/accounts", (req) => [201, { data: { id: balances.set("acct_" + balances.size, 0) && "acct_" + (balances.size - 1) } }]);
+app.post("/deposits", (req) => {
+  const { account_id, amount } = req.body;
+  return balances.has(account_id) ? [201, { balance: balances.set(account_id, amount).get(account_id) }] : [404, {}];
+});
+app.post("/transfers", (req) => {
+  const { from_id, to_id, amount } = req.body, key = req.headers["idempotency-key"];
+  if (!key || !req.headers["x-tenant-id"]) return [400, { error: key ? "X-Tenant-Id is required" : "Idempotency-Key is required" }];
+  if (!["fast", "slow"].includes(Reflect.get(req.body, "rail"))) return [400, { error: "rail must be one of: fast, slow" }];
+  if (responses.has(key)) return responses.get(key);
+  if (!(balances.get(from_id) >= amount) || !balances.has(to_id)) return [402, { error: "insufficient funds" }];
+  balances.set(from_id, balances.get(from_id) - amount);
+  return responses.set(key, [201, { id: responses.size }]).get(key);
+});
+require("node:http").createServer(async (request, response) => {
+  request.body = await require("node:stream/consumers").json(request).catch(() => ({}));
+  const [status, body] = request.url === "/health" ? [200, {}] : (routes.get(request.url)?.(request) ?? [404, "none"]);
+  response.writeHead(status).end(JSON.stringify(body));
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test("without a document, init learns the path and the request from the service, and funds the account", async () => {
+  const directory = await temporaryFiles({
+    "package.json": "{}",
+    "server.js": BANK,
+    "target.yaml": "start: { command: exec node server.js, replicas: 1, env: { DATA: '${scratch}/app.db' } }",
+  });
+  const { code, stderr } = await idemproof(["init", "target.yaml", "--yes"], { directory });
+  expect(code, stderr).toBe(0);
+  const { operations, callers } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
+  expect(operations.transfers.request).toMatchObject({
+    path: "/api/v1/transfers",
+    headers: { "x-tenant-id": "1" },
+    body: { from_id: "${from_account_id}", to_id: "${to_account_id}", rail: "fast" },
+  });
+  expect(callers.caller.setup.from_account_id.value).toBe("/data/id");
+});
+
 test("a saved event becomes a signed delivery, and a receiver that handles it twice is FOUND", async () => {
   const { init, directory } = await shop();
   const event = { id: "evt_1", object: "event", type: "charge.succeeded", data: { object: { id: "ch_1" } } };

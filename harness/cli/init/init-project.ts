@@ -52,8 +52,16 @@ export async function serviceOf(
   const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
   // The commands of a draft may be those that init proposed, and refused to run.
   const stack = !isComposed && /^# FIX: .* names a database of yours/m.test(partial?.text ?? "") ? project.stack : null;
-  const problem = guard.problem ?? (stack === null ? undefined : startOf(project, stack, envFiles).problem);
-  return { ...guard, problem, project, databaseUrl: project.stack?.urlOf?.("postgres"), workers: [], notes: [] };
+  const { variables, problem = guard.problem } = stack === null ? guard : startOf(project, stack, envFiles);
+  return {
+    ...guard,
+    variables,
+    problem,
+    project,
+    databaseUrl: project.stack?.urlOf?.("postgres"),
+    workers: [],
+    notes: [],
+  };
 }
 
 const NOTHING = { variables: [], usesStripe: false, problem: undefined };

@@ -70,12 +70,18 @@ export async function foundSource(
     import("./init-document.ts"),
     import("./init-discovery.ts"),
   ]);
-  const { users, isGuessed, ...document } = await discovered(given, files, options);
+  const { users, caller, isGuessed, ...document } = await discovered(
+    given,
+    files,
+    { ...options, headers: choices.headers },
+    dialog,
+  );
   const found = isGuessed ? "guessed" : "served";
   if (!isGuessed || Object.keys(mapIn(document.root, ["paths"])).length > 0) {
     process.stderr.write(`took the operations from ${document.title}\n`);
-    const hasCallers = known.hasCallers || users !== null;
-    return { ...(await fromDocument(document, choices, { ...known, hasCallers }, dialog)), found, users };
+    const hasCallers = known.hasCallers || users !== null || caller !== null;
+    const source = await fromDocument(document, choices, { ...known, hasCallers }, dialog);
+    return { ...source, ...(caller && { caller }), found, users };
   }
   const line = await dialog.text("Which request takes a key, such as POST /orders?", "");
   if (line === "") throw new Failure("usage", NO_REQUEST);

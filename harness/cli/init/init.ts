@@ -8,7 +8,7 @@ import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { webhookPaths } from "../../detect/project/routes.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { mapIn } from "../../target-file/file-value.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { type Arguments, argumentsOf } from "./init-arguments.ts";
 import type { InitSource } from "./init-choices.ts";
 import { initDeliveries } from "./init-deliveries.ts";
@@ -136,7 +136,8 @@ async function init(words: Arguments, service: Service | null, session: Session)
 
 /** Users that `init` signed up, or else the service's own API key if `init` chose its value. */
 function withCaller(given: Given, { caller, users }: InitSource, files: ProjectFiles): Given {
-  if (users) return withStart({ ...given, caller, callers: users.callers }, { seed: users.seed });
+  const seed = [valueIn(given.place, ["start", "seed"]), users?.seed].filter(Boolean).join(" &&\n");
+  if (users) return withStart({ ...given, caller, callers: users.callers }, { seed });
   const hasOwn = "login" in caller || Object.keys(mapIn(caller, ["headers"])).length > 0;
   return { ...given, caller: hasOwn ? caller : { headers: keyHeadersOf(mapIn(given.place, ["start", "env"]), files) } };
 }

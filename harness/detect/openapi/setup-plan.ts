@@ -24,7 +24,15 @@ import { fieldsOf, keyword } from "./schema.ts";
 const LASTING =
   /(account|customer|user|flow|product|project|organi[sz]ation|tenant|wallet|ledger|merchant|workspace|app|application|region|queue|channel|topic|plan)_id$/;
 /** A second request with the same value may be refused. */
-const UNIQUE = /^(name|slug|handle|username|reference|external_?id|sku|email)$/i;
+const UNIQUE = /^(name|slug|handle|username|reference|external_?id|sku|email|owner(_?(id|name))?)$/i;
+/** The sides of a transfer, which name an account without saying so. */
+const SIDE = /^(from|to|source|destination|sender|receiver|recipient|payer|payee|debit|credit)_id$/;
+const FUNDING = /\/(deposits?|credits?|top-?ups?|funds?)\/?$/i;
+const FUNDS = /balance|stock|inventory|^(available|initial|opening)/i;
+/** Enough for every operation of a run, and little enough for a column of ten digits. */
+const PLENTY = 1_000_000;
+/** The last turn does without funds, because a service may limit them. */
+const FUNDED_TURNS = 2;
 const DEPTH_MAX = 3;
 const UUID_CHARACTERS = 36;
 
@@ -82,8 +90,10 @@ function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<st
     const name = field.replace(/(_id)?$/, "_id");
     const isId = name === field || (typeof value === "string" && stepsOf(pointer).length === 1);
     const fitting = makers.filter(({ idName }) => isId && idName !== null && `_${name}`.endsWith(idName));
-    const [maker] = ranked(fitting, ({ idName }) => -(idName?.length ?? 0));
-    return maker ? withValue(text, pointer, made(name, maker.write, nameAt(pointer), plan)) : text;
+    const holders = SIDE.test(name) ? makers.filter(({ idName }) => /^_(account|wallet)_id$/.test(idName ?? "")) : [];
+    const [maker] = [...ranked(fitting, ({ idName }) => -(idName?.length ?? 0)), ...holders];
+    const step = fitting.length > 0 ? name : name.replace(/_id$/, maker?.idName ?? "");
+    return maker ? withValue(text, pointer, made(step, maker.write, nameAt(pointer), plan)) : text;
   }, body);
   return requestFor(write, filled, values, plan.mayInvent);
 }
@@ -104,8 +114,38 @@ function makersIn(writes: readonly Write[]): readonly Maker[] {
 
 /** Returns the name of the value, as `${name}`. */
 function made(name: string, maker: Write, wanted: string, plan: Plan): string {
-  if (!plan.steps.has(name)) plan.steps.set(name, { request: stepRequest(maker, plan), ...sourceOf(maker, wanted) });
-  return `\${${name}}`;
+  const value = `\${${name}}`;
+  if (plan.steps.has(name)) return value;
+  plan.steps.set(name, { request: stepRequest(maker, plan), ...sourceOf(maker, wanted) });
+  const request = plan.turn < FUNDED_TURNS && plan.open.length === 1 ? fundingOf(maker, value, plan) : null;
+  if (request !== null) plan.steps.set(name.replace(/(_id)?$/, "_funds"), { request });
+  return value;
+}
+
+/** The request that pays into a new account. Null: the document has none, or it is the operation itself. */
+function fundingOf(maker: Write, id: string, plan: Plan): Written | null {
+  if (!/^(account|wallet|user|customer|merchant)$/.test(resourceNameOf(maker))) return null;
+  const below = `${shapeOf(maker.path)}/{}/`;
+  for (const write of plan.writes.filter((one) => one.method === "POST" && FUNDING.test(one.path))) {
+    const body = withPlenty(bodiesOf(write)[0] ?? "", /amount/i);
+    const [, parameter] = /\{([^}]+)\}/.exec(write.path) ?? [];
+    const field = leavesIn(body).find(({ pointer }) =>
+      new RegExp(`^/${resourceNameOf(maker)}_?id$`, "i").test(pointer),
+    );
+    if (plan.open.includes(write) || (parameter ? !shapeOf(write.path).startsWith(below) : !field)) continue;
+    const filled = field ? withValue(body, field.pointer, id) : body;
+    return withKey(write, requestFor(write, withUniqueTexts(write, filled), new Map([[parameter ?? "", id]]), true));
+  }
+  return null;
+}
+
+function withPlenty(body: string, names: RegExp): string {
+  return leavesIn(body)
+    .filter(({ pointer, value }) => names.test(nameAt(pointer)) && /^[\d.]+$/.test(String(value)))
+    .reduce(
+      (text, { pointer, value }) => withValue(text, pointer, typeof value === "string" ? `${PLENTY}` : PLENTY),
+      body,
+    );
 }
 
 /** `PUT /ledgers/{name}` takes the name from its client. */
@@ -122,8 +162,12 @@ function creates({ method, operation }: Write): boolean {
 
 function stepRequest(maker: Write, plan: Plan, known?: ReadonlyMap<string, string>): Written {
   const bodies = bodiesOf(maker);
-  const sample = supplied(maker, withUniqueTexts(maker, bodies[plan.turn % bodies.length] ?? ""), plan, known);
-  const { key } = maker;
+  const funded = bodies.map((one) => withPlenty(one, FUNDS)).find((one, index) => one !== bodies[index]);
+  const body = (plan.turn === 0 ? funded : undefined) ?? bodies[plan.turn % bodies.length] ?? "";
+  return withKey(maker, supplied(maker, withUniqueTexts(maker, body), plan, known));
+}
+
+function withKey({ key }: Write, sample: Sample): Written {
   if (key === null || "path" in key) return writtenRequest(sample);
   if ("header" in key)
     return writtenRequest({ ...sample, headers: { ...sample.headers, [key.header.toLowerCase()]: "${key}" } });
@@ -133,14 +177,12 @@ function stepRequest(maker: Write, plan: Plan, known?: ReadonlyMap<string, strin
 
 /** `${key}` is new for each step. */
 function withUniqueTexts({ media }: Write, body: string): string {
-  const free = fieldsOf(media["schema"], 1).filter(
-    (field) =>
-      UNIQUE.test(nameAt(field.pointer)) &&
-      keyword(field, "enum") === undefined &&
-      Number(keyword(field, "maxLength") ?? UUID_CHARACTERS) >= UUID_CHARACTERS,
+  const fixed = fieldsOf(media["schema"], 1).filter(
+    (field) => keyword(field, "enum") !== undefined || Number(keyword(field, "maxLength")) < UUID_CHARACTERS,
   );
   return leavesIn(body)
-    .filter(({ pointer, value }) => typeof value === "string" && free.some((field) => field.pointer === pointer))
+    .filter(({ pointer, value }) => typeof value === "string" && UNIQUE.test(pointer.slice(1)))
+    .filter(({ pointer }) => !fixed.some((field) => field.pointer === pointer))
     .reduce(
       (text, { pointer }) => withValue(text, pointer, /mail/i.test(pointer) ? "${key}@example.com" : "${key}"),
       body,

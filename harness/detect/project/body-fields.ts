@@ -1,5 +1,6 @@
 /** Guesses the body of a request from the code of its handler. The service has the last word: `init` tries the guess. */
-import type { Written } from "../sample.ts";
+import { valuesFor } from "../field-values.ts";
+import { ranked, type Written } from "../sample.ts";
 import type { ProjectFiles, SourceFile } from "./project-files.ts";
 
 interface Handler {
@@ -11,62 +12,139 @@ interface Handler {
 type Field = readonly [name: string, type: string];
 
 const HANDLER_CHARACTERS = 3_000;
-const GIVEN_BY_THE_SERVICE = /^(id|status|state|created_?at|updated_?at|toString|get|length)$/i;
-const VALUES: readonly (readonly [RegExp, unknown])[] = [
-  [/currency/i, "usd"],
-  [/amount|price|total|cents/i, 1999],
-  [/quantity|qty|count$/i, 1],
-  [/mail/i, "user@example.com"],
-  [/payment_?method/i, "pm_card_visa"],
-  [/(_id|Id)$/, 1],
-];
+const DEFINITIONS_MAX = 4;
+const DEPTH_MAX = 2;
+const GIVEN_BY_THE_SERVICE = /^(id|status|state|created_?at|updated_?at|toString|get|length|serialVersionUID)$/i;
+const NEXT_ROUTE = /\n(?=.*(?:\.(?:post|get|put|patch|delete)\(\s*["'`]\/|@(?:Get|Post|Put|Patch|Delete)))/;
 
 export function bodyIn(files: ProjectFiles, { source, code }: Handler): Written {
-  const handler = withHandler(
-    files,
-    code.slice(0, HANDLER_CHARACTERS).split(/\n(?=.*\.(?:post|get|put)\(\s*["']\/)/)[0] ?? "",
-  );
-  const fields = [ofType(files, handler), ofUses(handler), ofUses(source.text), ofType(files, source.text)].find(
-    (some) => some.length > 0,
-  );
-  const asked = (fields ?? []).filter(([name]) => !GIVEN_BY_THE_SERVICE.test(name));
-  return Object.fromEntries(asked.map((field) => [field[0], valueFor(field)]));
+  const own = { source, code: code.slice(0, HANDLER_CHARACTERS).split(NEXT_ROUTE)[0] ?? "" };
+  const handlers = [own, ...namedBy(files, own)];
+  const wider = [...handlers.slice(1), own].map((one) => ({ source: one.source, code: one.source.text }));
+  for (const handler of [...handlers, ...wider]) {
+    const fields = [ofType(files, handler), ofUses(handler.code)].find((some) => some.length > 0);
+    if (fields !== undefined) return bodyOf(files, fields, 1);
+  }
+  return {};
 }
 
-/** A route may only name its handler. */
-function withHandler(files: ProjectFiles, code: string): string {
-  const [, name] = /^[^\n]*[ .](\w+)\)+;?\n/.exec(code) ?? [];
-  const found = name && files.find(new RegExp(`(function|func|const|exports\\.|\\)|async)\\s*${name}\\s*[(=]`));
-  return found ? found.text.slice(found.text.indexOf(found.match.input)).slice(0, HANDLER_CHARACTERS) : code;
+function bodyOf(files: ProjectFiles, fields: readonly Field[], depth: number): Written {
+  const guessFor = ([name, type]: Field): unknown => {
+    const [, choice] =
+      /(?:enum\w*\W+|valid\(\W|IsIn\(\W+|oneof=)(?<=["'=])([\w-]+)/i.exec(type.split("{")[0] ?? "") ?? [];
+    if (choice !== undefined) return choice;
+    const named = (type.match(/\b[A-Z]\w+/g) ?? []).flatMap((one) =>
+      definitionsOf(files, one, "class|record|type|interface|enum"),
+    )[0];
+    const [, constant] = /^[^{]*\benum\b[^{]*\{\s*(?:\w+\s*=\s*["'])?(\w+)/.exec(named?.code ?? "") ?? [];
+    if (constant !== undefined) return constant;
+    const nested = depth === DEPTH_MAX ? [] : type.includes("{") ? ofObject(type) : named ? fieldsOf(named) : [];
+    const isList = /\[\]|List<|array/i.test(type.split("{")[0] ?? "");
+    if (nested.length === 0)
+      return isList ? [valuesFor("", type.replaceAll(/array|list/gi, ""))[0]] : valuesFor(name, type)[0];
+    return isList ? [bodyOf(files, nested, depth + 1)] : bodyOf(files, nested, depth + 1);
+  };
+  return Object.fromEntries(
+    fields.filter(([name]) => !GIVEN_BY_THE_SERVICE.test(name)).map((one) => [one[0], guessFor(one)]),
+  );
 }
 
-/** The fields of the class, record, struct, serializer, or zod schema into which the body is read. */
-function ofType(files: ProjectFiles, code: string): readonly Field[] {
-  const [, variable] = /(?:Decode|Bind\w*|BodyParser)\(&(\w+)/.exec(code) ?? [];
-  const named = [
-    /@Body\([^)]*\)\s*\w+:\s*(\w+)/,
-    /@RequestBody\s+(?:@\w+\s+|final\s+)*(\w+)/,
-    /(\w+)\.(?:safeParse|parse)\([\w.]*body\)/,
+/** A route may only name its handler, and the schema of its body. The last name comes first. */
+function namedBy(files: ProjectFiles, { code }: Handler): readonly Handler[] {
+  const [call = ""] = code.split(/=>|\bfunc(?:tion)? ?\(|;|\)\n(?!\s*\))/);
+  const names = [...call.replaceAll(/["'`][^"'`]*["'`]/g, "").matchAll(/(?:(\w+)\.)?(\w{3,})/g)].slice(1).reverse();
+  return names.flatMap(([, owner = "", name = ""]) => {
+    const stem = owner.toLowerCase().replace(/s?(controller|handler)s?$/, "");
+    const all = definitionsOf(files, name, "function|func|const|async|static|exports\\.|\\)");
+    return ranked(
+      all,
+      ({ source }) =>
+        -Number(source.path.toLowerCase().includes(stem)) - Number(/controller|handler/i.test(source.path)),
+    ).slice(0, DEFINITIONS_MAX);
+  });
+}
+
+function definitionsOf({ sources }: ProjectFiles, name: string, keywords: string): readonly Handler[] {
+  const pattern = new RegExp(
+    `(?:${keywords})(?<!\\w ?\\.)[ .]?\\b${name}\\b(?! *[,;)])|^[ \\t]*${name} *[=:] *(?:async|\\()`,
+    "m",
+  );
+  return sources.flatMap((source) => {
+    const at = source.text.includes(name) ? source.text.search(pattern) : -1;
+    if (at < 0) return [];
+    const [code = ""] = source.text.slice(at, at + HANDLER_CHARACTERS).split(/(?<=\n\}.*)\n|\n\n\n/);
+    return { source, code };
+  });
+}
+
+/** The fields of the class, record, struct, serializer, or schema into which the body is read. */
+function ofType(files: ProjectFiles, handler: Handler): readonly Field[] {
+  const { code } = handler;
+  const [, variable] = /(?:Decode|Bind\w*|BodyParser|Unmarshal|(?:read|decode)JSON)\([^&)]*&(\w+)/i.exec(code) ?? [];
+  const inline = code.search(
+    new RegExp(`var ${variable} struct|^const \\w+ = (?:z|Joi|yup)\\b|\\bbody: *\\{(?=[^}]*properties)`),
+  );
+  if (inline >= 0) return fieldsOf({ ...handler, code: code.slice(inline) });
+  const [name] = [
+    /@Body\([^\n]*?\)\s*\w+:\s*(\w+)/,
+    /@RequestBody\s+(?:@\w+\s+|final\s+)*(?:\w+:\s*)?(?:\w+\.)*(\w+)/,
+    /(\w+)\.(?:safeParse|parse|validate)\w*\([\w.]*body\b/,
+    /(\w+Serializer)\(\s*data=/,
     /(\w+Serializer)\b/,
-    new RegExp(`var ${variable} (?:\\w+\\.)?(\\w+)|${variable} := (?:\\w+\\.)?(\\w+)\\{`),
-  ].flatMap((pattern) => pattern.exec(code)?.slice(1).filter(Boolean) ?? []);
-  const [name] = named;
-  const found =
-    name && files.find(new RegExp(`\\b(class|record|type|interface|const) ${name}\\b|var ${variable} struct`));
-  if (!found) return [];
-  const from = found.text.slice(found.text.indexOf(found.match.input));
-  const [text = ""] =
-    found.match[1] === "record" ? (/\([\s\S]*?\)\s*\{/.exec(from) ?? []) : from.split(/\n\t?\}|\n\n\n/);
-  const pairs = (pattern: RegExp, isTypeFirst: boolean): readonly Field[] =>
-    [...text.matchAll(pattern)].map(([, one = "", other = ""]) => (isTypeFirst ? [other, one] : [one, other]));
-  if (found.path.endsWith(".go")) return pairs(/(\S+)\s+`.*json:"(\w+)"/g, true);
-  if (found.path.endsWith(".java")) return pairs(/(\w+) (\w+)\s*[,);]/g, true).filter(([, type]) => type !== "return");
-  if (!found.path.endsWith(".py")) return pairs(/^\s+(?:@.*\) )?(?:readonly )?(\w+)!?:(?!.*optional)(.*)/gm, false);
-  const [, listed = ""] = /\bfields\s*=\s*[[(]([^\])]*)/.exec(text) ?? [];
+    new RegExp(`\\b${variable} (?::= &?)?(?:\\w+\\.)?([A-Za-z]\\w+)(?=[{,)\\n])`),
+  ].flatMap((pattern) => pattern.exec(code)?.slice(1) ?? []);
+  const all = name === undefined ? [] : definitionsOf(files, name, "class|record|type|interface|const");
+  const [found] = ranked(all, ({ source }) => Number(source !== handler.source));
+  return found === undefined ? [] : fieldsOf(found);
+}
+
+function fieldsOf({ source: { path }, code }: Handler): readonly Field[] {
+  const pairs = (text: string, pattern: RegExp): readonly Field[] =>
+    [...text.matchAll(pattern)].map(({ groups = {} }) => [
+      groups["name"] ?? "",
+      `${groups["type"] ?? ""} ${groups["rule"] ?? ""}`,
+    ]);
+  if (path.endsWith(".go"))
+    return pairs(code.split(/\n\t?\}/)[0] ?? "", /(?<type>\S+)\s+`.*json:"(?<name>\w+)(?<rule>.*)/g);
+  const bare = code
+    .replaceAll(/@JsonProperty\("(\w+)"\)([^;,)]*? )\w+(?=\s*[;,)])/g, "$2$1")
+    .replaceAll(/@[\w.]+(\((?:"[^"]*"|[^)"])*\))?/g, "");
+  if (path.endsWith(".kt"))
+    return pairs(bare.split(/\)\s*(?:\{|\n|$)/)[0] ?? "", /va[lr] (?<name>\w+): (?<type>[\w<>]+)(?![\w<>?])/g);
+  if (path.endsWith(".java") && code.startsWith("record"))
+    return pairs(bare.split("{")[0] ?? "", /(?<type>[\w<> ]*[\w>]) (?<name>\w+)\s*[,)]/g);
+  if (path.endsWith(".java")) return pairs(bare, /private (?!static)(?:final )?(?<type>[\w<>]+) (?<name>\w+)\s*;/g);
+  if (code.startsWith("class") && !path.endsWith(".py"))
+    return pairs(
+      code.replaceAll(/@Api\w+\((?:[^()]|\([^()]*\))*\)/g, ""),
+      /(?<=[{;])(?<rule>[^;]*?)^\s+(?:@.*\) )?(?:readonly |public )*(?<name>\w+)!?: (?<type>[^;\n]+);/gm,
+    );
+  if (!path.endsWith(".py")) return ofObject(code);
+  const [, listed = ""] = /\bfields\s*=\s*[[(]([^\])]*)/.exec(code) ?? [];
   return [
     ...(listed.match(/\w+/g) ?? []).map((one): Field => [one, ""]),
-    ...pairs(/(\w+) = serializers\.(\w+)/g, false),
+    ...pairs(code, /(?<name>\w+) = serializers\.(?<type>\w+)/g),
   ];
+}
+
+/** The members of the first object in the code: an interface, or a schema of zod, Joi, or JSON Schema. */
+function ofObject(code: string): readonly Field[] {
+  const members = [""];
+  let depth = 0;
+  for (const character of code.slice(code.indexOf("{") + 1).replaceAll(/\/\/.*/g, "")) {
+    depth += Number("{[(".includes(character)) - Number("}])".includes(character));
+    if (depth < 0) break;
+    if (depth === 0 && ",;".includes(character)) members.push("");
+    else members[members.length - 1] += character;
+  }
+  const fields = members.flatMap((member): readonly Field[] => {
+    const [, name, type = ""] = /^\s*(?:readonly )?["']?(\w+)["']?:(.*)/s.exec(member) ?? [];
+    return name === undefined || /optional\(\)\s*$/.test(type) ? [] : [[name, type]];
+  });
+  const holder = fields.find(([name, type]) => /^(body|properties)$/.test(name) && type.includes("{"));
+  return holder === undefined
+    ? fields.map(([name, type]) => [name, type.replace(/^\s*\{(?![\s\S]*properties)/, "")])
+    : ofObject(holder[1]);
 }
 
 /** The fields that the code takes from a parsed body. */
@@ -75,17 +153,14 @@ function ofUses(code: string): readonly Field[] {
   const [, variable = "data"] =
     /(\w+)\s*=\s*(?:await )?(?:json\.loads\(|request\.(?:get_)?json|request\.data)/.exec(code) ?? [];
   const uses = code.matchAll(
-    new RegExp(`\\b(?:body|${variable})(?:\\[["'](\\w+)|\\.get\\(["'](\\w+))|\\bbody\\??\\.(\\w+)`, "g"),
+    new RegExp(
+      `\\b(?:body|${variable})(?:\\[["'](\\w+)|\\.get\\(["'](\\w+))|\\bbody\\??\\.(\\w+)\\b(?!\\()|loads\\([\\w.]+\\)\\[["'](\\w+)`,
+      "g",
+    ),
   );
   const all = [
     ...names.split(",").map((one) => /\w+/.exec(one)?.[0]),
-    ...[...uses].map((one) => one[1] ?? one[2] ?? one[3]),
+    ...[...uses].map((one) => one.slice(1).find(Boolean)),
   ];
   return [...new Set(all)].flatMap((name) => (name === undefined ? [] : [[name, ""] as const]));
-}
-
-function valueFor([name, type]: Field): unknown {
-  const [, usual] = VALUES.find(([pattern]) => pattern.test(name)) ?? [];
-  if (/string|char/i.test(type)) return usual === undefined ? "text" : String(usual);
-  return usual ?? (/bool/i.test(type) ? true : /int|long|number|float|double|decimal/i.test(type) ? 1 : "text");
 }

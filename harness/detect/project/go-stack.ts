@@ -1,39 +1,114 @@
 /** A project for Go. */
 import { dirname } from "node:path";
 import { ranked } from "../sample.ts";
-import type { ProjectFiles } from "./project-files.ts";
-import { chained, type Stack } from "./stack.ts";
+import { isAside, type ProjectFiles } from "./project-files.ts";
+import { chained, type SqlKind, type Stack } from "./stack.ts";
+import { kindIn } from "./store-variables.ts";
 
-const WORKER = /worker|consumer/;
+const WORKER = /worker|consumer|relay/;
 const MIGRATOR = /migrat/;
+const SEEDER = /seed/;
+const READS_PORT = /"((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND)_)*(PORT|ADDR|ADDRESS)\b/;
+const FIXED_PORT =
+  /(?:ListenAndServe\(|\.Run\(|\.Start\(|\.Listen\((?:"tcp", )?|\bAddr: +|\b(?:addr|port) :?= )"((?:localhost|[\d.]*):(?!6379|5432)\d{4})"/;
+const FIXED_DATABASE = /"((?:postgres(?:ql)?:\/\/|host=|[\w:]+@tcp\()[^"%'\\]{8,})"(?! *\+)/;
+const FLAG = /\bflag\.(?:String|Int)(?:Var)?\((?:&[\w.]+, *)?"([\w-]+)", *([^,]*)/g;
+
+/** A text in the code that a variable replaces in a copy for the compiler. */
+interface Replacement {
+  readonly path: string;
+  readonly text: string;
+  readonly name: string;
+  readonly value: string;
+}
 
 export function goStack(files: ProjectFiles): Stack | null {
-  const libraries = files.text("go.mod").replaceAll(/^.*\/\/ indirect$/gm, "");
-  const programs = files.sources
-    .filter(({ path, text }) => path.endsWith(".go") && /^package main\b/m.test(text) && /^func main\(/m.test(text))
+  const code = files.sources.filter(({ path }) => path.endsWith(".go"));
+  const programs = code
+    .filter(({ text }) => /^package main\b/m.test(text) && /^func main\(/m.test(text) && !/go:build ignore/.test(text))
     .map(({ path }) => (dirname(path) === "." ? "." : `./${dirname(path)}`));
   const [server] = ranked(
-    programs.filter((one) => !WORKER.test(one) && !MIGRATOR.test(one)),
-    (one) => -Number(/api|serve|app|web|http|^\.$/.test(one)),
+    programs.filter((one) => ![WORKER, MIGRATOR, SEEDER].some((pattern) => pattern.test(one))),
+    (one) => 2 * Number(isAside(one)) - Number(/api|serve|app|web|http|^\.$/.test(one)),
   );
-  if (libraries === "" || server === undefined) return null;
-  const [worker, migrator] = [WORKER, MIGRATOR].map((pattern) => programs.find((one) => pattern.test(one)));
-  const readsPort = files.find(/"\w*(PORT|ADDR)\w*"/) !== undefined;
-  const fixed = readsPort ? undefined : files.find(/(ListenAndServe|\.Run|\.Start|\.Listen)\("[\w.]*:\d+"/);
+  if (!files.has("go.mod") || server === undefined) return null;
+  // go.mod may call a module indirect although the code imports it.
+  const libraries = [...new Set(code.flatMap(({ text }) => text.match(/(?<=")\w+\.\w+\/[\w./-]+(?="$)/gm) ?? []))]
+    .concat(files.text("go.mod").replaceAll(/^.*\/\/ indirect$/gm, ""))
+    .join("\n");
+  const urlOf = (kind: SqlKind): string | undefined =>
+    kind === "mysql"
+      ? "${mysql.user}:${mysql.password}@tcp(${mysql.host}:${mysql.port})/${mysql.database}?parseTime=true"
+      : kind === "postgres" && libraries.includes("lib/pq")
+        ? "${postgres}?sslmode=disable"
+        : undefined;
+  const addressLike = (text: string): string | undefined => {
+    const kind = kindIn(text);
+    return kind === "sqlite" ? "${scratch}/app.db" : kind && (urlOf(kind) ?? `\${${kind}}`);
+  };
+  const textOf = (program: string): string =>
+    code.flatMap(({ path, text }) => (dirname(path) === program.replace("./", "") ? text : [])).join("\n");
+  const flags = [...textOf(server).matchAll(FLAG)].flatMap(([, name = "", usual = ""]) => {
+    if (/^(http[-_]?)?(port|addr|address|listen)$/.test(name))
+      return ` -${name} ${/:|addr/.test(name + usual) ? "127.0.0.1:" : ""}\${port}`;
+    const address = addressLike(usual.replaceAll('"', "") || (/dsn$/.test(name) ? "postgres://" : ""));
+    return address === undefined ? [] : ` -${name} '${address}'`;
+  });
+  const replacements = replacementsIn(files, flags.join(), addressLike);
+  const overlay = replacements.length === 0 ? "" : " -overlay .idemproof/overlay.json";
+  const go = (verb: string): string =>
+    `go ${verb}${files.has("go.sum") || libraries.search(/^require/m) < 0 ? "" : " -mod=mod"}${overlay}`;
+  const [worker, migrator, seeder] = [WORKER, MIGRATOR, SEEDER].map((pattern) =>
+    programs.find((one) => pattern.test(one)),
+  );
+  const direction = migrator && /"up"/.test(textOf(migrator)) && !/flag\.String/.test(textOf(migrator)) ? " up" : "";
   return {
     title: "Go",
-    install: chained(`go build -o .idemproof/server ${server}`, worker && `go build -o .idemproof/worker ${worker}`),
-    migrate: migrator && `go run ${migrator}`,
-    command: ".idemproof/server",
+    install: chained(
+      ...overlaySteps(replacements),
+      `${go("build")} -o .idemproof/server ${server}`,
+      worker && `${go("build")} -o .idemproof/worker ${worker}`,
+    ),
+    migrate: migrator && `${go("run")} ${migrator}${direction}`,
+    seed: seeder && `${go("run")} ${seeder}`,
+    command: `.idemproof/server${flags.join("")}`,
     workers: worker ? { worker: ".idemproof/worker" } : {},
+    env: Object.fromEntries(replacements.map(({ name, value }) => [name, value])),
     libraries,
-    urlOf: (kind) =>
-      kind === "mysql"
-        ? "${mysql.user}:${mysql.password}@tcp(${mysql.host}:${mysql.port})/${mysql.database}?parseTime=true"
-        : kind === "postgres" && libraries.includes("lib/pq")
-          ? "${postgres}?sslmode=disable"
-          : undefined,
-    problem:
-      fixed && `${fixed.place} listens on a fixed port, and a run starts several replicas: use os.Getenv("PORT") there`,
+    urlOf,
   };
+}
+
+/** A fixed port would allow only one replica, and a fixed database is the developer's. */
+function replacementsIn(
+  files: ProjectFiles,
+  flags: string,
+  addressLike: (text: string) => string | undefined,
+): readonly Replacement[] {
+  const port = files.find(READS_PORT) || flags.includes("${port}") ? undefined : files.find(FIXED_PORT);
+  const readsDatabase = files.find(/"\w*(DB|DATABASE|DSN|POSTGRES|PG|MYSQL)\w*["\s,]/) || flags.includes("'");
+  const database = readsDatabase ? undefined : files.find(FIXED_DATABASE);
+  const all = [
+    [port, "LISTEN_ADDRESS", "127.0.0.1:${port}"],
+    [database, "DATABASE_URL", addressLike(database?.match[1] ?? "")],
+  ] as const;
+  return all.flatMap(([found, name, value]) => {
+    // The pattern holds no password, and matches no other text.
+    const text = `"${/^[\w:]+@/.test(found?.match[1] ?? "") ? '[^"]*@tcp(' : (found?.match[1]?.replace(/(:\/\/|=).*/, "$1") ?? "")}[^"]*"`;
+    return found && value && /^[\w/.-]+\.go$/.test(found.path) ? { path: found.path, text, name, value } : [];
+  });
+}
+
+/** The project's own files stay as they are. */
+function overlaySteps(replacements: readonly Replacement[]): readonly string[] {
+  const paths = [...new Set(replacements.map(({ path }) => path))];
+  const copies = paths.map((path, index) => [path, `.idemproof/${index}.go`] as const);
+  const steps = copies.map(([path, copy]) => {
+    const edits = replacements
+      .filter((one) => one.path === path)
+      .map(({ text, name }) => `\\|${text}|s|^const |var |; s|${text}|run_.Getenv("${name}")|`);
+    return `sed 's|^package [[:alnum:]_]*|&; import run_ "os"|; ${edits.join("; ")}' ${path} > ${copy}`;
+  });
+  const overlay = `echo '${JSON.stringify({ Replace: Object.fromEntries(copies) })}' > .idemproof/overlay.json`;
+  return paths.length === 0 ? [] : ["mkdir -p .idemproof", ...steps, overlay];
 }

@@ -1,8 +1,8 @@
 /** A project for Node.js: Express, Fastify, NestJS, and others, with the migrations of Prisma or of a script. */
 import { parseJson } from "../../core/json.ts";
-import { isMap } from "../sample.ts";
+import { isMap, ranked } from "../sample.ts";
 import type { ProjectFiles } from "./project-files.ts";
-import { chained, onFreePort, type Stack } from "./stack.ts";
+import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
 
 type Scripts = Readonly<Record<string, string>>;
 
@@ -14,7 +14,8 @@ const MANAGERS = [
 ] as const;
 const MIGRATES = /migrat|db[ :]push/;
 const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
-const WORKER_SCRIPT = /^(start:)?(worker|consumer|jobs|queue)s?(:(prod|start))?$/;
+const WORKER_SCRIPT =
+  /^(?:start:)?((?:[a-z]+[:-])?(?<!(?:dev|test|build|watch|docker|debug|lint)[:-])(?:worker|consumer|relay)|jobs|queue)s?(?::(?:prod|start))?$/;
 /** A server with a fixed port gets the port of its replica. */
 const PORT_HOOK = `const { prototype } = require("node:net").Server, { listen } = prototype, free = Number(process.env.PORT);
 prototype.listen = function (at, ...rest) {
@@ -35,28 +36,32 @@ export function nodeStack(files: ProjectFiles): Stack | null {
   const stepsOf = (name?: string): readonly string[] => (name ? scriptSteps(files, scripts, packages, name) : []);
   const steps = script === undefined ? [`node ${entry}`] : stepsOf(script);
   // Node.js ends if the file of this option is missing.
-  const command = onFreePort(steps.at(-1) ?? "").replace(/ --env-file[= ](\S+)/, (all, path) =>
-    files.has(path) ? all : "",
-  );
+  const command = onFreePort(steps.at(-1) ?? "")
+    .replace(/ --env-file[= ](\S+)/, (all, path) => (files.has(path) ? all : ""))
+    .replace(/^node dist\/main(\.js)?$/, (all) =>
+      hasCodeBesideSrc(files) ? "node $(ls dist/main.js dist/src/main.js 2>/dev/null | head -1)" : all,
+    );
   const needsBuild = /\b(dist|build|out\/|lib\/|next start)|^node \.$/.test(command);
   const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];
   const prisma = files.sources.filter(({ path }) => path.endsWith(".prisma"));
   const migration =
     prisma.length > 0
       ? `npx prisma ${files.paths.some((path) => path.endsWith("/migration.sql")) ? "migrate deploy" : "db push"}`
-      : chained(...before.filter((step) => MIGRATES.test(step))) || otherMigration(files, scripts);
+      : chained(...before.filter((step) => MIGRATES.test(step))) || otherMigration(files, scripts, packages);
   const seed = ["db:seed", "seed", "prisma:seed"].find((name) => name in scripts);
+  const hasPrismaSeed =
+    prisma.length > 0 && /\bseed"?: *["']/.test(files.text("package.json") + files.text("prisma.config.ts"));
   const [, provider = ""] = /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(prisma.map(({ text }) => text).join()) ?? [];
   const [, fixedPort] = fixedPortIn(files)?.match ?? [];
-  const [, manager = "npm install --no-package-lock"] = MANAGERS.find(([lock]) => files.has(lock)) ?? [];
   return {
     title: `${framework ?? "Node.js"}${prisma.length > 0 ? " with Prisma" : ""}`,
     install: chained(
-      packages.length > 0 && `test -d node_modules || ${manager}`,
+      packages.length > 0 && `test -d node_modules || ${installOf(files)}`,
       prisma.length > 0 && "npx prisma generate",
       ...before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step)),
     ),
-    migrate: chained(migration, seed && `npm run ${seed}`),
+    migrate: migration,
+    seed: seed ? `npm run ${seed}` : hasPrismaSeed ? "npx prisma db seed" : undefined,
     command,
     workers: workersOf(files, scripts, stepsOf),
     ...(fixedPort !== undefined && {
@@ -68,6 +73,21 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     urlOf: (kind) => (kind === "sqlite" && prisma.length > 0 ? "file:${scratch}/app.db" : undefined),
     local: (line) => localStep(packages, line),
   };
+}
+
+/** The lock file of a monorepo is above its packages. */
+function installOf(files: ProjectFiles): string {
+  const [, command] =
+    MANAGERS.find(([lock]) => files.has(lock)) ??
+    MANAGERS.slice(0, 2).find(([lock]) => files.has(`../../${lock}`)) ??
+    [];
+  if (command === undefined) return "npm install --no-package-lock";
+  return isInstalled(command.replace(/ .*/, "")) ? command : `npx --yes ${command}`;
+}
+
+/** The compiler then writes src/main.ts to dist/src/main.js, unless its settings leave that code out. */
+function hasCodeBesideSrc({ sources }: ProjectFiles): boolean {
+  return sources.some(({ path }) => path.endsWith(".ts") && !path.startsWith("src/"));
 }
 
 function entryOf(files: ProjectFiles, main: string, names: readonly string[]): string | undefined {
@@ -94,8 +114,10 @@ function localStep(packages: readonly string[], step: string): string {
   const plain = step
     .trim()
     .replace(/^(cross-env )?([A-Z_]+=("[^"]*"|\S*) +)*/, "")
-    .replace(/^nodemon (\S+\.ts)$/, "ts-node $1")
-    .replace(/^nodemon (\S+)$/, "node $1")
+    .replace(/^nodemon .*(?:--exec|-x) (?:\\?["'](.*?)\\?["']|(\S+))(.*)/, "$1$2$3")
+    .replace(/^nodemon (?:.* )?(\S+\.ts)$/, "ts-node $1")
+    .replace(/^nodemon (?:.* )?(\S+\.[cm]?js)$/, "node $1")
+    .replace(/^(?:ts-node-dev|tsnd) (?:.*?( -r \S+))?.*?(\S+\.ts)$/, "node -r ts-node/register/transpile-only$1 $2")
     .replace(/^tsx watch /, "tsx ")
     .replace(/ --watch(?= |$)/, "");
   const [program = ""] = plain.split(" ");
@@ -103,25 +125,34 @@ function localStep(packages: readonly string[], step: string): string {
   return isOfPackage && !/^(node|npm|npx|cp|rm|sh)$/.test(program) ? `node_modules/.bin/${plain}` : plain;
 }
 
-function otherMigration(files: ProjectFiles, scripts: Scripts): string | undefined {
+function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonly string[]): string | undefined {
   const names = Object.keys(scripts).filter((name) => MIGRATION_SCRIPT.test(name));
-  const script = names.find((name) => /migrat/.test(name)) ?? names[0];
-  if (script !== undefined) return `npm run ${script}`;
-  const file = entryOf(files, "", ["migrate"]);
-  if (file !== undefined) return `node ${file}`;
+  // A script that starts a container, or names a server, works on the developer's database.
+  const [script] = ranked(
+    names.filter((name) => !/docker|psql|mysql /.test(scripts[name] ?? "")),
+    (name) => -Number(/migrat/.test(name)) - Number(/(deploy|run|up|latest)$/.test(name)),
+  );
+  if (script !== undefined) return `npm run ${script}${/node-pg-migrate$/.test(scripts[script] ?? "") ? " up" : ""}`;
+  const file = files.paths.find((path) => /^([\w-]+\/){0,2}migrate\.[cm]?js$/.test(path));
+  if (file !== undefined && !files.find(/["'][./\w]*\/migrate(\.\w+)?["']/)) return `node ${file}`;
+  if (packages.includes("sequelize-cli")) return "npx sequelize-cli db:migrate";
   if (files.paths.some((path) => /^knexfile\./.test(path))) return "npx knex migrate:latest";
   return files.paths.some((path) => /^drizzle\.config\./.test(path)) ? "npx drizzle-kit push" : undefined;
 }
 
 function workersOf(files: ProjectFiles, scripts: Scripts, stepsOf: (name: string) => readonly string[]): Scripts {
-  const script = Object.keys(scripts).find((name) => WORKER_SCRIPT.test(name));
-  if (script !== undefined) return { worker: stepsOf(script).at(-1) ?? "" };
+  const named = Object.keys(scripts).flatMap((script) => {
+    const [, name] = WORKER_SCRIPT.exec(script) ?? [];
+    return name === undefined ? [] : [[name.replaceAll(":", "-"), stepsOf(script).at(-1) ?? ""]];
+  });
+  if (named.length > 0) return Object.fromEntries(named);
   const file = entryOf(files, "", ["worker"]);
   // A file that the service loads by itself is no process.
   return file === undefined || files.find(/["'][./\w]*\/worker(\.\w+)?["']/) ? {} : { worker: `node ${file}` };
 }
 
 function fixedPortIn(files: ProjectFiles): ReturnType<ProjectFiles["find"]> {
-  if (files.find(/env\W+\w*PORT\b.*(listen|port)|(listen|port).*env\W+PORT\b|["']PORT["']/i)) return undefined;
+  if (files.find(/env\W+((APP|API|SERVER|HTTP)_)?PORT\b|["']PORT["']|^\s*PORT:|\bPORT\b.*\} = process\.env/))
+    return undefined;
   return files.find(/\.listen\(\s*(?:\{\s*port:\s*)?(\d{2,5})\b/) ?? files.find(/^const port\s*=\s*(\d{2,5})\b/i);
 }

@@ -9,17 +9,26 @@ export interface SourceFile {
 }
 
 /** Libraries, results of builds, tests, and front ends say nothing about how the service starts. */
-const SKIPPED = /^(\.|(node_modules|venv|site-packages|vendor|dist|coverage|generated|__\w+__|tests?|e2e|static)$)/;
+const SKIPPED =
+  /^(\.|(node_modules|venv|site-packages|vendor|dist|coverage|generated|__\w+__|tests?|e2e|static|testdata)$)/;
 /** Further down, these may be the names of routes or modules. */
 const SKIPPED_AT_THE_TOP = /^(env|build|target|docs?|examples?|public|frontend|reports)$/;
 const SOURCE = /\.([cm]?[jt]s|py|go|java|kt|prisma|properties)$|(^|\/)application[\w-]*\.ya?ml$/;
 const TEST = /[._](test|spec|e2e-spec|d|min)\.\w+$|(^|\/)(test_\w+|tests|conftest)\.py$/;
+const IMPORTED = /(?<=from ["'])\.\.\/[\w./-]+\.[cm]?[jt]s(?=["'])/g;
 /** Such a line is minified code or data, and would make the searches slow. */
 const GENERATED_LINE = /^.{500,}$/gm;
 /** A larger file is generated. */
 const FILE_BYTES_MAX = 512 * 1024;
 /** Keeps `init` fast in a folder that is far more than a service, such as a home folder. */
 const PATHS_MAX = 10_000;
+
+/** Code that only accompanies the service, such as a fake payment provider or a load test. */
+export function isAside(path: string): boolean {
+  return /mock|fake|stub|simulat|sandbox|demo|bench|stress|load.?(test|gen)|(^|\/)(scripts|tools|providers?|psp)\b/i.test(
+    path.replace(/^src\/main\/.*\//, ""),
+  );
+}
 
 export class ProjectFiles {
   readonly directory: string;
@@ -63,9 +72,12 @@ export class ProjectFiles {
   }
 
   get sources(): readonly SourceFile[] {
-    this.#sources ??= this.paths
-      .filter((path) => SOURCE.test(path) && !TEST.test(path))
-      .map((path) => ({ path, text: this.text(path).replaceAll(GENERATED_LINE, "") }));
+    if (this.#sources !== undefined) return this.#sources;
+    const read = (path: string): SourceFile => ({ path, text: this.text(path).replaceAll(GENERATED_LINE, "") });
+    const own = this.paths.filter((path) => SOURCE.test(path) && !TEST.test(path)).map(read);
+    // Several services may share code that is beside their folders.
+    const imported = own.flatMap(({ path, text }) => (text.match(IMPORTED) ?? []).map((one) => join(path, "..", one)));
+    this.#sources = [...own, ...[...new Set(imported)].filter((path) => path.startsWith("../")).map(read)];
     return this.#sources;
   }
 

@@ -1,5 +1,7 @@
+import { execSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { documentedRequests } from "./documented-requests.ts";
 import { assignmentsIn } from "./env-files.ts";
 import { guardOf, missingExtension, projectAt, projectsIn, startOf } from "./project.ts";
 import { documentOf, routesIn } from "./routes.ts";
@@ -130,16 +132,123 @@ test.each([
   expect((await proposed({ ...plain, ...files })).problem).toMatch(`${place} lets .env win`);
 });
 
-test("a project does not start if only its code or alembic.ini names its database", async () => {
-  const inCode = { "package.json": manifest(["express", "pg"]), "server.js": `new Pool("${ENV.DATABASE_URL}")` };
-  expect((await proposed(inCode)).problem).toMatch(/^server.js:1 names a database/);
-  const inIni = {
+test.each([
+  [`new Pool("${ENV.DATABASE_URL}")`, "DATABASE_URL"],
+  ['new Pool({ host: "localhost",\n  database: "shop",\n})', "DATABASE_URL"],
+  ["process.env.DATABASE_URL; new Redis()", "REDIS_URL"],
+])("a project does not start if only its code names a store: %s", async (code, variable) => {
+  const { problem } = await proposed({ "package.json": manifest(["express", "pg"]), "server.js": code });
+  expect(problem).toMatch(new RegExp(`^server.js:\\d names a database .* write process.env.${variable} there`));
+});
+
+test("Alembic gets the database of the run instead of that in alembic.ini", async () => {
+  const found = await proposed({
     "requirements.txt": "fastapi",
     "main.py": "app = FastAPI()",
     "alembic.ini": `sqlalchemy.url = ${ENV.REPORTS}`,
     "alembic/env.py": "from alembic import context\nengine_from_config(section)",
-  };
-  expect((await proposed(inIni)).problem).toMatch(/^alembic.ini names a database/);
+  });
+  expect(found).toMatchObject({ migrate: expect.stringContaining(`"sqlalchemy.url", "postgresql://${PARTS}"`) });
+});
+
+test("Go is built from a copy of the file with its fixed port and database, and that file stays", async () => {
+  const main = `package main\r\nconst dsn = "${ENV.DATABASE_URL}"\nfunc main() { os.Getenv("REDIS_ADDR"); r.Run(":8080") }`;
+  const directory = await temporaryFiles({ "go.mod": "module shop", "main.go": main });
+  const project = projectAt(directory);
+  const install = String(project.stack && startOf(project, project.stack, []).steps["install"]);
+  expect(install).not.toContain("mine");
+  execSync(install.replace(/ && go build.*/, ""), { cwd: directory });
+  expect(project.files.text(".idemproof/0.go")).toMatch(
+    /^package main; import run_ "os"\nvar dsn = run_.Getenv\("DATABASE_URL"\)\n.*Run\(run_.Getenv\("LISTEN_ADDRESS"\)\)/,
+  );
+  expect(project.files.text("main.go")).toContain(":8080");
+});
+
+const has = (text: string): unknown => expect.stringContaining(text);
+const EXPRESS = { "package.json": manifest(["express", "pg"]), "server.js": "process.env.DATABASE_URL" };
+
+test.each<[string, Files, object]>([
+  [
+    "Django below the requirements, with a seed",
+    {
+      "requirements.txt": "django\ngunicorn",
+      "site/manage.py": "import django",
+      "site/config/wsgi.py": "application = get_wsgi_application()",
+      "site/shop/management/commands/seed_data.py": "",
+    },
+    { command: has("gunicorn config.wsgi:"), migrate: has("site/manage.py seed_data"), env: { PYTHONPATH: "site" } },
+  ],
+  [
+    "a factory beside a mock, with a pyproject.toml",
+    {
+      "pyproject.toml": '[project]\ndependencies = ["fastapi"]',
+      "mock_bank.py": "app = FastAPI()",
+      "app/main.py": "from store import db\ndef build():\n    api = FastAPI()",
+      "app/store.py": "",
+    },
+    { command: has("main:build --factory"), install: has("uvicorn -r /dev/stdin"), env: { PYTHONPATH: "app" } },
+  ],
+  [
+    "a Go server with flags, beside a fake provider",
+    {
+      "go.mod": "require github.com/jackc/pgx/v5 v5.0.0 // indirect",
+      "cmd/fakeapi/main.go": "package main\nfunc main() {}",
+      "cmd/shop/main.go": `package main\nimport "github.com/jackc/pgx/v5"\nfunc main() { flag.Int("port", 4000, ""); flag.String("db-dsn", "", "") }`,
+      "db/1_a.sql": "-- +goose Up\ncreate table a ();\n-- +goose Down\ndrop table a;",
+    },
+    { command: "exec .idemproof/server -port ${port} -db-dsn '${postgres}'", migrate: has("goose Down") },
+  ],
+  [
+    "files of SQL in the order of their numbers, and then the seed",
+    { ...EXPRESS, "sql/10_b.sql": "", "sql/2_a.sql": "create table a ()", "sql/0_seed.sql": "", "sql/2_down.sql": "" },
+    { migrate: has("sql/2_a.sql sql/10_b.sql sql/0_seed.sql | psql") },
+  ],
+  [
+    "a script that watches for changes",
+    { "package.json": manifest(["express", "tsx"], { dev: "nodemon --watch src --exec tsx src/app.ts" }) },
+    { command: "exec node_modules/.bin/tsx src/app.ts" },
+  ],
+  [
+    "a SQLite file in the code",
+    { ...EXPRESS, "server.js": 'new Database("./orders.db")' },
+    { migrate: has("--exclude '*.db*'"), command: "cd ${scratch} && exec node server.js" },
+  ],
+  [
+    "a module of Maven, with a live key in its properties",
+    {
+      "pom.xml": "spring-boot",
+      "api/pom.xml": "postgresql",
+      "api/src/main/java/App.java": "@SpringBootApplication",
+      "api/src/main/resources/application.yml": "stripe:\n  api-key: sk_live_mine",
+    },
+    {
+      command: has("api/target/*.jar"),
+      env: { STRIPE_API_KEY: "sk_test_idemproof", SPRING_DATASOURCE_URL: has("jdbc") },
+    },
+  ],
+])("init finds how to start %s", async (_, files, expected) => {
+  expect(await proposed(files)).toMatchObject(expected);
+});
+
+test("the requests of a README are found, and those for other hosts are not", async () => {
+  const text = `curl -X POST https://api.example.com/v1/charges -d '{"a": 1}'
+
+curl -X POST localhost:3000/orders \\
+  -H "X-Api-Key: dev" -H "Idempotency-Key: $(uuidgen)" \\
+  -d '{"items": [{"sku": "tea"}]}'
+
+**POST /refunds**
+
+\`\`\`json
+{ "amount": 5 }
+\`\`\`
+
+### POST /ping
+Response: { "ok": true }`;
+  expect(documentedRequests(projectAt(await temporaryFiles({ "README.md": text })).files)).toEqual([
+    { path: "/orders", headers: { "x-api-key": "dev" }, body: { items: [{ sku: "tea" }] } },
+    { path: "/refunds", headers: {}, body: { amount: 5 } },
+  ]);
 });
 
 test("an extension that the embedded PostgreSQL lacks is named", async () => {
@@ -192,6 +301,39 @@ test.each<[string, Files]>([
     {
       "main.go":
         'mux.HandleFunc("POST /api/orders", create)\nfunc create() {\nvar in order\ndecoder.Decode(&in)\n}\ntype order struct {\n\tID int `json:"id"`\n\tAmount int `json:"amount"`\n\tNote string `json:"note"`\n}',
+    },
+  ],
+  [
+    "Express with a controller and zod",
+    {
+      "routes.ts": 'router.post("/api/orders", validate(orderSchema), orders.create);\nrouter.get("/", orders.list);',
+      "schema.ts":
+        "export const orderSchema = z.object({\n  amount: z.number(),\n  note: z.string().max(9),\n  tip: z.number().optional(),\n});",
+    },
+  ],
+  [
+    "Gin",
+    {
+      "main.go": 'api := r.Group("/api")\norders := api.Group("/orders")\norders.POST("", h.Create)\n',
+      "handler.go":
+        'func (h *Handler) Create(c *gin.Context) {\n\tvar in dto.Order\n\tc.ShouldBindJSON(&in)\n}\ntype Order struct {\n\tAmount int `json:"amount"`\n\tNote string `json:"note"`\n}',
+    },
+  ],
+  [
+    "Django REST framework",
+    {
+      "site/urls.py": 'urlpatterns = [\n  path("api/", include("shop.urls")),\n]',
+      "shop/urls.py": 'urlpatterns = [path("orders", views.Orders.as_view())]',
+      "shop/views.py":
+        "class Orders(APIView):\n    def post(self, request):\n        InSerializer(data=request.data)\n\n\nclass InSerializer(Serializer):\n    amount = serializers.IntegerField()\n    note = serializers.CharField()\n",
+    },
+  ],
+  [
+    "Spring",
+    {
+      "Orders.java":
+        '@RequestMapping("/api")\nclass Orders {\n@PostMapping("/orders")\nOrder create(@Valid @RequestBody Api.In in) {}\n}',
+      "Api.java": 'public record In(@Min(value = 1, message = "too low, sorry") long amount, @NotBlank String note) {}',
     },
   ],
 ])("the route and the body are found in the code of %s", async (_, sources) => {

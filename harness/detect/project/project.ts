@@ -6,12 +6,13 @@ import { type Assignment, envAssignments, overridingPlace } from "./env-files.ts
 import { goStack } from "./go-stack.ts";
 import { nodeStack } from "./node-stack.ts";
 import { processesOf } from "./processes.ts";
-import { ProjectFiles } from "./project-files.ts";
+import { isAside, ProjectFiles } from "./project-files.ts";
 import { pythonStack } from "./python-stack.ts";
 import { readVariables } from "./read-variables.ts";
-import { springStack } from "./spring-stack.ts";
+import { scratchCopy } from "./scratch-copy.ts";
+import { springAssignments, springStack } from "./spring-stack.ts";
+import { sqlMigration } from "./sql-files.ts";
 import { chained, onFreePort, type Stack, type StackFinder, sqlKindOf } from "./stack.ts";
-import { kindIn } from "./store-variables.ts";
 import { hasStripeKey, type Variable, variablesFor } from "./variables.ts";
 
 export interface Project {
@@ -38,6 +39,16 @@ const LOADER = /dotenv|--env-file|@nestjs\/config|pydantic.settings|django-envir
 const EXTENSION =
   /(?:create extension(?: if not exists)?\W+|\b(?=pgvector))(?:pg)?(vector|postgis|pg_cron|timescaledb|pg_partman)\b/i;
 
+const LEADS_TO_SQL = /\$\{(postgres|mysql|scratch)/;
+const FIXED_ADDRESSES = [
+  [
+    LEADS_TO_SQL,
+    /["'`](postgres|mysql|mariadb)[\w+]*:\/\/\w|\b(database|dbname)["']?\s*[:=] *["']\w+["'],?$|"host=\w.* dbname=\w/,
+    "DATABASE_URL",
+  ],
+  [/\$\{redis/, /["'`]rediss?:\/\/[\w:]|new (IO)?Redis\(\)|Redis\(host=["']|Addr: +"[\w.]*:6379"/, "REDIS_URL"],
+] as const;
+
 export function projectAt(directory: string): Project {
   const files = new ProjectFiles(directory);
   for (const finder of FINDERS) {
@@ -56,7 +67,10 @@ export function projectsIn(directory: string): readonly Project[] {
   // The files at the top of a monorepo do not start the code in its packages.
   const isHolder = top.stack?.title === "Node.js" && below.length > 0;
   if (top.stack !== null && !isHolder) return [top];
-  const projects = ranked([...new Set(below)], (folder) => -Number(/api|backend|server|service/.test(folder)))
+  const projects = ranked(
+    [...new Set(below)],
+    (folder) => 2 * Number(isAside(folder)) - Number(/api|backend|server|service/.test(folder)),
+  )
     .map((folder) => projectAt(join(directory, folder)))
     .concat(top);
   return projects.filter(({ stack }) => stack !== null);
@@ -75,25 +89,38 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
   const others = Object.entries(stack.local || stack.libraries === "" ? processes.workers : {});
   const workers =
     others.length > 0 ? others.map(([name, one]) => [name, local(one)]) : Object.entries(stack.workers ?? {});
-  const migrate = stack.migrate ?? (processes.migrate && stack.local?.(processes.migrate)) ?? schemaOf(files, stack);
-  const commands = withScripts(files, [stack.command, migrate, ...workers.flat()].join("\n"));
-  const assignments = [...envAssignments(files, pathsFrom(files, envFiles), commands), ...processes.assignments];
+  const isSpring = stack.env?.["SERVER_PORT"] !== undefined;
+  const schema =
+    stack.migrate ??
+    (processes.migrate && stack.local?.(processes.migrate)) ??
+    (isSpring ? undefined : sqlMigration(files, sqlKindOf(stack.libraries)));
+  // Without a migration, the tables exist only after the service has started.
+  const [migrate, seed] = schema === undefined ? [undefined, stack.seed] : [chained(schema, stack.seed), undefined];
+  const commands = withScripts(files, [stack.command, migrate, seed, ...workers.flat()].join("\n"));
+  const assignments = [
+    ...envAssignments(files, pathsFrom(files, envFiles), commands),
+    ...processes.assignments,
+    ...springAssignments(files),
+  ];
   const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
   const own = Object.entries(stack.env ?? {}).map(([name, value]) => ({ name, value }));
   const found = variablesFor(readVariables(files), assignments, stack, loads);
   const variables = [...own, ...found.filter(({ name }) => !(name in (stack.env ?? {})))];
+  const led = JSON.stringify([variables, stack.files, stack.command]);
+  const copy = LEADS_TO_SQL.test(led) ? null : scratchCopy(files, stack.install);
+  const beside = workers.map(([name, one]) => [name, chained(copy?.entering, `exec ${one}`)]);
   return {
     steps: {
       install: withoutStores(stack.install, variables, files),
-      migrate,
+      migrate: chained(copy?.making, migrate),
+      seed: seed && chained(copy?.entering, seed),
       files: stack.files,
-      command: `exec ${stack.command}`,
-      beside:
-        workers.length === 0 ? undefined : Object.fromEntries(workers.map(([name, one]) => [name, `exec ${one}`])),
+      command: chained(copy?.entering, `exec ${stack.command}`),
+      beside: beside.length === 0 ? undefined : Object.fromEntries(beside),
     },
     variables,
     usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
-    problem: stack.problem ?? overrideProblem(files, commands, variables) ?? fixedAddress(files, stack, variables),
+    problem: overrideProblem(files, commands, variables) ?? fixedAddress(files, led),
   };
 }
 
@@ -143,21 +170,6 @@ function withoutStores(install: string | undefined, variables: readonly Variable
   return `export ${stores.map(({ name }) => `${name}=postgres://unset.invalid`).join(" ")}; ${install}`;
 }
 
-/** Files of SQL, if the code does not run them itself. */
-function schemaOf(files: ProjectFiles, { libraries, env }: Stack): string | undefined {
-  const isOwn =
-    env?.["SERVER_PORT"] !== undefined || files.find(/create table|\.sql\b|AutoMigrate|migrate\.New|goose\.Up/i);
-  if (isOwn || sqlKindOf(libraries) !== "postgres") return undefined;
-  const scripts = files.paths.filter((path) =>
-    /^[\w/.-]*((schema|init)[\w/.-]*|migrations?\/[\w.-]+)\.sql$/.test(path),
-  );
-  const steps = scripts.filter((path) => !path.endsWith("down.sql"));
-  const [first] = steps;
-  if (first === undefined) return undefined;
-  if (files.text(first).includes("+goose")) return `goose -dir ${join(first, "..")} postgres '\${postgres}' up`;
-  return chained(`psql '\${postgres}' -q -v ON_ERROR_STOP=1 ${steps.map((path) => `-f ${path}`).join(" ")}`);
-}
-
 function overrideProblem(files: ProjectFiles, commands: string, variables: readonly Variable[]): string | undefined {
   const replaced = variables.filter(({ replaces }) => replaces !== undefined);
   const place = replaced.length === 0 ? null : overridingPlace(files, commands);
@@ -166,10 +178,18 @@ function overrideProblem(files: ProjectFiles, commands: string, variables: reado
   return `${place} lets ${replaced[0]?.replaces} win over the variables that are set, so the service would use your own ${names}: load that file without overriding, or move it away for the test`;
 }
 
-/** With no variable for its database, the service would write to the one in its code. */
-function fixedAddress(files: ProjectFiles, stack: Stack, variables: readonly Variable[]): string | undefined {
-  const isLed = /\$\{(postgres|mysql|scratch)/.test(JSON.stringify([variables, stack.files]));
-  const found = isLed ? undefined : files.find(/["'`]((?:postgres|mysql|mariadb)[\w+]*:\/\/\w[^"'`]*)/);
-  if (found === undefined || kindIn(found.match[1] ?? "") === undefined) return undefined;
-  return `${found.place} names a database of yours, and the requests would write to it: read its address from the variable DATABASE_URL there`;
+/** With no variable for a store, the service would write to the one that its code names. */
+function fixedAddress(files: ProjectFiles, led: string): string | undefined {
+  for (const [store, pattern, variable] of FIXED_ADDRESSES) {
+    const found = store.test(led) ? undefined : files.find(pattern);
+    if (found !== undefined && !isAside(found.path))
+      return `${found.place} names a database of yours, and the requests would write to it: write ${readingOf(found.path, variable)} there instead of the address`;
+  }
+  return undefined;
+}
+
+function readingOf(path: string, variable: string): string {
+  if (path.endsWith(".py")) return `os.environ["${variable}"]`;
+  if (/\.(java|kt)$/.test(path)) return `System.getenv("${variable}")`;
+  return path.endsWith(".go") ? `os.Getenv("${variable}")` : `process.env.${variable}`;
 }

@@ -1,7 +1,10 @@
-/** A project for Python: Django, FastAPI, or Flask, with the migrations of Django or Alembic, and Celery. */
-import { dirname } from "node:path";
-import type { ProjectFiles, SourceFile } from "./project-files.ts";
-import { chained, type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
+/** A project for Python: Django, FastAPI, Flask, or a script, with the migrations of Django or Alembic, and Celery. */
+import { basename, dirname, join, relative } from "node:path";
+import { ranked } from "../sample.ts";
+import { djangoSettings } from "./django-settings.ts";
+import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
+import { environmentOf } from "./python-environment.ts";
+import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
 
 const REQUIREMENTS = /^requirements(\.txt|[/_-](base|prod\w*|dev\w*|local)\.txt)$/;
 /** SQLAlchemy takes its driver from the scheme, and refuses `postgres://`. */
@@ -10,99 +13,135 @@ const SCHEMES = {
   mysql: ["mysql", ["aiomysql", "asyncmy", "pymysql"]],
   sqlite: ["sqlite", ["aiosqlite"]],
 } as const;
+const MADE = /^([ \t]*)(\w+)(?::[^=\n]+)?\s*=\s*(?:\w+\.)?(FastAPI|Starlette|Flask)\(/m;
+
+/** `root`: the folder from which its modules are imported. */
+type Server = Pick<Stack, "title" | "command" | "migrate" | "seed" | "env" | "files"> & { readonly root: string };
 
 export function pythonStack(files: ProjectFiles): Stack | null {
-  const requirements = files.paths.filter((path) => REQUIREMENTS.test(path));
-  const libraries = [...requirements, "pyproject.toml", "Pipfile", "setup.py"].map((one) => files.text(one)).join("\n");
-  const { install, bin } = environmentOf(files, requirements[0]);
+  const own = files.paths.filter((path) => REQUIREMENTS.test(path));
+  const isAlone = own.length > 0 || ["package.json", "pyproject.toml"].some((one) => files.has(one));
+  const requirements = isAlone ? own : ["../requirements.txt"].filter((one) => files.has(one));
+  const listed = [...requirements, "pyproject.toml", "Pipfile", "setup.py"].map((one) => files.text(one)).join("\n");
+  const libraries = `${listed}${files.find(/^import sqlite3/) ? "\nsqlite" : ""}`;
+  const found = djangoOf(files, libraries) ?? applicationOf(files) ?? scriptOf(files);
+  if (found === null || (listed.trim() === "" && !files.has("manage.py"))) return null;
+  const { root, ...server } = found;
+  const lacksServer = server.command.startsWith("uvicorn") && !/uvicorn|fastapi\W.*(standard|all)/i.test(listed);
+  const { install, bin } = environmentOf(files, requirements[0], lacksServer ? "uvicorn" : "");
   const local = (command: string): string => `${bin}${command.replace(/^(uv|poetry|pipenv) run /, "")}`;
-  const server = djangoOf(files, libraries) ?? applicationOf(files);
-  if (server === null || (libraries.trim() === "" && !files.has("manage.py"))) return null;
-  const alembic = files.paths.find((path) => /(^|\/)alembic\.ini$/.test(path));
+  const alembic = files.paths.find((path) => basename(path) === "alembic.ini");
+  const script = (name: RegExp, work?: RegExp): string | undefined => {
+    const isIt = ({ path, text }: SourceFile): boolean =>
+      name.test(basename(path)) ||
+      (work?.test(/^if __name__.*([\s\S]*)/m.exec(text)?.[1] ?? "") === true && !MADE.test(text));
+    const one = files.sources.find(
+      (source) =>
+        source.path.endsWith(".py") &&
+        !/management\/|versions\//.test(source.path) &&
+        isIt(source) &&
+        /^(if __name__|\w[\w.]*\()/m.test(source.text),
+    );
+    return one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;
+  };
   const migrate =
-    server.migrate ?? (alembic && `alembic ${alembic === "alembic.ini" ? "" : `-c ${alembic} `}upgrade head`);
+    server.migrate ??
+    (alembic
+      ? alembicOf(files, alembic)
+      : script(/^(migrate|(init|create|setup)_(db|tables))\.py$/, /schema|create_all|migrat|init_db/i));
+  const seed = server.seed ?? script(/^seed\w*\.py$/);
   const celery = files.find(/^(\w+)\s*=\s*(celery\.)?Celery\(/);
+  const broker = /redis/i.test(libraries) ? "${redis}" : "${amqp}";
+  const paths = [...(server.files ? ["${files}"] : []), ...(root === "." ? [] : [root])];
   return {
     ...server,
     title: `${server.title}${alembic === undefined ? "" : " with Alembic"}`,
     install,
     migrate: migrate && local(migrate),
+    seed: seed && local(seed),
     command: local(server.command),
-    workers: celery ? { worker: local(`celery -A ${moduleOf(celery)} worker --concurrency 2`) } : {},
+    workers: celery ? { worker: local(`celery -A ${moduleOf(celery, root)} worker --concurrency 2`) } : {},
+    env: {
+      ...server.env,
+      ...(paths.length > 0 && { PYTHONPATH: paths.join(":") }),
+      // Celery prefers these to its settings.
+      ...(celery && files.find(/broker\w*\s*=\s*["'](redis|amqp)/i) && { CELERY_BROKER_URL: broker }),
+      ...(celery && files.find(/backend\s*=\s*["']redis/i) && { CELERY_RESULT_BACKEND: "${redis}" }),
+    },
     libraries,
     urlOf: (kind) => (/sqlalchemy|sqlmodel|alembic/i.test(libraries) ? alchemyUrl(files, libraries, kind) : undefined),
     local,
-    problem: alembic && fixedAddressIn(files, alembic),
   };
 }
 
-type Server = Pick<Stack, "title" | "command" | "migrate" | "env" | "files">;
-
-/** `bin`: the folder of the programs. An environment that exists is used as it is. */
-function environmentOf(files: ProjectFiles, requirements?: string): { install?: string; readonly bin: string } {
-  const folder = [".venv", "venv", "env"].find((one) => files.has(`${one}/bin/python`));
-  if (folder === undefined && process.env["VIRTUAL_ENV"]) return { bin: "" };
-  if (folder === undefined && files.has("poetry.lock")) return { install: "poetry install", bin: "poetry run " };
-  const venv = folder ?? ".venv";
-  const bin = `${venv}/bin/`;
-  const wanted = requirements ? `-r ${requirements}` : files.has("pyproject.toml") ? "-e ." : null;
-  if (files.has("uv.lock") && !requirements) return { install: folder ? `test -d ${venv} || uv sync` : "uv sync", bin };
-  if (wanted === null) return { bin: folder ? bin : "" };
-  const [make, fill] = [`python3 -m venv ${venv}`, `${bin}pip install --quiet ${wanted}`];
-  return { install: `test -d ${venv} || ${folder ? `(${chained(make, fill)})` : chained(make, fill)}`, bin };
+function moduleOf({ path }: SourceFile, root: string): string {
+  return relative(root, path)
+    .replace(/(\/__init__)?\.py$/, "")
+    .replaceAll("/", ".");
 }
 
-function moduleOf({ path }: SourceFile): string {
-  return path.replace(/(\/__init__)?\.py$/, "").replaceAll("/", ".");
+/** The folder above a file in which most of its imports are found. */
+function rootOf(files: ProjectFiles, { path, text }: SourceFile): string {
+  const imported = [...text.matchAll(/^(?:from|import) (\w+)/gm)].map(([, name]) => `${name}`);
+  const folders = path.split("/").map((_, index, all) => all.slice(0, index).join("/") || ".");
+  const [root = "."] = ranked(
+    folders,
+    (one) => -imported.filter((name) => files.has(join(one, name)) || files.has(join(one, `${name}.py`))).length,
+  );
+  return root === "." && path.startsWith("src/") && !files.find(/^(from|import) src\b/) && /^src\/.*\//.test(path)
+    ? "src"
+    : root;
 }
 
 function applicationOf(files: ProjectFiles): Server | null {
-  const kinds = "(?:\\w+\\.)?(FastAPI|Starlette|Flask)\\(";
-  const made = files.find(new RegExp(`^(\\w+)(?::[^=]+)?\\s*=\\s*${kinds}`));
-  const [, , kind] = (made ?? files.find(new RegExp(`(\\w+)(?::[^=]+)?\\s*=\\s*${kinds}`)))?.match ?? [];
-  const found =
-    made ?? files.find(/^(app|application)\b[^=]*=\s*\w+\(/) ?? files.find(/^def ((?:create|get|make)_app\w*)\(/);
-  if (kind === undefined || found === undefined) return null;
-  const isInSrc = found.path.startsWith("src/") && !files.find(/^(from|import) src\b/);
-  const application = `${moduleOf(found).slice(isInSrc ? "src.".length : 0)}:${found.match[1]}`;
-  const factory = found.match[0].startsWith("def") ? " --factory" : "";
-  const command = kind === "Flask" ? `flask --app ${application} run` : `uvicorn ${application}${factory}`;
-  return { title: kind, command: `${command} --port \${port}`, ...(isInSrc && { env: { PYTHONPATH: "src" } }) };
+  const [made] = ranked(
+    files.sources.filter(({ path, text }) => path.endsWith(".py") && MADE.test(text)),
+    ({ path }) => 2 * Number(isAside(path)) - Number(/(main|app|server|api|__init__)\.py$/.test(path)),
+  );
+  if (made === undefined) return null;
+  const [, indent, variable, kind = ""] = MADE.exec(made.text) ?? [];
+  const [, factory] = [...made.text.slice(0, made.text.search(MADE)).matchAll(/^def (\w+)\(/gm)].at(-1) ?? [];
+  const called = indent === "" ? undefined : files.find(new RegExp(`^(\\w+)\\b[^=]*=\\s*${factory}\\(`));
+  const source = called ?? made;
+  const root = rootOf(files, source);
+  const application = `${moduleOf(source, root)}:${indent === "" ? variable : (called?.match[1] ?? factory)}`;
+  const isFactory = indent !== "" && called === undefined;
+  const command =
+    kind === "Flask" ? `flask --app ${application} run` : `uvicorn ${application}${isFactory ? " --factory" : ""}`;
+  return { title: kind, command: `${command} --port \${port}`, root };
+}
+
+/** A server without a framework that `init` knows. */
+function scriptOf(files: ProjectFiles): Server | null {
+  const found = files.find(/\.serve_forever\(|\b(uvicorn\.run|web\.run_app)\(/);
+  return found && !isAside(found.path) ? { title: "Python", command: `python3 ${found.path}`, root: "." } : null;
 }
 
 function djangoOf(files: ProjectFiles, libraries: string): Server | null {
-  const manage = files.paths.find((path) => /^(src\/)?manage\.py$/.test(path));
+  const manage = files.paths.find(
+    (path) => /^([\w-]+\/){0,2}manage\.py$/.test(path) && /django/i.test(files.text(path)),
+  );
+  const root = dirname(manage ?? "");
   const wsgi = files.find(/^(\w+)\s*=.*get_wsgi_application\(/);
-  const hasGunicorn = wsgi !== undefined && /gunicorn/i.test(libraries) && manage !== "src/manage.py";
+  const hasGunicorn = wsgi !== undefined && /gunicorn/i.test(libraries);
   if (manage === undefined && !hasGunicorn) return null;
   const command = hasGunicorn
-    ? `gunicorn ${moduleOf(wsgi)}:${wsgi.match[1]} --bind 127.0.0.1:\${port} --threads 20`
+    ? `gunicorn ${moduleOf(wsgi, root)}:${wsgi.match[1]} --bind 127.0.0.1:\${port} --threads 20`
     : `python3 ${manage} runserver --noreload 127.0.0.1:\${port}`;
-  if (manage === undefined) return { title: "Django", command };
+  if (manage === undefined) return { title: "Django", command, root };
   const [, settings] = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(files.text(manage)) ?? [];
-  const server = { title: "Django", command, migrate: `python3 ${manage} migrate` };
-  if (settings === undefined) return server;
+  const [seeder] = files.paths.flatMap((path) => /(?<=management\/commands\/)seed\w*(?=\.py$)/.exec(path) ?? []);
   return {
-    ...server,
-    env: { DJANGO_SETTINGS_MODULE: "idemproof_settings", PYTHONPATH: "${files}" },
-    files: { "idemproof_settings.py": djangoSettings(files, settings, sqlKindOf(libraries) ?? "sqlite") },
+    title: "Django",
+    command,
+    root,
+    migrate: `python3 ${manage} migrate --run-syncdb`,
+    seed: seeder && `python3 ${manage} ${seeder}`,
+    ...(settings !== undefined && {
+      env: { DJANGO_SETTINGS_MODULE: "idemproof_settings" },
+      files: { "idemproof_settings.py": djangoSettings(files, settings, sqlKindOf(libraries) ?? "sqlite") },
+    }),
   };
-}
-
-/** Settings often name the developer's database in their code, where no variable can replace it. */
-function djangoSettings(files: ProjectFiles, settings: string, kind: SqlKind): string {
-  const engine = `ENGINE="django.db.backends.${kind === "postgres" ? "postgresql" : kind === "mysql" ? kind : "sqlite3"}"`;
-  const parts = { NAME: "database", USER: "user", PASSWORD: "password", HOST: "host", PORT: "port" };
-  const address =
-    kind === "sqlite"
-      ? ['NAME="${scratch}/app.db"']
-      : Object.entries(parts).map(([name, part]) => `${name}="\${${kind}.${part}}"`);
-  const isSameEngine = files.find(new RegExp(`backends\\.(${kind}|postgis)`)) && !files.find(/backends\.sqlite3/);
-  return [
-    `from ${settings} import *`,
-    `DATABASES["default"].update(${[...(isSameEngine ? [] : [engine]), ...address].join(", ")})`,
-    'ALLOWED_HOSTS, SECURE_SSL_REDIRECT = ["127.0.0.1"], False\n',
-  ].join("\n");
 }
 
 function alchemyUrl(files: ProjectFiles, libraries: string, kind: SqlKind): string | undefined {
@@ -118,11 +157,21 @@ function alchemyUrl(files: ProjectFiles, libraries: string, kind: SqlKind): stri
   return files.find(/create_(async_)?engine|SQLAlchemy\(/) ? urlWith(scheme, kind) : urlWith(dialect, kind);
 }
 
-/** The migration would change the developer's database. */
-function fixedAddressIn(files: ProjectFiles, ini: string): string | undefined {
+/** If only the ini file names the database, the usual command would change the developer's. */
+function alembicOf(files: ProjectFiles, ini: string): string {
+  const [, scheme] = /^sqlalchemy\.url\s*=\s*(?!driver:)(\w[\w+]*):\/\/(?!.*%\()/m.exec(files.text(ini)) ?? [];
   const script = files.sources.find(({ path, text }) => path.endsWith("/env.py") && text.includes("alembic"));
-  const isFixed = /^sqlalchemy\.url\s*=\s*(?!driver:)\w[\w+]*:\/\/(?!.*%\()/m.test(files.text(ini));
-  const isReplaced = /set_(main|section)_option|\[["']sqlalchemy\.url["']\]\s*=/.test(script?.text ?? "");
-  if (!isFixed || isReplaced || !script?.text.includes("engine_from_config(")) return undefined;
-  return `${ini} names a database of yours, which the migration would change: in ${dirname(script.path)}/env.py, add config.set_main_option("sqlalchemy.url", os.environ["DATABASE_URL"])`;
+  const kind = sqlKindOf(scheme ?? "");
+  const isReplaced =
+    /set_(main|section)_option|\[["']sqlalchemy\.url["']\]\s*=/.test(script?.text ?? "") &&
+    !/^\s+if .*\n.*set_main_option/m.test(script?.text ?? "");
+  const settings = [
+    ...(kind === null || isReplaced
+      ? []
+      : [["sqlalchemy.url", kind === "sqlite" ? `${scheme}:///\${scratch}/app.db` : urlWith(`${scheme}`, kind)]]),
+    // Alembic looks for its scripts from the working directory.
+    ...(ini !== "alembic.ini" && script ? [["script_location", dirname(script.path)]] : []),
+  ].map(([name, value]) => `c.set_main_option("${name}", "${value}"); `);
+  if (settings.length === 0) return `alembic ${ini === "alembic.ini" ? "" : `-c ${ini} `}upgrade head`;
+  return `python3 -c 'from alembic import command, config; c = config.Config("${ini}"); ${settings.join("")}command.upgrade(c, "head")'`;
 }

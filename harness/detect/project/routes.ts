@@ -2,52 +2,92 @@
 import { isKeyField } from "../key-place.ts";
 import { ranked, type Written } from "../sample.ts";
 import { bodyIn } from "./body-fields.ts";
-import type { ProjectFiles, SourceFile } from "./project-files.ts";
+import { groupOf, mountOf, PATH, usualPrefixes } from "./mounts.ts";
+import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 
 export interface Route {
   /** With `{name}` for parameters. */
   readonly path: string;
+  /** Where else the service may serve it, because a prefix is easy to miss. */
+  readonly otherPaths: readonly string[];
   readonly source: SourceFile;
   /** The code from the route on. */
   readonly code: string;
 }
 
+type Found = Pick<Route, "source" | "code"> & { readonly mount: string; readonly own: string };
+
 const QUOTE = "[\"'`]";
-const PATH = `${QUOTE}(/[^"'\`\\s]*)${QUOTE}`;
 const ROUTES = [
   // Express, Fastify, FastAPI, Flask, Gin, chi, and Echo. Clients of other services have a `post` too.
-  `(?<!(?:axios|client|http|request|requests|session)(?:\\(\\w*\\))?)\\.(?:post|Post|POST)(?:<[^(]*>)?\\(\\s*${PATH}`,
-  `\\.route\\(\\s*${PATH}[^\\n]*\\n?\\s*(?:\\.post\\(|.*${QUOTE}POST)`,
+  `(?<!(?:axios|client|http|request|requests|session)(?:\\(\\w*\\))?)\\.(?:post|Post|POST)(?:<[^(]*>)?\\(\\s*(?:${PATH}|""|'')`,
+  `\\.route\\(\\s*${PATH}[^\\n]*\\n?\\s*(?:\\.get\\(.*\\s*)?(?:\\.post\\(|.*${QUOTE}POST)`,
   `"POST (/[^"\\s]*)"`,
-  `${QUOTE}POST${QUOTE}[^\\n]*?${PATH}`,
+  `(?:${QUOTE}POST${QUOTE}|MethodPost)(?:,\\s*url:)?[^\\n]*?${PATH}`,
   `${PATH}[^\\n]*?(?:${QUOTE}POST${QUOTE}|MethodPost)`,
+  // The handler checks the method.
+  `\\.Handle(?:Func)?\\("(/(?!health|ready|metrics)[^"]+)"(?!.*Methods\\()`,
 ].map((source) => new RegExp(source, "g"));
+/** A server without a router compares the path by itself. */
+const COMPARED =
+  /(?:\b(?:path|pathname|url)\b[^\n=!]{0,20}[=!]==? *|case )["'](\/(?!health|ready)[\w/-]+)["']|case "POST", \["([\w-]+)"\]/g;
 /** NestJS and Spring. */
 const ANNOTATED = /@Post(?:Mapping)?\b(?:\(\s*(?:(?:value|path)\s*=\s*)?["']([^"']*))?/g;
 const OF_A_CLASS = /@(?:Controller|RequestMapping)\(\s*(?:\{\s*path:\s*|(?:value|path)\s*=\s*)?["']([^"']*)/;
-const OF_DJANGO = /\b(?:path|register)\(\s*r?["']([^"']*)["'],\s*(?:\w+\.)*(?!include|site\b)(\w+)/g;
+const OF_DJANGO = /\b(?:path|register)\(\s*r?["']([^"']*)["'],\s*(?:csrf_exempt\()?(?:\w+\.)*?(\w+)(?:\.as_view|[,)])/g;
 
 export function routesIn(files: ProjectFiles): readonly Route[] {
   const [, global = ""] = files.find(/(?:setGlobalPrefix\(["']|context-path[=:]\s*)([\w/-]+)/)?.match ?? [];
-  const routes = files.sources.flatMap((source) => {
+  const prefixes = usualPrefixes(files);
+  const found = ranked(files.sources, ({ path }) => Number(isAside(path))).flatMap((source): readonly Found[] => {
     const { text } = source;
     const [, ofClass = ""] = OF_A_CLASS.exec(text) ?? [];
-    const mount = mountOf(files, source);
-    const at = (path: string, index: number) => ({ path, source, code: text.slice(index) });
+    const called = ROUTES.flatMap((pattern) => [...text.matchAll(pattern)]);
+    const isOfDjango = text.includes("urlpatterns");
+    const mount = called.length > 0 || isOfDjango ? mountOf(files, source) : "";
+    const at = (prefix: string, { 1: own = "", index }: RegExpExecArray): Found => ({
+      mount: source.path.endsWith(".go") ? groupOf(text.slice(0, index)) : prefix,
+      own,
+      source,
+      code: text.slice(index),
+    });
     return [
-      ...ROUTES.flatMap((pattern) => [...text.matchAll(pattern)]).map((one) => at(`${mount}${one[1]}`, one.index)),
-      ...[...text.matchAll(ANNOTATED)].map((one) => at(`${global}/${ofClass}/${one[1] ?? ""}`, one.index)),
-    ]
-      .map((route) => ({ ...route, path: route.path.replace(source.path.endsWith(".py") ? /$^/ : /(?<=.)\/+$/, "") }))
-      .concat(text.includes("urlpatterns") ? djangoRoutes(files, source, mount) : []);
+      ...called.map((one) => at(mount, one)),
+      ...[...text.matchAll(ANNOTATED)].map((one) => at(`${global}/${ofClass}`, one)),
+      ...(isOfDjango ? djangoRoutes(files, source, mount) : []),
+    ];
   });
-  const normal = routes.map((route) => ({
-    ...route,
-    path: `/${route.path}`.replaceAll(/\/+/g, "/").replaceAll(/<(?:\w+:)?(\w+)>|:(\w+)/g, "{$1$2}"),
-  }));
-  return normal.filter(
-    ({ path }, index) => !path.includes("$") && normal.findIndex((one) => one.path === path) === index,
+  const compared = files.sources.flatMap((source) =>
+    [...source.text.matchAll(COMPARED)].map((one) => ({
+      mount: "",
+      own: one[1] ?? `/${one[2]}`,
+      source,
+      code: source.text.slice(one.index),
+    })),
   );
+  return (found.length > 0 ? found : compared)
+    .map((one) => withPaths(one, prefixes))
+    .filter(({ path }) => !path.includes("$"));
+}
+
+function withPaths({ mount, own, source, code }: Found, prefixes: readonly string[]): Route {
+  const normal = (...parts: readonly string[]): string =>
+    `/${parts.join("/")}`
+      .replaceAll(/\/+/g, "/")
+      .replace(source.path.endsWith(".py") && own.endsWith("/") ? /$^/ : /(?<=.)\/$/, "")
+      .replaceAll(/<(?:\w+:)?(\w+)>|(?<=\/):(\w+)/g, "{$1$2}");
+  const [stem = ""] =
+    source.path
+      .replace(/\/(index|routes?|router)\.\w+$/, "")
+      .replace(/.*\//, "")
+      .match(/^[a-z]+/) ?? [];
+  const others = [mount, stem.replace(/s?$/, "s"), stem].flatMap((middle) =>
+    prefixes.map((one) => normal(one, middle, own)),
+  );
+  // A router that is mounted below its own name has routes such as `/` and `/:id`.
+  const paths = [...new Set([normal(mount, own), ...others, normal(own)])];
+  const [path = "/", ...otherPaths] = ranked(paths, (one) => Number(one === "/" && /Router\(/.test(source.text)));
+  return { path, otherPaths, source, code };
 }
 
 /** The paths that may receive webhooks, those that name the sender first. */
@@ -55,46 +95,32 @@ export function webhookPaths(files: ProjectFiles, sender: string): readonly stri
   const paths = routesIn(files).flatMap(({ path }) =>
     /hook|event|notif/i.test(path) && !path.includes("{") ? path : [],
   );
-  return ranked(paths, (path) => -2 * Number(path.includes(sender)) - Number(/hook/i.test(path)));
+  return ranked([...new Set(paths)], (path) => -2 * Number(path.includes(sender)) - Number(/hook/i.test(path)));
 }
 
 /** The views that take a POST. */
-function djangoRoutes(files: ProjectFiles, { text }: SourceFile, mount: string): readonly Route[] {
+function djangoRoutes(files: ProjectFiles, { text }: SourceFile, mount: string): readonly Found[] {
+  const [, ofRouter = ""] = /path\(\s*["']([^"']*)["'],\s*include\(router\.urls/.exec(text) ?? [];
   return [...text.matchAll(OF_DJANGO)].flatMap(([whole, path = "", view]) => {
     const pattern = new RegExp(`^(@.*\\n)*(async def|def|class) ${view}\\b.*\\n((?:[ )].*)?\\n)*`, "m");
-    const source = files.sources.find((one) => pattern.test(one.text));
+    const source = files.sources.find((one) => one.text.includes(` ${view}`) && pattern.test(one.text));
     const [code = ""] = pattern.exec(source?.text ?? "") ?? [];
     if (source === undefined || !/POST|def (post|create)\b|Create|ModelViewSet|csrf_exempt/.test(code)) return [];
-    return { path: `${mount}/${path}${whole.startsWith("register") ? "/" : ""}`, source, code };
+    return { mount, own: whole.startsWith("register") ? `${ofRouter}/${path}/` : path, source, code };
   });
 }
 
-/** The prefix below which another file mounts the routes of this one. */
-function mountOf(files: ProjectFiles, { path, text }: SourceFile): string {
-  const module = path.replace(/(\/index)?\.\w+$/, "");
-  if (path.endsWith(".py")) {
-    const included = new RegExp(
-      `path\\(\\s*["']([^"']*)["'],\\s*include\\(\\(?["']${module.replaceAll(/\W/g, ".")}["']`,
-    );
-    return /prefix\s*=\s*["']([\w/-]+)/.exec(text)?.[1] ?? files.find(included)?.match[1] ?? "";
-  }
-  // Fastify's autoload takes the prefix from the folder.
-  if (/\bfastify\.post\b/.test(text) && files.find(/autoload/i)) return /routes(\/.*)\//.exec(path)?.[1] ?? "";
-  if (!/Router\(|fastify|Hono\(/i.test(text)) return "";
-  const file = `["'][./\\w@-]*/${module.replace(/.*\//, "").replaceAll(/\W/g, ".")}(?:/index)?(?:\\.\\w+)?["']`;
-  const imported = files.find(new RegExp(`(\\w+)\\s*\\}?\\s*(?:from |=\\s*require\\()${file}`));
-  const name = imported?.match[1] ?? `require\\(${file}`;
-  const mounted = new RegExp(`\\.(?:use|route)\\(\\s*${PATH}.*\\b${name}|register\\(${name}.*prefix:\\s*${PATH}`);
-  const { match, ...holder } = files.find(mounted) ?? { match: [], path, text };
-  return `${holder.path === path ? "" : mountOf(files, holder)}${match[1] ?? match[2] ?? ""}`;
-}
-
+/** Of two routes with one path, the first counts. */
 export function documentOf(files: ProjectFiles, routes: readonly Route[]): Written {
-  const paths = routes.map((route) => {
-    const example = bodyIn(files, route);
-    const key = Object.keys(example).find(isKeyField);
-    const content = { "application/json": { example, ...(key && { schema: { properties: { [key]: {} } } }) } };
-    return [route.path, { post: { requestBody: { content } } }];
-  });
-  return { openapi: "3.0.3", paths: Object.fromEntries(paths) };
+  const distinct = routes.filter(({ path }, index) => routes.findIndex((one) => one.path === path) === index);
+  return {
+    openapi: "3.0.3",
+    paths: Object.fromEntries(distinct.map((one) => [one.path, postWith(bodyIn(files, one))])),
+  };
+}
+
+export function postWith(example: Written): Written {
+  const key = Object.keys(example).find(isKeyField);
+  const content = { "application/json": { example, ...(key && { schema: { properties: { [key]: {} } } }) } };
+  return { post: { requestBody: { content } } };
 }

@@ -1,4 +1,6 @@
 /** What the files of one kind of project say about starting it. */
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import type { ProjectFiles } from "./project-files.ts";
 
 export type SqlKind = "postgres" | "mysql" | "sqlite";
@@ -8,6 +10,8 @@ export interface Stack {
   readonly title: string;
   readonly install?: string | undefined;
   readonly migrate?: string | undefined;
+  /** The project's own command for sample data. */
+  readonly seed?: string | undefined;
   readonly command: string;
   readonly workers?: Readonly<Record<string, string>>;
   /** Variables that the framework reads. */
@@ -19,8 +23,6 @@ export interface Stack {
   readonly urlOf?: (kind: SqlKind) => string | undefined;
   /** A command of a Procfile or a compose file, as it runs in this folder. */
   readonly local?: (command: string) => string;
-  /** Why it must not start. */
-  readonly problem?: string | undefined;
 }
 
 export type StackFinder = (files: ProjectFiles) => Stack | null;
@@ -39,6 +41,10 @@ export function sqlKindOf(libraries: string): SqlKind | null {
 /** The URL of a store with a scheme of the driver's choice. */
 export function urlWith(scheme: string, store: string): string {
   return `${scheme}://\${${store}.user}:\${${store}.password}@\${${store}.host}:\${${store}.port}/\${${store}.database}`;
+}
+
+export function isInstalled(program: string): boolean {
+  return (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, program)));
 }
 
 /** The commands that exist, one after another. */

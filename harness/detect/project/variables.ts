@@ -68,7 +68,12 @@ export function variablesFor(
     if (OF_TESTS.test(name) && !isInherited) return [];
     const upper = { ...known, name: name.toUpperCase().replaceAll(/\W/g, "_") };
     const port = portValue(upper);
-    if (port !== undefined) return { name, value: port };
+    if (port !== undefined)
+      return {
+        name,
+        value: port,
+        ...(port.includes("kafka") && { why: "Idemproof starts no Kafka: start one on this port in `beside`" }),
+      };
     const store = storeValue(upper.name, value, usual, drivers);
     if (store !== undefined && !isInherited && !hasDriver(store, drivers)) return [];
     const safe = store ?? stripeValue(upper) ?? smtpValue(upper) ?? otherValue(upper);
@@ -95,6 +100,10 @@ function hasDriver(store: string, { libraries }: Drivers): boolean {
 
 function portValue({ name, value }: Known): string | undefined {
   if (new RegExp(`${OWN}PORT$`).test(name)) return value.startsWith(":") ? ":${port}" : "${port}";
+  const [, other] =
+    /^(?:\w+_)?(GRPC|METRICS|ADMIN|DEBUG|PPROF|MANAGEMENT)_(?:SERVER_)?(?:PORT|ADDR|ADDRESS)$/.exec(name) ?? [];
+  if (other !== undefined) return `${/PORT$/.test(name) ? "" : "127.0.0.1:"}\${port.${other.toLowerCase()}}`;
+  if (/KAFKA\w*_(BROKERS?|SERVERS)$/.test(name)) return "127.0.0.1:${sharedPort.kafka}";
   if (new RegExp(`${OWN}(ADDR|ADDRESS|LISTEN|BIND)$`).test(name) && !value.includes("://"))
     return value === "" || value.includes(":") ? "127.0.0.1:${port}" : "127.0.0.1";
   const isHost = new RegExp(`${OWN}HOST$|ALLOWED_HOSTS$`).test(name);

@@ -51,7 +51,7 @@ export async function repeat(pauseMs, work) {
 
 async function handle(request, { inTransaction, afterCommit }) {
   if (request.url === "/health") return { status: 200, body: "{}" };
-  if (request.method !== "POST") return refusal(404, "not found");
+  if (request.method !== "POST" || request.url.split("?")[0] !== "/orders") return refusal(404, "not found");
   const caller = CALLERS[request.headers.authorization];
   if (caller === undefined) return refusal(401, "unknown caller");
   const key = request.headers["idempotency-key"] ?? "";

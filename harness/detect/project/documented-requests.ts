@@ -1,0 +1,48 @@
+/** The POST requests that a project shows in its README, its docs, and its `.http` files. Their authors have tried them. */
+import { join } from "node:path";
+import { parseJson } from "../../core/json.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { isMap, type Written } from "../sample.ts";
+import type { ProjectFiles } from "./project-files.ts";
+
+export interface Documented {
+  readonly path: string;
+  readonly headers: Headers;
+  readonly body: Written;
+}
+
+const PAGE = /(^|\/)(readme|api)[\w.-]*\.md$|\.(http|rest)$/i;
+/** A curl command, or a line such as `POST /orders`. Only this machine is the project's own service. */
+const REQUEST =
+  /(?:\bcurl\b(?:[^\n]|\\\n)*?|\bPOST\b[\s`*|"']*)(?:(?:https?:\/\/)?(?:localhost|127\.0\.0\.1)(?::\d+)?|\$\{?\w+\}?|\{\{\w+\}\}|(?<=POST[\s`*|]+))(\/[\w/{}:<>$.-]*)/g;
+const HEADER = /(?:^|-H +["']|--header +["'])([a-z]+(?:-[a-z]+)+|authorization): *([^"'\n]+)/gim;
+const EXAMPLE_CHARACTERS = 1_500;
+
+export function documentedRequests(files: ProjectFiles): readonly Documented[] {
+  const others = ["../README.md", ...["api.md", "API.md", "README.md"].map((name) => join("docs", name))];
+  return [...files.paths.filter((path) => PAGE.test(path)), ...others].flatMap((page) => {
+    const text = files.text(page).replaceAll(/^.{2000,}$/gm, "");
+    const found = [...text.matchAll(REQUEST)];
+    return found.flatMap(({ 0: whole, 1: path = "", index }, number) => {
+      const end = Math.min(found[number + 1]?.index ?? text.length, index + EXAMPLE_CHARACTERS);
+      const example =
+        text
+          .slice(index, end)
+          .split(whole.startsWith("curl") ? /\n\s*(?:\n|```)/ : /\n\W*(?:response|returns|GET )/i)[0] ?? "";
+      const body = firstObjectIn(example.replace(path, "").replaceAll('\\"', '"'));
+      const headers = [...example.matchAll(HEADER)]
+        .map(([, name = "", value = ""]) => [name.toLowerCase(), value.trim()] as const)
+        .filter(([name, value]) => !/^content-/.test(name) && !/[$<{`]|\.\.\.|[^ -~]/.test(value));
+      const isPost = !/-X *(PUT|PATCH|DELETE|GET)/.test(example);
+      return body && isPost ? { path, headers: Object.fromEntries(headers), body } : [];
+    });
+  });
+}
+
+function firstObjectIn(text: string): Written | undefined {
+  const from = text.search(/\{\s*"/);
+  const ends = from < 0 ? [] : [...text.matchAll(/\}/g)].filter(({ index }) => index > from);
+  return ends
+    .map(({ index }) => parseJson(text.slice(from, index + 1).replaceAll(/"'"?\$\{?\w+\}?"?'"/g, '"1"')))
+    .find(isMap);
+}

@@ -1,0 +1,54 @@
+/** The prefix below which a project serves a route. */
+import type { ProjectFiles, SourceFile } from "./project-files.ts";
+
+export const PATH = "[\"'`](/[^\"'`\\s]*)[\"'`]";
+/** Routers are not nested deeper, and files may mount each other. */
+const LEVELS_MAX = 4;
+const PREFIXES_MAX = 4;
+
+/** Another file mounts the routes of this one. */
+export function mountOf(files: ProjectFiles, { path, text }: SourceFile, level = 0): string {
+  const module = path.replace(/(\/index)?\.\w+$/, "");
+  const above = (holder: SourceFile): string =>
+    holder.path === path || level === LEVELS_MAX ? "" : mountOf(files, holder, level + 1);
+  if (path.endsWith(".py")) {
+    const name = module.split("/").slice(-2).join("/").replaceAll(/\W/g, ".");
+    const found = files.find(
+      new RegExp(`^\\W*path\\(\\s*["']([^"']*)["'],\\s*include\\(\\(?["'][\\w.]*\\b${name}["']`),
+    );
+    return /prefix\s*=\s*["']([\w/-]+)/.exec(text)?.[1] ?? (found ? `${above(found)}/${found.match[1]}` : "");
+  }
+  // Fastify's autoload takes the prefix from the folder.
+  if (/\bfastify\.post\b/.test(text) && files.find(/autoload/i)) return /routes(\/.*)\//.exec(path)?.[1] ?? "";
+  if (!/Router\(|fastify|Hono\(/i.test(text)) return "";
+  const file = `["'][./\\w@-]*/${module.replace(/.*\//, "").replaceAll(/\W/g, ".")}(?:/index)?(?:\\.[cm]?[jt]s)?["']`;
+  const imported = files.find(new RegExp(`(\\w+)\\s*\\}?\\s*(?:from |=\\s*require\\()${file}`));
+  const name = imported?.match[1] ?? `require\\(${file}`;
+  const found = files.find(
+    new RegExp(`\\.(?:use|route)\\(\\s*${PATH}.*\\b${name}|register\\(${name}.*prefix:\\s*${PATH}`),
+  );
+  return found ? `${above(found)}${found.match[1] ?? found.match[2]}` : "";
+}
+
+/** Groups of Gin, Echo, and Fiber, subrouters of gorilla, and the blocks of chi. `before`: the code up to `.POST(`. */
+export function groupOf(before: string): string {
+  const [, receiver] = /(\w+)$/.exec(before.slice(-100)) ?? [];
+  const made = new RegExp(`\\b${receiver} :?= (\\w+)\\.(?:Group|PathPrefix)\\("([^"]*)"`, "g");
+  const group = [...before.matchAll(made)].at(-1);
+  if (group !== undefined) return `${groupOf(`${before.slice(0, group.index)}${group[1]}`)}/${group[2]}`;
+  let prefix = "";
+  let depth = Number.POSITIVE_INFINITY;
+  for (const line of before.split("\n").reverse()) {
+    const indent = line.search(/\S/);
+    if (indent < 0 || indent >= depth) continue;
+    depth = indent;
+    prefix = `${/\.Route\("([^"]*)"/.exec(line)?.[1] ?? ""}${prefix}`;
+  }
+  return prefix;
+}
+
+/** The prefixes of APIs that the code names, and the usual ones. */
+export function usualPrefixes({ sources }: ProjectFiles): readonly string[] {
+  const named = sources.flatMap(({ text }) => text.match(/(?<=["'`]\/?)(api(\/v\d+)?|v\d+)(?=\/?["'`])/g) ?? []);
+  return [...new Set(["", ...[...new Set(named)].slice(0, PREFIXES_MAX), "api", "api/v1", "v1"])];
+}

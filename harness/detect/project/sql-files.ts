@@ -1,0 +1,40 @@
+/** A migration from the project's files of SQL, for a project whose code does not run them. */
+import { dirname } from "node:path";
+import { ranked } from "../sample.ts";
+import type { ProjectFiles } from "./project-files.ts";
+import type { SqlKind } from "./stack.ts";
+
+const CLIENTS = {
+  postgres: "psql '${postgres}' -q -v ON_ERROR_STOP=1",
+  mysql: "mysql -h ${mysql.host} -P ${mysql.port} -u ${mysql.user} ${mysql.database}",
+};
+const RUNS_THEM =
+  /create table|["'`/][\w*.-]+\.sql\b|go:embed|AutoMigrate|migrate\.New|goose\.Up|create_all|synchronize: *true/i;
+/** goose and dbmate keep both directions in one file. */
+const DOWN = "goose Down|migrate:down|migrate Down";
+
+export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
+  if ((kind !== "postgres" && kind !== "mysql") || files.find(RUNS_THEM)) return undefined;
+  const all = files.paths
+    .filter((path) => /^[\w/.-]+\.sql$/.test(path) && !/down\.sql$|rollback|drop|reset|(^|\/)quer/i.test(path))
+    .sort(new Intl.Collator("en", { numeric: true }).compare);
+  const creating = all.filter((path) => /create table/i.test(files.text(path)));
+  // A project with migrations may also have a dump of their result.
+  const [first] = ranked(creating, (path) => Number(!/migrat/.test(path)));
+  if (first === undefined) return undefined;
+  const isSeed = (path: string): boolean => /seed/i.test(path) && !creating.includes(path) && !/migrat/.test(path);
+  const schema = all.filter((path) => dirname(path) === dirname(first) && !isSeed(path));
+  const steps = [...schema, ...all.filter(isSeed)];
+  const hasDown = steps.some((path) => new RegExp(DOWN).test(files.text(path)));
+  const reader = `awk 'FNR == 1 { up = 1; print ";" } ${hasDown ? `/${DOWN}/ { up = 0 } ` : ""}up'`;
+  // A pattern also takes the migrations that are added later.
+  const pattern = `${dirname(first)}/*${first.endsWith(".up.sql") ? ".up" : ""}.sql`;
+  const isSorted = schema.length > 1 && [...schema].sort().join() === schema.join();
+  const matched = files.paths.filter(
+    (path) => dirname(path) === dirname(first) && path.endsWith(pattern.replace(/.*\*/, "")),
+  );
+  const paths = isSorted && matched.length === schema.length ? [pattern, ...all.filter(isSeed)] : steps;
+  return steps.length === 1 && !hasDown
+    ? `${CLIENTS[kind]} < ${first}`
+    : `${reader} ${paths.join(" ")} | ${CLIENTS[kind]}`;
+}
