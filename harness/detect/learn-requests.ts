@@ -18,16 +18,19 @@ import { requestFor } from "./openapi/request.ts";
 import type { Documented } from "./project/documented-requests.ts";
 import { draftTarget } from "./proposal/draft.ts";
 import type { Given } from "./proposal/proposal.ts";
-import { isMap, ranked, type Sample, type Written } from "./sample.ts";
+import { isMap, leavesIn, nameAt, ranked, type Sample, type Written } from "./sample.ts";
 import type { Traffic } from "./traffic.ts";
 
 const WRITES_MAX = 16;
 const CORRECTIONS_MAX = 10;
+const ID_OF_A_REQUEST = /^\/((client_?)?request_?(id|key)|operation_?id|client_?token|dedup\w*)$/i;
 
 export interface Hints {
   readonly documented: readonly Documented[];
   /** The code refuses requests for a lack of funds or stock, and a run sends hundreds. */
   readonly hasLimits: boolean;
+  /** The code speaks of idempotency, and of no header or field with that word. */
+  readonly hasUnnamedKey: boolean;
 }
 
 interface Tried {
@@ -58,6 +61,7 @@ export async function learnRequests(
     );
     if (best === undefined) continue;
     record(write, best);
+    if (hints.hasUnnamedKey) declareKey(write, best.sample);
     shown.push(`POST ${write.path} got ${best.exchange.shown}`);
   }
   return /got 40[13]\b/.test(shown[0] ?? "") ? (shown[0] ?? null) : null;
@@ -137,6 +141,13 @@ function record(write: Write, { sample, exchange }: Tried): void {
   Object.assign(operation, {
     responses: { [exchange.answer.status]: { content: { "application/json": { schema } } } },
   });
+}
+
+function declareKey({ media }: Write, { body }: Sample): void {
+  const field = leavesIn(body).find(({ pointer }) => ID_OF_A_REQUEST.test(pointer));
+  if (field === undefined) return;
+  const properties = { [nameAt(field.pointer)]: { type: "string", description: "The idempotency key" } };
+  Object.assign(media, { schema: { allOf: [media["schema"] ?? {}, { properties }] } });
 }
 
 function schemaOf(value: unknown): Written {

@@ -69,7 +69,12 @@ export async function discovered(
     if (described) addBodies(found.root, guessed);
     if (!isStarted) return { ...found, users: null, caller: null };
     const users = hasCallers ? null : await signedUp(traffic, writesOf(found.root));
-    const hints = { documented, hasLimits: files.find(/insufficient|out.of.stock/i) !== undefined };
+    const hints = {
+      documented,
+      hasLimits: files.find(/insufficient|out.of.stock/i) !== undefined,
+      hasUnnamedKey:
+        files.find(/idempoten/i) !== undefined && !files.find(/["'`](x-)?idempoten\w*[-_]?key["'`]|= Header\(/i),
+    };
     const headers = { ...keyHeadersOf(mapIn(given.place, ["start", "env"]), files), ...options.headers };
     const known = { ...alone, own: given.own ?? {}, caller: { headers }, ...(users && { callers: users.callers }) };
     const refusalOf = (caller: Written) => learnRequests(traffic, { ...known, caller }, found.root, hints);

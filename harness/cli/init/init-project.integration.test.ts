@@ -138,13 +138,13 @@ test("without a document, init learns the path and the request from the service,
   });
   const { code, stderr } = await idemproof(["init", "target.yaml", "--yes"], { directory });
   expect(code, stderr).toBe(0);
-  const { operations, callers } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
+  const { operations } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
   expect(operations.transfers.request).toMatchObject({
     path: "/api/v1/transfers",
     headers: { "x-tenant-id": "1" },
     body: { from_id: "${from_account_id}", to_id: "${to_account_id}", rail: "fast" },
   });
-  expect(callers.caller.setup.from_account_id.value).toBe("/data/id");
+  expect(operations.transfers.setup.from_account_id.value).toBe("/data/id");
 });
 
 test("a saved event becomes a signed delivery, and a receiver that handles it twice is FOUND", async () => {

@@ -40,6 +40,12 @@ function repositoryRoot(): string {
   return resolve(".");
 }
 
+function installCommand(): string {
+  if (existsSync("pnpm-lock.yaml")) return "npx --yes pnpm install --frozen-lockfile";
+  if (existsSync("yarn.lock")) return "yarn install --frozen-lockfile";
+  return existsSync("package-lock.json") ? "npm ci" : "npm install";
+}
+
 /** GitHub's runners have Python, Go, Java, and Docker. */
 function workflowText(folder: string, file: string, target: string): string {
   const variables = [...new Set(target.match(/(?<=\$\{env:)\w+/g))];
@@ -51,7 +57,7 @@ function workflowText(folder: string, file: string, target: string): string {
     { uses: "actions/checkout@v5" },
     { uses: "actions/setup-node@v5", with: { "node-version": 24 } },
     ...(programs.length === 0 ? [] : [{ run: `sudo apt-get update && sudo apt-get install -y ${programs.join(" ")}` }]),
-    { name: "Install the packages, with idemproof among them", run: "npm ci" },
+    { name: "Install the packages, with idemproof among them", run: installCommand() },
     ...(/^ {2}compose:/m.test(target) ? [{ run: "npm install --no-save testcontainers@11.14" }] : []),
     {
       // Without the option, npx would download any package of this name.

@@ -16,6 +16,10 @@ const MIGRATES = /migrat|db[ :]push/;
 const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
 const WORKER_SCRIPT =
   /^(?:start:)?((?:[a-z]+[:-])?(?<!(?:dev|test|build|watch|docker|debug|lint)[:-])(?:worker|consumer|relay)|jobs|queue)s?(?::(?:prod|start))?$/;
+/** Without arguments, `pg` reads these. */
+const OF_THE_DRIVER = Object.fromEntries(
+  ["host", "port", "user", "password", "database"].map((part) => [`PG${part.toUpperCase()}`, `\${postgres.${part}}`]),
+);
 /** A server with a fixed port gets the port of its replica. */
 const PORT_HOOK = `const { prototype } = require("node:net").Server, { listen } = prototype, free = Number(process.env.PORT);
 prototype.listen = function (at, ...rest) {
@@ -64,10 +68,11 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     seed: seed ? `npm run ${seed}` : hasPrismaSeed ? "npx prisma db seed" : undefined,
     command,
     workers: workersOf(files, scripts, stepsOf),
-    ...(fixedPort !== undefined && {
-      env: { NODE_OPTIONS: "--require ${files}/port.cjs" },
-      files: { "port.cjs": PORT_HOOK.replaceAll("FIXED", fixedPort) },
-    }),
+    env: {
+      ...(fixedPort !== undefined && { NODE_OPTIONS: "--require ${files}/port.cjs" }),
+      ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),
+    },
+    ...(fixedPort !== undefined && { files: { "port.cjs": PORT_HOOK.replaceAll("FIXED", fixedPort) } }),
     libraries:
       provider === "" ? JSON.stringify(packages) : `${provider} ${packages.filter((one) => !/^pg$/.test(one))}`,
     urlOf: (kind) => (kind === "sqlite" && prisma.length > 0 ? "file:${scratch}/app.db" : undefined),

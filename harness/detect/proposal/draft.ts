@@ -106,12 +106,17 @@ async function accepted(
 }
 
 function refusedWith(refused?: Exchange): never {
-  throw new Failure("not-ready", `it got ${refused?.shown}, expected a 2xx: ${adviceOn(refused?.answer.status ?? 0)}`);
+  throw new Failure(
+    "not-ready",
+    `it got ${refused?.shown}, expected a 2xx: ${adviceOn(refused?.answer.status ?? 0, refused?.shown)}`,
+  );
 }
 
-function adviceOn(status: number): string {
+function adviceOn(status: number, shown = ""): string {
   if (status === 401 || status === 403)
     return "give credentials in `callers`, or with --header 'authorization: Bearer …'";
+  if (/insufficient|out of stock|(account|user|customer|merchant|product|wallet).*not (found|exist)/i.test(shown))
+    return "the request needs data that is not there. Create it with a `setup`, or with a command at the end of `start.migrate`";
   if (status === 404 || status === 405)
     return "correct the method and the path, and create the resources in the path with `setup`";
   if (status >= 300 && status < 400) return "give the path to which the service redirects";
