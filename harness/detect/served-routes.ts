@@ -7,25 +7,28 @@ const ROUTES_MAX = 40;
 
 /** Without the routes that it does not serve, such as those of a mock. All of them if it serves none. */
 export async function servedRoutes(traffic: Traffic, routes: readonly Route[]): Promise<readonly Route[]> {
-  const known = new Map<string, string | null>();
-  /** The text of a 404, without the path. Null: another response. */
-  const notFound = async (route: string): Promise<string | null> => {
+  const responses = new Map<string, string>();
+  /** Without the path and the time, so that the responses to unknown paths are equal. */
+  const responseAt = async (route: string): Promise<string> => {
     const path = route.replaceAll(/\{\w*\}/g, "1");
-    if (!known.has(path)) {
+    if (!responses.has(path)) {
       const headers = { "content-type": "application/json" };
       const outcome = await sendCounted(traffic, { method: "POST", path, headers, body: "{}" });
-      const isMissing = outcome.kind === "responded" && [404, 405].includes(outcome.status);
-      known.set(path, isMissing ? outcome.body.text.replaceAll(path.slice(1), "").replaceAll(/\d/g, "") : null);
+      const text = outcome.kind === "responded" ? outcome.body.text : "";
+      const status = outcome.kind === "responded" ? outcome.status : 0;
+      responses.set(path, `${status} ${text.replaceAll(path.slice(1), "").replaceAll(/\d/g, "")}`);
     }
-    return known.get(path) ?? null;
+    return responses.get(path) ?? "";
   };
-  const usual = await notFound("/idemproof-no-such-path");
+  const usual = await responseAt("/idemproof-no-such-path");
+  // Another 404 is the route's own, for a resource that it did not find.
+  const isMissing = (response: string): boolean =>
+    response.startsWith("405") || (response.startsWith("404") && (response === usual || !usual.startsWith("404")));
   const served: Route[] = [];
   for (const route of routes.slice(0, ROUTES_MAX)) {
     for (const path of [route.path, ...route.otherPaths]) {
-      const text = isDestructive({ method: "POST", ownPath: path, operation: {} }) ? null : await notFound(path);
-      // The route itself may say that it found no such resource.
-      if (text !== null && (text === usual || !path.includes("{"))) continue;
+      const maySend = !isDestructive({ method: "POST", ownPath: path, operation: {} });
+      if (maySend && isMissing(await responseAt(path))) continue;
       served.push({ ...route, path });
       break;
     }
