@@ -1,6 +1,6 @@
 /** Makes the recipe of a cause for the report. */
 import type { History } from "../model/run/history.ts";
-import { allSteps, ingredientsOf, type Recipe } from "../model/run/recipe.ts";
+import { allSteps, INGREDIENTS, ingredientsOf, type Recipe, requestsIn } from "../model/run/recipe.ts";
 import { neededIngredients, provingControls } from "./advice/experiment.ts";
 import { lettersOf, recipeWords } from "./recipe-words.ts";
 import type { ReportedRecipe, ReportedViolation } from "./report.ts";
@@ -27,12 +27,18 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
     const letter = letters.get(name) ?? letters.get(name.replace(/-\d+$/, ""));
     return letter === undefined ? [] : [[operation, letter] as const];
   });
+  const needed = neededIngredients(recipe);
+  // A request for which the plan names no replica goes to the next one.
+  const mayNeedReplica =
+    !ingredientsOf(steps).includes("second-replica") &&
+    new Set(trial.attempts.map(({ attempt }) => attempt.replica)).size > 1 &&
+    requestsIn(steps).some(({ replica }) => replica === undefined);
   return {
     words: [...recipeWords(steps, wording)],
     failed,
     tries,
     controls: [...new Map(controls.map((one) => [one.words.join(), one])).values()],
-    ingredients: [...neededIngredients(recipe)],
+    ingredients: INGREDIENTS.filter((one) => needed.includes(one) || (one === "second-replica" && mayNeedReplica)),
     labels: Object.fromEntries(labels),
     steps: [...steps],
     isFaulty,

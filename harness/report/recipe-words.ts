@@ -67,7 +67,7 @@ class Words {
       case "persist": {
         const isRetry = step.attempts.every((one) => this.#hasSent(one));
         const requests = this.#several(step.attempts, "");
-        if (!isRetry) return [`send ${requests}${step.attempts.length > 1 ? " at once" : ""}`];
+        if (!isRetry) return [`send ${requests}${step.attempts.length > 1 ? " at once" : ""}`, "retry if needed"];
         return [`${step.only === "unanswered" ? "if needed, " : ""}retry ${requests} until the response is final`];
       }
       case "together":

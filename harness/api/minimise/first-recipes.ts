@@ -19,6 +19,8 @@ export interface FirstRecipes {
   readonly retry: readonly Step[];
   /** The one of them that sends duplicates at once. It is empty if the failure had no such requests. */
   readonly race: readonly Step[];
+  /** A retry after a pause. It is slow, so it runs only if a retry fails after another request. */
+  readonly paused: readonly Step[];
   /** What follows each trial, so that the judge can tell what its responses mean. */
   readonly context: readonly Step[];
   /** Parts of the scenario's plan, the smallest one first. */
@@ -82,8 +84,8 @@ function plainRecipes(
   const retry = send(at(0), at(1 % replicas));
   const interrupted = send(at(0), at(0, `${own}-other`), at(0));
   const paused: readonly Step[] = [...send(at(0)), { do: "wait", ms: pauseMs }, ...send(at(0))];
-  const further = [...(hasRace ? [race] : []), ...(pauseMs > 0 ? [paused] : [])];
-  return { retry, race: hasRace ? race : [], plain: [send(at(0)), send(at(0), at(0)), retry, interrupted, ...further] };
+  const plain = [send(at(0)), send(at(0), at(0)), retry, interrupted, ...(hasRace ? [race] : [])];
+  return { plain, retry, race: hasRace ? race : [], paused: pauseMs > 0 ? paused : [] };
 }
 
 /** These requests show whether responses differ between operations, and whether similar values do. */

@@ -52,6 +52,8 @@ export class Search {
     const run = (recipes: readonly Steps[]) => this.#run(recipes, TRIES.usual, SEARCH_MS_MAX);
     await run(this.#firstBatch());
     for (const one of this.#first.slices) if (this.#failing() === undefined) await run([one]);
+    const needs = ingredientsOf(this.#failing() ?? []);
+    if (needs.includes("other-key") && !needs.includes("fault")) await run([this.#first.paused].filter(hasRequest));
     return this.#rate(this.#failing() ?? []);
   }
 
@@ -117,7 +119,7 @@ export class Search {
 
   /** The simplest of the first recipes that fails. */
   #failing(): Steps | undefined {
-    const tried = [...this.#firstBatch(), ...this.#first.slices];
+    const tried = [...this.#firstBatch(), this.#first.paused, ...this.#first.slices];
     return tried.filter((steps) => this.#tried(steps).failed > 0).sort(this.#byMerit)[0];
   }
 

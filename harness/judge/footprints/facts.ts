@@ -14,6 +14,8 @@ export interface Evidence {
   readonly hasWindows: boolean;
   /** Writes that come after the response had stopped at the last reading. */
   readonly isQuiet: boolean;
+  /** They had not stopped in this table. */
+  isBusy(table: string): boolean;
   readonly callers: number;
   /** It is a window of a load, which books the changes that name no operation as a whole. */
   readonly isOfLoad?: boolean;
@@ -52,7 +54,7 @@ function factsOfOne(
   all: readonly Measure[],
   bookings: Bookings | null,
   environments: readonly (readonly WrittenUse[])[],
-  { isQuiet, callers, hasWindows }: Evidence,
+  { isQuiet, isBusy, callers, hasWindows }: Evidence,
 ): Facts {
   const uses = environments.flat();
   const { traits } = given;
@@ -73,7 +75,8 @@ function factsOfOne(
   const isOfJobRow =
     all.some((one) => one.table === measure.table && one.traits.has("late-update")) && measure.isOptional;
   const isJobsOwn =
-    (isLate || isOfJobRow) && (!isQuiet || measure.isOptional || (isOfOwnRows(measure, all) && !traits.has("amount")));
+    (isLate || isOfJobRow) &&
+    (isBusy(measure.table) || measure.isOptional || (isOfOwnRows(measure, all) && !traits.has("amount")));
   return {
     ...measure,
     bookings,

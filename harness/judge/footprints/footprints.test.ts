@@ -127,6 +127,18 @@ test("a write of a job that is missing without any fault is lost", () => {
   expect(judged(retried(), footprint, [rows("orders")], { quiet: false }).failed).toEqual([]);
 });
 
+test("work that never stops in one table hides no duplicate in another, and loses nothing there", () => {
+  const footprint = [ORDERS, learned("shipments", ["link", "named", "amount", "late"], { transactions: [1] })];
+  const twice = [rows("orders"), rows("shipments", 2, { commits: 2 })];
+  const failedWith = (writes: readonly Write[], busy: readonly string[]) => {
+    const rules = { count: ["shipments"], ignore: [], queried: [], records: [] };
+    return judged(retried(), footprint, writes, { quiet: false, busy, rules }).failed;
+  };
+  expect(failedWith(twice, ["jobs"])).toEqual(["totals-count-once"]);
+  expect(failedWith(twice, ["shipments"])).toEqual([]);
+  expect(failedWith([rows("orders")], ["jobs"])).toEqual([]);
+});
+
 test("a row that no job has finished is lost", () => {
   const footprint = [learned("orders", ["marker", "in-response", "late-update"], { updates: 2 })];
   const failedWith = (more: Partial<Write>) => judged(retried(), footprint, [rows("orders", 1, more)]).failed;

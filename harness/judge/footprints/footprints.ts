@@ -84,10 +84,12 @@ function footprintsOf(
     const found = measuresOf(own, sent, others);
     return [[endpoint, ofLoad?.varied.includes(endpoint) ? found.map(withAnyAmount) : found] as const];
   });
+  const restless = [...(tables?.values() ?? [])].filter(({ quiet, written }) => !quiet && written !== null);
   const facts = factsOf(new Map(measures), {
     environments,
     hasWindows: untied !== undefined,
-    isQuiet: [...(tables?.values() ?? [])].every(({ quiet, written }) => quiet || written === null),
+    isQuiet: restless.length === 0,
+    isBusy: (table) => restless.some(({ busy }) => busy?.includes(table) ?? true),
     isOfLoad: ofLoad !== undefined,
     callers: run?.callers.length ?? 1,
   });

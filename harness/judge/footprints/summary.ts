@@ -25,9 +25,13 @@ export function summaryOf(
     all.some(({ part }) => isListed([name], part) && (JUDGED.includes(part.role) || part.commits === 0));
   const unjudged = rules.count
     .filter((name) => hasStream && !isSeen(name) && all.some(({ part }) => isListed([name], part)))
-    .map(
-      (name) => `tables.count: ${name} was not checked, because fault-free operations do not all write the same to it`,
-    );
+    .map((name) => {
+      const isRestless = all.some(({ part }) => isListed([name], part) && part.isRestless);
+      const why = isRestless
+        ? "the work after the responses still wrote to it at the end of the run"
+        : "fault-free operations do not all write the same to it";
+      return `tables.count: ${name} was not checked, because ${why}`;
+    });
   const noEffect = (some: typeof unseen) => (some.length === 0 ? [] : [noEffectOf(some.map(({ name }) => name))]);
   // A stream that is lost early leaves no samples.
   const isLost = readings.some(

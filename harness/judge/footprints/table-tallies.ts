@@ -51,7 +51,9 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     return {
       ...siteOf(part, isMain),
       ...range,
-      isProof: part.isCounted || ((isMain || part.role === "effect" || isDue) && !isDoubtful),
+      isProof:
+        (part.isCounted && !(isMissing && part.isRestless)) ||
+        ((isMain || part.role === "effect" || isDue) && !isDoubtful),
       ...(isLate && { isLate }),
       amounts: amountsOf(part, use, counted),
       ...(booking && { window: booking.window }),

@@ -120,6 +120,8 @@ export interface TableReading {
   readonly unstored?: readonly { readonly attempt: string; readonly tables: readonly string[] }[];
   /** Writes that come after the response had stopped. */
   readonly quiet: boolean;
+  /** If not: the tables in which they went on. Left out: they may have gone on in any. */
+  readonly busy?: readonly string[];
   /** What was not watched, and why, in sentences. */
   readonly omitted: readonly string[];
   /** Only the first environment of a run has samples. */

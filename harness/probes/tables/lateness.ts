@@ -20,6 +20,10 @@ export function kindOfWork({ table, before, after }: RowChange): string {
   return [table.name, ...columns].join("\0");
 }
 
+export function tableOfWork(kind: string): string {
+  return kind.split("\0")[0] ?? kind;
+}
+
 export function latenessOf(samples: readonly SeenSample[], lives: Lives): Lateness {
   const late = samples.flatMap((sample) => {
     const changes = sample.changes.filter(({ change, isUntied }) => change.kind !== "delete" && !isUntied);

@@ -1,4 +1,4 @@
-/** Reads from the trace of a trial how a second request got past the key. */
+/** Reads from the trace of a trial what its requests did with their key. */
 import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
@@ -25,10 +25,7 @@ const REMOVAL = /^(delete from|del|unlink) /;
 
 /** Null: there is no trace, or it shows none of these. */
 export function passageOf(incident: Incident): Passage | null {
-  const { history, attempts } = incident;
-  const own = deedsOf(history, history.trace?.steps ?? [], history.attempts)
-    .filter(isStatement)
-    .filter(({ makers }) => makers.length > 0 && makers.every((one) => attempts.includes(one)));
+  const own = statementsBy(incident, incident.attempts);
   const effects = writesOf(incident).filter(({ isEffect }) => isEffect);
   const executions = own.filter((deed) => isLasting(deed) && effects.some((one) => isLike(deed, one)));
   const [first] = executions;
@@ -38,6 +35,20 @@ export function passageOf(incident: Incident): Passage | null {
   if (first === undefined || second?.makers.length !== 1) return null;
   const stepsOf = ({ makers: [maker] }: Statement) => own.filter(({ makers }) => makers.every((one) => one === maker));
   return [second, first].flatMap((one) => pastKey(stepsOf(one), one) ?? []).at(0) ?? bothHold(own, first, second);
+}
+
+/** The write with which `failed` stored its result, if `retry` then found the key and met no error. */
+export function storedForRetry(incident: Incident, failed: Recorded, retry: Recorded): string | undefined {
+  const steps = statementsBy(incident, [retry]);
+  const hasFound = steps.some(({ step }) => step.hasKey && step.kind === "read" && rowsOf(step) !== 0);
+  if (!hasFound || steps.some((one) => one.step.hasFailed && !one.step.hasKey)) return undefined;
+  return statementsBy(incident, [failed]).findLast((one) => one.step.hasKey && isLasting(one))?.step.text;
+}
+
+function statementsBy({ history }: Incident, requests: readonly Recorded[]): readonly Statement[] {
+  return deedsOf(history, history.trace?.steps ?? [], history.attempts)
+    .filter(isStatement)
+    .filter(({ makers }) => makers.length > 0 && makers.every((one) => requests.includes(one)));
 }
 
 /** A request may free its own claim. */

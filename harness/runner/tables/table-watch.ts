@@ -13,6 +13,7 @@ import {
 } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
+import { tableOfWork } from "../../probes/tables/lateness.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
 import type { StageParts } from "../stage-parts.ts";
@@ -44,7 +45,8 @@ export class TableWatch {
   /** When the run began, by `Date.now()`. */
   readonly #startMs: number;
   #lessons: Promise<Lessons | undefined> | null = null;
-  #isQuiet = false;
+  /** The tables in which work after the responses still wrote at the last look. Null: there was no look. */
+  #busy: readonly string[] | null = null;
   #strayWork: StrayWork | null = null;
   #turn: Promise<unknown> = Promise.resolve();
   /** A load has taken over. */
@@ -128,9 +130,9 @@ export class TableWatch {
       const quietMs = Math.min(Math.max(leastMs, 1.5 * delayMs), QUIET_MS_MAX);
       do {
         await sleep(Math.max(0, writtenAt + quietMs - performance.now()), undefined, { signal: stage.signal });
-        this.#isQuiet = ![...(await probe.collect())].some((kind) => kinds.has(kind));
+        this.#busy = [...new Set([...(await probe.collect())].filter((kind) => kinds.has(kind)).map(tableOfWork))];
         writtenAt = performance.now();
-      } while (!this.#isQuiet && writtenAt < until);
+      } while (this.#busy.length > 0 && writtenAt < until);
     });
   }
 
@@ -173,7 +175,16 @@ export class TableWatch {
     });
     const failure = this.#failure === null ? [] : [`${LOST_STREAM}, so no table was judged: ${this.#failure}`];
     const sentences = [...omitted(), ...failure].map(clean);
-    return { written: null, samples: [], ...found, quiet: this.#isQuiet, omitted: sentences, rules };
+    const quiet = this.#busy?.length === 0;
+    return {
+      written: null,
+      samples: [],
+      ...found,
+      quiet,
+      ...(!quiet && this.#busy && { busy: this.#busy }),
+      omitted: sentences,
+      rules,
+    };
   }
 
   /** All environments use the same, so that the states of their rows can be compared. */

@@ -11,7 +11,9 @@ import { apart, isBefore, isInvalid, isSameRequest, isSameResponse, statusOf } f
 import { effectsFact } from "../executions.ts";
 import { faultWords, isDuring } from "../faults.ts";
 import type { Incident } from "../incident.ts";
+import { storedForRetry } from "../key-steps.ts";
 import type { Repair } from "../repair.ts";
+import { quoted } from "../statements.ts";
 import { keepThePromise } from "./promises.ts";
 
 export const expireClaims: Repair = {
@@ -88,17 +90,19 @@ export const doNotReplayFailures: Repair = {
   title: "do not replay a server error that left no effect",
   code: "failed before any effect: free the key",
   text: "A stored 5xx makes every retry fail, although the request is valid.",
-  statement: "last-write",
-  requires: "there is no effect, and a retry got the first 5xx again, marked as a replay",
+  requires: "there is no effect, and a retry got the first 5xx again, marked as a replay or read from the key’s record",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const { first, last, effects, history, calls } = incident;
     if (effects?.length !== 0 || calls.length > 0 || !isServerError(last) || !isBefore(first, last)) return null;
-    if (!isSameResponse(first, last) || isMarkedReplay(history.contract, last) !== true) return null;
-    return {
-      facts: [`${name(last)} got the error of ${name(first)}, marked as a replay.`, effectsFact(incident)],
-      attempts: [first, last],
-    };
+    const write = storedForRetry(incident, first, last);
+    if (!isSameResponse(first, last) || (write === undefined && isMarkedReplay(history.contract, last) !== true))
+      return null;
+    const fact =
+      write === undefined
+        ? `${name(last)} got the error of ${name(first)}, marked as a replay.`
+        : `${name(first)} left its key with ${quoted(write)}. ${name(last)} read the key, and got the same error.`;
+    return { facts: [fact, effectsFact(incident)], attempts: [first, last] };
   },
 };
 
