@@ -121,6 +121,12 @@ test("a failure that no trial repeats still fails the run, and is shown as it wa
   expect(report.causes).toEqual([{ ...plain.causes?.[0], notMinimised: expect.stringMatching(/did not fail again/) }]);
 });
 
+test("a violation that no trial repeats joins the recipe that has its symptom", async () => {
+  const { report } = await runAgainst({ forgetsOnce: true, races: true }, ["look-alike-keys", "duplicates-at-once"]);
+  expect(report.causes).toMatchObject([{ repair: "atomic-claim", recipe: { words: ["send A twice at once"] } }]);
+  expect(report.causes?.[0]?.scenarios).toEqual(expect.arrayContaining(["look-alike-keys", "duplicates-at-once"]));
+});
+
 test("a run that passes has no trials", async () => {
   const { report, events } = await runAgainst({}, ["retry-after-answer"]);
   expect([report.verdict, events.includes("trial")]).toEqual(["pass", false]);

@@ -1,0 +1,130 @@
+import { expect, test } from "vitest";
+import { answer, effect, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import { judge } from "../../judge/judge.ts";
+import type { TracedStatement } from "../../model/run/trace.ts";
+import { historyOf } from "../../recording/history-builder.ts";
+import { reportOf } from "../make-report.ts";
+import { toldCauses } from "../reporters/told-causes.ts";
+
+const LOOK = "select response from keys where key = $1";
+const LOCK = "select pg_advisory_xact_lock($1)";
+const CLAIM = "insert into keys values ($1) on conflict do nothing";
+const TAKE = "update keys set holder = $2 where key = $1 and until < now()";
+const ORDER = "insert into orders values ($1)";
+const COMPLETE = "update keys set response = $2 where key = $1";
+const FREE = "delete from keys where key = $1";
+
+type Step = readonly [ms: number, replica: number, text: string, rows: number];
+
+/** Each statement commits by itself. `commits`: those of the claim, the order, and the completion in a clean request. */
+function adviceFor(sketch: HistorySketch, given: readonly Step[], commits = [1, 2, 2]) {
+  const steps = given.map(([ms, replica, text, rows]): TracedStatement => {
+    const [, table] = /^(?:insert into|update|delete from) (\w+)/.exec(text) ?? [];
+    return {
+      ...{ type: "statement", at: ms * 1000, endedAt: ms * 1000 + 100, replica, connection: replica, transaction: ms },
+      ...{ text, kind: table ? "write" : "read", reads: [], writes: table ? [table] : [], result: `DONE ${rows}` },
+      ...{ names: [], ...(text !== ORDER && { hasKey: true }) },
+    };
+  });
+  const trace = { steps, isCut: false, hasStatements: true, logs: [] };
+  const events = structuredClone(sketch.event({ type: "trace", at: 0, scenario: SCENARIO, trace }).events());
+  const writes = [CLAIM, ORDER, COMPLETE].map((text, index) => {
+    return { text, commit: commits[index], hasKey: text !== ORDER, isEffect: text === ORDER };
+  });
+  for (const event of events) if (event.type === "run") Object.assign(event.run.endpoints["create"] ?? {}, { writes });
+  return toldCauses(reportOf(judge(historyOf(events), invariants)))[0]?.lead.advice;
+}
+
+const created = (id: number) => answer(201, { id: String(id) });
+const TWICE = [effect("op", { id: "1" }), effect("op", { id: "2" })];
+const race = () =>
+  new HistorySketch().attempt({}, 0, 20, created(1)).attempt({ replica: 1 }, 1, 21, created(2)).books(TWICE);
+const failed = (retry = created(2)) =>
+  new HistorySketch()
+    .fault("throw", { operation: "op" }, 1, 21)
+    .attempt({}, 0, 20, answer(500))
+    .attempt({ replica: 1, persistent: true }, 30, 50, retry);
+const ORDERS: readonly Step[] = [
+  [10, 0, ORDER, 1],
+  [11, 1, ORDER, 1],
+];
+
+test.each<[string, readonly Step[], string]>([
+  [
+    "ignores a lost claim",
+    [
+      [2, 0, CLAIM, 1],
+      [3, 1, CLAIM, 0],
+    ],
+    `could not write the key with \`${CLAIM}\``,
+  ],
+  [
+    "has no unique key",
+    [
+      [2, 0, CLAIM, 1],
+      [3, 1, CLAIM, 1],
+    ],
+    "Both requests inserted the key",
+  ],
+  [
+    "reads only before its lock",
+    [
+      [2, 1, LOOK, 0],
+      [3, 1, LOCK, 1],
+    ],
+    `ran \`${LOOK}\` before it had its lock`,
+  ],
+  [
+    "reads under its lock too",
+    [
+      [2, 1, LOOK, 0],
+      [3, 1, LOCK, 1],
+      [4, 1, LOOK, 0],
+    ],
+    "The first statement with the key",
+  ],
+])("the advice for a race names the statement of a service that %s, and proposes no SQL", (_, steps, fact) => {
+  const advice = adviceFor(race(), [...steps, ...ORDERS]);
+  expect(advice).toMatchObject({ id: "atomic-claim", code: "" });
+  expect(advice?.facts[0]).toContain(fact);
+});
+
+test.each([
+  ["fence-stalled-work", [1, 2, 2]],
+  ["commit-key-with-effect", [1, 2, 3]],
+])("a takeover from a slow request needs %s if the writes commit as %j", (id, commits) => {
+  const steps: readonly Step[] = [[2, 0, CLAIM, 1], [3, 1, CLAIM, 0], [4, 1, TAKE, 1], ...ORDERS];
+  expect(adviceFor(race(), steps, commits)?.id).toBe(id);
+});
+
+test("a request may free its own claim, but not a key that it has completed", () => {
+  const retry: readonly Step[] = [
+    [31, 1, CLAIM, 1],
+    [32, 1, ORDER, 1],
+  ];
+  const begun: readonly Step[] = [
+    [2, 0, CLAIM, 1],
+    [3, 0, ORDER, 1],
+  ];
+  const wrong = adviceFor(failed().books(TWICE), [...begun, [4, 0, COMPLETE, 1], [5, 0, FREE, 1], ...retry]);
+  expect([wrong?.id, wrong?.facts[0]]).toEqual(["release-own-claim", expect.stringContaining(FREE)]);
+  const right = adviceFor(failed().books(TWICE), [...begun, [5, 0, FREE, 1], ...retry], [1, 2, 3]);
+  expect(right?.id).toBe("commit-key-with-effect");
+});
+
+test.each([
+  ["do-not-replay-failures", 1],
+  [undefined, 0],
+])("a server error that every retry gets has the repair %s if the retry finds %i keys", (id, rows) => {
+  const sketch = failed(answer(500))
+    .contract({ leaseMs: 100 })
+    .attempt({ replica: 1, persistent: true }, 30_000, 30_020, answer(500))
+    .books([]);
+  expect(
+    adviceFor(sketch, [
+      [2, 0, CLAIM, 1],
+      [30_001, 1, LOOK, rows],
+    ])?.id,
+  ).toBe(id);
+});
