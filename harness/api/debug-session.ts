@@ -1,4 +1,6 @@
 /** What `again --keep` plays of a failure, and which requests it leaves to a person. */
+
+import { GROUP_SCENARIOS } from "../model/run/related.ts";
 import type { Scenario, Step } from "../model/run/scenario.ts";
 import { recipeScenario } from "../plan/recipe-scenario.ts";
 import type { ReportedRecipe } from "../report/report.ts";
@@ -9,7 +11,11 @@ export interface Session {
   readonly scenario: Scenario;
   readonly isPlayed: boolean;
   readonly manual: readonly ManualStep[];
-  /** What has happened so far, and what the lines do. */
+  /** All steps of the recipe. Left out: there is none, and `scenario` is the one that found the failure. */
+  readonly recipe?: readonly Step[];
+  /** What the failure is, and what Idemproof has played of it. */
+  readonly before: readonly string[];
+  /** What the lines do. */
   readonly words: readonly string[];
 }
 
@@ -17,35 +23,43 @@ export function sessionOf(replay: RecordedViolation): Session {
   const { report, violation, target, scenario } = replay;
   const recipe = report.causes?.find((cause) => cause.violation === violation.id)?.recipe;
   const isQueued = Object.values(target.file.deliveries ?? {}).some(({ queue }) => queue !== undefined);
-  if (recipe !== undefined) return isQueued ? queuedSession(recipe) : recipeSession(recipe);
+  const { expected, actual, operation: endpoint = "" } = recipe?.failure ?? violation;
+  const failure = [`Expected: ${expected}`, `Found in the run: ${actual}`];
+  const expires = target.file.operations[endpoint]?.sign === undefined ? [] : [SIGNED];
+  if (recipe !== undefined) {
+    const session = isQueued ? queuedSession(recipe) : recipeSession(recipe, expires);
+    const before = [`Recipe: ${recipe.words.join(", ")}`, ...failure, ...session.before];
+    return { ...session, before, recipe: recipe.steps as readonly Step[] };
+  }
   const [caller = ""] = Object.keys(target.file.callers);
-  const { operation: endpoint = "" } = violation;
   const attempt = { operation: "by-hand", endpoint, caller };
-  const canSend = !isQueued && endpoint in target.file.operations;
-  const words = [
-    `This failure has no recipe, so the whole scenario ${scenario.id} has run.`,
-    ...(canSend ? ["These lines send a plain request with a new key, and its retry:"] : []),
-  ];
-  return { scenario, isPlayed: true, manual: canSend ? [[attempt], [attempt]] : [], words };
+  const isRelated = Object.values(GROUP_SCENARIOS).includes(scenario.id);
+  const canSend = !isQueued && !isRelated && endpoint in target.file.operations;
+  return {
+    ...{ scenario, isPlayed: true, manual: canSend ? [[attempt], [attempt]] : [] },
+    before: [...failure, `This failure has no recipe, so the whole scenario ${scenario.id} has run.`],
+    words: canSend ? ["These lines send a plain request and its retry, which may not fail.", ...expires] : [],
+  };
 }
 
-function recipeSession(recipe: ReportedRecipe): Session {
+const SIGNED = "Their signature has the present time. If the service refuses it as too old, start again.";
+
+function recipeSession(recipe: ReportedRecipe, expires: readonly string[]): Session {
   const { played, manual } = dividedRecipe(recipe.steps as readonly Step[]);
   const isRace = manual.some((step) => "length" in step && step.length > 1);
+  const isPlayed = played.length > 0;
   const words = [
-    `Recipe: ${recipe.words.join(", ")}`,
-    ...(isRace ? ["The requests must overlap. If they miss each other, hold one of them at a breakpoint."] : []),
-    played.length === 0
-      ? "These lines send it with new keys:"
-      : "Idemproof has played the steps that curl cannot, such as a fault. These lines go on from there:",
+    isPlayed ? "These lines go on from there." : "These lines send the recipe. Their keys are new only the first time.",
+    ...(isRace
+      ? ["The requests must overlap. If they miss each other, use a breakpoint, or let Idemproof send them."]
+      : []),
+    ...expires,
   ];
-  return { scenario: { ...recipeScenario(recipe), plan: () => played }, isPlayed: played.length > 0, manual, words };
+  const before = isPlayed ? ["Idemproof has played the steps that curl cannot, such as a fault:"] : [];
+  return { scenario: { ...recipeScenario(recipe), plan: () => played }, isPlayed, manual, before, words };
 }
 
 function queuedSession(recipe: ReportedRecipe): Session {
-  const words = [
-    `Recipe: ${recipe.words.join(", ")}`,
-    "It has run to its end, because curl cannot publish to a queue.",
-  ];
-  return { scenario: recipeScenario(recipe), isPlayed: true, manual: [], words };
+  const before = ["Idemproof has played it to its end, because curl cannot publish to a queue:"];
+  return { scenario: recipeScenario(recipe), isPlayed: true, manual: [], before, words: [] };
 }

@@ -32,6 +32,7 @@ import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { comesBackInMs } from "../runner/work/settle.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
 import { minimise } from "./minimise/minimise.ts";
+import { withOverheardTraces } from "./overheard-traces.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
 
 export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures"> {
@@ -128,7 +129,7 @@ async function record(
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
       const minimising = { ...options, stages, until: size.scenariosUntil };
-      return isDue ? await minimise(judgement, minimising) : judgement;
+      return isDue ? await minimise(judgement, minimising) : await withOverheardTraces(judgement, stages, invariants);
     }
     work = next;
   }

@@ -18,13 +18,15 @@ export async function scriptOf(stage: Stage, scenario: string, steps: readonly M
   const variables = new Map<string, string>();
   const lines = steps.flatMap((step) => {
     if ("waitMs" in step) return `sleep ${Math.ceil(step.waitMs) / 1000}`;
-    const curls = step.map((plan) => escapedCommand(curlLine(builder.build(plan), stage, variables)));
-    return curls.length === 1 ? curls : [...curls.map((curl) => `${curl} &`), "wait"];
+    const requests = step.map((plan) => curlWords(builder.build(plan), stage, variables));
+    // Processes of their own would start too far apart for a race.
+    const together = requests.length > 1 ? "--no-progress-meter --parallel --parallel-immediate " : "";
+    return escapedCommand(`curl ${together}${requests.join(" --next ")}`);
   });
   return { lines, secrets: [...variables].map(([name, value]) => `${name}=${quoted(value)}\n`).join("") };
 }
 
-function curlLine({ attempt, request }: BuiltAttempt, { running }: Stage, variables: Map<string, string>): string {
+function curlWords({ attempt, request }: BuiltAttempt, { running }: Stage, variables: Map<string, string>): string {
   const recorded = attempt.request;
   /** One word for the shell. The history's form of a value differs from the real one if it has a secret. */
   const word = (before: string, value: string, shown: string | undefined, name: string): string => {
@@ -42,7 +44,7 @@ function curlLine({ attempt, request }: BuiltAttempt, { running }: Stage, variab
       : `-H ${word(`${name}: `, value, recorded.headers[name], variableOf(attempt.caller, name))}`,
   );
   return [
-    `curl -sSig -w '\\n' -X ${request.method}`,
+    `-sSig -w '\\n' -X ${request.method}`,
     hasLogin
       ? word("", base + request.path, undefined, "REQUEST_URL")
       : word(base, request.path, recorded.path, "REQUEST_PATH"),

@@ -1,35 +1,81 @@
 /** Shortens SQL for people. Lists of columns and values go first, because the table and the condition say more. */
 
 const CHARACTERS_MIN = 20;
+/** A shorter part says more than the `…` that would replace it saves. */
+const PART_CHARACTERS_MIN = 12;
 
-const STEPS: readonly ((text: string) => string)[] = [
-  (text) => text.replace(/::[a-z]+( varying| with(out)? time zone)?/g, ""),
+const LISTS: readonly ((text: string) => string)[] = [
+  (text) => text.replace(/::[a-z]+( varying| with(out)? time zone)?(\[\])?/g, "").replace(/(?<=\() | (?=\))/g, ""),
+  // A script of Redis has dozens of keys and values.
+  (text) => text.replace(/^(eval\w*|fcall\w*) \S+ \S+ (\S+ \S+) .*/s, "$1 … $2 …"),
   // `keys as keys where keys.key = $1`
   (text) => text.replace(/\b(from|update) ([^ (]+) (?:as )?\2\b/, "$1 $2"),
-  // An ORM may look at a made-up table first. The `from` of `extract` names no table.
-  (text) => text.replace(/^select\b.{12,}?\b(?<!\(\w+ |distinct )from (?=[a-z])/, "select … from "),
-  (text) => text.replace(/ returning .{12,}$/, " returning …"),
-  (text) =>
-    text.replace(/\b(insert into [^ (]+ ?\([^()]*\)) values ?\(.*?(?= on conflict\b| on duplicate\b|$)/, "$1 …"),
+  // A lock that a `select` takes is in its list of columns.
+  (text) => without(text, /\bselect /g, /(?<!distinct) from /y, (list) => (/lock\w*\(/.test(list) ? list : "…")),
+  (text) => without(text, / returning /g, /$/y),
+  (text) => without(text, /(?<=\binsert (ignore )?into [^ (]+ ?\([^()]*\) )(?=values)/g, AFTER_VALUES),
   withoutOnlyQualifier,
-  (text) => text.replace(/^with\b.*?\b(?=(insert into|update|delete from) [a-z])/, "with … "),
-  (text) => text.replace(/\b(insert into [^ (]+) ?\(.*?(?= on conflict\b| on duplicate\b|$)/, "$1 …"),
-  (text) => text.replace(/\b(set [^,()]+),.*?(?= where\b|$)/, "$1, …"),
+  (text) => without(text, /\binsert (ignore )?into [^ (]+(?= ?\()/g, AFTER_VALUES, () => " …"),
+  (text) => text.replace("… returning …", "…"),
+  // An ORM may look at a made-up table first.
+  (text) => without(text, /\bfrom (?=\()/g, / where /y, (table) => (/\bfrom [a-z]/.test(table) ? table : "…")),
+  (text) => without(text, /\border by /g, / (limit|for|offset) /y),
+  (text) => without(text, /\b(set|key update) [^,()]+,/g, / (where|from|returning) /y, () => " …"),
 ];
 
-export function shortStatement(text: string, characters: number): string {
-  const most = Math.max(CHARACTERS_MIN, characters);
-  let short = text;
-  for (const shorten of STEPS) {
-    if (short.length <= most) return short;
-    short = shorten(short);
+/** These have conditions of their own. */
+const QUERIES: typeof LISTS = [
+  (text) => without(text, /\b[a-z_]+ as (materialized )?\((?=select)/g, /$/y, withOnlyLock),
+  (text) => without(text, /\((?=select )/g, /$/y, withOnlyLock),
+];
+
+const AFTER_VALUES = / (on conflict|on duplicate|returning|where)\b/y;
+
+/** Lists go until it has `wanted` characters. The rest, such as a condition, is cut only beyond `most`. */
+export function shortStatement(text: string, wanted: number, most = wanted): string {
+  const withoutLists = LISTS.reduce((short, shorten) => (short.length > wanted ? shorten(short) : short), text);
+  const plain = QUERIES.reduce((short, shorten) => (short.length > most ? shorten(short) : short), withoutLists);
+  return withoutMiddle(plain, Math.max(CHARACTERS_MIN, most));
+}
+
+/** Replaces what follows each `start`, up to `stop` or to the bracket that closes around it. */
+function without(text: string, start: RegExp, stop: RegExp, shorten: (part: string) => string = () => "…"): string {
+  let [short, done] = ["", 0];
+  for (const { index, 0: found } of text.matchAll(start)) {
+    const from = index + found.length;
+    if (from < done) continue;
+    const to = endOfPart(text, from, stop);
+    if (to - from < PART_CHARACTERS_MIN) continue;
+    short += text.slice(done, from) + shorten(text.slice(from, to));
+    done = to;
   }
-  return short.length <= most ? short : `${short.slice(0, most - 1)}…`;
+  return short + text.slice(done);
+}
+
+function endOfPart(text: string, from: number, stop: RegExp): number {
+  for (let [index, depth] = [from, 0]; index < text.length; index += 1) {
+    stop.lastIndex = index;
+    if (depth === 0 && (text[index] === ")" || stop.test(text))) return index;
+    depth += text[index] === "(" ? 1 : text[index] === ")" ? -1 : 0;
+  }
+  return text.length;
+}
+
+function withOnlyLock(query: string): string {
+  return `select …${/ for (no key )?update( skip locked| nowait)?/.exec(query)?.[0] ?? ""}`;
 }
 
 /** Several qualifiers stay: `a.id = b.id` and `id = excluded.id` would lose their meaning. */
 function withoutOnlyQualifier(text: string): string {
-  const qualifier = /\b[a-z0-9_]+\.(?=[a-z])/g;
+  const qualifier = /(?<!\b(from|into|update|join) )\b[a-z0-9_]+\.(?=[a-z])/g;
   const used = new Set(text.match(qualifier));
   return used.size === 1 && !used.has("excluded.") ? text.replace(qualifier, "") : text;
+}
+
+/** The table is at the beginning, and the condition at the end. */
+function withoutMiddle(text: string, most: number): string {
+  if (text.length <= most) return text;
+  const half = Math.floor(most / 2) - 1;
+  const [head, tail] = [text.slice(0, half), text.slice(1 - half)];
+  return `${head.replace(/ \S{0,20}$/, "")} … ${tail.replace(/^\S{0,20} /, "")}`.replace(/(… )+…/, "…");
 }

@@ -47,6 +47,7 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
   return {
     violation: violation.id,
     thing,
+    ...otherTableOf(history, last, thing),
     isMessage: history.run.isReceiver === true,
     requests,
     hasOtherCredential: first !== undefined && second !== undefined && hasOtherCredential(first, second),
@@ -58,6 +59,16 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
     ...callStoryOf(history, violation, shown),
     records: key === null ? null : (known(history.records)?.get(key) ?? null),
   };
+}
+
+function otherTableOf({ run, footprints }: History, { attempt }: Recorded, thing: string): Pick<Story, "otherTable"> {
+  const queried = run.endpoints[attempt.endpoint]?.writes?.find(({ isEffect }) => isEffect)?.text ?? "";
+  const watched = footprints?.tallies
+    .get(attempt.reference)
+    ?.find(({ isMain, source }) => isMain && source === "table");
+  const table = /\b(?:into|update|from) ([\w$.]+)/.exec(queried)?.[1] ?? watched?.site;
+  const stem = thing.replaceAll(" ", "").replace(/y$/, "");
+  return table === undefined || table.replaceAll("_", "").toLowerCase().includes(stem) ? {} : { otherTable: table };
 }
 
 function known<Value>(truth: GroundTruth<Value>): Value | null {

@@ -6,6 +6,8 @@ const row = z.strictObject({
   kind: z.enum(["request", "response", "statement", "call", "fault", "missing"]),
   /** A request such as `A2`, several that cannot be told apart, or a process. Empty for a fault, and if it is unknown. */
   by: z.string(),
+  /** For a step of a job: the operation that its values name, such as `B`. */
+  about: z.string().optional(),
   /** Since the first request. Left out if it is unknown. */
   atMs: z.number().optional(),
   text: z.string(),

@@ -8,6 +8,8 @@ export interface Story {
   readonly violation: string;
   /** What one request creates, in the words of its path: `order` for `POST /orders`. */
   readonly thing: string;
+  /** The table of the effects, if its name is not that of `thing`: an order may write to `credits`. */
+  readonly otherTable?: string;
   /** The target receives webhooks or messages. */
   readonly isMessage: boolean;
   /** The fewest requests that prove it, in order of invocation. */

@@ -15,6 +15,7 @@ import type { Progress } from "./progress.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage } from "./stage.ts";
+import { overhear } from "./trace/overheard.ts";
 import { WorkLesson } from "./work/work-lesson.ts";
 
 /** One of them is `calm`, unless every scenario is `faulty`. The others run the faulty scenarios. */
@@ -125,6 +126,7 @@ async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budg
   if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, kind: "other", isLacking: true });
   stage.state.plans.set(scenario.id, { steps: plan, running: stage.running });
   try {
+    using _ = overhear(stage, scenario.id, plan);
     stage.state.played.set(scenario.id, await play(stage, scenario, plan));
     // Requests of its last step may have been aborted.
     budget.signal.throwIfAborted();

@@ -97,7 +97,7 @@ class Runner {
       await this.run(steps);
       await this.join();
       await this.#stage.afterSteps?.();
-      await this.#faults.checkRecovery();
+      if (!this.#stage.skipsRecovery) await this.#faults.checkRecovery();
     } finally {
       await this.join();
     }

@@ -25,6 +25,8 @@ export interface Stage extends StageParts {
   readonly state: StageState;
   /** Called after the steps of a scenario, and before the check that the target has recovered from its faults. */
   readonly afterSteps?: () => Promise<void>;
+  /** A person watches the service, so that check sends no requests. */
+  readonly skipsRecovery?: true;
 }
 
 /** Repeats a scenario that has run, in the same environment. `stage` may have another signal and timeout. */

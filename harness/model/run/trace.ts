@@ -9,6 +9,10 @@ export interface Trace {
   readonly isCut: boolean;
   /** False: no store proxy stood before the replicas, so the trace has none of their statements. */
   readonly hasStatements: boolean;
+  /** No other scenario ran since the work of earlier ones had settled, so all steps of workers are for this one. */
+  readonly isAlone?: true;
+  /** The stores of the service that can have no store proxy, such as `SQLite`. Left out: none. */
+  readonly unseen?: readonly string[];
   readonly logs: readonly TracedLog[];
 }
 
@@ -37,6 +41,8 @@ export interface TracedStatement extends Step {
   readonly transaction: number;
   /** Without values. */
   readonly text: string;
+  /** Equal for the statements of one run that have the same text and values. Left out: not recorded. */
+  readonly digest?: string;
   readonly kind: "read" | "write" | "begin" | "commit" | "rollback" | "none";
   /** Tables, or keys of Redis without their values. */
   readonly reads: readonly string[];

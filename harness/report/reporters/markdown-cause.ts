@@ -2,7 +2,7 @@
 import { adviceLines, triggerLines } from "./advice-lines.ts";
 import { storyLines } from "./failure-text.ts";
 import { cell } from "./markdown-cell.ts";
-import { commandLines, type Line, shownFailure } from "./shown-failure.ts";
+import { commandLines, type Line, requirementText, shownFailure } from "./shown-failure.ts";
 import type { ToldCause } from "./told-causes.ts";
 
 export function causeMarkdown(cause: ToldCause): readonly string[] {
@@ -15,7 +15,7 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
     ...adviceLines(shown),
   ];
   return [
-    `- \`${lead.id}\` **${cell(shown.message)}** (in \`${lead.scenario}\`: ${cell(lead.requirement)})`,
+    `- \`${lead.id}\` **${cell(shown.message)}** (in \`${lead.scenario}\`${cell(requirementText(cause))})`,
     ...facts.map(([label, text]) => `  - ${label}: ${cell(text)}`),
     `  - page: \`report.html#${lead.id}\``,
     "",

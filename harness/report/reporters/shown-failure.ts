@@ -24,6 +24,11 @@ export function shownFailure(cause: ToldCause): ReportedViolation {
   };
 }
 
+/** Follows the name of the scenario. Beside a recipe, its requirement would suggest a trigger that the failure does not need. */
+export function requirementText({ recipe, lead: { requirement } }: ToldCause): string {
+  return recipe !== undefined || requirement === "" ? "" : `: ${requirement}`;
+}
+
 /** `target`: its name. Null: `again` does not know the violation. */
 export function commandLines({ id, repeat, replay }: ReportedViolation, target: string | null): readonly Line[] {
   const [, program] = /^(.*?) replay /.exec(replay) ?? [];

@@ -7,7 +7,7 @@ import { adviceLines, triggerLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { storyLines } from "./failure-text.ts";
 import { headlineOf } from "./html/headline.ts";
-import { commandLines, type Line, shownFailure } from "./shown-failure.ts";
+import { commandLines, type Line, requirementText, shownFailure } from "./shown-failure.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
 import { limitText, permitText, plainHeadline, standingText, type ToldCause, toldCauses } from "./told-causes.ts";
 
@@ -36,7 +36,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
     ...labelled(adviceLines(shown)),
     ...(permitText(lead) === "" ? [] : [`    ${permitText(lead)}`]),
     ...labelled([
-      ["found in", `${lead.scenario}${lead.requirement === "" ? "" : `: ${lead.requirement}`}`],
+      ["found in", `${lead.scenario}${requirementText(cause)}`],
       ["seen in", `${counted(scenarios.length, "scenario")}${alsoText(lead, others)}`],
       ...commandLines(lead, target),
       ...(options.page === undefined ? [] : [["page", `${options.page}#${lead.id}`] as const]),

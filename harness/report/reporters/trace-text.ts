@@ -15,9 +15,9 @@ export interface Paint {
 }
 
 const PLAIN: Paint = { mark: String, fault: String, dim: String };
-const STATEMENT_CHARACTERS = 110;
-/** The reader must be able to find a marked statement, or one about the key, in the code. */
-const MARKED_CHARACTERS = 200;
+const STATEMENT_CHARACTERS = { wanted: 100, most: 160 };
+/** The condition of a marked statement, or of one about the key, may be the wrong line. */
+const MARKED_CHARACTERS = { wanted: 150, most: 400 };
 const LOG_LINES_MAX = 8;
 const LOG_CHARACTERS_MAX = 160;
 
@@ -61,16 +61,17 @@ export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN): readonly
     return [
       row.mark ? paint.mark(line) : row.kind === "fault" ? paint.fault(line) : line,
       ...(row.mark ? [paint.mark(`${indent}      ^ ${row.mark}`)] : []),
-      ...(row.notes ?? []).map((note) => `${indent}        ${note}`),
+      ...(row.notes ?? []).map((note, index) => `${indent}      ${index === 0 && !row.mark ? "^" : " "} ${note}`),
     ];
   });
   return [...lines, ...trace.omissions.map((omission) => paint.dim(`  ${omission}`))];
 }
 
 /** A long statement loses its lists of columns first. */
-export function shortText({ kind, text, mark, notes, isOfKey }: TraceRow): string {
+export function shortText({ kind, text, mark, notes, isOfKey, about }: TraceRow): string {
   const isSql = kind === "statement" || kind === "missing";
-  return isSql ? shortStatement(text, mark || notes || isOfKey ? MARKED_CHARACTERS : STATEMENT_CHARACTERS) : text;
+  const { wanted, most } = mark || notes || isOfKey ? MARKED_CHARACTERS : STATEMENT_CHARACTERS;
+  return `${isSql ? shortStatement(text, wanted, most) : text}${about === undefined ? "" : ` (for ${about})`}`;
 }
 
 function rowText(row: TraceRow): string {
@@ -88,11 +89,12 @@ function rowText(row: TraceRow): string {
 
 /** The ends of a long log: an error is at one of them. */
 export function logLines({ logs }: ReportedTrace): readonly string[] {
-  return logs.flatMap(({ process, lines, omitted, file }) => {
+  return logs.flatMap(({ process, lines: all, omitted, file }) => {
+    const lines = all.filter((line, index) => line !== all[index - 1]);
     const isLong = lines.length > LOG_LINES_MAX;
     const shown = isLong ? [...lines.slice(0, LOG_LINES_MAX / 2), "…", ...lines.slice(-LOG_LINES_MAX / 2)] : lines;
     return [
-      `${process} logged${isLong || omitted > 0 ? ` (more in ${file})` : ""}:`,
+      `${process} logged${isLong || omitted > 0 || lines.length < all.length ? ` (more in ${file})` : ""}:`,
       ...shown.map((line) => `  ${line.length > LOG_CHARACTERS_MAX ? `${line.slice(0, LOG_CHARACTERS_MAX)}…` : line}`),
     ];
   });

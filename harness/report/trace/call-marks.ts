@@ -6,6 +6,8 @@ import type { Case } from "./case.ts";
 import { type Deed, isCall, isChange, isWrite, mark, note, placeOf, type Remark } from "./timeline.ts";
 
 const FIELDS_MAX = 5;
+const VALUE_CHARACTERS = 80;
+const CONTEXT_CHARACTERS = 12;
 
 export function wrongCalls({ own, deeds, violation, history }: Case): readonly Remark[] {
   const isAbout = ({ route, dependency }: TracedCall): boolean =>
@@ -29,11 +31,18 @@ function markOf(
   const [first, ...later] = calls;
   if (first === undefined) return null;
   const effects = calls.filter(({ result }) => result === "executed");
+  const twinOf = (call: TracedCall) => effects.find(({ digest }) => digest !== undefined && digest === call.digest);
+  // Of the several calls of a clean request, the one that comes again.
+  const repeated =
+    allowed > 1 && effects.length > allowed ? effects.find((one) => (twinOf(one) ?? one) !== one) : undefined;
+  const twin = repeated && twinOf(repeated);
+  if (repeated !== undefined && twin !== undefined)
+    return mark(repeated, (stepOf) => `the same ${repeated.noun} again: ${stepOf(twin)} has taken effect`, twin);
   const [earlier, extra] = [effects[0], effects[allowed]];
   if (earlier !== undefined && extra !== undefined) {
     const what =
       allowed === 1 ? `a second ${extra.noun === "call" ? "effect" : extra.noun}` : `one ${extra.noun} too many`;
-    return mark(extra, (stepOf) => `${what}: ${stepOf(earlier)} made the first`);
+    return mark(extra, (stepOf) => `${what}: ${stepOf(earlier)} made the first`, earlier);
   }
   if (kind === "shared-provider-key") {
     const other = others.find(({ key }) => key !== null && key === first.key);
@@ -47,7 +56,7 @@ function markOf(
   if (kind === "missing-provider-key" && first.key === null)
     return mark(first, () => "the call has no idempotency key");
   const again = later[allowed - 1];
-  return again === undefined ? null : mark(again, (stepOf) => `it repeats the call of ${stepOf(first)}`);
+  return again === undefined ? null : mark(again, (stepOf) => `it repeats the call of ${stepOf(first)}`, first);
 }
 
 /** For a violation in the database: the calls that took effect more often than those of a clean request. */
@@ -56,7 +65,9 @@ export function secondCalls({ own, clean }: Case): readonly Remark[] {
   if (clean === null) return [];
   return [...effectsIn(own)].flatMap(([place, all]) => {
     const extra = all[effectsIn(clean).get(place)?.length ?? Infinity];
-    return extra ? mark(extra.step, (stepOf) => `it takes effect again: ${stepOf(all[0].step)} did so first`) : [];
+    return extra
+      ? mark(extra.step, (stepOf) => `it takes effect again: ${stepOf(all[0].step)} did so first`, all[0].step)
+      : [];
   });
 }
 
@@ -69,21 +80,39 @@ export function changedCalls({ own, victims }: Case): readonly Remark[] {
     : [mark(refused.step, () => "the requests are equal, but their calls have different payloads")];
 }
 
-export function callDifferences({ own }: Case): readonly Remark[] {
-  return [...grouped(own.filter(isCall).filter(isWrite), placeOf).values()].flatMap(([{ step: first }, ...later]) =>
-    later.flatMap(({ step }) => {
-      const fields = changedFields(first, step);
-      const more = fields.length - FIELDS_MAX;
-      return [
-        note(
-          step,
-          (stepOf) => `compared with ${stepOf(first)}: ${keyWords(first, step)}${payloadWords(first, step, fields)}`,
-        ),
-        ...fields.slice(0, FIELDS_MAX).map((field) => note(step, () => field)),
-        ...(more > 0 ? [note(step, () => `and ${more} more`)] : []),
-      ];
-    }),
-  );
+/** A clean request may make several calls at one route. Each further call is compared with the one that it resembles most. */
+export function callDifferences({ own, clean }: Case): readonly Remark[] {
+  const callsIn = (deeds: readonly Deed[]) => grouped(deeds.filter(isCall).filter(isWrite), placeOf);
+  return [...callsIn(own)].flatMap(([place, all]) => {
+    const calls = all.map(({ step }) => step);
+    const usual = new Set(
+      callsIn(clean ?? [])
+        .get(place)
+        ?.map(({ step }) => step.digest),
+    ).size;
+    return calls.flatMap((step, index) => {
+      // A client may retry for a long time.
+      if (index >= 2 * Math.max(1, usual) && step.result !== "executed") return [];
+      const distanceOf = (one: TracedCall): number =>
+        one.digest === step.digest ? 0 : changedFields(one, step).length;
+      const [first] = calls.slice(0, index).sort((one, other) => distanceOf(one) - distanceOf(other));
+      const isNext = new Set(calls.slice(0, index + 1).map(({ digest }) => digest)).size <= usual;
+      return first === undefined || (isNext && distanceOf(first) > 0) ? [] : differenceNotes(first, step);
+    });
+  });
+}
+
+function differenceNotes(first: TracedCall, step: TracedCall): readonly Remark[] {
+  const fields = changedFields(first, step);
+  const more = fields.length - FIELDS_MAX;
+  return [
+    note(
+      step,
+      (stepOf) => `compared with ${stepOf(first)}: ${keyWords(first, step)}${payloadWords(first, step, fields)}`,
+    ),
+    ...fields.slice(0, FIELDS_MAX).map((field) => note(step, () => field)),
+    ...(more > 0 ? [note(step, () => `and ${more} more`)] : []),
+  ];
 }
 
 function keyWords({ key: before }: TracedCall, { key }: TracedCall): string {
@@ -104,5 +133,12 @@ function changedFields(first: TracedCall, second: TracedCall): readonly string[]
     ["key", first.key ?? undefined, second.key ?? undefined],
     ...names.map((name) => [name, before[name], after[name]]),
   ];
-  return pairs.flatMap(([name, from, to]) => (from === to ? [] : `${name}: ${from ?? "(none)"} → ${to ?? "(none)"}`));
+  return pairs.flatMap(([name, from, to]) => (from === to ? [] : `${name}: ${changeWords(from, to)}`));
+}
+
+/** Of two long values, only the part from their first difference on. */
+function changeWords(from = "(none)", to = "(none)"): string {
+  const differs = from.split("").findIndex((unit, index) => unit !== to[index]);
+  const start = from.length > VALUE_CHARACTERS ? (differs < 0 ? from.length : differs) - CONTEXT_CHARACTERS : 0;
+  return [from, to].map((value) => (start > 0 ? `…${value.slice(start)}` : value)).join(" → ");
 }

@@ -1,12 +1,13 @@
 /** What one plain request does when nothing disturbs it. A failure's trace is compared with it. */
+import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { TracedStep } from "../../model/run/trace.ts";
 import { deedsOf } from "./deeds.ts";
 import { withTies } from "./recorded-steps.ts";
-import { belongsTo, type Deed } from "./timeline.ts";
+import { belongsTo, type Deed, isLasting, isUnnamed, placeOf } from "./timeline.ts";
 
-/** Null: no trial has such a request. */
+/** Null: no trial has such a request. Its job may name nothing, so one of each write without a name is included. */
 export function cleanDeedsOf(trials: readonly History[], endpoint: string): readonly Deed[] | null {
   const calm = trials
     .filter(({ trace, faults }) => trace !== undefined && !trace.isCut && faults.length === 0)
@@ -15,7 +16,10 @@ export function cleanDeedsOf(trials: readonly History[], endpoint: string): read
     const [first, second] = trial.attempts;
     if (first === undefined || first.attempt.endpoint !== endpoint || !isClean(trial, first, second)) continue;
     const deeds = deedsOf(trial, withTies(trial, trial.trace?.steps ?? [], trial.attempts), trial.attempts);
-    return deeds.filter((deed) => deed.step.at >= first.invokedAt && belongsTo(deed, [first]));
+    const own = deeds.filter((deed) => deed.step.at >= first.invokedAt && belongsTo(deed, [first]));
+    const all = calm.flatMap((one) => deedsOf(one, one.trace?.steps ?? [], one.attempts));
+    const unnamed = grouped(all.filter(isUnnamed).filter(isLasting), placeOf);
+    return [...own, ...[...unnamed].flatMap(([place, [one]]) => (own.map(placeOf).includes(place) ? [] : one))];
   }
   return null;
 }
@@ -30,7 +34,9 @@ function isClean(trial: History, first: Recorded, second: Recorded | undefined):
 export function latenessIn(clean: readonly Deed[] | null): (step: TracedStep) => boolean {
   const textOf = (step: TracedStep): string => (step.type === "call" ? step.route : "text" in step ? step.text : "");
   const textsOf = (isOwn: boolean) =>
-    new Set(clean?.filter(({ makers }) => makers.length > 0 === isOwn).map(({ step }) => textOf(step)));
+    new Set(
+      clean?.filter((deed) => !isUnnamed(deed) && deed.makers.length > 0 === isOwn).map(({ step }) => textOf(step)),
+    );
   const [own, late] = [textsOf(true), textsOf(false)];
   return (step) => late.has(textOf(step)) && !own.has(textOf(step));
 }

@@ -1,9 +1,20 @@
 /** Chooses the requests, steps, and faults that a trace shows, and puts them in their order. */
+import { grouped } from "../../core/grouped.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import { describe } from "../../model/target/operation.ts";
 import { faultsAround } from "../advice/faults.ts";
 import type { Case } from "./case.ts";
-import { type Deed, type Entry, isChange, isLasting, isStatement, type Subject } from "./timeline.ts";
+import {
+  type Deed,
+  type Entry,
+  hasValues,
+  isChange,
+  isLasting,
+  isStatement,
+  isUnnamed,
+  rowsOf,
+  type Subject,
+} from "./timeline.ts";
 
 /** Beyond this, requests that add nothing are only counted. */
 const REQUESTS_MAX = 5;
@@ -33,9 +44,9 @@ export function shownRequests(
   const kinds = new Set<string>();
   return requests.filter((one) => {
     const kind = `${one.attempt.operation} ${describe(one.outcome)}`;
-    const isNew = !kinds.has(kind) && kinds.size < REQUESTS_MAX;
+    const isNew = !kinds.has(kind) && kinds.size < 2 * REQUESTS_MAX;
     kinds.add(kind);
-    return isNew || witnesses.includes(one) || subjects.has(one) || makers.includes(one);
+    return isNew || one === witnesses[0] || one === witnesses.at(-1) || subjects.has(one) || makers.includes(one);
   });
 }
 
@@ -51,15 +62,20 @@ export function entriesOf(found: Case, shown: readonly Recorded[], missing: read
   );
   // Until other operations begin, whatever a worker does may be the job of these.
   const othersAt = history.attempts.find((one) => !found.requests.includes(one))?.invokedAt ?? Infinity;
+  const firsts = new Set([...grouped(found.deeds, unitOf).values()].map(([first]) => first));
   const units = new Set(
     found.deeds
+      .filter((deed) => found.own.includes(deed) || !isHousekeeping(deed, found))
+      .filter((deed) => deed.makers.length === 0 || firsts.has(deed))
       .filter((deed) => isShown(deed, shown, deed.step.worker === undefined ? until : Math.max(until, othersAt)))
       .map(unitOf),
   );
   const deeds = found.deeds.filter((deed) => units.has(unitOf(deed)));
-  const faults = (history.trace === undefined ? faultsAround(history, shown) : history.faults).slice(0, FAULTS_MAX);
+  const faults = (found.isTrial ? history.faults : faultsAround(history, shown))
+    .filter(({ fault, from }) => fault !== "replica-ended" || from <= until)
+    .slice(0, FAULTS_MAX);
   const events: Entry[] = [
-    ...faults.map((fault): Entry => ({ type: "fault", at: fault.from, fault })),
+    ...faults.map((fault): Entry => ({ type: "fault", at: momentOf(fault, deeds), fault })),
     ...shown.map((request): Entry => ({ type: "request", at: request.invokedAt, request })),
     ...deeds.map((deed): Entry => ({ type: "deed", at: deed.step.at, deed })),
     ...shown.map((request): Entry => ({ type: "response", at: request.completedAt, request })),
@@ -69,17 +85,44 @@ export function entriesOf(found: Case, shown: readonly Recorded[], missing: read
   );
   const timed = [...events, ...ends].sort((one, other) => (one.at === other.at ? 0 : one.at - other.at));
   // A missing step has no time. It stands after the last step of its operation.
-  const last = timed.findLastIndex((one) =>
-    one.type === "deed" ? found.own.includes(one.deed) : "request" in one && victims.includes(one.request),
+  const isOfJob = missing.some(({ makers }) => makers.length === 0);
+  const last = timed.findLastIndex(
+    (one) =>
+      isOfJob ||
+      (one.type === "deed" ? found.own.includes(one.deed) : "request" in one && victims.includes(one.request)),
   );
   const absent = missing.map((deed): Entry => ({ type: "missing", at: Infinity, deed }));
   return timed.toSpliced(last + 1, 0, ...absent).filter((one, index, all) => !isImplied(one, all[index - 1]));
 }
 
+/** A process does this by itself: it finds no work, or uses tables that the requests and their jobs do not use. */
+function isHousekeeping(deed: Deed, { deeds, own, violation }: Case): boolean {
+  const { step } = deed;
+  if (step.type !== "statement" || !isUnnamed(deed) || step.hasFailed) return false;
+  const used = [...step.reads, ...step.writes];
+  if (used.length === 0) return step.kind === "begin" || step.kind === "commit" || step.kind === "rollback";
+  if (rowsOf(step) === 0 && (violation.harm !== "lost" || !hasValues(step))) return true;
+  const isNear = (one: Deed): boolean =>
+    isStatement(one) && (!isUnnamed(one) || own.includes(one)) && used.some((table) => one.step.writes.includes(table));
+  // A key of Redis is not known by its table.
+  return step.isBackground === true && /^(select|insert|update|delete|with)\b/.test(step.text) && !deeds.some(isNear);
+}
+
+/** Some faults are set up before the request, and wait for their step. They stand before that step. */
+function momentOf({ fault, from, until }: FaultWindow, deeds: readonly Deed[]): number {
+  const isHit = ({ step }: Deed): boolean =>
+    step.type === "call"
+      ? fault === "processor" && step.response?.startsWith("2") === false
+      : fault === "write-refused" && "result" in step && step.hasFailed === true && !/duplicate/i.test(step.result);
+  return deeds.find((deed) => deed.step.at >= from && deed.step.at <= until && isHit(deed))?.step.at ?? from;
+}
+
 /** Outside of the requests, a read that names none of them is a probe of the ground truth. `until`: the end of their work. */
 function isShown(deed: Deed, shown: readonly Recorded[], until: number): boolean {
   const { step, makers, names } = deed;
-  if (makers.length > 0) return makers.some((maker) => shown.includes(maker));
+  // A request whose client has left is a possible maker of all that follows.
+  const waiting = makers.filter(({ completedAt }) => completedAt >= step.at);
+  if (makers.length > 0) return (waiting.length > 0 ? waiting : makers).some((maker) => shown.includes(maker));
   if (step.at < (shown[0]?.invokedAt ?? 0)) return false;
   if (names.length > 0) return shown.some(({ attempt }) => names.includes(attempt.id));
   if (step.at > until) return false;

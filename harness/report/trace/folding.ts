@@ -1,34 +1,38 @@
 /** Which statements a reader of a long trace can skip. Requests, responses, calls, faults, and remarks always stay. */
-import { type Deed, type Entry, isChange, isStatement, type Subject } from "./timeline.ts";
 
-/** About one screen of a terminal. */
-const ROWS_MAX = 40;
+import type { Case } from "./case.ts";
+import { type Deed, type Entry, isChange, isFunction, isLock, isStatement, isWrite, type Subject } from "./timeline.ts";
+import { isEffect } from "./write-marks.ts";
 
-export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subject>): ReadonlySet<Entry> {
+/** With the recipe and the repair, about one screen of a terminal. */
+const ROWS_MAX = 26;
+
+export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subject>, found: Case): ReadonlySet<Entry> {
   const isVital = ({ step }: Deed): boolean =>
     subjects.has(step) || step.type !== "statement" || step.hasFailed === true;
-  const hasKey = keyLayerIn(entries);
+  const remarked = found.deeds.filter(({ step }) => subjects.has(step));
+  const responses = found.requests.filter(
+    (one) => subjects.has(one) || remarked.some(({ makers }) => makers[0] === one),
+  );
+  const ends = [...remarked.map(({ step, end = step }) => end.at), ...responses.map(({ completedAt }) => completedAt)];
+  const until = ends.length === 0 ? Infinity : Math.max(...ends);
+  const isEarly = ({ step }: Deed): boolean => step.at <= until;
+  const isOpaque = (deed: Deed): boolean => isLock(deed) || (isStatement(deed) && isFunction(deed.step));
+  const decides = (deed: Deed): boolean => isVital(deed) || (isEarly(deed) && (found.isOfKey(deed) || isOpaque(deed)));
+  const tables = new Set(remarked.filter(isStatement).flatMap(({ step }) => step.writes));
+  const isNear = (deed: Deed): boolean =>
+    isStatement(deed) &&
+    (isEffect(found, deed) || [...deed.step.reads, ...deed.step.writes].some((table) => tables.has(table)));
   // From the most generous to the strictest.
   const rules: readonly ((deed: Deed) => boolean)[] = [
     () => true,
-    (deed) => isVital(deed) || hasKey(deed) || isChange(deed) || (isStatement(deed) && deed.step.kind === "write"),
-    (deed) => isVital(deed) || hasKey(deed) || (isChange(deed) && deed.step.names.length > 0),
-    (deed) => isVital(deed) || hasKey(deed),
+    (deed) => isVital(deed) || isEarly(deed),
+    (deed) => decides(deed) || (isEarly(deed) && (isNear(deed) || isWrite(deed))),
+    (deed) => decides(deed) || (isEarly(deed) && (isNear(deed) || (isChange(deed) && deed.makers.length === 0))),
+    (deed) => decides(deed) || (isEarly(deed) && isNear(deed)),
   ];
   const foldings = rules.map((isKept) => foldedBy(entries, isKept));
   return foldings.find((folded) => entries.length - folded.size <= ROWS_MAX) ?? foldings.at(-1) ?? new Set();
-}
-
-/** Says whether a statement has a key among its values, or uses a table to which a key was written. */
-export function keyLayerIn(entries: readonly Entry[]): (deed: Deed) => boolean {
-  const tables = new Set(
-    entries.flatMap((one) =>
-      "deed" in one && isStatement(one.deed) && one.deed.step.hasKey ? one.deed.step.writes : [],
-    ),
-  );
-  return ({ step }) =>
-    step.type === "statement" &&
-    (step.hasKey === true || [...step.reads, ...step.writes].some((table) => tables.has(table)));
 }
 
 /** A statement that stays keeps the begin and the end of its transaction. */

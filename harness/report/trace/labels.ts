@@ -34,7 +34,13 @@ export function castOf(history: History, violation: ReportedViolation, letters?:
     requests,
     witnesses,
     victims: requests.filter(
-      ({ attempt }) => attempt.operation === named?.attempt.operation || attempt.reference === named?.attempt.reference,
+      (one) =>
+        one.attempt.operation === named?.attempt.operation ||
+        one.attempt.reference === named?.attempt.reference ||
+        // Two payloads under one key may have only one effect together.
+        (violation.harm === "twice" &&
+          violation.attempts.includes(one.attempt.id) &&
+          one.attempt.key === named?.attempt.key),
     ),
     letterOf,
     labelOf(request) {

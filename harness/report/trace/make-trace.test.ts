@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import type { TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
+import type { Trace, TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../make-report.ts";
 import { traceLines } from "../reporters/trace-text.ts";
@@ -10,7 +10,7 @@ import { traceOf } from "./make-trace.ts";
 
 /** A statement at a millisecond. By default it is a transaction of its own, on replica 0. */
 function sql(ms: number, text: string, result: string, more: Partial<TracedStatement> = {}): TracedStatement {
-  const [, written] = /^(?:insert into|update) (\w+)/.exec(text) ?? [];
+  const [, written] = /^(?:insert (?:ignore )?into|update|delete from) (\w+)/.exec(text) ?? [];
   const [, read] = /from (\w+)/.exec(text) ?? [];
   const kind = text === "begin" || text === "commit" || text === "rollback" ? text : written ? "write" : "read";
   const tables = { reads: read ? [read] : [], writes: written ? [written] : [] };
@@ -23,12 +23,17 @@ function call(ms: number, more: Partial<TracedCall>): TracedCall {
   return { type: "call", at: ms * 1000, endedAt: ms * 1000, replica: 0, names: [], ...what, ...more };
 }
 
-function withSteps(sketch: HistorySketch, steps: readonly TracedStep[], isCut = false): HistorySketch {
+function withSteps(
+  sketch: HistorySketch,
+  steps: readonly TracedStep[],
+  isCut = false,
+  more: Partial<Trace> = {},
+): HistorySketch {
   return sketch.event({
     type: "trace",
     at: 0,
     scenario: SCENARIO,
-    trace: { steps, isCut, hasStatements: true, logs: [] },
+    trace: { steps, isCut, hasStatements: true, logs: [], ...more },
   });
 }
 
@@ -69,7 +74,7 @@ test("a race shows the read that came too early, and marks the second write of t
       sql(8, "insert into audit (id) values ($1)", "INSERT 0 1", other),
     ]),
   );
-  expect(lines).toContain(`4 A2 ${LOOK} → no row\nfinds nothing: A1 writes there only in step 7`);
+  expect(lines).toContain(`4 A2 ${LOOK} → no row\n^ finds nothing: A1 writes there only in step 7`);
   expect(lines).toContain(`✗ 8 A2 ${INSERT} → 1 row\n^ written a second time: step 5 did the same`);
   expect(lines.match(/✗/g)).toHaveLength(1);
 });
@@ -118,7 +123,7 @@ test("a step of the clean request that never happens is shown as missing, unless
     `✗ 4 missing ${INSERT}\n^ a clean request has this step`,
   );
   expect(linesOf(withSteps(missing(), steps), clean)).toContain(
-    "→ 1 row\na clean request with a new key gets nothing here",
+    "→ 1 row\n^ unlike a first request, this finds a record",
   );
   expect(linesOf(withSteps(missing(), steps, true), clean)).not.toContain("4 missing");
 });
@@ -165,7 +170,7 @@ test("what the replicas do for other operations after the last response is left 
     call(60, {}),
     sql(61, INSERT, "INSERT 0 1"),
   ];
-  expect(linesOf(withSteps(twice(0, 30), steps))).toMatch(/\n6 A2 ← 201 the same body as A1$/);
+  expect(linesOf(withSteps(twice(0, 30), steps))).toMatch(/\n6 A2 ← 201 {}$/);
 });
 
 test("a long trace folds its reads, and keeps its marks", () => {
@@ -186,4 +191,126 @@ test("without recorded steps, an effect is tied only to a response that has its 
   expect(linesOf(sent({ items: 1 }, { items: 2 }).books(books))).not.toContain("✗");
   const unanswered = new HistorySketch().attempt({}, 0, 20, lost).attempt({}, 30, 50, answer(201, { id: 2 }));
   expect(linesOf(unanswered.books(books))).toMatch(/^[^✗]*The statements of these requests were not recorded\.$/);
+});
+
+const CLAIM = "insert into keys (key) values ($1) on conflict do nothing";
+const keyed = (ms: number, text: string, result: string, more = {}) => sql(ms, text, result, { hasKey: true, ...more });
+const inserted = (ms: number, more = {}) => sql(ms, INSERT, "INSERT 0 1", more);
+const open = (transaction: number) => ({ transaction, staysOpen: true as const });
+
+test.each([
+  [
+    "a delete that frees the key",
+    [keyed(2, CLAIM, "INSERT 0 1"), inserted(3), keyed(4, "delete from keys where key = $1", "DELETE 1")],
+    [keyed(31, LOOK, "SELECT 0"), inserted(35)],
+    /frees the key of the operation, although it has taken effect in step 3\n.*finds nothing after the delete in step 4/s,
+  ],
+  [
+    "a claim whose result is ignored",
+    [keyed(2, CLAIM, "INSERT 0 1"), inserted(3)],
+    [keyed(31, CLAIM, "INSERT 0 0"), inserted(35)],
+    /→ no row\n\^ this changes nothing, but the request goes on to step 7/,
+  ],
+  [
+    "an ignored claim of a key that is stored as an unknown hash",
+    [sql(2, "insert ignore into keys values (?)", "1 rows"), inserted(3)],
+    [sql(31, "insert ignore into keys values (?)", "0 rows"), inserted(35)],
+    /this changes nothing, but the request goes on to step 7/,
+  ],
+  [
+    "a record that is found and ignored",
+    [keyed(1, LOOK, "SELECT 0"), keyed(2, CLAIM, "INSERT 0 1"), inserted(3)],
+    [keyed(31, LOOK, "SELECT 1"), inserted(35)],
+    /this finds a record, but the request goes on to step 8/,
+  ],
+  [
+    "a lock that comes after the lookup",
+    [keyed(1, LOOK, "SELECT 0"), inserted(3), keyed(4, CLAIM, "INSERT 0 1")],
+    [keyed(31, LOOK, "SELECT 0"), keyed(32, "select get_lock(?)", "1 rows", { kind: "write" }), inserted(35)],
+    /select get_lock\(\?\)\n\^ this lock comes after the lookup in step 7, which is not repeated/,
+  ],
+  [
+    "a lookup with other values",
+    [keyed(1, LOOK, "SELECT 0", { digest: "a" }), keyed(2, CLAIM, "INSERT 0 1"), inserted(3)],
+    [keyed(31, LOOK, "SELECT 0", { digest: "b" }), inserted(35)],
+    /finds nothing, although step 3 was committed\nit looks with other values than step 2/,
+  ],
+  [
+    "an effect that is committed before its key",
+    [keyed(1, LOOK, "SELECT 0"), inserted(3), keyed(4, CLAIM, "error 53100", { hasFailed: true })],
+    [keyed(31, LOOK, "SELECT 0"), inserted(35)],
+    /committed at once, separately from any write of the key\n.*finds nothing: the write of step 4 has failed/s,
+  ],
+  [
+    "an effect on another connection than its transaction",
+    [
+      sql(1, "begin", "BEGIN", open(1)),
+      keyed(2, CLAIM, "INSERT 0 1", open(1)),
+      inserted(3, { connection: 2 }),
+      sql(4, "rollback", "ROLLBACK", { transaction: 1 }),
+    ],
+    [keyed(31, CLAIM, "INSERT 0 1"), inserted(35)],
+    /on another connection, outside the transaction of step 2\n.*the key is free again: step 3 was rolled back/s,
+  ],
+])("beside the second effect, a trace points to %s", (_, first, second, words) => {
+  expect(linesOf(withSteps(twice(0, 30), [...first, ...second]))).toMatch(words);
+});
+
+test("a log that has the key is not taken for the record of the key", () => {
+  const log = (ms: number) => keyed(ms, "insert into log (key) values ($1)", "INSERT 0 1");
+  const steps = [keyed(1, LOOK, "SELECT 0"), inserted(3), log(4), keyed(31, LOOK, "SELECT 0"), inserted(35), log(36)];
+  expect(linesOf(withSteps(twice(0, 30), steps))).not.toContain("write of the key");
+});
+
+test("the retries after a request whose client has left do not fill the trace", () => {
+  const sketch = new HistorySketch().attempt({}, 0, 5, { kind: "indeterminate", reason: "aborted" });
+  const times = Array.from({ length: 20 }, (_, index) => 10 * (index + 1));
+  for (const ms of times) sketch.attempt({}, ms, ms + 5, answer(ms === 200 ? 201 : 503));
+  const steps = [
+    inserted(2),
+    ...times.map((ms) => (ms === 200 ? inserted(ms + 1) : call(ms + 1, { result: "failed" }))),
+  ];
+  const lines = linesOf(withSteps(sketch.books([effect("op"), effect("op")]), steps));
+  expect(lines).toContain("written a second time");
+  expect(lines.match(/call to bank/g)?.length).toBeLessThan(5);
+});
+
+test("calls that a clean request makes too are not compared, and a repeated one is compared with its twin", () => {
+  const mail = (ms: number, to: string) => call(ms, { key: null, digest: to, payload: { "/to": to } });
+  const clean = [mail(2, "buyer"), mail(3, "seller")];
+  const lines = linesOf(withSteps(twice(0, 30), [...clean, mail(35, "seller")]), clean);
+  expect(lines.match(/compared with .*/g)).toEqual([
+    "compared with step 3: neither has an idempotency key, the same payload",
+  ]);
+});
+
+test("a trace says which store it could not see, and which steps it could not tie", () => {
+  expect(linesOf(withSteps(twice(0, 30), [], false, { hasStatements: false, unseen: ["SQLite"] }))).toMatch(
+    /\nWhat the service sends to SQLite is not shown: it has no store proxy\.$/,
+  );
+  const job = sql(25, "update jobs set done = ?", "UPDATE 1", { worker: "mailer" });
+  expect(linesOf(withSteps(twice(0, 30), [job]))).toMatch(/ties none of these steps.*\n.*may be for another one/);
+});
+
+test("two workers that take one job are shown at their polls, and the polls that found nothing are left out", () => {
+  const by = (worker: string) => ({ worker, names: ["a1"] });
+  const poll = (ms: number, worker: string, rows: number) =>
+    sql(ms, "select ? from outbox", `SELECT ${rows}`, { ...by(worker), names: [] });
+  const steps = [
+    poll(5, "one", 0),
+    poll(21, "one", 1),
+    poll(22, "two", 1),
+    inserted(23, by("two")),
+    inserted(24, by("one")),
+  ];
+  const lines = linesOf(withSteps(new HistorySketch().attempt({}, 0, 20).books([effect("op"), effect("op")]), steps));
+  expect(lines).toContain("4 two select ? from outbox → 1 row\n^ this finds work too, while the job of step 3");
+  expect(lines).not.toContain("no row");
+});
+
+test("the effect of a procedure is marked if no plain write is repeated", () => {
+  const run = (ms: number) => sql(ms, "call book($1)", "CALL", { kind: "write", names: ["a1", "a2"] });
+  expect(linesOf(withSteps(twice(0, 30), [run(5), run(35)]))).toContain(
+    "✗ 5 A2 call book($1)\n^ it runs a second time",
+  );
 });

@@ -1,7 +1,6 @@
 /** Makes the trace of one violation from the history of its scenario. A scenario without recorded steps gives a shorter one. */
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import type { TracedStep } from "../../model/run/trace.ts";
 import { curlOf } from "../curl.ts";
 import type { ReportedViolation } from "../report.ts";
 import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
@@ -9,12 +8,23 @@ import type { Case } from "./case.ts";
 import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
 import { deedsOf } from "./deeds.ts";
 import { entriesOf, shownRequests } from "./entries.ts";
-import { foldedIn, keyLayerIn } from "./folding.ts";
+import { foldedIn } from "./folding.ts";
+import { keyLayerIn } from "./key-layer.ts";
 import { castOf, type Letters } from "./labels.ts";
 import { recordedDeedsOf, withTies } from "./recorded-steps.ts";
 import { remarksOn } from "./remarks.ts";
 import { rowOf } from "./row-words.ts";
-import { belongsTo, type Entry, type Remark, type Subject } from "./timeline.ts";
+import {
+  belongsTo,
+  type Deed,
+  type Entry,
+  isChange,
+  isStatement,
+  isUnnamed,
+  type Remark,
+  type Subject,
+} from "./timeline.ts";
+import { isEffect } from "./write-marks.ts";
 
 /** The history has the others. */
 const LABELS_MAX = 60;
@@ -37,8 +47,8 @@ export function traceOf(history: History, violation: ReportedViolation, experime
   const entries = entriesOf(found, shown, missing);
   return {
     labels: labelsOf(found, shown),
-    rows: rowsOf(found, shown, entries, remarks, foldedIn(entries, subjects)),
-    omissions: omissionsOf(found, shown),
+    rows: rowsOf(found, shown, entries, remarks, foldedIn(entries, subjects, found)),
+    omissions: [...omissionsOf(found, shown), ...untied(found, remarks, entries)],
     ...(history.run.outlivesRun && { curl: [...new Set(shown.map(({ attempt }) => curlOf(attempt, history.run)))] }),
     logs: (history.trace?.logs ?? []).map((log) => ({ ...log, lines: [...log.lines] })),
   };
@@ -53,8 +63,14 @@ function caseOf(history: History, violation: ReportedViolation, experiment: Expe
       : deedsOf(history, withTies(history, history.trace.steps, cast.requests), history.attempts, latenessIn(clean));
   const from = cast.requests[0]?.invokedAt ?? 0;
   // What came before the first request belongs to its setup.
-  const own = deeds.filter((deed) => deed.step.at >= from && belongsTo(deed, cast.victims));
-  return { ...cast, history, violation, deeds, own, clean };
+  const since = deeds.filter(({ step }) => step.at >= from);
+  const own = since.filter((deed) => belongsTo(deed, cast.victims));
+  const isOfKey = keyLayerIn([...since.filter((deed) => belongsTo(deed, cast.requests)), ...(clean ?? [])]);
+  const found = { ...cast, history, violation, deeds, own, clean, isOfKey, isTrial: experiment !== undefined };
+  // A job may have only a serial number. If the trial has one operation, the writes that were counted for it are its own.
+  const isAlone = history.trace?.isAlone === true && history.attempts.every((one) => cast.victims.includes(one));
+  const isOfJob = (deed: Deed): boolean => isAlone && isUnnamed(deed) && isStatement(deed) && isEffect(found, deed);
+  return { ...found, own: since.filter((deed) => own.includes(deed) || isOfJob(deed)) };
 }
 
 function subjectsOf(remarks: readonly Remark[]): ReadonlySet<Subject> {
@@ -75,7 +91,6 @@ function rowsOf(
   const numbers = new Map(entries.map((entry, index) => [subjectOf(entry), index + 1]));
   const stepOf = (subject: Subject): string =>
     numbers.has(subject) ? `step ${numbers.get(subject)}` : "a step that is left out";
-  const isOfKey = keyLayerIn(entries);
   const began = shown[0]?.invokedAt ?? 0;
   return entries.map((entry, index) => {
     const { notes: facts = [], ...row } = rowOf(entry, found, shown);
@@ -83,34 +98,40 @@ function rowsOf(
     const [mark, ...marks] = own.flatMap(({ isMark, words }) => (isMark ? words(stepOf) : []));
     const notes = [
       ...marks,
+      ...own.flatMap(({ isMark, words }) => (isMark ? [] : words(stepOf))),
       ...waitOf(entries, index),
       ...facts,
-      ...own.flatMap(({ isMark, words }) => (isMark ? [] : words(stepOf))),
     ];
     return {
       ...row,
       ...(Number.isFinite(entry.at) && { atMs: Math.round((entry.at - began) / 100) / 10 }),
       ...(mark !== undefined && { mark }),
       ...(notes.length > 0 && { notes }),
-      ...(entry.type === "deed" && isOfKey(entry.deed) && { isOfKey: true as const }),
+      ...(entry.type === "deed" && found.isOfKey(entry.deed) && { isOfKey: true as const }),
       ...(folded.has(entry) && { isFolded: true as const }),
     };
   });
 }
 
-/** A row stands where its step began. A write or a call may have waited for another transaction, or for a fault. */
+/** A row stands where its step began. A write may have waited for a transaction on its table or lock, or for a fault. */
 function waitOf(entries: readonly Entry[], index: number): readonly string[] {
   const entry = entries[index];
-  if (entry?.type !== "deed" || (entry.deed.step.type === "statement" && entry.deed.step.kind !== "write")) return [];
-  const endedAt = entry.deed.step.endedAt ?? 0;
+  if (entry?.type !== "deed" || !isStatement(entry.deed) || entry.deed.step.kind !== "write") return [];
+  const { endedAt, writes } = entry.deed.step;
+  if (endedAt === null || endedAt - entry.at < WAIT_MICROS_MIN) return [];
+  const isRival = ({ step }: Deed): boolean =>
+    step.type === "statement" &&
+    step.kind === "write" &&
+    (writes.length === 0 ? step.writes.length === 0 : step.writes.some((table) => writes.includes(table)));
+  const ends = new Set(
+    entries.map((one) =>
+      one.type === "deed" && isRival(one.deed) && one.deed.end !== one.deed.step ? one.deed.end : null,
+    ),
+  );
   const isEnd = (other: Entry): boolean =>
-    other.type === "deed" ? other.deed.end === other.deed.step && !isRead(other.deed.step) : other.type === "healed";
+    other.type === "deed" ? ends.has(other.deed.step) : other.type === "healed";
   const last = entries.findLastIndex((other, place) => place > index && other.at < endedAt && isEnd(other));
-  return last < 0 || endedAt - entry.at < WAIT_MICROS_MIN ? [] : [`its result comes only after step ${last + 1}`];
-}
-
-function isRead(step: TracedStep): boolean {
-  return step.type === "statement" && step.kind === "read";
+  return last < 0 ? [] : [`its result comes only after step ${last + 1}`];
 }
 
 /** Markers that several operations share get no letter. */
@@ -130,20 +151,30 @@ function omissionsOf({ history: { trace }, requests, deeds }: Case, shown: reado
   const hasStatements = trace?.hasStatements ?? deeds.some(({ step }) => step.type === "statement");
   const isShared = deeds.some(({ makers }) => makers.length > 1 && makers.some((maker) => shown.includes(maker)));
   return [
-    ...(more > 0
-      ? [`${counted(more, "more request")} of these operations ${more === 1 ? "is" : "are"} left out.`]
-      : []),
-    ...(hasStatements
+    ...(more > 0 ? [`${counted(more, "more request")} ${more === 1 ? "is" : "are"} left out.`] : []),
+    ...(hasStatements || trace?.unseen !== undefined
       ? []
       : [
           trace === undefined
             ? "The statements of these requests were not recorded."
-            : "No store proxy saw the statements of this service.",
+            : "Statements are not shown, because no store proxy stood before the stores of this service.",
         ]),
+    ...(trace?.unseen ?? []).map((store) => `What the service sends to ${store} is not shown: it has no store proxy.`),
     ...(isShared ? ["Several requests were at work at once, so the record cannot tie every step to one of them."] : []),
     ...(deeds.some(({ step }) => step.at === Infinity)
       ? ["The calls to the processor are in their own order. Their times were not recorded."]
       : []),
     ...(trace?.isCut ? ["The service made more steps than a trace keeps."] : []),
+  ];
+}
+
+function untied({ history: { trace }, violation }: Case, remarks: readonly Remark[], entries: readonly Entry[]) {
+  const isUnmarked = trace?.hasStatements && violation.harm === "twice" && !remarks.some(({ isMark }) => isMark);
+  const hasJob = entries.some((one) => one.type === "deed" && isUnnamed(one.deed) && isChange(one.deed));
+  return [
+    ...(isUnmarked ? ["The record ties none of these steps to the second effect."] : []),
+    ...(hasJob && !trace?.isAlone
+      ? ["Some steps outside of requests name no operation, and may be for another one."]
+      : []),
   ];
 }

@@ -1,16 +1,13 @@
 /** Chooses what a trace points out. Each remark states a fact of the record, and never a guess about the code. */
+
 import { callDifferences, changedCalls, secondCalls, wrongCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
-import {
-  earlyResponses,
-  fruitlessReads,
-  leftovers,
-  namedEffects,
-  turningPoint,
-  wrongResponse,
-} from "./response-marks.ts";
+import { missedLookup, sharedLookup } from "./lookup-notes.ts";
+import { repeatNotes } from "./repeat-notes.ts";
+import { earlyResponses, leftovers, namedEffects, turningPoint, wrongResponse } from "./response-marks.ts";
 import type { Deed, Remark } from "./timeline.ts";
-import { lostWrites, secondWrites } from "./write-marks.ts";
+import { outsideWrites, takenJob } from "./transaction-notes.ts";
+import { lastWrite, lostWrites, secondFunction, secondWrites } from "./write-marks.ts";
 
 export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; readonly missing: readonly Deed[] } {
   const { harm, call, kind = "" } = found.violation;
@@ -18,17 +15,24 @@ export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; r
   const isAboutCalls = harm !== "lost" && (call !== undefined || /charge|call|provider/.test(kind));
   const searches = [
     () => losses.remarks,
+    () => (kind === "wrong-final-state" ? lastWrite(found) : []),
     () => (isAboutCalls ? wrongCalls(found) : []),
     () => (harm === "twice" && !isAboutCalls ? [...secondWrites(found), ...secondCalls(found)] : []),
+    () => (harm === "twice" && !isAboutCalls ? secondFunction(found) : []),
     () => (harm === "twice" && !isAboutCalls ? namedEffects(found) : []),
     () => [...changedCalls(found), ...wrongResponse(found)],
   ];
   const marks = searches.reduce<readonly Remark[]>((some, search) => (some.length > 0 ? some : search()), []);
   const isBlocked = harm === "stuck" || harm === "fails-for-good";
+  const repeat = marks.find(({ repeats }) => repeats !== undefined);
+  const [first, second] = [repeat?.repeats, repeat?.about].map((one) => found.deeds.find(({ step }) => step === one));
   const notes = [
     ...callDifferences(found),
-    ...(harm === "twice" ? [] : turningPoint(found)),
-    ...(isBlocked ? leftovers(found) : fruitlessReads(found)),
+    ...outsideWrites(found),
+    ...(harm === "lost" ? takenJob(found) : []),
+    ...(harm === "twice" ? [] : [...sharedLookup(found), ...turningPoint(found)]),
+    ...(isBlocked || harm === "lost" ? leftovers(found) : []),
+    ...(first && second ? repeatNotes(found, first, second) : isBlocked ? [] : missedLookup(found)),
   ];
   return { remarks: [...earlyResponses(found), ...marks, ...notes], missing: losses.missing };
 }

@@ -1,11 +1,13 @@
 /** Remarks about responses, and about the statements that decide what a retry gets. */
+
 import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
+import type { TracedStatement } from "../../model/run/trace.ts";
 import { resourceNameOf } from "../resource-name.ts";
 import { shownEffects } from "../shown-effects.ts";
 import { effectsOf } from "../story-effects.ts";
 import type { Case } from "./case.ts";
-import { type Deed, isChange, isLasting, isStatement, mark, note, type Remark, rowsOf } from "./timeline.ts";
+import { type Deed, isChange, isLasting, isRemoval, isStatement, mark, note, type Remark, rowsOf } from "./timeline.ts";
 
 /** A success whose transaction was still open when the client had it. */
 export function earlyResponses({ requests, deeds, history, violation }: Case): readonly Remark[] {
@@ -28,42 +30,6 @@ export function earlyResponses({ requests, deeds, history, violation }: Case): r
   });
 }
 
-/** A request looks for a row and finds none, although another request with its key writes one. */
-export function fruitlessReads({ own, labelOf }: Case): readonly Remark[] {
-  const statements = own.filter(isStatement);
-  const remarks = statements.flatMap((read): Remark[] => {
-    const { step, makers } = read;
-    const goesOn = statements.some((one) => one.step.at > step.at && isChange(one) && one.makers[0] === makers[0]);
-    if (step.writes.length > 0 || rowsOf(step) !== 0 || makers.length === 0 || !goesOn) return [];
-    const write = statements.find(
-      (one) =>
-        isChange(one) &&
-        !one.step.text.startsWith("del") &&
-        one.makers.length > 0 &&
-        (one.makers[0] !== makers[0] || (makers.length > 1 && one.step.connection !== step.connection)) &&
-        one.step.writes.some((table) => step.reads.includes(table)),
-    );
-    const [writer] = write?.makers ?? [];
-    // The first request rightly finds nothing.
-    if (write === undefined || writer === undefined || writer.invokedAt > step.at) return [];
-    const who = write.makers.length === 1 ? `${labelOf(writer)} ` : "";
-    const { step: written, end, fate } = write;
-    if (written.at > step.at)
-      return [
-        note(
-          step,
-          (stepOf) => `finds nothing: ${who ? `${who}writes there` : "the write comes"} only in ${stepOf(written)}`,
-        ),
-      ];
-    if (end === undefined) return [];
-    if (end.at > step.at) return [note(step, (stepOf) => `finds nothing: ${stepOf(written)} is not committed yet`)];
-    if (fate === "undone") return [note(step, (stepOf) => `finds nothing: ${stepOf(written)} was rolled back`)];
-    const isCertain = fate === "committed" && (end.endedAt ?? Infinity) < step.at;
-    return isCertain ? [note(step, (stepOf) => `finds nothing, although ${stepOf(written)} was committed`)] : [];
-  });
-  return remarks.slice(-1);
-}
-
 /** The first statement at which the last witness finds something else than a clean request. */
 export function turningPoint({ deeds, witnesses, clean }: Case): readonly Remark[] {
   const last = witnesses.at(-1);
@@ -73,18 +39,21 @@ export function turningPoint({ deeds, witnesses, clean }: Case): readonly Remark
     const [usual] = index < 0 ? [] : due.splice(index, 1);
     if (usual === undefined || step.hasFailed || step.endedAt === null) continue;
     const [isEmpty, isUsuallyEmpty] = [rowsOf(step) === 0, rowsOf(usual) === 0];
-    if (isEmpty !== isUsuallyEmpty)
-      return [note(step, () => `a clean request with a new key ${isEmpty ? "gets a result" : "gets nothing"} here`)];
+    if (isEmpty !== isUsuallyEmpty) return [note(step, () => `unlike a first request, this ${whatOf(step, isEmpty)}`)];
   }
   return [];
 }
 
+function whatOf({ writes }: TracedStatement, isEmpty: boolean): string {
+  return `${writes.length > 0 ? "changes" : "finds"} ${isEmpty ? "nothing" : "a record"}`;
+}
+
 /** What a request that failed leaves under its key. */
-export function leftovers({ own, victims: [first], history, labelOf }: Case): readonly Remark[] {
+export function leftovers({ own, victims: [first], history, labelOf, isOfKey }: Case): readonly Remark[] {
   if (first === undefined || isSuccess(history, first)) return [];
-  const keyed = own.filter(isStatement).filter((deed) => deed.step.hasKey && isLasting(deed));
+  const keyed = own.filter(isStatement).filter((deed) => deed.step.hasKey && isOfKey(deed) && isLasting(deed));
   const last = keyed.at(-1);
-  if (last === undefined || !isOnlyBy(last, first) || last.step.text.startsWith("del")) return [];
+  if (last === undefined || !isOnlyBy(last, first) || isRemoval(last)) return [];
   return [
     note(
       last.step,
@@ -119,6 +88,8 @@ export function namedEffects({ victims, history }: Case): readonly Remark[] {
 /** For a violation that lies in a response. */
 export function wrongResponse({ witnesses, violation, history }: Case): readonly Remark[] {
   const named = witnesses.filter(({ attempt }) => violation.attempts.includes(attempt.id));
+  // No single one of several related messages is known to be wrong.
+  if (history.related !== undefined && history.related.length > 0) return [];
   if (violation.harm === "lost") {
     const success = named.find((one) => isSuccess(history, one));
     return success === undefined ? [] : [mark(success, () => "a success, but its effect is missing at the end")];

@@ -1,16 +1,20 @@
 /** The words of one row of a trace. */
+
 import { counted } from "../../core/counted.ts";
+import { bodyFields } from "../../model/client/request-fields.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
 import type { IndeterminateReason } from "../../model/target/operation.ts";
 import { faultWords } from "../fault-words.ts";
 import type { TraceRow } from "../reported-trace.ts";
-import { addedHeaders, changedFields } from "../request-difference.ts";
+import { addedHeaders } from "../request-difference.ts";
 import type { Cast } from "./labels.ts";
-import { type Deed, type Entry, rowsOf } from "./timeline.ts";
+import { type Deed, type Entry, isFunction, rowsOf } from "./timeline.ts";
 
 const BODY_CHARACTERS_MAX = 100;
+/** It says more than "the same body" does. */
+const SHORT_BODY_CHARACTERS = 20;
 const VALUE_CHARACTERS_MAX = 60;
 const FIELDS_MAX = 3;
 const MAKERS_MAX = 2;
@@ -29,7 +33,7 @@ export function rowOf(entry: Entry, cast: Cast, shown: readonly Recorded[]): Tra
     case "missing":
       return { kind: "missing", by: "", text: stepWords(entry.deed).text.replace(/, (no key|key .*)$/, "") };
     case "deed":
-      return { by: makerWords(entry.deed, cast), ...stepWords(entry.deed) };
+      return { by: makerWords(entry.deed, cast), ...stepWords(entry.deed), ...subjectWords(entry.deed, cast, shown) };
   }
 }
 
@@ -40,16 +44,19 @@ function requestWords(
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { attempt } = request;
   const before = shown.slice(0, shown.indexOf(request));
-  const twin = before.find((one) => one.attempt.key === attempt.key);
+  const twins = before.filter((one) => one.attempt.key === attempt.key);
+  const twin = twins.find((one) => one.attempt.request.body === attempt.request.body) ?? twins[0];
   const varies = (of: (one: Recorded) => unknown): boolean => new Set(shown.map(of)).size > 1;
   const key =
     attempt.key === null ? "no key" : twin ? `the key of ${labelOf(twin)}` : `key ${JSON.stringify(cut(attempt.key))}`;
+  const member = memberOf(request);
   const facts = [
+    ...(member === null ? [] : [member]),
     key,
-    ...(varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
+    ...(member === null && varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
     ...(varies((one) => one.attempt.credential) && attempt.credential !== undefined ? ["with another credential"] : []),
     ...(attempt.payload.kind === "invalid" ? ["invalid"] : []),
-    ...(attempt.condition === null ? [] : [attempt.condition === "slow" ? "made slow" : "made to fail"]),
+    ...(attempt.condition === null ? [] : [attempt.condition === "slow" ? "set to be slow" : "set to fail"]),
     `to replica ${attempt.replica}`,
   ];
   const added = twin
@@ -58,10 +65,16 @@ function requestWords(
   const changed = twin ? bodyChanges(twin.attempt.request.body, attempt.request.body, labelOf(twin)) : [];
   const notes = [...changed, ...added.slice(0, FIELDS_MAX)];
   return {
-    text: `${attempt.request.method} ${attempt.request.path}`,
+    text: `${attempt.request.method === "PUBLISH" ? "a message in the queue" : attempt.request.method} ${attempt.request.path}`,
     result: facts.join(", "),
     ...(notes.length > 0 && { notes }),
   };
+}
+
+/** Related messages may go to one path, so each is shown with its name. Null: the request belongs to no group. */
+function memberOf({ attempt: { operation, fingerprint, reference } }: Recorded): string | null {
+  const member = fingerprint.slice(reference.length + 1);
+  return operation.split("/").length > 2 && operation.endsWith(`/${member}`) ? member : null;
 }
 
 const NO_RESPONSE: Readonly<Record<IndeterminateReason, string>> = {
@@ -81,6 +94,9 @@ function responseWords(
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { outcome, attempt, completedAt } = request;
+  // A consumer sends no status. The history has one in place of what it did with the message.
+  if (attempt.request.method === "PUBLISH" && outcome.kind !== "refused")
+    return { text: outcome.kind === "responded" ? outcome.body.text : "not acknowledged" };
   if (outcome.kind === "refused") return { text: "no connection", result: `(${outcome.reason})` };
   if (outcome.kind === "indeterminate") return { text: "no response", result: `(${NO_RESPONSE[outcome.reason]})` };
   const { status, body } = outcome;
@@ -91,7 +107,8 @@ function responseWords(
   );
   const same = earlier.find((other) => other.body.text === body.text && other.body.digest === body.digest);
   if (body.text === "") return { text: String(status) };
-  if (same !== undefined) return { text: String(status), result: `the same body as ${labelOf(same.one)}` };
+  if (same !== undefined && body.text.length > SHORT_BODY_CHARACTERS)
+    return { text: String(status), result: `the same body as ${labelOf(same.one)}` };
   const twin = earlier.find(({ one }) => one.attempt.key === attempt.key);
   const notes =
     twin && body.text.length > BODY_CHARACTERS_MAX ? bodyChanges(twin.body.text, body.text, labelOf(twin.one)) : [];
@@ -101,17 +118,27 @@ function responseWords(
 
 function bodyChanges(before: string, after: string, label: string): string[] {
   if (before === after) return [];
-  const fields = changedFields({ body: before }, { body: after }) ?? [];
-  if (fields.length === 0) return [`its body differs from that of ${label}: ${cut(after, BODY_CHARACTERS_MAX)}`];
-  return fields
+  const [old, fresh] = [bodyFields(before, ""), bodyFields(after, "")];
+  const names = [...new Set([...old.keys(), ...fresh.keys()])].filter((name) => old.get(name) !== fresh.get(name));
+  if (names.length === 0 || names.includes(""))
+    return [`its body differs from that of ${label}: ${cut(after, BODY_CHARACTERS_MAX)}`];
+  const shown = (json = "(none)"): string => cut(json.replace(/^"(.*\D.*)"$/s, "$1"));
+  return names
     .slice(0, FIELDS_MAX)
-    .map(({ name, from, to }) => `${cut(name)}: ${cut(to)}, where ${label} has ${cut(from)}`);
+    .map((name) => `${cut(name.slice(1))}: ${shown(fresh.get(name))}, where ${label} has ${shown(old.get(name))}`);
 }
 
 function makerWords({ step, makers }: Deed, { labelOf, letterOf }: Cast): string {
   if (makers.length > MAKERS_MAX) return [...new Set(makers.map(letterOf))].map((letter) => `${letter}?`).join(" or ");
   if (makers.length > 0) return makers.map(labelOf).join(" or ");
   return step.worker ?? (step.replica === undefined ? "" : `replica ${step.replica}`);
+}
+
+/** For whom a job works, if the trace has several operations. */
+function subjectWords({ step, makers }: Deed, { letterOf }: Cast, shown: readonly Recorded[]): Pick<TraceRow, "about"> {
+  const named = new Set(shown.filter(({ attempt }) => step.names.includes(attempt.id)).map(letterOf));
+  const isTelling = makers.length === 0 && named.size > 0 && named.size < new Set(shown.map(letterOf)).size;
+  return isTelling ? { about: [...named].join(" and ") } : {};
 }
 
 function stepWords({ step, makers }: Deed): Pick<TraceRow, "kind" | "text" | "result"> {
@@ -134,8 +161,10 @@ function statementResult(step: TracedStatement): string {
   const { result, kind, endedAt, hasWaited } = step;
   if (endedAt === null) return "no result";
   if (kind === "commit" && result === "ROLLBACK") return "rolled back";
-  const isSilent = kind !== "read" && kind !== "write" && !step.hasFailed && step.writes.length === 0;
-  const rows = /^(null|empty)$/.test(result) ? null : rowsOf(step);
+  // A function, such as one that tries a lock, returns one row whatever its value is.
+  const hasRows = (kind === "read" || kind === "write") && !isFunction(step);
+  const isSilent = !hasRows && !step.hasFailed && step.writes.length === 0;
+  const rows = /^(null|empty|0)$/.test(result) ? null : rowsOf(step);
   const words = rows === null ? result : rows === 0 ? "no row" : counted(rows, "row");
   return [...(hasWaited ? ["waits for a lock"] : []), ...(isSilent || words === "" ? [] : [words])].join(", then ");
 }
@@ -152,9 +181,15 @@ const CALL_RESULTS: Readonly<Record<OutboundResult, string>> = {
   undeclared: "refused: the target file does not declare it",
 };
 
-function callResult({ result, id, response, says = {} }: TracedCall): string {
+function callResult({ route, result, id, response: status, says = {} }: TracedCall): string {
+  // The statuses of the stand-in are those of HTTP, and a mail server sends others.
+  const isMail = !route.includes("/") && /^\d+$/.test(status ?? "");
+  const response = isMail ? (status?.startsWith("2") ? undefined : "an error") : status;
   const effect = `${CALL_RESULTS[result]}${id !== undefined && result === "executed" ? ` (${cut(id)})` : ""}`;
-  const fields = Object.entries(says).map(([name, value]) => `${name.replace(/^\//, "")}: ${cut(value)}`);
+  // Beside a success, only a status adds something.
+  const isPlain = result === "executed" && response?.startsWith("2");
+  const told = Object.entries(says).filter(([name]) => !isPlain || /(status|state)$/i.test(name));
+  const fields = told.map(([name, value]) => `${name.replace(/^\//, "")}: ${cut(value)}`);
   const got = [response ?? "", fields.length > 0 ? `{${fields.join(", ")}}` : ""].filter(Boolean).join(" ");
   if (result === "executed" && response !== undefined && !response.startsWith("2"))
     return `${effect}, but the service gets ${got}`;

@@ -32,10 +32,12 @@ export interface Remark {
   /** It says what is wrong. Other remarks only help to read the trace. */
   readonly isMark: boolean;
   readonly words: Words;
+  /** The step whose effect it repeats. */
+  readonly repeats?: TracedStep;
 }
 
-export function mark(about: Subject, words: Words): Remark {
-  return { about, isMark: true, words };
+export function mark(about: Subject, words: Words, repeats?: TracedStep): Remark {
+  return { about, isMark: true, words, ...(repeats && { repeats }) };
 }
 
 export function note(about: Subject, words: Words): Remark {
@@ -51,9 +53,10 @@ export function isCall(deed: Deed): deed is Deed<TracedCall> {
 }
 
 /** Null: the result does not say how many rows the statement found or changed. */
-export function rowsOf({ result }: Pick<TracedStatement, "result">): number | null {
+export function rowsOf({ result, text }: Pick<TracedStatement, "result" | "text">): number | null {
   // Redis has no value under the key, or did not set it.
   if (result === "null" || result === "empty") return 0;
+  if (result === "0" && /^(h?setnx|h?exists|sadd|sismember|h?del|unlink) /.test(text)) return 0;
   const [, tagged, counted] = /^[A-Z]+(?: \d+)? (\d+)$|^(\d+) rows/.exec(result) ?? [];
   const rows = tagged ?? counted;
   return rows === undefined ? null : Number(rows);
@@ -73,6 +76,37 @@ export function isChange(deed: Deed): boolean {
 
 export function isLasting(deed: Deed): boolean {
   return isChange(deed) && deed.fate === "committed";
+}
+
+/** The record ties it to no request. */
+export function isUnnamed({ makers, names }: Deed): boolean {
+  return makers.length === 0 && names.length === 0;
+}
+
+/** It looks for something certain, and is no poll. */
+export function hasValues({ text, isBackground }: TracedStatement): boolean {
+  return !isBackground && /\bwhere\b.*= ?(\$\d|\?)/.test(text);
+}
+
+/** It only calls a function or a procedure, so its text does not show what it changes. */
+export function isFunction({ kind, text, reads, writes }: TracedStatement): boolean {
+  return kind === "write" && reads.length + writes.length === 0 && /^(select|call) /.test(text);
+}
+
+export function isLock({ step }: Deed): boolean {
+  return step.type === "statement" && /(?<!un|release_)lock\w*\(| for (no key )?update\b/.test(step.text);
+}
+
+export function isRemoval({ step }: Deed): boolean {
+  return step.type === "statement" && /^(delete|del|getdel|hdel|unlink)\b/.test(step.text);
+}
+
+/** Does the record give both steps to one request, or to one process outside of requests? */
+export function isSameActor({ step: one, makers }: Deed, { step: other, makers: others }: Deed): boolean {
+  if (makers.length === 0 || others.length === 0)
+    return makers.length === others.length && one.worker === other.worker && one.replica === other.replica;
+  if (makers.length === 1 && others.length === 1) return makers[0] === others[0];
+  return "connection" in one && "connection" in other && one.connection === other.connection;
 }
 
 /** Equal for steps that do the same kind of thing at the same place. */

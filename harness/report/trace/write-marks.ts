@@ -3,16 +3,29 @@ import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/responses.ts";
 import { resourceNameOf } from "../resource-name.ts";
 import type { Case } from "./case.ts";
-import { type Deed, isChange, isLasting, isStatement, mark, placeOf, type Remark } from "./timeline.ts";
+import {
+  type Deed,
+  isChange,
+  isFunction,
+  isLasting,
+  isSameActor,
+  isStatement,
+  isUnnamed,
+  mark,
+  placeOf,
+  type Remark,
+  type Words,
+} from "./timeline.ts";
 
 /** More marks would hide the first. */
 const MARKS_MAX = 2;
 
 export function secondWrites(found: Case): readonly Remark[] {
-  const clean = grouped((found.clean ?? []).filter(isLasting), placeOf);
+  const clean = grouped(dueIn(found), placeOf);
+  const [, due = 1] = /^the number of rows in \S+: (\d+)$/.exec(found.violation.expected) ?? [];
   const places = [...grouped(found.own.filter(isStatement).filter(isLasting), placeOf)];
   const repeated = places.flatMap(([place, all]) => {
-    const second = all[clean.get(place)?.length ?? 1];
+    const second = all[clean.get(place)?.length ?? (isJudged(found, all[0]) ? Math.max(1, Number(due)) : 1)];
     return second === undefined ? [] : [{ ...second, first: all[0] }];
   });
   // The clean request may have the defect too.
@@ -20,9 +33,44 @@ export function secondWrites(found: Case): readonly Remark[] {
     const second = later.find(({ step }) => step.text === first.step.text);
     return second !== undefined && isJudged(found, second) ? [{ ...second, first }] : [];
   });
-  return likeliest(found, repeated.length > 0 ? repeated : always).map(({ step, first }) =>
-    mark(step, (stepOf) => `written a second time: ${stepOf(first.step)} did the same, and both were committed`),
-  );
+  // What follows from a second effect, such as its job, is not marked.
+  const seconds = likeliest(found, repeated.length > 0 ? repeated : always);
+  return seconds
+    .filter((one, _, [earliest = one]) => isSameActor(one, earliest))
+    .map(({ step, first }) =>
+      mark(
+        step,
+        (stepOf) => `written a second time: ${stepOf(first.step)} did the same, and both were committed`,
+        first.step,
+      ),
+    );
+}
+
+/** If no plain write is repeated, the effect may be that of a function or a procedure. */
+export function secondFunction({ own }: Case): readonly Remark[] {
+  const runs = own
+    .filter(isStatement)
+    .filter((one) => isFunction(one.step) && one.step.names.length > 0 && !/lock\w*\(/.test(one.step.text))
+    .filter(({ step, fate }) => fate === "committed" && !step.hasFailed);
+  for (const [first, ...later] of grouped(runs, ({ step }) => step.text).values()) {
+    const second = later.find((one) => !isSameActor(one, first));
+    if (second === undefined) continue;
+    const words: Words = (stepOf) =>
+      `it runs a second time: ${stepOf(first.step)} did the same, and both were committed`;
+    return [mark(second.step, words, first.step)];
+  }
+  return [];
+}
+
+/** For related messages that leave a wrong state. */
+export function lastWrite(found: Case): readonly Remark[] {
+  const words = found.violation.expected.split(/[^\w$]+/);
+  const isNamed = (table: string): boolean => words.includes(table);
+  const writes = found.own.filter(isStatement).filter((deed) => isLasting(deed) && deed.step.writes.some(isNamed));
+  const last = writes.toSorted((one, other) => (one.end ?? one.step).at - (other.end ?? other.step).at).at(-1);
+  if (last === undefined) return [];
+  const table = last.step.writes.find(isNamed);
+  return [mark(last.step, () => `the last write to ${table}, which is wrong at the end`)];
 }
 
 interface Losses {
@@ -32,18 +80,19 @@ interface Losses {
 }
 
 export function lostWrites(found: Case): Losses {
-  const { own, clean, history, victims, labelOf } = found;
+  const { own, history, victims, labelOf } = found;
   // Only a whole trace proves that a step did not happen. Some steps may be tied to no operation.
   const isWhole = history.trace?.isCut === false;
+  const isRuledOut = (deed: Deed): boolean => found.violation.actual.endsWith(": 0") && isJudged(found, deed);
   const mayBeDone = (place: string): boolean =>
     found.deeds.some(
       (deed) =>
         placeOf(deed) === place &&
         (isChange(deed) || deed.step.endedAt === null) &&
         deed.fate !== "undone" &&
-        (own.includes(deed) || (deed.names.length === 0 && deed.makers.length !== 1)),
+        (own.includes(deed) || (deed.names.length === 0 && deed.makers.length !== 1 && !isRuledOut(deed))),
     );
-  const due = [...(clean ?? []).filter(isLasting), ...own.filter((deed) => isChange(deed) && deed.fate === "undone")];
+  const due = [...dueIn(found), ...own.filter((deed) => isChange(deed) && deed.fate === "undone")];
   const lacking = [...grouped(due, placeOf)].flatMap(([place, [first]]) => (isWhole && !mayBeDone(place) ? first : []));
   const success = victims.find((one) => isSuccess(history, one));
   const although = success === undefined ? "" : `, although ${labelOf(success)} succeeds`;
@@ -53,7 +102,11 @@ export function lostWrites(found: Case): Losses {
     const tried = own.findLast((one) => placeOf(one) === placeOf(deed));
     const remark =
       tried === undefined
-        ? mark(deed.step, () => `a clean request has this step. Here it never happens${although}`)
+        ? mark(
+            deed.step,
+            () =>
+              `${deed.makers.length > 0 ? "a clean request has this step" : "the job of a clean request has this step"}. Here it never happens${although}`,
+          )
         : isChange(tried) && tried.end !== undefined
           ? mark(tried.end, (stepOf) => `this undoes ${stepOf(tried.step)}, and nothing writes it again${although}`)
           : mark(tried.step, () => `this takes effect in a clean request. Here it does not${although}`);
@@ -61,6 +114,16 @@ export function lostWrites(found: Case): Losses {
     if (!remarks.has(remark.about)) remarks.set(remark.about, remark);
   }
   return { remarks: [...remarks.values()], missing };
+}
+
+/** The lasting writes of a clean request. One without a name may be the housekeeping of a worker. */
+function dueIn(found: Case): readonly Deed[] {
+  return (found.clean ?? []).filter((deed) => isLasting(deed) && (!isUnnamed(deed) || isEffect(found, deed)));
+}
+
+/** The judge has counted what it writes. */
+export function isEffect(found: Case, deed: Deed): boolean {
+  return isJudged(found, deed) || isCounted(found, deed);
 }
 
 /** The writes that the violation is about, as far as that is known. A key record or a log may be repeated too. */
@@ -82,7 +145,9 @@ function isCounted({ history, victims: [first] }: Case, { step }: Deed): boolean
   if (step.type !== "statement" || first === undefined) return false;
   const { endpoint, reference } = first.attempt;
   const isQueried = history.run.endpoints[endpoint]?.writes?.some(
-    ({ text, isEffect }) => isEffect && text.split(/[ (]+/, 3).join() === step.text.split(/[ (]+/, 3).join(),
+    ({ text, isEffect }) =>
+      isEffect &&
+      text.split(/[ (]+/, 3).join() === step.text.replace("insert ignore", "insert").split(/[ (]+/, 3).join(),
   );
   const sites = history.footprints?.tallies
     .get(reference)

@@ -10,6 +10,8 @@ import { type Hidden, outcomesIn, payloadOf, saltedHashOf } from "./call-payload
 import { type HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
 
 const KEY_CHARACTERS_MAX = 300;
+/** The values of the headers `Message-ID` and `Date`, and the boundary of `Content-Type`. */
+const OF_EACH_MAIL = /^<[^<>\s]+@[^<>\s]+>$|^(\w{3}, )?\d{1,2} \w{3} \d{4} [\d:]+ .*$|boundary=.*$/gm;
 
 const NO_REPLY: Readonly<Record<Reaction & string, string>> = {
   none: "no response",
@@ -39,13 +41,16 @@ export function listenToCalls(tap: CallTap, heard: HeardSteps, now: () => Micros
 }
 
 function callOf(
-  { path, query, headers, left }: Incoming,
+  { method, path, query, headers, left }: Incoming,
   body: string,
   { call, reaction }: ServedCall,
   hidden: Hidden,
 ): Omit<TracedCall, "at" | "endedAt"> {
   const { dependency, route, noun, key, result, made, replica, worker } = call;
   const clean = (text: string): string => redacted(text, hidden.secrets).slice(0, KEY_CHARACTERS_MAX);
+  // Each mail has a new id and date.
+  const isMail = method === "DATA";
+  const text = isMail ? body.replace(OF_EACH_MAIL, "") : body;
   const isDelivered = typeof reaction === "object" && !reaction.isTruncated && !left.aborted;
   return {
     ...{ type: "call", names: [], dependency, route, noun, result },
@@ -54,8 +59,8 @@ function callOf(
     // Two keys may differ only in a secret.
     key: key === null || clean(key) === key ? key : `${clean(key)} [hash ${saltedHashOf(key)}]`,
     ...(made.id !== undefined && { id: clean(made.id) }),
-    payload: payloadOf({ path, query, body, contentType: headers["content-type"] ?? "" }, hidden),
-    digest: saltedHashOf(call.digest),
+    payload: payloadOf({ path, query, body: text, contentType: headers["content-type"] ?? "" }, hidden),
+    digest: saltedHashOf(isMail ? text : call.digest),
     response: isDelivered ? String(reaction.status) : lossOf(reaction, left),
     ...(isDelivered && { says: outcomesIn(reaction.body.toString(), hidden, noun === null) }),
   };

@@ -51,7 +51,9 @@ export function outcomesIn(body: string, hidden: Hidden, isRead = false): Record
   const depthOf = (name: string): number => name.split("/").length;
   const fields = [...fieldsOf(body, "", hidden)].sort(([one], [other]) => depthOf(one) - depthOf(other));
   const outcomes = fields.filter(([name, value]) => OUTCOME_NAME.test(name) && value !== "null");
-  const shown = outcomes.length === 0 && isRead ? fields : outcomes;
+  const isStatus = ([name]: readonly [string, string]): number => Number(/^\/(status|state)$/.test(name));
+  const shown =
+    outcomes.length === 0 && isRead ? fields : outcomes.sort((one, other) => isStatus(other) - isStatus(one));
   return Object.fromEntries(shown.slice(0, OUTCOMES_MAX).map(([name, value]) => shownField(name, value, hidden)));
 }
 

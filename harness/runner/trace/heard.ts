@@ -14,6 +14,8 @@ const HEARD_MAX = 20_000;
 
 export class HeardSteps {
   readonly all: Heard[] = [];
+  /** Of the responses, by the id of their request. */
+  readonly bodies = new Map<string, string>();
   isCut = false;
   /** Steps without a result so far. */
   open = 0;

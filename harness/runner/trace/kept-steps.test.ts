@@ -24,3 +24,22 @@ test("a worker's late step goes to the scenario that it names, and its polls are
   );
   expect(texts).toEqual([["select from orders", "select from mails"], []]);
 });
+
+test("a job that has only the id of a response goes to its request, unless other operations got that id too", () => {
+  const heard = new HeardSteps();
+  const [order, account] = ["order-0123456789abcdef", "account-0123456789abcdef"];
+  heard.bodies.set("first#1", `{"id":"${order}","accountId":"${account}"}`);
+  heard.bodies.set("second#1", `{"accountId":"${account}"}`);
+  const place = { at: 900, endedAt: 900, worker: "mailer", names: [], connection: 1, transaction: 1 };
+  heard.add({
+    values: `${order} ${account}`,
+    step: { type: "statement", ...place, text: "insert", kind: "write", reads: [], writes: [], result: "INSERT 0 1" },
+  });
+  const scenarios = ["first", "second"].map((id, index) => ({
+    id,
+    from: index * 500,
+    senders: new Map([[`${id}#1`, { key: null, reference: `marker-of-${id}`, endpoint: "order" }]]),
+  }));
+  const names = [...keptSteps(heard, scenarios).values()].map(({ steps }) => steps.map((step) => step.names));
+  expect(names).toEqual([[["first#1"]], []]);
+});

@@ -18,6 +18,8 @@ const STEPS_MAX = 900;
 /** How far the steps of one job lie apart, in their order and in time. */
 const NEIGHBOURS = 3;
 const JOB_MICROS = 200_000;
+/** A text in a field such as `id` or `orderId` that is too long to occur by chance. */
+const LONG_ID = /(?<=(?:"|_)id": ?"|Id": ?")[\w-]{16,64}(?=")/g;
 
 /** A transaction belongs to the scenario whose request it names, even if a worker runs it later. Others go by time. */
 export function keptSteps<Scenario extends TracedScenario>(
@@ -72,11 +74,26 @@ function hasFound(step: TracedStep): boolean {
   return step.type === "statement" && (rowsIn(step.result) ?? 0) > 0;
 }
 
-function namedSteps({ all }: HeardSteps, scenarios: readonly TracedScenario[]): readonly TracedStep[] {
+/** A job often has only the id that the response gave. An id that several operations got names none of them. */
+function idsByMarker({ bodies }: HeardSteps, requests: readonly (readonly [string, Sender])[]) {
+  const found = requests.flatMap(([id, { reference }]) =>
+    (bodies.get(id)?.match(LONG_ID) ?? []).map((value) => ({ reference, value: value.toLowerCase() })),
+  );
+  const own = [...grouped(found, ({ value }) => value).values()].flatMap(([first, ...others]) =>
+    others.every(({ reference }) => reference === first.reference) ? first : [],
+  );
+  return grouped(own, ({ reference }) => reference);
+}
+
+function namedSteps(heard: HeardSteps, scenarios: readonly TracedScenario[]): readonly TracedStep[] {
   const requests = scenarios.flatMap(({ senders }) => [...senders]);
-  const names = requests.map(([id, sender]) => [id, distinctNamesOf(sender)] as const);
+  const given = idsByMarker(heard, requests);
+  const names = requests.map(([id, sender]) => {
+    const ids = given.get(sender.reference)?.map(({ value }) => value) ?? [];
+    return [id, [...distinctNamesOf(sender), ...ids]] as const;
+  });
   const keys = requests.flatMap(([, { key, endpoint }]) => distinctNamesOf({ key, endpoint, reference: "" }));
-  return all
+  return heard.all
     .map(({ step, values }) => ({
       ...step,
       names: names.flatMap(([id, own]) => (mentions(values, own) ? id : [])),

@@ -2,15 +2,17 @@
  * Records what a service does while a few small scenarios run one after another: its statements, its calls, and its logs.
  * The recorder only listens. It holds nothing back, and it costs nothing while no trace is being recorded.
  */
+
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { sqliteFileOf } from "../../environment/sqlite-file.ts";
 import type { Event } from "../../model/run/event.ts";
-import type { TracedLog } from "../../model/run/trace.ts";
+import type { Trace, TracedLog } from "../../model/run/trace.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { withIds } from "../sending/request-identity.ts";
 import type { Stage } from "../stage.ts";
 import { listenToCalls } from "./call-listener.ts";
-import { HeardSteps } from "./heard.ts";
+import { HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
 import { keptSteps, type TracedScenario } from "./kept-steps.ts";
 import { followLogs, type LogSource } from "./log-reader.ts";
 import { StatementListener } from "./statement-listener.ts";
@@ -22,7 +24,7 @@ const QUIET_WITHIN_MS = 400;
 interface Recording {
   readonly heard: HeardSteps;
   readonly scenarios: (TracedScenario & { readonly log: () => Promise<readonly TracedLog[]> })[];
-  readonly stops: readonly (() => void)[];
+  readonly stop: () => void;
   /** Ends the part of the logs that belongs to the latest scenario. */
   endLogs: () => Promise<void>;
 }
@@ -59,27 +61,45 @@ export async function recordTraces(stage: Stage): Promise<void> {
   const recording = recordings.get(stage.state);
   if (recording === undefined) return;
   recordings.delete(stage.state);
-  for (const stop of recording.stops) stop();
+  recording.stop();
   await recording.endLogs();
   const { heard, scenarios } = recording;
-  const hasStatements = stage.running.storeProxies.length > 0;
   for (const [{ id, log }, { steps, isCut }] of keptSteps(heard, scenarios)) {
-    const trace = { steps, isCut, hasStatements, logs: await log() };
+    const trace = {
+      steps,
+      isCut,
+      ...storesOf(stage),
+      ...(scenarios.length === 1 && { isAlone: true as const }),
+      logs: await log(),
+    };
     stage.journal.record({ type: "trace", at: stage.now(), scenario: id, trace });
   }
 }
 
+/** What the store proxies can see. */
+export function storesOf({ running, target }: Stage): Pick<Trace, "hasStatements" | "unseen"> {
+  const unseen = [...(sqliteFileOf(target.file) === undefined ? [] : ["SQLite"]), ...(running.unknownStores ?? [])];
+  return { hasStatements: running.storeProxies.length > 0, ...(unseen.length > 0 && { unseen }) };
+}
+
 function startRecording(stage: Stage): Recording {
-  const { running, target, secrets, now, journal } = stage;
   const heard = new HeardSteps();
   const scenarios: Recording["scenarios"] = [];
+  return { heard, scenarios, stop: listen(stage, heard, scenarios), endLogs: async () => undefined };
+}
+
+/** Notes the steps of the service, and the requests of the scenarios, until the returned function is called. */
+export function listen(stage: Stage, heard: HeardSteps, scenarios: readonly TracedScenario[]): () => void {
+  const { running, target, secrets, now, journal } = stage;
   const statements = new StatementListener(heard, now, (text) => redacted(text, secrets));
   const hidden = { secrets, pointers: target.file.redact ?? [] };
   const taps = [running.dependencies?.tap, running.processor?.tap].filter((tap) => tap !== undefined);
   const noteRequest = (event: Event): void => {
-    if (event.type !== "invoked") return;
-    const { attempt } = event;
-    scenarios.find(({ id }) => id === attempt.scenario)?.senders.set(attempt.id, withIds(stage, attempt));
+    if (event.type === "invoked") {
+      const { attempt } = event;
+      scenarios.find(({ id }) => id === attempt.scenario)?.senders.set(attempt.id, withIds(stage, attempt));
+    } else if (event.type === "completed" && event.outcome.kind === "responded")
+      heard.bodies.set(event.attemptId, event.outcome.body.text.slice(0, VALUE_CHARACTERS_MAX));
   };
   const stops = [
     journal.listen(noteRequest),
@@ -89,7 +109,9 @@ function startRecording(stage: Stage): Recording {
     ),
     ...taps.map((tap) => listenToCalls(tap, heard, now, hidden)),
   ];
-  return { heard, scenarios, stops, endLogs: async () => undefined };
+  return () => {
+    for (const stop of stops) stop();
+  };
 }
 
 function logSourcesOf({ name, target: { file }, running }: Stage): readonly LogSource[] {

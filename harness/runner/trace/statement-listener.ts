@@ -1,19 +1,24 @@
 /** Notes the statements of store proxies, with their connections, transactions, and results. */
+
 import { shortStatement } from "../../core/short-statement.ts";
 import type { StepSource, TracedStatement } from "../../model/run/trace.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { type HeldSession, rowsIn, type SentStatement, type StepResult } from "../../store-proxy/held-session.ts";
 import type { Statement } from "../../store-proxy/statement.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { saltedHashOf } from "./call-payload.ts";
 import { type Heard, type HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
 
-const TEXT_CHARACTERS_MAX = 400;
+const TEXT_CHARACTERS = { wanted: 400, most: 800 };
 const RESULT_CHARACTERS_MAX = 200;
 /** Shortening uses patterns that are slow on a very long text. */
 const READ_CHARACTERS_MAX = 16 * 1024;
 
 /** Of the statements that change no data, these decide what a transaction does. */
 const SHAPES_TRANSACTION = /^(savepoint|rollback)\b|\bisolation level\b(?= [rs])/;
+
+/** The parts of a key of Redis that differ from one operation to the next. */
+const VALUE_IN_KEY = /[\w-]*\d[\w-]*|[\w-]{24,}/g;
 
 interface Connection {
   readonly number: number;
@@ -56,7 +61,12 @@ export class StatementListener {
       values: identity.slice(0, VALUE_CHARACTERS_MAX),
       step: {
         ...{ type: "statement", at: this.#now(), endedAt: null, ...source, names: [], result: "" },
-        ...{ connection: connection.number, transaction: connection.transaction, ...this.#described(statement) },
+        ...{
+          connection: connection.number,
+          transaction: connection.transaction,
+          ...this.#described(statement, identity),
+        },
+        ...((statement.kind === "read" || statement.kind === "write") && { digest: saltedHashOf(identity) }),
         ...(isSplitCommit && { isAutocommit: true }),
         ...(isBackground && { isBackground }),
       },
@@ -67,11 +77,18 @@ export class StatementListener {
     return (result: StepResult): void => this.#answered(session, heard, result);
   }
 
-  #described({ text, kind, reads, writes, namesKeys }: Statement) {
-    const clean = this.#clean(text).slice(0, READ_CHARACTERS_MAX);
-    // A key of Redis has values in it. The text shows it without them.
-    const shown = (names: readonly string[]) => (namesKeys && names.length > 0 ? clean.split(" ").slice(1, 2) : names);
-    return { text: shortStatement(clean, TEXT_CHARACTERS_MAX), kind, reads: shown(reads), writes: shown(writes) };
+  #described({ text, kind, reads, writes, namesKeys }: Statement, identity: string) {
+    // The store proxy reads MySQL's `insert ignore` as a plain `insert`.
+    const whole = /^\s*insert\s+ignore\b/i.test(identity) ? text.replace(/^insert into/, "insert ignore into") : text;
+    const clean = this.#clean(whole).slice(0, READ_CHARACTERS_MAX);
+    const shown = (names: readonly string[]) =>
+      namesKeys ? [...new Set(names.map((name) => this.#clean(name).replace(VALUE_IN_KEY, "?")))] : names;
+    return {
+      text: shortStatement(clean, TEXT_CHARACTERS.wanted, TEXT_CHARACTERS.most),
+      kind,
+      reads: shown(reads),
+      writes: shown(writes),
+    };
   }
 
   #answered(session: HeldSession, heard: Heard<TracedStatement>, { result, hasFailed }: StepResult): void {

@@ -5,7 +5,7 @@ import type { ReportedViolation } from "../../report.ts";
 import type { Story, StoryEffect } from "../../story.ts";
 import { counted } from "../counted.ts";
 import { MarkShape } from "./marks.tsx";
-import { pluralOf } from "./nouns.ts";
+import { pluralOf, storedOf } from "./nouns.ts";
 import { promisedFound } from "./promised-found.ts";
 
 /** A reader could not count more diamonds at a glance. */
@@ -44,7 +44,7 @@ function countedIn({ invariant }: ReportedViolation, { charges, effects }: Story
 
 /** What one of these effects is called. */
 function nounOf(violation: ReportedViolation, story: Story): string {
-  return story.route?.noun ?? (countedIn(violation, story) === story.charges ? "charge" : story.thing);
+  return story.route?.noun ?? (countedIn(violation, story) === story.charges ? "charge" : storedOf(story));
 }
 
 function Words({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {

@@ -20,9 +20,9 @@ test("a message that was processed twice, or lost, is named in words and not by 
   const delivered = (): HistorySketch => new HistorySketch().receiver().attempt({}, 0, 20, answer(201));
   const twice = delivered().attempt({}, 1, 21, answer(201));
   const { headline, lead } = head(twice.books([effect("op", { id: "1" }), effect("op", { id: "2" })]));
-  expect(headline).toBe("One order was recorded twice");
-  expect(lead).toContain("there are 2 orders in the database");
-  expect(head(delivered().books([])).headline).toBe("A confirmed order does not exist");
+  expect(headline).toBe("One message took effect twice");
+  expect(lead).toContain("there are 2 effects in the database");
+  expect(head(delivered().books([])).headline).toBe("A confirmed message lacks its effect");
 });
 
 test("a key that two different requests used is not described as one request that was repeated", () => {

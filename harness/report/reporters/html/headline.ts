@@ -3,23 +3,23 @@
 import type { ReportedViolation } from "../../report.ts";
 import { changedFields } from "../../request-difference.ts";
 import type { InvariantId, Story } from "../../story.ts";
+import { wrongPlaceOf } from "../../wrong-place.ts";
 import { callHeadline } from "./call-words.ts";
 import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
 
 type Headline = string | ((violation: ReportedViolation, story: Story) => string);
 
 const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
-  "consumed-once": (_, { thing, effectCount }) => `One ${thing} was recorded ${timesOf(effectCount)}`,
+  "consumed-once": (_, { effectCount }) => `One message took effect ${oftenOf(effectCount)}`,
   "acknowledged-message-has-its-effect": lost,
   "poison-does-not-block": "One bad message holds up the others",
   "same-fact-counts-once": ({ harm }) =>
     harm === "twice" ? "Messages about one fact took effect twice" : "Together, messages did less than each does alone",
   "any-order-same-state": ({ harm }) =>
-    harm === "twice" ? "A repeated event took effect again" : "Events in another order left a wrong state",
+    harm === "twice" ? "Events about one object took effect twice" : "Events about one object left a wrong state",
   "equal-times-same-state": "Events with equal timestamps left a wrong state",
   "at-most-one-effect": duplicated,
-  "totals-count-once": ({ harm }, { thing }) =>
-    harm === "lost" ? `One ${thing} was not counted` : `One ${thing} left a wrong total`,
+  "totals-count-once": wrongTotal,
   "acknowledged-effect-exists": lost,
   "no-effect-without-acceptance": ({ kind }) =>
     kind === "effect-of-failed-job" ? "A failed job took effect" : "A refused request took effect",
@@ -41,7 +41,7 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
       ? "A used key with another payload was not refused as promised"
       : `${changeOf(story)} was treated as a retry`,
   "equal-requests-replay": "A retry that is serialized differently did not get the first response",
-  "every-outcome-field-is-fingerprinted": (_, { thing }) => `A changed ${thing} was accepted under a used key`,
+  "every-outcome-field-is-fingerprinted": (_, { thing }) => `A changed ${thing} with a used key was not refused`,
   "scopes-are-isolated": otherScope,
   "distinct-keys-stay-distinct": ({ harm }, { requests }) => {
     if (harm !== undefined) return "A response names the operation of another key";
@@ -74,24 +74,39 @@ export function headlineOf(violation: ReportedViolation, story: Story | null): s
   return story === null ? violation.message : headline(violation, story);
 }
 
-function duplicated(_: ReportedViolation, { thing, effectCount, requests }: Story): string {
+function oftenOf(count: number): string {
+  return count > 1 ? timesOf(count) : "more than once";
+}
+
+function wrongTotal(violation: ReportedViolation, { thing, isMessage }: Story): string {
+  const [subject, place] = [isMessage ? "message" : thing, wrongPlaceOf(violation) ?? "a total"];
+  return violation.harm === "lost"
+    ? `A confirmed ${subject} lacks a change to ${place}`
+    : `One ${subject} changed ${place} too often`;
+}
+
+function duplicated(_: ReportedViolation, { thing, effectCount, requests, otherTable, isMessage }: Story): string {
   const accepted = requests.filter(({ answer }) => (answer.status ?? 500) < 300);
   if (new Set(accepted.map(({ fingerprint }) => fingerprint)).size > 1)
     return `One key was accepted for two different ${pluralOf(thing)}`;
-  return `One ${thing} was ${madeOf(thing)} ${effectCount > 1 ? timesOf(effectCount) : "more than once"}`;
+  if (isMessage) return `One message took effect ${oftenOf(effectCount)}`;
+  return `One ${thing} ${otherTable === undefined ? `was ${madeOf(thing)}` : "took effect"} ${oftenOf(effectCount)}`;
 }
 
-function unresolved({ kind }: ReportedViolation, { thing }: Story): string {
+function unresolved({ kind }: ReportedViolation, { thing, requests }: Story): string {
   if (kind === "endless-job") return "An accepted job did not end in time";
   if (kind === "lock-outlasts-lease" || kind === "key-outlasts-lease")
     return "A frozen request blocked others for longer than the lease";
-  return `The retries of one ${thing} got no final response in time`;
+  const status = requests.at(-1)?.answer.status;
+  return `The retries of one ${thing} got no final response${status ? `: the last one got ${status}` : ""}`;
 }
 
-function lost({ kind }: ReportedViolation, { thing }: Story): string {
+function lost({ kind }: ReportedViolation, story: Story): string {
+  const thing = story.isMessage ? "message" : story.thing;
   if (kind === "missing-charge") return `A confirmed ${thing} was never charged`;
   if (kind === "missing-call") return `A confirmed ${thing} lacks a required call`;
-  return `A confirmed ${thing} ${thing === "operation" ? "has no effect" : "does not exist"}`;
+  const isStored = !story.isMessage && thing !== "operation" && story.otherTable === undefined;
+  return `A confirmed ${thing} ${isStored && story.effectCount === 0 ? "does not exist" : "lacks its effect"}`;
 }
 
 function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Story): string {

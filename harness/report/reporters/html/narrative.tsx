@@ -6,7 +6,7 @@ import { changedFields } from "../../request-difference.ts";
 import type { InvariantId, Story, StoryRequest } from "../../story.ts";
 import { counted } from "../counted.ts";
 import { callEnding } from "./call-words.ts";
-import { pluralOf } from "./nouns.ts";
+import { pluralOf, storedOf } from "./nouns.ts";
 import { nameOf, senderOf } from "./sender.tsx";
 import { capitalized, durationText, responseText } from "./words.ts";
 
@@ -21,7 +21,7 @@ const ENDINGS: Readonly<Record<InvariantId, Ending>> = {
   "any-order-same-state": null,
   "equal-times-same-state": null,
   "at-most-one-effect": duplicated,
-  "totals-count-once": ({ expected, actual }) => `The total is “${actual}”. Expected: “${expected}”`,
+  "totals-count-once": wrongTotal,
   "acknowledged-effect-exists": lost,
   "no-effect-without-acceptance": null,
   "refusal-is-true": null,
@@ -86,15 +86,24 @@ function differenceOf(first: StoryRequest, other: StoryRequest, { isMessage, has
   return isShort ? `${same} but the ${field.name} ${field.to} instead of ${field.from}` : `${same} but another payload`;
 }
 
-function duplicated(_: ReportedViolation, { effectCount, thing, requests, more }: Story): string | null {
+function duplicated(_: ReportedViolation, story: Story): string | null {
+  const { effectCount, requests, more, otherTable = "the database" } = story;
   if (effectCount < 2) return null;
-  return `After ${counted(requests.length + more, "request")}, there are ${effectCount} ${pluralOf(thing)} in the database`;
+  return `After ${counted(requests.length + more, "request")}, there are ${effectCount} ${pluralOf(storedOf(story))} in ${otherTable}`;
 }
 
-function lost({ kind }: ReportedViolation, { thing, effectCount }: Story): string {
+function lost({ kind }: ReportedViolation, story: Story): string {
+  const [thing, { effectCount }] = [storedOf(story), story];
   if (kind === "missing-charge") return "The provider has no charge for it";
   if (kind === "missing-call") return "A required call to a dependency never took effect";
   return `The database has ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
+}
+
+/** Both texts are the name of the total, a colon, and its value. */
+function wrongTotal({ expected, actual }: ReportedViolation): string | null {
+  const at = expected.lastIndexOf(": ");
+  if (at < 0) return null;
+  return `At the end, ${expected.slice(0, at)} is ${actual.slice(at + 2)} instead of ${expected.slice(at + 2)}`;
 }
 
 function called(_: ReportedViolation, { calls, charges, route }: Story): string | null {

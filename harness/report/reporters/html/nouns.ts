@@ -1,4 +1,5 @@
 /** Grammar for the resource that a request creates, such as `order`. */
+import type { Story } from "../../story.ts";
 
 const PAID = /charge|payment|refund|transfer|payout|deposit/;
 
@@ -10,6 +11,11 @@ export function madeOf(thing: string): string {
 /** An order is charged. A charge or a refund is made. */
 export function chargedOf(thing: string): string {
   return PAID.test(thing) ? "made" : "charged";
+}
+
+/** What one stored effect is called. A message or an operation is not stored itself. */
+export function storedOf({ thing, otherTable, isMessage }: Story): string {
+  return otherTable !== undefined || isMessage || thing === "operation" ? "effect" : thing;
 }
 
 export function timesOf(count: number): string {

@@ -2,7 +2,7 @@
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { isCut } from "./headline.ts";
-import { pluralOf } from "./nouns.ts";
+import { pluralOf, storedOf } from "./nouns.ts";
 import { durationText, responseText, statusText } from "./words.ts";
 
 export interface PromisedFound {
@@ -13,7 +13,7 @@ export interface PromisedFound {
 export function promisedFound(violation: ReportedViolation, story: Story | null): PromisedFound {
   const { kind, durationMs, expected, actual } = violation;
   const isLate = kind === "no-final-response" && durationMs !== undefined;
-  const thing = story?.thing ?? "operation";
+  const thing = story === null ? "effect" : storedOf(story);
   return (
     (story === null ? null : special(violation, story)) ??
     fromFigures(violation, thing) ?? {

@@ -1,0 +1,146 @@
+/** Notes on the statements with which a request or a job looks for an earlier one, and on what came between the two. */
+import type { TracedStatement } from "../../model/run/trace.ts";
+import type { Case } from "./case.ts";
+import {
+  type Deed,
+  hasValues,
+  isChange,
+  isLasting,
+  isRemoval,
+  isSameActor,
+  isStatement,
+  isUnnamed,
+  note,
+  type Remark,
+  rowsOf,
+  type Words,
+} from "./timeline.ts";
+
+type Statement = Deed<TracedStatement>;
+
+/** `second`: the step that repeats an effect. Its request or job has missed the first one. */
+export function missedLookup(found: Case, second?: Deed): readonly Remark[] {
+  // A job that comes too early may have only a serial number.
+  const isOfJob = (one: Statement): boolean =>
+    found.violation.harm === "lost" &&
+    isUnnamed(one) &&
+    hasValues(one.step) &&
+    found.own.some(({ step, end = step }) => step.at < one.step.at && one.step.at < end.at);
+  const statements = found.deeds.filter(isStatement).filter((one) => found.own.includes(one) || isOfJob(one));
+  const goesOn = (read: Deed): boolean =>
+    second === undefined
+      ? !found.isOfKey(read) ||
+        found.own.some((one) => one.step.at > read.step.at && isChange(one) && isSameActor(one, read))
+      : read.step.at < second.step.at && isSameActor(read, second);
+  const misses = statements.flatMap((read) => {
+    const write =
+      isMiss(read, second === undefined && !found.isOfKey(read)) && goesOn(read) ? missedWrite(found, read) : undefined;
+    return write === undefined ? [] : { read, write };
+  });
+  const miss = misses.findLast(({ read }) => found.isOfKey(read)) ?? misses.at(second === undefined ? 0 : -1);
+  return miss === undefined ? [] : missNotes(found, miss.read, miss.write);
+}
+
+function isMiss({ step }: Statement, mayUpdate: boolean): boolean {
+  return rowsOf(step) === 0 && (step.writes.length === 0 || (mayUpdate && step.text.startsWith("update")));
+}
+
+/** The first request rightly finds nothing, and a poll mostly does. */
+function missedWrite({ own }: Case, read: Statement): Statement | undefined {
+  const writes = own
+    .filter(isStatement)
+    .filter(
+      (one) =>
+        !isRemoval(one) &&
+        one !== read &&
+        one.step.writes.some((table) => [...read.step.reads, ...read.step.writes].includes(table)),
+    )
+    .filter((one) => (isChange(one) || one.step.hasFailed) && (read.makers.length === 0 || !isSameActor(one, read)))
+    .filter((one) => (one.makers[0]?.invokedAt ?? one.step.at) < read.step.at);
+  return writes.find(isChange) ?? writes[0];
+}
+
+function missNotes(found: Case, read: Statement, write: Statement): readonly Remark[] {
+  const { step: written, end, fate, makers } = write;
+  const nothing = (words: Words): Remark => note(read.step, (stepOf) => `finds nothing${words(stepOf)}`);
+  const who = makers.length === 1 && makers[0] ? `${found.labelOf(makers[0])} writes there` : "the write comes";
+  if (written.hasFailed)
+    return written.at < read.step.at ? [nothing((stepOf) => `: the write of ${stepOf(written)} has failed`)] : [];
+  if (written.at > read.step.at) return [nothing((stepOf) => `: ${who} only in ${stepOf(written)}`)];
+  if (end === undefined) return [];
+  if (end.at > read.step.at) return [nothing((stepOf) => `: ${stepOf(written)} is not committed yet`)];
+  if (fate === "undone") return [nothing((stepOf) => `: ${stepOf(written)} was rolled back`)];
+  if (fate !== "committed" || (end.endedAt ?? Infinity) >= read.step.at) return [];
+  const removal = changesBetween(found, write, read).findLast(isRemoval);
+  if (removal !== undefined) return [nothing((stepOf) => ` after the delete in ${stepOf(removal.step)}`)];
+  // It may read from a snapshot.
+  const begin = found.own.filter(isStatement).find(({ step }) => step.transaction === read.step.transaction)?.step;
+  const older: Words = (stepOf) =>
+    begin && begin.at < end.at ? `. Its own transaction began earlier, in ${stepOf(begin)}` : "";
+  return [
+    nothing((stepOf) => `, although ${stepOf(written)} was committed${older(stepOf)}`),
+    ...otherValues(found, read),
+  ];
+}
+
+/** The lasting updates and deletes of one table, by anyone. */
+function changesBetween({ deeds }: Case, write: Statement, until: Deed): readonly Statement[] {
+  return deeds
+    .filter(isStatement)
+    .filter(({ step }) => step.at > write.step.at && step.at < until.step.at)
+    .filter((one) => isLasting(one) && one.step.writes.some((table) => write.step.writes.includes(table)))
+    .filter((one) => isRemoval(one) || /\bupdate\b|^(replace|set)\b/.test(one.step.text));
+}
+
+/** Two requests with one key should look for the same row. */
+function otherValues({ own }: Case, read: Statement): readonly Remark[] {
+  const { text, at, digest } = read.step;
+  const first = own.filter(isStatement).find((one) => one.step.text === text && !isSameActor(one, read));
+  if (first === undefined || first.step.at > at || digest === undefined) return [];
+  const values = first.step.digest === digest ? "the same values as" : "other values than";
+  return [note(read.step, (stepOf) => `it looks with ${values} ${stepOf(first.step)}`)];
+}
+
+/** What removes or overwrites the record of a key between two executions. */
+export function lostRecord(found: Case, first: Deed, second: Deed): readonly Remark[] {
+  const keyed = found.own.filter(isStatement).filter(found.isOfKey);
+  const write = keyed.find((one) => isLasting(one) && isSameActor(one, first));
+  const lookup = keyed.find((one) => isSameActor(one, second) && one.step.at > (write?.step.at ?? Infinity));
+  if (write === undefined || lookup === undefined || isSameActor(first, second)) return [];
+  const changes = changesBetween(found, write, lookup);
+  const removal = changes.findLast((one) => isRemoval(one) && found.own.includes(one));
+  if (removal !== undefined) {
+    const isDone = isLasting(first) && (first.end ?? first.step).at < removal.step.at;
+    const although = `although ${isDone ? "it has taken effect in" : "it takes effect in"}`;
+    return [note(removal.step, (stepOf) => `this frees the key of the operation, ${although} ${stepOf(first.step)}`)];
+  }
+  const foreign = changes.findLast((one) => !found.own.includes(one));
+  if (foreign === undefined) return [];
+  const verb = isRemoval(foreign) ? "deletes from" : "changes";
+  return [
+    note(foreign.step, (stepOf) => `this ${verb} the table to which ${stepOf(write.step)} wrote the key`),
+    ...(write.step.hasKey && !lookup.step.hasKey && lookup.step.writes.length === 0
+      ? [note(lookup.step, () => "the key is not among the values of this read")]
+      : []),
+  ];
+}
+
+/** Requests that are not retries of each other look for one record. */
+export function sharedLookup({ deeds, witnesses, isOfKey, labelOf }: Case): readonly Remark[] {
+  const [one, other] = [witnesses[0], witnesses.at(-1)];
+  if (one === undefined || other === undefined) return [];
+  const differences = [
+    ...(one.attempt.caller === other.attempt.caller ? [] : ["caller"]),
+    ...(one.attempt.key === other.attempt.key ? [] : ["key"]),
+    ...(one.attempt.request.path === other.attempt.request.path ? [] : ["path"]),
+  ];
+  const [firsts = [], seconds = []] = [one, other].map((request) =>
+    deeds.filter(isStatement).filter((deed) => isOfKey(deed) && deed.makers.length === 1 && deed.makers[0] === request),
+  );
+  for (const { step } of differences.length === 0 ? [] : seconds) {
+    const same = firsts.find((first) => step.digest !== undefined && first.step.digest === step.digest);
+    const although = `although ${labelOf(other)} has another ${differences[0]}`;
+    if (same) return [note(step, (stepOf) => `the same values as in ${stepOf(same.step)}, ${although}`)];
+  }
+  return [];
+}

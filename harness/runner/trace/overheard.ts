@@ -1,0 +1,53 @@
+/**
+ * Related messages cannot be repeated as a recipe. So the recorder listens while their scenario runs, and keeps the steps
+ * in memory. Only those around a failure reach the history.
+ */
+
+import { distinctNamesOf } from "../../environment/request-names.ts";
+import type { Recorded } from "../../model/run/history.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import type { Trace } from "../../model/run/trace.ts";
+import { mentions } from "../../store-proxy/held-session.ts";
+import type { Stage } from "../stage.ts";
+import { type Heard, HeardSteps } from "./heard.ts";
+import { keptSteps, type TracedScenario } from "./kept-steps.ts";
+import { listen, storesOf } from "./recorder.ts";
+
+interface Overheard {
+  readonly heard: HeardSteps;
+  readonly scenario: TracedScenario;
+}
+
+/** By environment, and then by scenario. */
+const overheard = new WeakMap<Stage["state"], Map<string, Overheard>>();
+
+/** Listens until the result is disposed. A group runs alone in its environment. */
+export function overhear(stage: Stage, id: string, plan: readonly Step[]): Disposable | undefined {
+  if (!plan.some((step) => step.do === "related")) return undefined;
+  const own = { heard: new HeardSteps(), scenario: { id, from: stage.now(), senders: new Map() } };
+  overheard.set(stage.state, (overheard.get(stage.state) ?? new Map()).set(id, own));
+  return { [Symbol.dispose]: listen(stage, own.heard, [own.scenario]) };
+}
+
+/** `objects`: the requests about each. Undefined: not all of their steps were heard. */
+export function overheardTrace(stage: Stage, id: string, objects: readonly (readonly Recorded[])[]): Trace | undefined {
+  const own = overheard.get(stage.state)?.get(id);
+  if (own === undefined) return undefined;
+  const { heard, scenario } = own;
+  const lastAt = heard.isCut ? (heard.all.at(-1)?.step.at ?? 0) : Infinity;
+  if (objects.flat().some((one) => !scenario.senders.has(one.attempt.id) || one.completedAt > lastAt)) return undefined;
+  const spans = objects.map((requests) => ({
+    from: Math.min(...requests.map(({ invokedAt }) => invokedAt)),
+    until: Math.max(...requests.map(({ completedAt }) => completedAt)),
+    names: requests.flatMap(({ attempt }) => distinctNamesOf(scenario.senders.get(attempt.id) ?? attempt)),
+  }));
+  const unitOf = ({ step }: Heard): unknown => (step.type === "call" ? step : step.transaction);
+  const isNear = ({ step: { at }, values }: Heard): boolean =>
+    spans.some(({ from, until, names }) => at >= from && (at <= until || mentions(values, names)));
+  const units = new Set(heard.all.filter(isNear).map(unitOf));
+  const near = new HeardSteps();
+  for (const [request, body] of heard.bodies) near.bodies.set(request, body);
+  for (const one of heard.all) if (units.has(unitOf(one))) near.add(one);
+  const { steps = [], isCut = false } = keptSteps(near, [scenario]).get(scenario) ?? {};
+  return { steps, isCut, ...storesOf(stage), logs: [] };
+}
