@@ -77,7 +77,7 @@ function minimisingOf(
   if (experiment === undefined || lead === undefined) return notMinimised === undefined ? {} : { notMinimised };
   const { recipe, trial, shown } = experiment;
   const failure = { ...reportedViolation(lead.id, shown, trial, true), repeat: lead.repeat, replay: lead.replay };
-  return { recipe: recipeFor(recipe, trial, failure) };
+  return { recipe: { ...recipeFor(recipe, trial, failure), ...(shown.isOfJob && { isOfJob: true }) } };
 }
 
 function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History>): readonly Finding[] {

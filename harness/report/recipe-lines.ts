@@ -23,12 +23,12 @@ export function recipeLines({ recipe, notMinimised, operations = [], lead }: Tol
   ];
 }
 
-function needsLines({ ingredients, failure }: ReportedRecipe): readonly Line[] {
+function needsLines({ ingredients, failure, isOfJob }: ReportedRecipe): readonly Line[] {
   // A request that is held, or whose client has left, may still run when its retry comes.
   const mayOverlap =
     ingredients.includes("overlap") || (ingredients.includes("fault") && failure.trigger !== "store-loss");
   const spare = [
-    ...(mayOverlap ? [] : ["no concurrency"]),
+    ...(mayOverlap ? [] : [isOfJob ? "no concurrent requests" : "no concurrency"]),
     ...(ingredients.includes("fault") ? [] : ["no fault"]),
     ...(ingredients.includes("overlap") && !ingredients.includes("second-replica") ? ["no second replica"] : []),
   ];

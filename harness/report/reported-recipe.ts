@@ -12,6 +12,8 @@ export const reportedRecipe = z.strictObject({
     z.strictObject({ without: z.enum(INGREDIENTS), words: z.array(z.string()), fine: z.int(), tries: z.int() }),
   ),
   ingredients: z.array(z.enum(INGREDIENTS)),
+  /** The harm is in the work after the response, where workers may overlap. */
+  isOfJob: z.boolean().optional(),
   /** The letter in `words` of each operation of the trial that is shown. */
   labels: z.record(z.string(), z.string()),
   /** What `again --keep` runs. Their form may change between releases. */

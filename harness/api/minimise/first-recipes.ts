@@ -21,6 +21,8 @@ export interface FirstRecipes {
   readonly race: readonly Step[];
   /** A retry after a pause. It is slow, so it runs only if a retry fails after another request. */
   readonly paused: readonly Step[];
+  /** The effects of the service come after its response. */
+  readonly isLate: boolean;
   /** What follows each trial, so that the judge can tell what its responses mean. */
   readonly context: readonly Step[];
   /** Parts of the scenario's plan, the smallest one first. */
@@ -67,6 +69,7 @@ export function firstRecipes(
   return {
     own,
     slices,
+    isLate,
     context: isOfEffects ? [] : contextOf(related),
     ...plainRecipes(last, own, { replicas, hasRace, pauseMs }),
   };

@@ -76,7 +76,9 @@ export class Search {
     controls.push(...(await this.#onOneReplica(best)));
     const needed = controls.filter(({ without }) => without !== "retry" || ingredientsOf(best).length === 1);
     await this.#run([best, ...needed.map(({ steps }) => steps)], this.#triesFor(best), RARE_MS_MAX, best);
-    const trial = this.#trialsOf(best).find(({ violations }) => violations.some(this.#isIt));
+    // The job of a trial may run during the next one, so the trace comes from a trial that has its batch to itself.
+    if (this.#first.isLate) await this.#run([best], this.#tried(best).tries + 1, RARE_MS_MAX, best);
+    const trial = this.#trialsOf(best).findLast(({ violations }) => violations.some(this.#isIt));
     const failure = trial?.violations.find(this.#isIt);
     if (trial === undefined || failure === undefined) throw new Error("a recipe has no failed trial");
     const others = trial.violations.filter(

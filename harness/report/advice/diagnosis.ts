@@ -8,7 +8,7 @@ import { controlsOf } from "./controls.ts";
 import { fits } from "./experiment.ts";
 import { faultsAround } from "./faults.ts";
 import { type Incident, type IncidentReader, incidentReader, inOrder } from "./incident.ts";
-import { ingredientsIn, mayBeChance, triggerOfRecipe } from "./ingredients.ts";
+import { ingredientsIn, isOfJob, mayBeChance, triggerOfRecipe } from "./ingredients.ts";
 import { provingAttempts, triggerOf } from "./proof.ts";
 import type { Evidence, Repair } from "./repair.ts";
 import { commitWritesTogether } from "./repairs/footprints.ts";
@@ -25,6 +25,8 @@ export interface Diagnosis extends Evidence {
   readonly ingredients: readonly Ingredient[];
   /** Its scenario did not plan the timing that it may have needed. */
   readonly mayBeChance?: boolean;
+  /** Only for a trial: the harm is in the work after the response. */
+  readonly isOfJob?: boolean;
 }
 
 /** With a `recipe`, only a repair that fits it is chosen. */
@@ -49,7 +51,14 @@ function diagnosisOf(incident: Incident): Diagnosis {
   const found = provenRepair(incident) ?? { repair: null, facts: [], attempts: provingAttempts(incident) };
   const attempts = inOrder([...found.attempts, ...interleaved(incident)]);
   if (recipe !== null)
-    return { ...found, attempts, faults: history.faults, mayBeChance: false, ...triggerOfRecipe(recipe, history) };
+    return {
+      ...found,
+      attempts,
+      faults: history.faults,
+      mayBeChance: false,
+      isOfJob: isOfJob(incident),
+      ...triggerOfRecipe(recipe, history),
+    };
   const faults = found.repair === null ? incident.faults : faultsAround(history, attempts);
   const trigger = triggerOf(incident, attempts, faults);
   const rival = mayBeMisbooked(incident) && { rival: commitWritesTogether };

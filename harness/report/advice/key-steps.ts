@@ -45,6 +45,16 @@ export function storedForRetry(incident: Incident, failed: Recorded, retry: Reco
   return statementsBy(incident, [failed]).findLast((one) => one.step.hasKey && isLasting(one))?.step.text;
 }
 
+/** A write with the key that `failed` made after its effect, and that stayed when the effect was rolled back. */
+export function storedTooEarly(incident: Incident, failed: Recorded): string | undefined {
+  const steps = statementsBy(incident, [failed]);
+  const effects = writesOf(incident).filter(({ isEffect }) => isEffect);
+  const undone = steps.findIndex((deed) => deed.fate === "undone" && effects.some((one) => isLike(deed, one)));
+  if (undone < 0) return undefined;
+  return steps.slice(undone).find((one) => one.step.hasKey && isLasting(one) && !REMOVAL.test(one.step.text))?.step
+    .text;
+}
+
 function statementsBy({ history }: Incident, requests: readonly Recorded[]): readonly Statement[] {
   return deedsOf(history, history.trace?.steps ?? [], history.attempts)
     .filter(isStatement)

@@ -2,6 +2,7 @@
 import { shortStatement } from "../../core/short-statement.ts";
 import { endpointOf } from "../../judge/evidence/responses.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
+import type { TracedStatement } from "../../model/run/trace.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import type { Incident } from "./incident.ts";
 
@@ -77,9 +78,17 @@ function keyStatementOf(incident: Incident, which: KeyStatement): string | undef
 /** The statement that wrote a table too often, if a trial ran it more than once. */
 export function repeatedWriteOf({ history, last }: Incident): string | undefined {
   const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
-  const tables = tallies.flatMap(({ site, isProof, least }) => (isProof && least > 1 ? site.split(".") : []));
+  const sites = tallies.flatMap(({ site, isProof, least }) => (isProof && least > 1 ? site : []));
+  // A site is a table whose rows count, or a column, perhaps with a path within JSON.
+  const writesTo = ({ text, writes }: TracedStatement, site: string): boolean => {
+    const names = site.replace(/\/.*/, "").split(".");
+    const name = names.at(-1) ?? "";
+    return writes.includes(name)
+      ? /\binsert\b/.test(text)
+      : writes.some((one) => names.includes(one)) && text.includes(name);
+  };
   const texts = (history.trace?.steps ?? []).flatMap((step) =>
-    step.type === "statement" && !step.isBackground && step.writes.some((one) => tables.includes(one)) ? step.text : [],
+    step.type === "statement" && sites.some((site) => writesTo(step, site)) ? step.text : [],
   );
   return texts.find((text, index) => texts.indexOf(text) < index);
 }

@@ -9,7 +9,7 @@ import { bodyOf, hasUnknownOutcome, isBefore, isInvalid, isSameResponse, overlap
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
-import { passageOf } from "../key-steps.ts";
+import { passageOf, storedTooEarly } from "../key-steps.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { lockOf, quoted } from "../statements.ts";
 import { keyCommitOf } from "../transactions.ts";
@@ -59,6 +59,13 @@ export const commitKeyWithEffect: Repair = {
     const isLost = violation.harm === "lost";
     const found = isLost ? failedAndSkipped(incident) : (failedAndRepeated(incident) ?? cameBetween(incident));
     if (found === null) return null;
+    const early = isLost ? storedTooEarly(incident, incident.first) : undefined;
+    if (early !== undefined) {
+      const fact = `${name(incident.first)} ran ${quoted(early)}. That stayed when its effect was rolled back.`;
+      const text =
+        "This write tells a retry that the work is done. Make it in the transaction of the effect, or only after that has committed.";
+      return { ...found, facts: [fact, ...found.facts], text };
+    }
     if ("fact" in commit)
       return isLost && commit.when === "after" ? null : { ...found, facts: [...found.facts, commit.fact] };
     const states = records.known ? (records.value.get(last.attempt.key ?? "") ?? []) : [];

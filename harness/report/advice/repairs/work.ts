@@ -4,7 +4,9 @@ import { name } from "../../../judge/evidence/responses.ts";
 import { isBefore } from "../attempts.ts";
 import { faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
-import type { Repair } from "../repair.ts";
+import { isOfJob } from "../ingredients.ts";
+import type { Evidence, Repair } from "../repair.ts";
+import { quoted, repeatedWriteOf } from "../statements.ts";
 
 export const enqueueWithCommit: Repair = {
   id: "enqueue-with-commit",
@@ -41,15 +43,24 @@ export const claimJobOnce: Repair = {
   title: "let only one worker take a job",
   code: "select … from jobs where state = 'queued' for update skip locked",
   text: "Two workers can read the same job before either has marked it. Read and mark a job in one step: in one conditional update, or in the transaction that holds its lock.",
-  requires: "a single request succeeded, one worker was slow to claim its job, and its work happened twice",
-  recipe: { with: ["fault"] },
+  requires: "a single request succeeded, no worker failed, and two workers did its work",
   explains: [makeJobRepeatable],
-  evidence: afterOwnFault("twice", ["slow-worker"]),
+  evidence: (incident) => afterOwnFault("twice", ["slow-worker"])(incident) ?? byTwoWorkers(incident),
 };
 
 /** The operation calls a dependency after its response. */
 export function hasLateCall({ history, last }: Incident): boolean {
   return callsOf(history, last.attempt.reference).some((call) => usualSiteOf(history, call)?.isAwaited === false);
+}
+
+function byTwoWorkers(incident: Incident): Evidence | null {
+  const { history, violation, attempts, first } = incident;
+  const write = repeatedWriteOf(incident);
+  if (violation.harm !== "twice" || attempts.length > 1 || history.faults.length > 0 || !isOfJob(incident)) return null;
+  const steps = history.trace?.steps.filter((step) => step.type === "statement" && step.text === write) ?? [];
+  const processes = new Set(steps.map(({ worker, replica }) => worker ?? `replica ${replica}`));
+  if (write === undefined || processes.size < 2) return null;
+  return { facts: [`${[...processes].join(" and ")} each ran ${quoted(write)}.`], attempts: [first] };
 }
 
 function afterOwnFault(harm: "lost" | "twice", faults: readonly string[]): Repair["evidence"] {
