@@ -33,8 +33,8 @@ export function loadText(
   const findings = [
     ...(sizing === undefined
       ? [`a request took ${Math.ceil(latencyMs)} ms`, ...(setupMs > 0 ? [`its setup ${Math.ceil(setupMs)} ms`] : [])]
-      : [`a request is ${Math.ceil(sizing.workMs)} ms of work`]),
-    ...(slowdown >= BUSY_SLOWDOWN ? ["busy machine"] : []),
+      : [`a request keeps a replica busy for ${Math.ceil(sizing.workMs)} ms`]),
+    ...(slowdown >= BUSY_SLOWDOWN ? ["the machine was under load"] : []),
   ];
   const mayChange = sizing?.isNearLimit && sizing.by !== "target-file";
   const advice = mayChange

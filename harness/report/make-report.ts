@@ -20,7 +20,8 @@ import { withTraces } from "./trace/with-traces.ts";
 export function reportOf(judgement: Judgement): Report {
   const report = withTraces(withoutSummary(judgement), judgement.history);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
-  return { ...report, summary: summaryOf(report, { found: foundIn(judgement), abandoned }) };
+  const blindSpot = judgement.history.watchedTables?.blindSpots[0];
+  return { ...report, summary: summaryOf(report, { found: foundIn(judgement), abandoned, blindSpot }) };
 }
 
 function withoutSummary(judgement: Judgement): Report {

@@ -14,6 +14,8 @@ export interface Seen {
   })[];
   /** The note about a key that was still in progress when its client stopped. */
   readonly abandoned?: string | undefined;
+  /** Why an effect could not be counted. */
+  readonly blindSpot?: string | undefined;
 }
 
 type Finding = Pick<SummaryResult, "state" | "reason"> & Partial<Pick<SummaryResult, "scenarios">>;
@@ -79,7 +81,13 @@ export function cleanResult(ids: readonly string[], report: Report, { abandoned 
 
 function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
   const clean = cleanResult(LOOKED_FOR_BY[harm], report, seen);
-  if (harm === "twice" || harm === "lost") return clean.state === "held" ? ofEffects(harm, report) : clean;
+  if (harm === "twice" || harm === "lost") return clean.state === "held" ? ofEffects(harm, report, seen) : clean;
+  if (
+    clean.state !== "inconclusive" &&
+    harm === "wrong-answer" &&
+    report.watched?.leads?.some((lead) => lead.harm === harm)
+  )
+    return { state: "partial", reason: "for equal payloads; another payload got the first response" };
   if (harm !== "wrong-answer" || clean.state !== "unchecked" || report.watched?.isReceiver) return clean;
   const ofRetries = cleanResult(["refusal-is-true"], report, seen);
   return ofRetries.state === "held"
@@ -88,7 +96,7 @@ function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
 }
 
 /** Only a place that was watched can show that no effect is doubled or missing. */
-function ofEffects(harm: "twice" | "lost", report: Report): Finding {
+function ofEffects(harm: "twice" | "lost", report: Report, { blindSpot }: Seen): Finding {
   const keys = report.reconciliation.counts[harm === "twice" ? "duplicated" : "lost"];
   // Earlier releases counted some keys as harmed without a violation.
   if (keys > 0)
@@ -97,7 +105,8 @@ function ofEffects(harm: "twice" | "lost", report: Report): Finding {
   if (harm === "lost" && undecided > 0)
     return { state: "partial", reason: `apart from ${counted(undecided, "operation")} that the run could not decide` };
   const { tables, queries, dependencies } = sourcesOf(report);
-  if (tables.length + queries.length > 0) return { state: "held" };
+  if (tables.length + queries.length > 0)
+    return blindSpot === undefined ? { state: "held" } : { state: "inconclusive", reason: blindSpot };
   return dependencies.length === 0
     ? { state: "unchecked", reason: "the run watched no effects" }
     : { state: "partial", reason: `at ${dependencies.join(", ")}; no database was watched` };

@@ -1,11 +1,14 @@
 /** Collects from a judgement what the run watched, and its warnings. */
+
 import type { Judgement } from "../judge/judge.ts";
 import type { RelatedGroup } from "../model/run/related.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation.ts";
+import { leadsIn } from "./leads.ts";
 import type { Report } from "./report.ts";
 
-export function watchedIn({ history }: Judgement): Pick<Report, "watched" | "weakEvidence"> {
+export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakEvidence"> {
+  const { history } = judgement;
   const { run, watchedTables } = history;
   if (run === null) return {};
   const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
@@ -23,6 +26,7 @@ export function watchedIn({ history }: Judgement): Pick<Report, "watched" | "wea
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),
       ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),
+      ...leadsIn(judgement),
       ...(footprints.length > 0 && { footprints: [...footprints] }),
     },
     ...(warnings.length > 0 && { weakEvidence: warnings.map((one) => ({ ...one, choices: [...one.choices] })) }),

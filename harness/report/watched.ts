@@ -13,7 +13,6 @@ export const watchedSchema = z.strictObject({
   omitted: z.array(z.string()),
   /** The operations are deliveries of webhooks or messages. Left out for requests of clients. */
   isReceiver: z.literal(true).optional(),
-  /** The first of several operations, and the scenarios that used no other. Left out if there are none. */
   unrelated: z
     .array(z.string())
     .optional()
@@ -22,6 +21,11 @@ export const watchedSchema = z.strictObject({
     .array(z.strictObject({ name: z.string(), trials: z.number(), hasRead: z.boolean() }))
     .optional()
     .describe("Only for the run of `related`: its groups, each with the number of its objects"),
+  leads: z
+    .array(z.strictObject({ harm: z.string(), topic: z.string(), fix: z.string() }))
+    .optional()
+    .describe("What the run saw that may be a harm, each with the line of the target file that makes it a failure"),
+  /** The first of several operations, and the scenarios that used no other. Left out if there are none. */
   firstOperationOnly: z.strictObject({ operation: z.string(), scenarios: z.array(z.string()) }).optional(),
   /** What one fault-free operation writes, and how each write is judged. */
   footprints: z

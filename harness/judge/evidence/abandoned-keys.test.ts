@@ -14,7 +14,7 @@ const notes = (leaseMs: Contract["leaseMs"], last: number) =>
 
 test("keys without a final response are noted where no lease is documented", () => {
   expect(notes("undocumented", 409)).toEqual([
-    "tested: 1 key had no final response when the clients stopped after up to 4.0 s, such as a2 (409). The contract documents no lease, so this is not decided. To decide it, set patienceMs to the time that your clients wait",
+    "tested: 1 key had no final response when the clients stopped after up to 4.0 s, such as a2 (409). The target file does not say how long that may take, so this is not decided. To decide it, set patienceMs to the time that your clients wait",
   ]);
   expect(notes("undocumented", 201)).toEqual([]);
   expect(notes(1_000, 409)).toEqual([]);

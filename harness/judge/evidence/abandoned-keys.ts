@@ -6,25 +6,31 @@ import { assumedLeaseMs, hasLongLease, isFinal, isToldToWait } from "../../model
 import { PATIENCE_MS } from "../../model/run/tolerances.ts";
 import { name } from "./responses.ts";
 
-export function abandonedNotes({ contract, operations, endlessKeys, scenario, run }: History): readonly string[] {
+export function abandonedNotes(history: History): readonly string[] {
+  const { contract, scenario, run } = history;
   const isLong = hasLongLease(contract);
   if ((contract.leaseMs !== "undocumented" && !isLong) || !scenario.finished) return [];
-  const abandoned = operations.flatMap(({ attempts }) => {
-    if (attempts.some(({ attempt: { key } }) => key !== null && endlessKeys.has(key))) return [];
-    const tries = attempts.filter(({ attempt }) => attempt.persistent);
-    const last = tries.at(-1);
-    return last === undefined || tries.some(({ outcome }) => isFinal(contract, outcome)) ? [] : [{ tries, last }];
-  });
+  const abandoned = abandonedIn(history);
   const [first] = abandoned;
   if (first === undefined) return [];
   const waited = Math.max(...abandoned.map(({ tries }) => waitedFor(tries)));
   if (waited >= (isLong ? assumedLeaseMs(contract) : (run.patienceMs ?? PATIENCE_MS)) * 1000) return [];
-  const why = isLong ? "The lease is longer than that" : "The contract documents no lease";
+  const why = isLong ? "The lease is longer than that" : "The target file does not say how long that may take";
   return [
     `${scenario.id}: ${counted(abandoned.length, "key")} had no final response when the clients stopped after up ` +
       `to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not ` +
       `decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}`,
   ];
+}
+
+/** The retries of each operation that got no final response. */
+export function abandonedIn({ contract, operations, endlessKeys }: History) {
+  return operations.flatMap(({ attempts }) => {
+    if (attempts.some(({ attempt: { key } }) => key !== null && endlessKeys.has(key))) return [];
+    const tries = attempts.filter(({ attempt }) => attempt.persistent);
+    const last = tries.at(-1);
+    return last === undefined || tries.some(({ outcome }) => isFinal(contract, outcome)) ? [] : [{ tries, last }];
+  });
 }
 
 /**

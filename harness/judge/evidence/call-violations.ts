@@ -5,9 +5,8 @@ import { type Proof, type Violation, violation } from "../../model/run/invariant
 import { mayBeSafe, safeLine, siteOf } from "../../model/run/outbound.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { type CallFinding, callFindings, isLockedOut } from "./call-findings.ts";
-import { name } from "./responses.ts";
+import { names } from "./responses.ts";
 
-const NAMED_MAX = 8;
 const VERBS: Readonly<Record<string, string>> = {
   charge: "charged",
   refund: "refunded",
@@ -35,7 +34,7 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
   const [first] = calls;
   const { dependency, noun } = first;
   const site = siteOf(first);
-  const sent = `${counted(attempts.length, "attempt")}: ${attempts.slice(0, NAMED_MAX).map(name).join(", ")}`;
+  const sent = `${counted(attempts.length, "attempt")}: ${names(attempts)}`;
   switch (kind) {
     case "after-fault":
       return null;

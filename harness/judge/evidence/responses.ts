@@ -136,3 +136,11 @@ export function isAlwaysNewAgain({ afterRetention }: Contract): boolean {
 export function name(recorded: Recorded): string {
   return `${recorded.attempt.id} (${describe(recorded.outcome)})`;
 }
+
+const NAMED_MAX = 8;
+
+/** The first few, and how many others there are. */
+export function names(attempts: readonly Recorded[]): string {
+  const more = attempts.length > NAMED_MAX ? `, and ${attempts.length - NAMED_MAX} more` : "";
+  return `${attempts.slice(0, NAMED_MAX).map(name).join(", ")}${more}`;
+}

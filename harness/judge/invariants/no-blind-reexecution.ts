@@ -16,7 +16,7 @@ import type { Contract } from "../../model/target/contract.ts";
 import { mainCallsOf } from "../evidence/calls-of.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
 import { nothingRemembered, rememberedReferences } from "../evidence/reference-use.ts";
-import { name } from "../evidence/responses.ts";
+import { names } from "../evidence/responses.ts";
 
 export const noBlindReexecution = {
   id: "no-blind-reexecution",
@@ -48,7 +48,7 @@ export const noBlindReexecution = {
           kind: "blind-call",
           message:
             `the processor was called again for ${reference} without a status query for the earlier call: ` +
-            `${calls.map(words).join(", ")}; attempts ${attempts.slice(0, 8).map(name).join(", ")}`,
+            `${calls.map(words).join(", ")}; attempts ${names(attempts)}`,
           expected: "a status query before the second call",
           actual: `a second call, ${resultWordOf(blind)}, after the first`,
         }),

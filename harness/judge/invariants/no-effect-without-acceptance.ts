@@ -5,7 +5,7 @@ import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { withoutPromisedRejection } from "../evidence/other-payload.ts";
-import { name } from "../evidence/responses.ts";
+import { names } from "../evidence/responses.ts";
 import { refusalHarmOf } from "../ledger/false-refusals.ts";
 import { ledgerOf } from "../ledger/ledger.ts";
 import { nounOf, placeOf, windowText } from "../ledger/words.ts";
@@ -37,7 +37,7 @@ export const noEffectWithoutAcceptance = {
           count: { noun: what, found: count, due: allowed },
           harm,
           message:
-            `${rejections.slice(0, 8).map(name).join(", ")} ${hasFailed ? "led to a failed job for" : "rejected"} ` +
+            `${names(rejections)} ${hasFailed ? "led to a failed job for" : "rejected"} ` +
             `${reference}, but Idemproof found ${counted(count, what)} of it in ${where}${windowText(ghost)}`,
           ...(ghost.permit && { permit: ghost.permit }),
           expected: `at most ${counted(allowed, what)}`,

@@ -13,7 +13,7 @@ import { chargeCountOf, mainWritesOf } from "../evidence/calls-of.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
 import { effectCounter } from "../evidence/effect-counts.ts";
 import { forgottenReferences, nothingRemembered, type ReferenceUse } from "../evidence/reference-use.ts";
-import { endpointOf, firstSuccess, isSuccess, name, withinRetention } from "../evidence/responses.ts";
+import { endpointOf, firstSuccess, isSuccess, names, withinRetention } from "../evidence/responses.ts";
 import { isTwice } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 
@@ -69,7 +69,7 @@ function chargeWithoutEffect(history: History, use: ReferenceUse): Violation | "
     count: { noun: "charge", found: charged, due: Math.max(effects, requests) },
     message:
       `the processor charged ${reference} ${charged} times, but the database has ${counted(effects, "effect")}: no ` +
-      `attempt succeeded before its key expired; ${attempts.slice(0, 8).map(name).join(", ")}`,
+      `attempt succeeded before its key expired; ${names(attempts)}`,
     expected: `at most ${counted(Math.max(effects, requests), "charge")}`,
     actual: `${charged} charges in the processor's records`,
   });
@@ -85,7 +85,7 @@ function severalCharges(entry: Entry): Violation | null {
     harm: "twice",
     kind: "extra-charge",
     count: { noun: "charge", found: charged, due: requests },
-    message: `the processor charged ${reference} ${charged} times after ${counted(attempts.length, "attempt")}: ${attempts.slice(0, 8).map(name).join(", ")}`,
+    message: `the processor charged ${reference} ${charged} times after ${counted(attempts.length, "attempt")}: ${names(attempts)}`,
     expected: `at most ${counted(requests, "charge")}`,
     actual: `${charged} charges in the processor's records`,
   });

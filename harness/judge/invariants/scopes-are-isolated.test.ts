@@ -38,7 +38,7 @@ test("a response that shows the owner's marker elsewhere is a violation that say
       {
         kind: "foreign-response",
         message:
-          "a2 (201) used the key of a1 (201) (sent with caller alice) with caller bob and got the response of that request: it shows op, which only the first request had sent",
+          "after a1 (201) was sent with caller alice, a2 (201) used its key with caller bob and got the response of that request: it shows op, which only the first request had sent",
         harm: "wrong-answer",
         permit: "contract.scope.caller: [shared]",
         expected: "a separate operation",
@@ -65,7 +65,9 @@ test("the message describes a key that is reused without its query", () => {
     .attempt({ query: "q=1" }, 0, 10)
     .attempt({ operation: "second" }, 20, 30, answer(422));
   expect(check(sketch)).toMatchObject({
-    violations: [{ message: "a2 (422) used the key of a1 (201) (sent with query q=1) with no query and was refused" }],
+    violations: [
+      { message: "after a1 (201) was sent with query q=1, a2 (422) used its key with no query and was refused" },
+    ],
   });
 });
 
@@ -142,7 +144,7 @@ test("a scope's only request is never told that a duplicate is in flight", () =>
     );
   expect(check(race())).toMatchObject({
     violations: [
-      { message: "a2 (409) used the key of a1 (201) (sent with caller alice) with caller bob and was refused" },
+      { message: "after a1 (201) was sent with caller alice, a2 (409) used its key with caller bob and was refused" },
     ],
   });
   expect(check(race([bob, 8, 15])).result).toBe("skip");
@@ -210,7 +212,7 @@ test("the earliest owner is the one that counts", () => {
 test("where scopes are refused, a mismatch is right and a success is a violation", () => {
   expect(check(after(answer(422)).contract(scope(["mismatch"])))).toEqual({ result: "pass", checked: 1 });
   expect(check(after(answer(201, { of: "of-bob" })).contract(scope(["mismatch"])))).toMatchObject({
-    violations: [{ expected: "a mismatch (422)" }],
+    violations: [{ expected: "a refusal (422)" }],
   });
   expect(check(after(answer(409)).contract(scope(["mismatch"]))).result).toBe("fail");
   const silent = { ...scope(["mismatch"]), mismatch: "undocumented" as const };
@@ -233,7 +235,7 @@ test("where the contract allows several treatments, each is right", () => {
   expect(check(after(answer(422)).contract(either)).result).toBe("pass");
   expect(check(after(answer(201, { of: "of-bob" })).contract(either)).result).toBe("pass");
   expect(check(after(answer(201, { of: "op" })).contract(either))).toMatchObject({
-    violations: [{ expected: "a separate operation or a mismatch (422)" }],
+    violations: [{ expected: "a separate operation or a refusal (422)" }],
   });
 });
 

@@ -286,14 +286,15 @@ function sentenceOf({ owner, first, other, dimension }: Pair, responded: Recorde
   if (isOnTwoResources({ first, other }))
     return `${name(responded)} used the key of ${name(owner)} on another resource`;
   const what = dimension === "query" && other.query === "" ? "no query" : `${dimension} ${other[dimension]}`;
-  const before = dimension === "query" && first.query === "" ? "without one" : `with ${dimension} ${first[dimension]}`;
-  return `${name(responded)} used the key of ${name(owner)} (sent ${before}) with ${what}`;
+  const before =
+    dimension === "query" && first.query === "" ? "without a query" : `with ${dimension} ${first[dimension]}`;
+  return `after ${name(owner)} was sent ${before}, ${name(responded)} used its key with ${what}`;
 }
 
 function expectation({ mismatch }: Contract, { allowed }: Pair): string {
   const words = {
     separate: "a separate operation",
-    mismatch: mismatch === "undocumented" ? "a mismatch" : `a mismatch (${patternsText(mismatch)})`,
+    mismatch: mismatch === "undocumented" ? "a refusal" : `a refusal (${patternsText(mismatch)})`,
     shared: "the first request's response",
   };
   return allowed.map((one) => words[one]).join(" or ");

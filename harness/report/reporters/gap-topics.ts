@@ -6,6 +6,8 @@ export type SkipKind = NonNullable<Report["scenarios"][number]["skipKind"]>;
 
 /** How much a gap matters. The three highest become the next steps of a run. */
 export const RANKS = {
+  /** The run saw something that is a harm unless the owner means it. */
+  suspect: 7,
   /** The run cannot see effects, or cannot inject faults. */
   blind: 6,
   /** The user's flags left scenarios out. */

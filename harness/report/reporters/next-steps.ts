@@ -6,7 +6,7 @@ import { type Gap, gapsOf, gapText } from "./gaps.ts";
 const STEPS_MAX = 3;
 
 /** Steps that no skipped check leads to. Return one only if the report has evidence that it fits the service. */
-const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [relatedSteps, leaseSteps];
+const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [leadSteps, relatedSteps, leaseSteps];
 
 /** `isNarrowed`: the user chose only some scenarios. */
 export function nextSteps(report: Report, isNarrowed = false): readonly string[] {
@@ -16,6 +16,10 @@ export function nextSteps(report: Report, isNarrowed = false): readonly string[]
     .sort((one, other) => other.rank - one.rank)
     .slice(0, STEPS_MAX)
     .map(gapText);
+}
+
+function leadSteps({ watched }: Report): readonly Gap[] {
+  return (watched?.leads ?? []).map(({ topic, fix }) => ({ topic, fix, rank: RANKS.suspect }));
 }
 
 /** That scenario runs only if a retry took over the key of a lost request. So the service has a lease. */

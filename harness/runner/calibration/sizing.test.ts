@@ -47,10 +47,12 @@ test("the target file wins, and the output proposes its line only near a limit",
   const run = { size: { seed: 1, rounds: 5, samples: 2, concurrency: 50 }, timeoutMs: 10_000 };
   const textOf = (ms: number, earlier = {}) =>
     loadText(speedOf(ms), { ...run, sizing: sizingOf(speedOf(ms), earlier) });
-  expect(textOf(3)).toBe("run size: up to 50 duplicates at once, 5 rounds, timeout 10 s (a request is 3 ms of work)");
+  expect(textOf(3)).toBe(
+    "run size: up to 50 duplicates at once, 5 rounds, timeout 10 s (a request keeps a replica busy for 3 ms)",
+  );
   expect(textOf(14)).toContain("to keep this one, add `size: full`");
   expect(textOf(14, { declared: "small" })).toMatch(
-    /^run size small, as the target file says: .*\(a request is 14 ms of work\)$/,
+    /^run size small, as the target file says: .*\(a request keeps a replica busy for 14 ms\)$/,
   );
 });
 
