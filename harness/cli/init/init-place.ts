@@ -18,6 +18,8 @@ const REASONS = {
   "start/env/DATABASE_URL": "an empty database for each run",
   "start/files/idemproof_settings.py": "your settings, with a database of the run",
   "start/env/LISTEN_ADDRESS": "instead of the fixed port",
+  "start/files/redis.cjs": "replaces the fixed address of Redis",
+  "start/files/sitecustomize.py": "replaces the fixed address of Redis",
   "start/files/port.cjs": "replaces the fixed port",
 };
 

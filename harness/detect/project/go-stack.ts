@@ -12,6 +12,7 @@ const READS_PORT = /"((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND)_)*(PORT|ADDR
 const FIXED_PORT =
   /(?:ListenAndServe\(|\.Run\(|\.Start\(|\.Listen\((?:"tcp", )?|\bAddr: +|\b(?:addr|port) :?= )"((?:localhost|[\d.]*):(?!6379|5432)\d{4})"/;
 const FIXED_DATABASE = /"((?:postgres(?:ql)?:\/\/|host=|[\w:]+@tcp\()[^"%'\\]{8,})"(?! *\+)/;
+const FIXED_REDIS = /\bAddr: +"([\w.]*:6379)"/;
 const FLAG = /\bflag\.(?:String|Int)(?:Var)?\((?:&[\w.]+, *)?"([\w-]+)", *([^,]*)/g;
 
 /** A text in the code that a variable replaces in a copy for the compiler. */
@@ -90,6 +91,7 @@ function replacementsIn(
   const database = readsDatabase ? undefined : files.find(FIXED_DATABASE);
   const all = [
     [port, "LISTEN_ADDRESS", "127.0.0.1:${port}"],
+    [files.find(FIXED_REDIS), "REDIS_ADDR", "${redis.host}:${redis.port}"],
     [database, "DATABASE_URL", addressLike(database?.match[1] ?? "")],
   ] as const;
   return all.flatMap(([found, name, value]) => {

@@ -1,6 +1,7 @@
 /** A project for Node.js: Express, Fastify, NestJS, and others, with the migrations of Prisma or of a script. */
 import { parseJson } from "../../core/json.ts";
 import { isMap, ranked } from "../sample.ts";
+import { hasFixedRedis, nodeHook } from "./hooks.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
 
@@ -20,12 +21,6 @@ const WORKER_SCRIPT =
 const OF_THE_DRIVER = Object.fromEntries(
   ["host", "port", "user", "password", "database"].map((part) => [`PG${part.toUpperCase()}`, `\${postgres.${part}}`]),
 );
-/** A server with a fixed port gets the port of its replica. */
-const PORT_HOOK = `const { prototype } = require("node:net").Server, { listen } = prototype, free = Number(process.env.PORT);
-prototype.listen = function (at, ...rest) {
-  return listen.call(this, at == FIXED ? free : at?.port == FIXED ? { ...at, port: free } : at, ...rest);
-};
-`;
 
 export function nodeStack(files: ProjectFiles): Stack | null {
   const manifest = parseJson(files.text("package.json"));
@@ -57,6 +52,7 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     prisma.length > 0 && /\bseed"?: *["']/.test(files.text("package.json") + files.text("prisma.config.ts"));
   const [, provider = ""] = /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(prisma.map(({ text }) => text).join()) ?? [];
   const [, fixedPort] = fixedPortIn(files)?.match ?? [];
+  const hook = nodeHook(fixedPort, hasFixedRedis(files, packages.join(" ")));
   return {
     title: `${framework ?? "Node.js"}${prisma.length > 0 ? " with Prisma" : ""}`,
     install: chained(
@@ -69,10 +65,10 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     command,
     workers: workersOf(files, scripts, stepsOf),
     env: {
-      ...(fixedPort !== undefined && { NODE_OPTIONS: "--require ${files}/port.cjs" }),
+      ...hook.env,
       ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),
     },
-    ...(fixedPort !== undefined && { files: { "port.cjs": PORT_HOOK.replaceAll("FIXED", fixedPort) } }),
+    ...(Object.keys(hook.files).length > 0 && { files: hook.files }),
     libraries:
       provider === "" ? JSON.stringify(packages) : `${provider} ${packages.filter((one) => !/^pg$/.test(one))}`,
     urlOf: (kind) => (kind === "sqlite" && prisma.length > 0 ? "file:${scratch}/app.db" : undefined),

@@ -2,11 +2,12 @@
 import type { Headers } from "../../model/target/operation.ts";
 import type { Written } from "../sample.ts";
 import type { ProjectFiles } from "./project-files.ts";
-import { TEST_SECRET } from "./variables.ts";
-
-const OWN_KEY = /^((APP|ADMIN|SERVICE|INTERNAL)_)?(API|AUTH|ACCESS|ADMIN|BEARER)_?(KEY|TOKEN)S?$/;
+import { OWN_KEY, TEST_SECRET } from "./variables.ts";
 
 export function keyHeadersOf(env: Written, files: ProjectFiles): Headers {
   if (!Object.entries(env).some(([name, value]) => OWN_KEY.test(name) && value === TEST_SECRET)) return {};
-  return files.find(/x[-_]api[-_]key/i) ? { "x-api-key": TEST_SECRET } : { authorization: `Bearer ${TEST_SECRET}` };
+  const [header] = files.find(/\bx[-_](api|auth|admin|access|merchant|client)[-_](key|token)\b/i)?.match ?? [];
+  return header
+    ? { [header.toLowerCase().replaceAll("_", "-")]: TEST_SECRET }
+    : { authorization: `Bearer ${TEST_SECRET}` };
 }

@@ -1,8 +1,11 @@
-import { execSync } from "node:child_process";
+import { execFileSync, execSync } from "node:child_process";
 import { expect, test } from "vitest";
+import { valueAt } from "../../core/json.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import type { Written } from "../sample.ts";
 import { documentedRequests } from "./documented-requests.ts";
 import { assignmentsIn } from "./env-files.ts";
+import { keyHeadersOf } from "./own-key.ts";
 import { guardOf, missingExtension, projectAt, projectsIn, startOf } from "./project.ts";
 import { documentOf, routesIn } from "./routes.ts";
 
@@ -135,10 +138,32 @@ test.each([
 test.each([
   [`new Pool("${ENV.DATABASE_URL}")`, "DATABASE_URL"],
   ['new Pool({ host: "localhost",\n  database: "shop",\n})', "DATABASE_URL"],
-  ["process.env.DATABASE_URL; new Redis()", "REDIS_URL"],
 ])("a project does not start if only its code names a store: %s", async (code, variable) => {
   const { problem } = await proposed({ "package.json": manifest(["express", "pg"]), "server.js": code });
   expect(problem).toMatch(new RegExp(`^server.js:\\d names a database .* write process.env.${variable} there`));
+});
+
+test("a client with a fixed address of Redis connects to that of the run", async () => {
+  const found: Written = await proposed({
+    "package.json": manifest(["express", "ioredis"]),
+    "server.js": "new Redis()",
+  });
+  const hook = String(valueAt(found, "/files/redis.cjs")).replace("${redis.host}", "127.0.0.1");
+  const script = `const server = net.createServer(() => { console.log("reached"); process.exit(); }).listen(0, "127.0.0.1", () => {
+    ${hook.replace("${redis.port}", "server.address().port")}
+    net.createConnection({ host: "redis.invalid", port: 6379 });
+  });`;
+  expect(String(execFileSync(process.execPath, ["-e", script]))).toBe("reached\n");
+});
+
+test("a limit of requests is raised, and the service's own API key gets a known value", async () => {
+  const code = 'process.env.RATE_LIMIT_MAX || "100"; process.env.MERCHANT_API_KEY || "dev"; req.get("X-Merchant-Key")';
+  const files = { "package.json": manifest(["express"]), "server.js": code };
+  const { env } = await proposed(files);
+  expect(env["RATE_LIMIT_MAX"]).toBe("1000000");
+  expect(keyHeadersOf(env, projectAt(await temporaryFiles(files)).files)).toEqual({
+    "x-merchant-key": env["MERCHANT_API_KEY"],
+  });
 });
 
 test("Alembic gets the database of the run instead of that in alembic.ini", async () => {

@@ -40,14 +40,8 @@ const EXTENSION =
   /(?:create extension(?: if not exists)?\W+|\b(?=pgvector))(?:pg)?(vector|postgis|pg_cron|timescaledb|pg_partman)\b/i;
 
 const LEADS_TO_SQL = /\$\{(postgres|mysql|scratch)/;
-const FIXED_ADDRESSES = [
-  [
-    LEADS_TO_SQL,
-    /["'`](postgres|mysql|mariadb)[\w+]*:\/\/\w|\b(database|dbname)["']?\s*[:=] *["']\w+["'],?$|"host=\w.* dbname=\w/,
-    "DATABASE_URL",
-  ],
-  [/\$\{redis/, /["'`]rediss?:\/\/[\w:]|new (IO)?Redis\(\)|Redis\(host=["']|Addr: +"[\w.]*:6379"/, "REDIS_URL"],
-] as const;
+const FIXED_ADDRESS =
+  /["'`](postgres|mysql|mariadb)[\w+]*:\/\/\w|\b(database|dbname)["']?\s*[:=] *["']\w+["'],?$|"host=\w.* dbname=\w/;
 
 export function projectAt(directory: string): Project {
   const files = new ProjectFiles(directory);
@@ -106,8 +100,8 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
   const own = Object.entries(stack.env ?? {}).map(([name, value]) => ({ name, value }));
   const found = variablesFor(readVariables(files), assignments, stack, loads);
   const variables = [...own, ...found.filter(({ name }) => !(name in (stack.env ?? {})))];
-  const led = JSON.stringify([variables, stack.files, stack.command]);
-  const copy = LEADS_TO_SQL.test(led) ? null : scratchCopy(files, stack.install);
+  const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
+  const copy = isLed ? null : scratchCopy(files, stack.install);
   const beside = workers.map(([name, one]) => [name, chained(copy?.entering, `exec ${one}`)]);
   return {
     steps: {
@@ -120,7 +114,7 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
     },
     variables,
     usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
-    problem: overrideProblem(files, commands, variables) ?? fixedAddress(files, led),
+    problem: overrideProblem(files, commands, variables) ?? (isLed ? undefined : fixedAddress(files)),
   };
 }
 
@@ -178,14 +172,11 @@ function overrideProblem(files: ProjectFiles, commands: string, variables: reado
   return `${place} lets ${replaced[0]?.replaces} win over the variables that are set, so the service would use your own ${names}: load that file without overriding, or move it away for the test`;
 }
 
-/** With no variable for a store, the service would write to the one that its code names. */
-function fixedAddress(files: ProjectFiles, led: string): string | undefined {
-  for (const [store, pattern, variable] of FIXED_ADDRESSES) {
-    const found = store.test(led) ? undefined : files.find(pattern);
-    if (found !== undefined && !isAside(found.path))
-      return `${found.place} names a database of yours, and the requests would write to it: write ${readingOf(found.path, variable)} there instead of the address`;
-  }
-  return undefined;
+/** With no variable for its database, the service would write to the one that its code names. */
+function fixedAddress(files: ProjectFiles): string | undefined {
+  const found = files.find(FIXED_ADDRESS);
+  if (found === undefined || isAside(found.path)) return undefined;
+  return `${found.place} names a database of yours, and the requests would write to it: write ${readingOf(found.path, "DATABASE_URL")} there instead of the address`;
 }
 
 function readingOf(path: string, variable: string): string {

@@ -2,6 +2,7 @@
 import { basename, dirname, join, relative } from "node:path";
 import { ranked } from "../sample.ts";
 import { djangoSettings } from "./django-settings.ts";
+import { hasFixedRedis, PYTHON_REDIS_FILES } from "./hooks.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 import { environmentOf } from "./python-environment.ts";
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
@@ -52,7 +53,9 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const seed = server.seed ?? script(/^seed\w*\.py$/);
   const celery = files.find(/^(\w+)\s*=\s*(celery\.)?Celery\(/);
   const broker = /redis/i.test(libraries) ? "${redis}" : "${amqp}";
-  const paths = [...(server.files ? ["${files}"] : []), ...(root === "." ? [] : [root])];
+  const hooks = { ...server.files, ...(hasFixedRedis(files, libraries) && PYTHON_REDIS_FILES) };
+  const hasHooks = Object.keys(hooks).length > 0;
+  const paths = [...(hasHooks ? ["${files}"] : []), ...(root === "." ? [] : [root])];
   return {
     ...server,
     title: `${server.title}${alembic === undefined ? "" : " with Alembic"}`,
@@ -68,6 +71,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
       ...(celery && files.find(/broker\w*\s*=\s*["'](redis|amqp)/i) && { CELERY_BROKER_URL: broker }),
       ...(celery && files.find(/backend\s*=\s*["']redis/i) && { CELERY_RESULT_BACKEND: "${redis}" }),
     },
+    ...(hasHooks && { files: hooks }),
     libraries,
     urlOf: (kind) => (/sqlalchemy|sqlmodel|alembic/i.test(libraries) ? alchemyUrl(files, libraries, kind) : undefined),
     local,

@@ -24,7 +24,12 @@ export const NO_HOST = "unset.invalid";
 const OF_THE_MACHINE = /^(NODE_|NPM_|PYTHON|CI$|HOME$|PATH$|USER$|PWD$|TZ$|DJANGO_SETTINGS)|_PROXY$/;
 const OF_OTHERS = /^(VITE|NEXT_PUBLIC|REACT_APP|PGADMIN|COMPOSE)_|SHADOW/;
 const OF_TESTS = /(^|_)TEST(_|$)/;
-const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND)_)*";
+const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND|BACKEND|EXPRESS|FASTIFY|NEST)_)*";
+/** The key that the service demands of its callers. */
+export const OWN_KEY =
+  /^((APP|ADMIN|SERVICE|INTERNAL|MERCHANT|CLIENT|DEMO|MASTER)_)?(API|AUTH|ACCESS|ADMIN|BEARER)_?(KEY|TOKEN)S?$/;
+const RATE_LIMIT =
+  /^(\w+_)?(RATE_?LIMIT(ER)?|THROTTLE)(_(MAX|LIMIT|REQUESTS|POINTS|BURST|CAPACITY|RP[SM]|PER_(SECOND|MINUTE)))*$/;
 const TELEMETRY = /SENTRY|OTEL|DATADOG|^DD_|NEW_?RELIC|POSTHOG|HONEYCOMB|BUGSNAG|ROLLBAR/;
 /** Addresses that the service puts into responses, and does not call. */
 const NOT_CALLED =
@@ -74,13 +79,16 @@ export function variablesFor(
         value: port,
         ...(port.includes("kafka") && { why: "Idemproof starts no Kafka: start one on this port in `beside`" }),
       };
+    if (RATE_LIMIT.test(upper.name) && /^\d*$/.test(value))
+      return { name, value: "1000000", why: "a run sends many requests" };
     const store = storeValue(upper.name, value, usual, drivers);
     if (store !== undefined && !isInherited && !hasDriver(store, drivers)) return [];
     const safe = store ?? stripeValue(upper) ?? smtpValue(upper) ?? otherValue(upper);
     if (safe === undefined) return plainVariable(known, loadsEnvFiles);
     // An empty line of a sample, or a default in the code, marks a feature that the service can do without.
     const isOptional = assigned ? value === "" && !known.read : known.read?.fallback !== undefined;
-    if (store === undefined && !isInherited && isOptional && !/^(https?|smtps?):/.test(value)) return [];
+    const isNeeded = /^(https?|smtps?):/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
+    if (store === undefined && !isInherited && isOptional && !isNeeded) return [];
     const replaces = assigned?.mayBeLoaded && assigned.value !== "" ? assigned.file : undefined;
     const why = safe.includes(NO_HOST)
       ? "Idemproof does not start this server: name one for tests"
@@ -101,7 +109,9 @@ function hasDriver(store: string, { libraries }: Drivers): boolean {
 function portValue({ name, value }: Known): string | undefined {
   if (new RegExp(`${OWN}PORT$`).test(name)) return value.startsWith(":") ? ":${port}" : "${port}";
   const [, other] =
-    /^(?:\w+_)?(GRPC|METRICS|ADMIN|DEBUG|PPROF|MANAGEMENT)_(?:SERVER_)?(?:PORT|ADDR|ADDRESS)$/.exec(name) ?? [];
+    /^(?:\w+_)?(GRPC|METRICS|ADMIN|DEBUG|PPROF|MANAGEMENT|WORKER)_(?:SERVER_|HTTP_)?(?:PORT|ADDR|ADDRESS)$/.exec(
+      name,
+    ) ?? [];
   if (other !== undefined) return `${/PORT$/.test(name) ? "" : "127.0.0.1:"}\${port.${other.toLowerCase()}}`;
   if (/KAFKA\w*_(BROKERS?|SERVERS)$/.test(name)) return "127.0.0.1:${sharedPort.kafka}";
   if (new RegExp(`${OWN}(ADDR|ADDRESS|LISTEN|BIND)$`).test(name) && !value.includes("://"))
