@@ -1,4 +1,5 @@
 /** Chooses the requests, steps, and faults that a trace shows, and puts them in their order. */
+import { overlap } from "../advice/attempts.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import { describe } from "../../model/target/operation.ts";
@@ -41,12 +42,15 @@ export function shownRequests(
   if (requests.length <= REQUESTS_MAX) return requests;
   const telling = deeds.filter((deed) => subjects.has(deed.step) || (isLasting(deed) && deed.makers.length === 1));
   const makers = telling.flatMap((deed) => deed.makers.slice(0, 2)).slice(0, 2 * REQUESTS_MAX);
+  // It may hold the key or the lock for which the last witness is refused.
+  const last = witnesses.at(-1);
+  const rival = requests.find((one) => last && one !== last && overlap(one, last));
   const kinds = new Set<string>();
   return requests.filter((one) => {
     const kind = `${one.attempt.operation} ${describe(one.outcome)}`;
     const isNew = !kinds.has(kind) && kinds.size < 2 * REQUESTS_MAX;
     kinds.add(kind);
-    return isNew || one === witnesses[0] || one === witnesses.at(-1) || subjects.has(one) || makers.includes(one);
+    return isNew || [witnesses[0], last, rival].includes(one) || subjects.has(one) || makers.includes(one);
   });
 }
 

@@ -5,6 +5,7 @@ import {
   type Deed,
   hasValues,
   isChange,
+  haveOneKey,
   isLasting,
   isRemoval,
   isSameActor,
@@ -56,6 +57,7 @@ function missedWrite({ own }: Case, read: Statement): Statement | undefined {
         one.step.writes.some((table) => [...read.step.reads, ...read.step.writes].includes(table)),
     )
     .filter((one) => (isChange(one) || one.step.hasFailed) && (read.makers.length === 0 || !isSameActor(one, read)))
+    .filter((one) => !read.step.hasKey || haveOneKey(one, read))
     .filter((one) => (one.makers[0]?.invokedAt ?? one.step.at) < read.step.at);
   return writes.find(isChange) ?? writes[0];
 }
@@ -95,7 +97,7 @@ function changesBetween({ deeds }: Case, write: Statement, until: Deed): readonl
 /** Two requests with one key should look for the same row. */
 function otherValues({ own }: Case, read: Statement): readonly Remark[] {
   const { text, at, digest } = read.step;
-  const first = own.filter(isStatement).find((one) => one.step.text === text && !isSameActor(one, read));
+  const first = own.filter(isStatement).find((one) => one.step.text === text && !isSameActor(one, read) && haveOneKey(one, read));
   if (first === undefined || first.step.at > at || digest === undefined) return [];
   const values = first.step.digest === digest ? "the same values as" : "other values than";
   return [note(read.step, (stepOf) => `it looks with ${values} ${stepOf(first.step)}`)];
@@ -105,7 +107,7 @@ function otherValues({ own }: Case, read: Statement): readonly Remark[] {
 export function lostRecord(found: Case, first: Deed, second: Deed): readonly Remark[] {
   const keyed = found.own.filter(isStatement).filter(found.isOfKey);
   const write = keyed.find((one) => isLasting(one) && isSameActor(one, first));
-  const lookup = keyed.find((one) => isSameActor(one, second) && one.step.at > (write?.step.at ?? Infinity));
+  const lookup = keyed.find((one) => !isRemoval(one) && isSameActor(one, second) && one.step.at > (write?.step.at ?? Infinity));
   if (write === undefined || lookup === undefined || isSameActor(first, second)) return [];
   const changes = changesBetween(found, write, lookup);
   const removal = changes.findLast((one) => isRemoval(one) && found.own.includes(one));

@@ -1,3 +1,4 @@
+import type { ReportedViolation } from "../report.ts";
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -313,4 +314,24 @@ test("the effect of a procedure is marked if no plain write is repeated", () => 
   expect(linesOf(withSteps(twice(0, 30), [run(5), run(35)]))).toContain(
     "✗ 5 A2 call book($1)\n^ it runs a second time",
   );
+});
+
+test("a cache of keys whose name has the path is not taken for the effect", () => {
+  const cache = { kind: "write", writes: ["keys:/orders:?"] } as const;
+  const ledger = (ms: number) => sql(ms, "insert into ledger values ($1)", "INSERT 0 1");
+  const steps = [2, 32].flatMap((ms) => [keyed(ms, "set keys:/orders:? ?", "OK", cache), ledger(ms + 1)]);
+  expect(linesOf(withSteps(twice(0, 30), steps)).match(/✗ .*/g)).toEqual(["✗ 7 A2 insert into ledger values ($1) → 1 row"]);
+});
+
+test("requests with different keys are not said to write or miss one key", () => {
+  const sketch = new HistorySketch()
+    .attempt({ key: "one" }, 0, 20)
+    .attempt({ key: "other" }, 30, 50)
+    .books([effect("op"), effect("op")]);
+  const steps = [1, 31].flatMap((ms) => [keyed(ms, LOOK, "SELECT 0"), keyed(ms + 1, CLAIM, "INSERT 0 1"), inserted(ms + 2)]);
+  const history = withSteps(sketch, steps).build();
+  const attempts = history.attempts.map(({ attempt }) => attempt.id);
+  const violation = { harm: "twice", message: "", expected: "", attempts, witnesses: attempts.map((id) => ({ id })) };
+  const notes = traceOf(history, violation as unknown as ReportedViolation)?.rows.flatMap((row) => row.mark ?? row.notes ?? []);
+  expect(notes).toEqual([expect.stringContaining("written a second time")]);
 });

@@ -6,12 +6,12 @@ import { lostRecord, missedLookup } from "./lookup-notes.ts";
 import {
   type Deed,
   isChange,
+  haveOneKey,
   isLasting,
   isLock,
   isRemoval,
   isSameActor,
   isStatement,
-  isUnnamed,
   note,
   type Remark,
   rowsOf,
@@ -21,6 +21,7 @@ import { openBeside } from "./transaction-notes.ts";
 
 export function repeatNotes(found: Case, first: Deed, second: Deed): readonly Remark[] {
   const missed = missedLookup(found, second);
+  if (!haveOneKey(first, second)) return [...missed, ...lateLock(found, second, missed[0])];
   const lost = lostRecord(found, first, second);
   const ignored = [first, second].flatMap((effect) => ignoredWrite(found, effect));
   return [
@@ -84,7 +85,7 @@ function ignoredRecord(found: Case, first: Deed, second: Deed): readonly Remark[
 
 /** Two workers have found work with one statement, before either of them committed its effect. */
 function sharedJob({ deeds }: Case, first: Deed, second: Deed): readonly Remark[] {
-  const polls = deeds.filter(isStatement).filter((one) => isUnnamed(one) && rowsOf(one.step));
+  const polls = deeds.filter(isStatement).filter((one) => one.makers.length + one.step.names.length === 0 && rowsOf(one.step));
   const [earlier, later] = [first, second]
     .flatMap((effect) => polls.findLast((one) => isSameActor(one, effect) && one.step.at < effect.step.at)?.step ?? [])
     .sort((one, other) => one.at - other.at);

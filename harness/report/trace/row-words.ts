@@ -161,10 +161,12 @@ function statementResult(step: TracedStatement): string {
   const { result, kind, endedAt, hasWaited } = step;
   if (endedAt === null) return "no result";
   if (kind === "commit" && result === "ROLLBACK") return "rolled back";
-  // A function, such as one that tries a lock, returns one row whatever its value is.
+  if (result === "null") return /^set (?!.* get$)/i.test(step.text) ? "not set" : "no value";
+  // A function returns one row whatever its value is, even if it did not get its lock.
+  if (/^select \w*lock\w*\(/.test(step.text) && !step.hasFailed) return hasWaited ? "waits for the lock" : "";
   const hasRows = (kind === "read" || kind === "write") && !isFunction(step);
   const isSilent = !hasRows && !step.hasFailed && step.writes.length === 0;
-  const rows = /^(null|empty|0)$/.test(result) ? null : rowsOf(step);
+  const rows = /^(empty|0)$/.test(result) ? null : rowsOf(step);
   const words = rows === null ? result : rows === 0 ? "no row" : counted(rows, "row");
   return [...(hasWaited ? ["waits for a lock"] : []), ...(isSilent || words === "" ? [] : [words])].join(", then ");
 }

@@ -109,6 +109,11 @@ export function isSameActor({ step: one, makers }: Deed, { step: other, makers: 
   return "connection" in one && "connection" in other && one.connection === other.connection;
 }
 
+/** False for the steps of related messages, each of which has its own id. */
+export function haveOneKey(one: Deed, other: Deed): boolean {
+  return new Set([...one.makers, ...other.makers].map(({ attempt }) => attempt.key)).size <= 1;
+}
+
 /** Equal for steps that do the same kind of thing at the same place. */
 export function placeOf({ step }: Deed): string {
   if (step.type !== "statement") return step.type === "call" ? `${step.route} at ${step.dependency}` : "";

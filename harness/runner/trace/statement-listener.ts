@@ -10,6 +10,7 @@ import { saltedHashOf } from "./call-payload.ts";
 import { type Heard, type HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
 
 const TEXT_CHARACTERS = { wanted: 400, most: 800 };
+const KEY_CHARACTERS_MAX = 80;
 const RESULT_CHARACTERS_MAX = 200;
 /** Shortening uses patterns that are slow on a very long text. */
 const READ_CHARACTERS_MAX = 16 * 1024;
@@ -82,13 +83,12 @@ export class StatementListener {
     const whole = /^\s*insert\s+ignore\b/i.test(identity) ? text.replace(/^insert into/, "insert ignore into") : text;
     const clean = this.#clean(whole).slice(0, READ_CHARACTERS_MAX);
     const shown = (names: readonly string[]) =>
-      namesKeys ? [...new Set(names.map((name) => this.#clean(name).replace(VALUE_IN_KEY, "?")))] : names;
-    return {
-      text: shortStatement(clean, TEXT_CHARACTERS.wanted, TEXT_CHARACTERS.most),
-      kind,
-      reads: shown(reads),
-      writes: shown(writes),
-    };
+      namesKeys ? [...new Set(names.map((name) => this.#clean(name).replace(VALUE_IN_KEY, "?").slice(0, KEY_CHARACTERS_MAX)))] : names;
+    // The text of a command lacks a long key altogether.
+    const [key] = namesKeys ? shown([...writes, ...reads]) : [];
+    const named = key === undefined ? clean : clean.replace(/^(?!eval|fcall)(\w+) \?(?= |$)/, (_, name) => `${name} ${key}`);
+    const short = shortStatement(named, TEXT_CHARACTERS.wanted, TEXT_CHARACTERS.most);
+    return { text: short, kind, reads: shown(reads), writes: shown(writes) };
   }
 
   #answered(session: HeldSession, heard: Heard<TracedStatement>, { result, hasFailed }: StepResult): void {

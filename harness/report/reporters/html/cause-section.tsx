@@ -62,7 +62,7 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
       </div>
       <p class="rest">
         <span>
-          {`Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}, such as ${lead.scenario}.`}
+          {`Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}${cause.scenarios.length > 1 ? ", such as" : ":"} ${lead.scenario}.`}
           {report.causes?.length === 1 && " Nothing else failed."}
         </span>
         {next !== null && (

@@ -107,6 +107,8 @@ figure { margin-top: 24px; position: relative; }
 .result, .remark { color: var(--soft); font-size: 13px; }
 .why, .remark { display: block; }
 .why { color: var(--harm); font-weight: 620; }
+.noted .remark { color: inherit; font-weight: 620; }
+.noted .remark::before { content: "↑ "; }
 .marked { background: var(--harm-tint); }
 .missing-row { outline: 1px dashed var(--harm); outline-offset: -1px; }
 .fault-row { background: var(--fault-tint); color: var(--fault); }

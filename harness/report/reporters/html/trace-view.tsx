@@ -57,7 +57,7 @@ function Row({ row, bars }: { row: NumberedRow; bars: readonly Bar[] }): VNode {
   const { kind, number, text, result, mark, notes = [], atMs } = row;
   const shown = shortText(row);
   return (
-    <li class={`row ${kind}-row${mark === undefined ? "" : " marked"}`}>
+    <li class={`row ${kind}-row${mark !== undefined ? " marked" : kind === "statement" && notes.length > 0 ? " noted" : ""}`}>
       <span class="number">{number}</span>
       <Bars bars={bars} number={number} by={row.by} />
       <span class="by">{makerOf(row)}</span>
@@ -67,7 +67,7 @@ function Row({ row, bars }: { row: NumberedRow; bars: readonly Bar[] }): VNode {
           title={shown === text ? undefined : text}
         >{`${kind === "request" ? "→ " : kind === "response" ? "← " : ""}${shown}`}</span>
         {result !== undefined && (
-          <span class="result">{kind === "request" || kind === "response" ? ` ${result}` : ` → ${result}`}</span>
+          <span class="result">{kind === "request" || kind === "response" ? ` ${result}` : ` →\u00a0${result.replace(/ (?=rows?$)/, "\u00a0")}`}</span>
         )}
         {mark !== undefined && <strong class="why">{`✗ ${mark}`}</strong>}
         {notes.map((note) => (
