@@ -1,5 +1,5 @@
 /** Chooses the requests, steps, and faults that a trace shows, and puts them in their order. */
-import { overlap } from "../advice/attempts.ts";
+
 import { grouped } from "../../core/grouped.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import { describe } from "../../model/target/operation.ts";
@@ -44,7 +44,9 @@ export function shownRequests(
   const makers = telling.flatMap((deed) => deed.makers.slice(0, 2)).slice(0, 2 * REQUESTS_MAX);
   // It may hold the key or the lock for which the last witness is refused.
   const last = witnesses.at(-1);
-  const rival = requests.find((one) => last && one !== last && overlap(one, last));
+  const rival = requests.find(
+    (one) => last && one !== last && one.invokedAt < last.completedAt && last.invokedAt < one.completedAt,
+  );
   const kinds = new Set<string>();
   return requests.filter((one) => {
     const kind = `${one.attempt.operation} ${describe(one.outcome)}`;

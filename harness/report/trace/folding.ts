@@ -23,6 +23,8 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
   const isNear = (deed: Deed): boolean =>
     isStatement(deed) &&
     (isEffect(found, deed) || [...deed.step.reads, ...deed.step.writes].some((table) => tables.has(table)));
+  const isInvolved = ({ makers }: Deed): boolean =>
+    remarked.length === 0 || makers.some((one) => one === found.victims[0] || responses.includes(one));
   // From the most generous to the strictest.
   const rules: readonly ((deed: Deed) => boolean)[] = [
     () => true,
@@ -30,6 +32,7 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
     (deed) => decides(deed) || (isEarly(deed) && (isNear(deed) || isWrite(deed))),
     (deed) => decides(deed) || (isEarly(deed) && (isNear(deed) || (isChange(deed) && deed.makers.length === 0))),
     (deed) => decides(deed) || (isEarly(deed) && isNear(deed)),
+    (deed) => (decides(deed) && (isVital(deed) || isInvolved(deed))) || (isEarly(deed) && isNear(deed)),
   ];
   const foldings = rules.map((isKept) => foldedBy(entries, isKept));
   return foldings.find((folded) => entries.length - folded.size <= ROWS_MAX) ?? foldings.at(-1) ?? new Set();

@@ -4,8 +4,8 @@ import type { Case } from "./case.ts";
 import {
   type Deed,
   hasValues,
-  isChange,
   haveOneKey,
+  isChange,
   isLasting,
   isRemoval,
   isSameActor,
@@ -36,7 +36,9 @@ export function missedLookup(found: Case, second?: Deed): readonly Remark[] {
   const misses = statements.flatMap((read) => {
     const write =
       isMiss(read, second === undefined && !found.isOfKey(read)) && goesOn(read) ? missedWrite(found, read) : undefined;
-    return write === undefined ? [] : { read, write };
+    // A statement with a further condition rightly finds nothing, such as one that pays only an unpaid order.
+    const isPast = write?.fate === "committed" && (write.end?.at ?? Infinity) < read.step.at;
+    return write === undefined || (isPast && second === undefined && !found.isOfKey(read)) ? [] : { read, write };
   });
   const miss = misses.findLast(({ read }) => found.isOfKey(read)) ?? misses.at(second === undefined ? 0 : -1);
   return miss === undefined ? [] : missNotes(found, miss.read, miss.write);
@@ -97,7 +99,9 @@ function changesBetween({ deeds }: Case, write: Statement, until: Deed): readonl
 /** Two requests with one key should look for the same row. */
 function otherValues({ own }: Case, read: Statement): readonly Remark[] {
   const { text, at, digest } = read.step;
-  const first = own.filter(isStatement).find((one) => one.step.text === text && !isSameActor(one, read) && haveOneKey(one, read));
+  const first = own
+    .filter(isStatement)
+    .find((one) => one.step.text === text && !isSameActor(one, read) && haveOneKey(one, read));
   if (first === undefined || first.step.at > at || digest === undefined) return [];
   const values = first.step.digest === digest ? "the same values as" : "other values than";
   return [note(read.step, (stepOf) => `it looks with ${values} ${stepOf(first.step)}`)];
@@ -106,24 +110,32 @@ function otherValues({ own }: Case, read: Statement): readonly Remark[] {
 /** What removes or overwrites the record of a key between two executions. */
 export function lostRecord(found: Case, first: Deed, second: Deed): readonly Remark[] {
   const keyed = found.own.filter(isStatement).filter(found.isOfKey);
-  const write = keyed.find((one) => isLasting(one) && isSameActor(one, first));
-  const lookup = keyed.find((one) => !isRemoval(one) && isSameActor(one, second) && one.step.at > (write?.step.at ?? Infinity));
+  const writes = keyed.filter((one) => isLasting(one) && !isRemoval(one) && isSameActor(one, first));
+  const lookups = keyed.filter((one) => !isRemoval(one) && isSameActor(one, second) && one.step.at < second.step.at);
+  // An earlier write may be that of a lock, which a request rightly removes.
+  const write = writes.findLast(({ step }) => step.at < (lookups.at(-1)?.step.at ?? 0));
+  const lookup = lookups.findLast(({ step }) =>
+    [...step.reads, ...step.writes].some((to) => write?.step.writes.includes(to)),
+  );
   if (write === undefined || lookup === undefined || isSameActor(first, second)) return [];
-  const changes = changesBetween(found, write, lookup);
+  const claim = writes.find(({ step }) => step.writes[0] === write.step.writes[0]) ?? write;
+  const changes = changesBetween(found, claim, lookup);
   const removal = changes.findLast((one) => isRemoval(one) && found.own.includes(one));
   if (removal !== undefined) {
     const isDone = isLasting(first) && (first.end ?? first.step).at < removal.step.at;
     const although = `although ${isDone ? "it has taken effect in" : "it takes effect in"}`;
     return [note(removal.step, (stepOf) => `this frees the key of the operation, ${although} ${stepOf(first.step)}`)];
   }
-  const foreign = changes.findLast((one) => !found.own.includes(one));
-  if (foreign === undefined) return [];
-  const verb = isRemoval(foreign) ? "deletes from" : "changes";
+  const foreign = changes.filter((one) => !found.own.includes(one));
+  const read = lookups.find(({ step }) => step.writes.length === 0 && step.reads.includes(write.step.writes[0] ?? ""));
+  // Another operation changes its own row, unless rows are not found by the key.
+  const isShared = write.step.hasKey && read !== undefined && !read.step.hasKey;
+  const blamed = foreign.findLast(isRemoval) ?? (isShared ? foreign.at(-1) : undefined);
+  if (blamed === undefined) return [];
+  const verb = isRemoval(blamed) ? "deletes from" : "changes";
   return [
-    note(foreign.step, (stepOf) => `this ${verb} the table to which ${stepOf(write.step)} wrote the key`),
-    ...(write.step.hasKey && !lookup.step.hasKey && lookup.step.writes.length === 0
-      ? [note(lookup.step, () => "the key is not among the values of this read")]
-      : []),
+    note(blamed.step, (stepOf) => `this ${verb} the table to which ${stepOf(claim.step)} wrote the key`),
+    ...(isShared ? [note(read.step, () => "the key is not among the values of this read")] : []),
   ];
 }
 
@@ -135,11 +147,14 @@ export function sharedLookup({ deeds, witnesses, isOfKey, labelOf }: Case): read
     ...(one.attempt.caller === other.attempt.caller ? [] : ["caller"]),
     ...(one.attempt.key === other.attempt.key ? [] : ["key"]),
     ...(one.attempt.request.path === other.attempt.request.path ? [] : ["path"]),
+    ...(one.attempt.fingerprint === other.attempt.fingerprint ? [] : ["payload"]),
   ];
   const [firsts = [], seconds = []] = [one, other].map((request) =>
     deeds.filter(isStatement).filter((deed) => isOfKey(deed) && deed.makers.length === 1 && deed.makers[0] === request),
   );
   for (const { step } of differences.length === 0 ? [] : seconds) {
+    // Only a write has the fingerprint of a payload.
+    if (differences[0] === "payload" && !step.text.includes("insert")) continue;
     const same = firsts.find((first) => step.digest !== undefined && first.step.digest === step.digest);
     const although = `although ${labelOf(other)} has another ${differences[0]}`;
     if (same) return [note(step, (stepOf) => `the same values as in ${stepOf(same.step)}, ${although}`)];

@@ -1,4 +1,3 @@
-import type { ReportedViolation } from "../report.ts";
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -6,6 +5,7 @@ import { judge } from "../../judge/judge.ts";
 import type { Trace, TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../make-report.ts";
+import type { ReportedViolation } from "../report.ts";
 import { traceLines } from "../reporters/trace-text.ts";
 import { traceOf } from "./make-trace.ts";
 
@@ -320,7 +320,9 @@ test("a cache of keys whose name has the path is not taken for the effect", () =
   const cache = { kind: "write", writes: ["keys:/orders:?"] } as const;
   const ledger = (ms: number) => sql(ms, "insert into ledger values ($1)", "INSERT 0 1");
   const steps = [2, 32].flatMap((ms) => [keyed(ms, "set keys:/orders:? ?", "OK", cache), ledger(ms + 1)]);
-  expect(linesOf(withSteps(twice(0, 30), steps)).match(/✗ .*/g)).toEqual(["✗ 7 A2 insert into ledger values ($1) → 1 row"]);
+  expect(linesOf(withSteps(twice(0, 30), steps)).match(/✗ .*/g)).toEqual([
+    "✗ 7 A2 insert into ledger values ($1) → 1 row",
+  ]);
 });
 
 test("requests with different keys are not said to write or miss one key", () => {
@@ -328,10 +330,42 @@ test("requests with different keys are not said to write or miss one key", () =>
     .attempt({ key: "one" }, 0, 20)
     .attempt({ key: "other" }, 30, 50)
     .books([effect("op"), effect("op")]);
-  const steps = [1, 31].flatMap((ms) => [keyed(ms, LOOK, "SELECT 0"), keyed(ms + 1, CLAIM, "INSERT 0 1"), inserted(ms + 2)]);
+  const steps = [1, 31].flatMap((ms) => [
+    keyed(ms, LOOK, "SELECT 0"),
+    keyed(ms + 1, CLAIM, "INSERT 0 1"),
+    inserted(ms + 2),
+  ]);
   const history = withSteps(sketch, steps).build();
   const attempts = history.attempts.map(({ attempt }) => attempt.id);
   const violation = { harm: "twice", message: "", expected: "", attempts, witnesses: attempts.map((id) => ({ id })) };
-  const notes = traceOf(history, violation as unknown as ReportedViolation)?.rows.flatMap((row) => row.mark ?? row.notes ?? []);
+  const notes = traceOf(history, violation as unknown as ReportedViolation)?.rows.flatMap(
+    (row) => row.mark ?? row.notes ?? [],
+  );
   expect(notes).toEqual([expect.stringContaining("written a second time")]);
+});
+
+test("an update that rightly finds no row in the old state gets no note", () => {
+  const pay = "update orders set paid = ? where id = $1 and not paid";
+  const sketch = new HistorySketch().attempt({}, 0, 20).attempt({}, 30, 50).books([]);
+  expect(linesOf(withSteps(sketch, [inserted(5), sql(35, pay, "UPDATE 0")]))).not.toContain("finds nothing");
+});
+
+test("a claim that is equal for two payloads is pointed out, and the claim of a retry is not", () => {
+  const changed = { body: '{"amount":2}', payload: { kind: "changed", field: "/amount" } } as const;
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20)
+    .attempt(changed, 30, 50)
+    .books([effect("op")]);
+  const first = keyed(2, CLAIM, "INSERT 0 1", { digest: "a" });
+  const lines = (digest: string) =>
+    linesOf(withSteps(sketch, [first, keyed(32, CLAIM, "INSERT 0 0", { digest })]), [first]);
+  expect(lines("a")).toContain("^ the same values as in step 2, although A2 has another payload");
+  expect(lines("b")).toMatch(/→ no row\n✗ 6 A2/);
+});
+
+test("the release of a lock is not said to free the key", () => {
+  const lock = (ms: number) => keyed(ms, "set lock:? ? nx", "OK", { kind: "write", writes: ["lock:?"] });
+  const unlock = keyed(6, "del lock:?", "1", { kind: "write", writes: ["lock:?"] });
+  const steps = [lock(2), inserted(3), keyed(4, CLAIM, "INSERT 0 1"), unlock, lock(31), inserted(35)];
+  expect(linesOf(withSteps(twice(0, 30), steps))).not.toMatch(/frees the key|writes the key again/);
 });

@@ -5,8 +5,8 @@ import type { Case } from "./case.ts";
 import { lostRecord, missedLookup } from "./lookup-notes.ts";
 import {
   type Deed,
-  isChange,
   haveOneKey,
+  isChange,
   isLasting,
   isLock,
   isRemoval,
@@ -55,7 +55,9 @@ function lateLock(found: Case, second: Deed, miss: Remark | undefined): readonly
 /** What the second request did to the key of the first one. */
 function wayToSecond(found: Case, first: Deed, second: Deed): readonly Remark[] {
   if (first.makers.length === 0 && second.makers.length === 0) return sharedJob(found, first, second);
-  const write = keyedOf(found, first).find(isChange);
+  // The last write is that of the record. An earlier one may be that of a lock.
+  const writes = keyedOf(found, first).filter((one) => isChange(one) && !isRemoval(one));
+  const write = writes.find(({ step }) => step.writes[0] === writes.at(-1)?.step.writes[0]);
   if (write === undefined || second.makers.length !== 1 || isSameActor(first, second)) return [];
   const before = keyedOf(found, second).filter(({ step }) => step.at < second.step.at && step.at > write.step.at);
   const claim = before.find((one) => isChange(one) && one.step.writes.some((to) => write.step.writes.includes(to)));
@@ -85,7 +87,9 @@ function ignoredRecord(found: Case, first: Deed, second: Deed): readonly Remark[
 
 /** Two workers have found work with one statement, before either of them committed its effect. */
 function sharedJob({ deeds }: Case, first: Deed, second: Deed): readonly Remark[] {
-  const polls = deeds.filter(isStatement).filter((one) => one.makers.length + one.step.names.length === 0 && rowsOf(one.step));
+  const polls = deeds
+    .filter(isStatement)
+    .filter((one) => one.makers.length + one.step.names.length === 0 && rowsOf(one.step));
   const [earlier, later] = [first, second]
     .flatMap((effect) => polls.findLast((one) => isSameActor(one, effect) && one.step.at < effect.step.at)?.step ?? [])
     .sort((one, other) => one.at - other.at);

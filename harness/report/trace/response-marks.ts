@@ -31,10 +31,13 @@ export function earlyResponses({ requests, deeds, history, violation }: Case): r
 }
 
 /** The first statement at which the last witness finds something else than a clean request. */
-export function turningPoint({ deeds, witnesses, clean }: Case): readonly Remark[] {
+export function turningPoint({ deeds, witnesses, clean, requests }: Case): readonly Remark[] {
   const last = witnesses.at(-1);
+  const scopeOf = ({ attempt: { key, caller, request } }: Recorded): string => [key, caller, request.path].join();
+  // A request with a used key is meant to find something else.
+  if (last === undefined || requests.find((one) => scopeOf(one) === scopeOf(last)) !== last) return [];
   const due = (clean ?? []).filter(isStatement).map(({ step }) => step);
-  for (const { step } of deeds.filter(isStatement).filter((deed) => last !== undefined && isOnlyBy(deed, last))) {
+  for (const { step } of deeds.filter(isStatement).filter((deed) => isOnlyBy(deed, last))) {
     const index = due.findIndex(({ text }) => text === step.text);
     const [usual] = index < 0 ? [] : due.splice(index, 1);
     if (usual === undefined || step.hasFailed || step.endedAt === null) continue;

@@ -83,10 +83,13 @@ export class StatementListener {
     const whole = /^\s*insert\s+ignore\b/i.test(identity) ? text.replace(/^insert into/, "insert ignore into") : text;
     const clean = this.#clean(whole).slice(0, READ_CHARACTERS_MAX);
     const shown = (names: readonly string[]) =>
-      namesKeys ? [...new Set(names.map((name) => this.#clean(name).replace(VALUE_IN_KEY, "?").slice(0, KEY_CHARACTERS_MAX)))] : names;
+      namesKeys
+        ? [...new Set(names.map((name) => this.#clean(name).replace(VALUE_IN_KEY, "?").slice(0, KEY_CHARACTERS_MAX)))]
+        : names;
     // The text of a command lacks a long key altogether.
     const [key] = namesKeys ? shown([...writes, ...reads]) : [];
-    const named = key === undefined ? clean : clean.replace(/^(?!eval|fcall)(\w+) \?(?= |$)/, (_, name) => `${name} ${key}`);
+    const named =
+      key === undefined ? clean : clean.replace(/^(?!eval|fcall)(\w+) \?(?= |$)/, (_, name) => `${name} ${key}`);
     const short = shortStatement(named, TEXT_CHARACTERS.wanted, TEXT_CHARACTERS.most);
     return { text: short, kind, reads: shown(reads), writes: shown(writes) };
   }

@@ -18,13 +18,13 @@ export function GroundTruthReading({
     <>
       <p class="after">
         {key === null ? (
-          "The request had no key."
+          "The request had no key. "
         ) : (
           <>
-            Key <code>{key}</code>,{" "}
+            Key <code>{key}</code>.{" "}
           </>
         )}
-        {records === null ? "" : `in the database at the end: ${records.join(", ") || "no record"}. `}
+        {records === null ? "" : `Its record at the end: ${records.join(", ") || "none"}. `}
         {more > 0 && `${more} more requests had this key.`}
       </p>
       {effects !== null && <Rows title="The effects in the database" rows={effects} story={story} />}

@@ -57,7 +57,9 @@ function Row({ row, bars }: { row: NumberedRow; bars: readonly Bar[] }): VNode {
   const { kind, number, text, result, mark, notes = [], atMs } = row;
   const shown = shortText(row);
   return (
-    <li class={`row ${kind}-row${mark !== undefined ? " marked" : kind === "statement" && notes.length > 0 ? " noted" : ""}`}>
+    <li
+      class={`row ${kind}-row${mark !== undefined ? " marked" : kind === "statement" && notes.length > 0 ? " noted" : ""}`}
+    >
       <span class="number">{number}</span>
       <Bars bars={bars} number={number} by={row.by} />
       <span class="by">{makerOf(row)}</span>
@@ -67,7 +69,9 @@ function Row({ row, bars }: { row: NumberedRow; bars: readonly Bar[] }): VNode {
           title={shown === text ? undefined : text}
         >{`${kind === "request" ? "→ " : kind === "response" ? "← " : ""}${shown}`}</span>
         {result !== undefined && (
-          <span class="result">{kind === "request" || kind === "response" ? ` ${result}` : ` →\u00a0${result.replace(/ (?=rows?$)/, "\u00a0")}`}</span>
+          <span class="result">
+            {kind === "request" || kind === "response" ? ` ${result}` : ` ${unbroken(`→ ${result}`)}`}
+          </span>
         )}
         {mark !== undefined && <strong class="why">{`✗ ${mark}`}</strong>}
         {notes.map((note) => (
@@ -111,6 +115,11 @@ function Bars({ bars, number, by }: { bars: readonly Bar[]; number: number; by: 
       })}
     </span>
   );
+}
+
+/** A count of rows stays on one line with its arrow. */
+function unbroken(result: string): string {
+  return /^→ \w+ rows?$/.test(result) ? result.replaceAll(" ", "\u00a0") : result;
 }
 
 function timeText(ms: number): string {
