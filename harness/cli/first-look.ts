@@ -5,8 +5,9 @@ import { join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
 import { Environment } from "../environment/environment.ts";
 import type { EnvironmentOptions } from "../environment/environment-options.ts";
+import { lastLines } from "../environment/process/reaper.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
-import { secretsOf } from "../model/target/secrets.ts";
+import { redacted, secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { STORES } from "../stores/list.ts";
 import { interruption } from "./interruption.ts";
@@ -32,9 +33,13 @@ export async function firstLook<Result>(
       onStep: progress.step,
     });
     progress.step("checking how the service treats keys");
-    return await look(environment.target, signal).catch((error: unknown) => {
+    return await look(environment.target, signal).catch(async (error: unknown) => {
       signal.throwIfAborted();
       const ended = error instanceof Failure ? environment.target.ended() : null;
+      if (ended === null && target.file.start && error instanceof Failure && /\bgot 5\d\d\b/.test(error.message)) {
+        const lines = redacted(await lastLines(join(logs, "replica-0.log")), secretsOf(target.file));
+        throw new Failure(error.code, `${error.message}\n  the last lines of the service:\n${lines}`, { cause: error });
+      }
       throw ended === null ? error : new Failure("target-lost", `${messageOf(error)}\n  ${ended}`, { cause: error });
     });
   } finally {

@@ -173,7 +173,7 @@ class StartedReplica implements Replica {
       throw new Error(`${ready} got ${lossInWords(outcome, READY_REQUEST_MS)}, expected a 2xx`);
     }
     const { status } = outcome;
-    if (!takesAnyResponse && (status < 200 || status > 299)) {
+    if (!takesAnyResponse && status !== start.readyStatus && (status < 200 || status > 299)) {
       const body = excerpt(redacted(outcome.body.text, secrets));
       throw new NotReadyResponse(`${ready} got ${status}, expected a 2xx${body && ` (body: ${JSON.stringify(body)})`}`);
     }

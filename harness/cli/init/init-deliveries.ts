@@ -56,8 +56,8 @@ export async function initDeliveries(
     ).catch(async (error: unknown) => {
       throw error instanceof Failure ? await output.failure(error, given, { candidates: [], notes: [] }) : error;
     });
-  const ready = isStarted ? (valueIn(given.place, ["start", "ready"]) ?? (await findReady())) : undefined;
-  const known = withStart(given, { ready });
+  const isReadyKnown = !isStarted || valueIn(given.place, ["start", "ready"]) !== undefined;
+  const known = isReadyKnown ? given : withStart(given, { ...(await findReady()) });
   const ran = isTried
     ? await shortRun(deliveriesText(known, lines, [], output.ownText), {
         ...setting,

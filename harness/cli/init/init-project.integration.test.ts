@@ -106,7 +106,7 @@ test("init alone shows its plan, signs up, and writes a file that passes without
   expect(ran.code, ran.stdout + ran.stderr).toBe(0);
 });
 
-/** Its prefix, a header, and a field show only in its responses. */
+/** Its prefix, a header, and a field show only in its responses. It has no health check. */
 const BANK = `
 const routes = new Map(), [balances, responses] = [new Map(), new Map()];
 const app = { post: (path, handle) => routes.set(["", "api", "v1"].join("/") + path, handle) };
@@ -126,7 +126,7 @@ app.post("/transfers", (req) => {
 });
 require("node:http").createServer(async (request, response) => {
   request.body = await require("node:stream/consumers").json(request).catch(() => ({}));
-  const [status, body] = request.url === "/health" ? [200, {}] : (routes.get(request.url)?.(request) ?? [404, "none"]);
+  const [status, body] = routes.get(request.url)?.(request) ?? [404, "none"];
   response.writeHead(status).end(JSON.stringify(body));
 }).listen(process.env.PORT, "127.0.0.1");`;
 
@@ -138,13 +138,16 @@ test("without a document, init learns the path and the request from the service,
   });
   const { code, stderr } = await idemproof(["init", "target.yaml", "--yes"], { directory });
   expect(code, stderr).toBe(0);
-  const { operations } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
+  const { operations, start } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
   expect(operations.transfers.request).toMatchObject({
     path: "/api/v1/transfers",
     headers: { "x-tenant-id": "1" },
     body: { from_id: "${from_account_id}", to_id: "${to_account_id}", rail: "fast" },
   });
   expect(operations.transfers.setup.from_account_id.value).toBe("/data/id");
+  expect(start).toMatchObject({ ready: "GET /", readyStatus: 404 });
+  const ran = await idemproof(["run", "target.yaml", "--quick", "--only", "retry-after-answer"], { directory });
+  expect(ran.stdout, ran.stderr).toMatch(/ 0 violated, /);
 });
 
 test("a saved event becomes a signed delivery, and a receiver that handles it twice is FOUND", async () => {

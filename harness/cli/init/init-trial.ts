@@ -102,8 +102,8 @@ function tryOnce(trial: Trial): Promise<Findings> {
   const started = trial.isInstalled ? withStart(given, { install: undefined }) : given;
   return firstLook(environmentTarget(started, candidates), environment, async (running, signal) => {
     const traffic = trafficTo(running.urls, signal);
-    const ready = isReadyKnown ? {} : { ready: await readyRequest(traffic, candidates[0].samples[0].path, readyPaths) };
-    const known = withStart(given, ready);
+    const ready = isReadyKnown ? {} : await readyRequest(traffic, candidates[0].samples[0].path, readyPaths);
+    const known = withStart(given, { ...ready });
     const looked = await lookedDatabase(options, { given, running, sinceMs, signal });
     await using database = looked?.database ?? null;
     const explored = { given: known, traffic, database, processor: running.processor };

@@ -20,10 +20,11 @@ prototype.connect = function (...all) {
 };
 `;
 const PYTHON_REDIS = `import functools, redis, redis.asyncio
-def connect(self, made, **options):
-    made(self, **{**options, "host": "\${redis.host}", "port": \${redis.port}, "password": None})
+def redirected(made):
+    run = {"host": "\${redis.host}", "port": \${redis.port}, "password": None}
+    return functools.wraps(made)(lambda self, **options: made(self, **{**options, **run}))
 for kind in redis.Connection, redis.asyncio.Connection:
-    kind.__init__ = functools.partialmethod(connect, kind.__init__)
+    kind.__init__ = redirected(kind.__init__)
 `;
 
 export function hasFixedRedis(files: ProjectFiles, libraries: string): boolean {

@@ -117,6 +117,7 @@ function adviceOn(status: number, shown = ""): string {
     return "give credentials in `callers`, or with --header 'authorization: Bearer …'";
   if (/insufficient|out of stock|(account|user|customer|merchant|product|wallet).*not (found|exist)/i.test(shown))
     return "the request needs data that is not there. Create it with a `setup`, or with a command at the end of `start.migrate`";
+  if (status >= 500) return "the service may lack a table, a variable, or data, or the body may be wrong";
   if (status === 404 || status === 405)
     return "correct the method and the path, and create the resources in the path with `setup`";
   if (status >= 300 && status < 400) return "give the path to which the service redirects";

@@ -102,6 +102,12 @@ export const start = z.strictObject({
     .describe(
       "A replica is ready when it responds to this request with a 2xx. A target that only takes messages from queues can do without: it is ready when it consumes",
     ),
+  readyStatus: z
+    .int()
+    .min(200)
+    .max(499)
+    .optional()
+    .describe("Another status that `ready` may get, such as 404 from a service without a health check"),
   readyMs: z
     .int()
     .min(100)
