@@ -25,8 +25,10 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
   const session = sessionOf(replay);
   const directory = resolve(options.reportDir);
   const progress = progressOn(process.stderr);
+  // The steps that end a run, such as judging, mean nothing here.
+  const untilStop = { ...progress, step: (text: string) => void (signal.aborted || progress.step(text)) };
   await run(replay.target, [session.scenario], invariants, {
-    ...runOptionsOf(replay, { options, directory, signal, progress }),
+    ...runOptionsOf(replay, { options, directory, signal, progress: untilStop }),
     play: async ([first, ...others], ...rest) => {
       const stage = { ...first, skipsRecovery: true } as const;
       const played: string[] = [];
