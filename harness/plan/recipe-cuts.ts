@@ -87,7 +87,9 @@ function inTurn(step: Step): readonly Step[] {
   if (start === "orphaned" || first === undefined)
     return [{ ...step, limits: { ...step.limits, only: { endpoint, start, times, sides: Array(SIDES_MAX).fill(0) } } }];
   const [one, other] = first.pair;
-  const attempts = [...(start === "finished" ? [one] : []), one, other];
+  // The scheduler sends each request again after an interleaving.
+  const again = one.operation === other.operation ? [] : [one, other];
+  const attempts = [...(start === "finished" ? [one] : []), one, other, ...again];
   return [{ do: "send", attempts: attempts.map((attempt, index) => ({ ...attempt, replica: index % 2 })) }];
 }
 

@@ -6,6 +6,7 @@ type Line = readonly [label: string, text: string];
 
 /** Further controls are only in report.json. */
 const CONTROLS_MAX = 3;
+const NOT_FIRST = "The requests of the run came before, and may have left something that it needs.";
 const TOO_RARE = "The failure is too rare to show that it needs each of these steps.";
 
 export function recipeLines({ recipe, notMinimised, operations = [], lead }: ToldCause): readonly Line[] {
@@ -19,6 +20,7 @@ export function recipeLines({ recipe, notMinimised, operations = [], lead }: Tol
     ...fine.map((one): Line => ["is fine", `${one.words.join(", ")} (${one.fine} of ${one.tries})`]),
     ...needsLines(recipe),
     ...(fine.length === 0 && recipe.failed < recipe.tries ? [["note", TOO_RARE] as const] : []),
+    ...(recipe.ingredients.length === 0 && !recipe.isOfJob ? [["note", NOT_FIRST] as const] : []),
     ...alsoIn,
   ];
 }

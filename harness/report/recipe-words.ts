@@ -106,7 +106,8 @@ class Words {
     const before = start === "fresh" ? [] : [`send ${this.#request(first)}`];
     const lost = start === "orphaned" ? [`${before.pop()} (it is lost after its claim)`, "let the lease end"] : [];
     const how = overlaps ? "at once" : "in turn";
-    return [...before, ...lost, `send ${this.#several(pair.map((one, replica) => ({ ...one, replica })))} ${how}`];
+    const both = `send ${this.#several(pair.map((one, replica) => ({ ...one, replica })))} ${how}`;
+    return [...before, ...lost, both, ...(first.operation === pair[1].operation ? [] : ["send each again"])];
   }
 
   #several(attempts: readonly AttemptPlan[], again = " again"): string {
@@ -139,7 +140,9 @@ class Words {
         : [condition === "slow" ? "it is slow" : "its handler fails"]),
       ...(abortAfterMs === undefined || waitsUntilFired ? [] : [`its client disconnects after ${abortAfterMs} ms`]),
     ];
-    const traits = [...(this.#hasSent(attempt) ? [] : this.#identity(attempt)), ...variantWords(attempt)];
+    const previous = this.#sent.findLast((one) => one.operation === operation);
+    const isAsBefore = previous !== undefined && variantWords(previous).join() === variantWords(attempt).join();
+    const traits = [...(previous ? [] : this.#identity(attempt)), ...(isAsBefore ? [] : variantWords(attempt))];
     const words = [
       `${this.#letter(operation)}${this.#hasSent(attempt) ? again : ""}`,
       ...(traits.length > 0 ? [`with ${traits.join(" and ")}`] : []),

@@ -19,7 +19,7 @@ export interface FirstRecipes {
   readonly retry: readonly Step[];
   /** The one of them that sends duplicates at once. It is empty if the failure had no such requests. */
   readonly race: readonly Step[];
-  /** A retry after a pause. It is slow, so it runs only if a retry fails after another request. */
+  /** A retry after a pause. It is slow, so it runs only if time may be what the failure needs. */
   readonly paused: readonly Step[];
   /** The effects of the service come after its response. */
   readonly isLate: boolean;
@@ -36,7 +36,7 @@ interface Service {
 }
 
 /** A pause that lets the work of a request end. Another request in between is a pause too, so this one is its control. */
-const PAUSE_MS = { usual: 200, late: 2_500 };
+const PAUSE_MS = { usual: 200, late: 2_500, max: 4_000 };
 /** These invariants need a reading of the ground truth during the scenario. */
 const OBSERVING: readonly string[] = ["atomic-record-and-effect", "single-takeover", "zombie-is-fenced"];
 /** Two requests miss a short race too often. */
@@ -65,7 +65,8 @@ export function firstRecipes(
   const own = (order && requestsIn(slices[0] ?? [])[0]?.operation) ?? plannedName(last.attempt.operation);
   const hasRace = related.some((one) => related.some((other) => overlap(one, other)));
   const isOfEffects = failure.violation.harm === "twice" || failure.violation.harm === "lost";
-  const pauseMs = failure.violation.harm === "twice" ? PAUSE_MS[isLate ? "late" : "usual"] : 0;
+  const pauseMs =
+    failure.violation.harm === "twice" ? Math.max(PAUSE_MS[isLate ? "late" : "usual"], spanMs(related)) : 0;
   return {
     own,
     slices,
@@ -73,6 +74,12 @@ export function firstRecipes(
     context: isOfEffects ? [] : contextOf(related),
     ...plainRecipes(last, own, { replicas, hasRace, pauseMs }),
   };
+}
+
+/** From the first response to the last retry. A key may have expired meanwhile. */
+function spanMs(attempts: readonly Recorded[]): number {
+  const ms = ((attempts.at(-1)?.invokedAt ?? 0) - (attempts[0]?.completedAt ?? Infinity)) / 1_000;
+  return ms > PAUSE_MS.max ? 0 : Math.ceil(ms / PAUSE_MS.usual) * PAUSE_MS.usual;
 }
 
 function plainRecipes(

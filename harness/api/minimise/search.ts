@@ -51,9 +51,11 @@ export class Search {
   async repeat(): Promise<number> {
     const run = (recipes: readonly Steps[]) => this.#run(recipes, TRIES.usual, SEARCH_MS_MAX);
     await run(this.#firstBatch());
-    for (const one of this.#first.slices) if (this.#failing() === undefined) await run([one]);
     const needs = ingredientsOf(this.#failing() ?? []);
-    if (needs.includes("other-key") && !needs.includes("fault")) await run([this.#first.paused].filter(hasRequest));
+    const mayNeedTime = needs.length === 0 ? this.#failing() === undefined : needs.includes("wait");
+    if (mayNeedTime || (needs.includes("other-key") && !needs.includes("fault")))
+      await run([this.#first.paused].filter(hasRequest));
+    for (const one of this.#first.slices) if (this.#failing() === undefined) await run([one]);
     return this.#rate(this.#failing() ?? []);
   }
 

@@ -5,7 +5,7 @@ import type { TracedStatement } from "../../model/run/trace.ts";
 import { deedsOf } from "../trace/deeds.ts";
 import { type Deed, isChange, isLasting, isStatement, rowsOf } from "../trace/timeline.ts";
 import type { Incident } from "./incident.ts";
-import { LOCK, writesOf } from "./statements.ts";
+import { LOCK, tableOf, writesOf } from "./statements.ts";
 
 type Statement = Deed<TracedStatement>;
 
@@ -53,6 +53,14 @@ export function storedTooEarly(incident: Incident, failed: Recorded): string | u
   if (undone < 0) return undefined;
   return steps.slice(undone).find((one) => one.step.hasKey && isLasting(one) && !REMOVAL.test(one.step.text))?.step
     .text;
+}
+
+/** A write with which `refused` changed the table of the key. */
+export function keyChangeBy(incident: Incident, refused: Recorded): string | undefined {
+  const record = writesOf(incident).find(({ hasKey }) => hasKey);
+  const table = record && tableOf(record)?.split(".").at(-1);
+  const isOfRecord = ({ step }: Statement): boolean => step.hasKey === true && step.writes.includes(table ?? "");
+  return statementsBy(incident, [refused]).find((one) => isOfRecord(one) && isLasting(one))?.step.text;
 }
 
 function statementsBy({ history }: Incident, requests: readonly Recorded[]): readonly Statement[] {

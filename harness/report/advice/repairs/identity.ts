@@ -4,7 +4,7 @@ import { isMismatch, isRejected, name } from "../../../judge/evidence/responses.
 import type { Recorded } from "../../../model/run/history.ts";
 import { excerpt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
 import { changedFields, isRounded } from "../../request-difference.ts";
-import { isBefore, isSameResponse, overlap } from "../attempts.ts";
+import { isBefore, isSameRequest, isSameResponse, overlap } from "../attempts.ts";
 import { executions, type Pair } from "../executions.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
@@ -174,6 +174,9 @@ function changedPayload({ successes, witnesses, faults, attempts, history }: Inc
     return null;
   const other = successes.find((one) => witnesses.includes(one) && one.attempt.fingerprint !== fingerprint);
   if (other === undefined) return null;
+  // The service has compared this payload, and refused it.
+  const isRefused = (one: Recorded): boolean => isSameRequest(one, other) && isMismatch(history.contract, one);
+  if (attempts.some((one) => isBefore(one, other) && isRefused(one))) return null;
   // Concurrent successes with different responses show a race, whatever the service compares.
   const hasRaced = successes.some((one) => overlap(owner, one) && !isSameResponse(owner, one));
   return hasRaced || !isBefore(owner, other) ? null : [owner, other];

@@ -1,6 +1,7 @@
 /** Repairs for an effect that is duplicated or lost when a request fails halfway. */
 
 import { counted } from "../../../core/counted.ts";
+import { callsOf } from "../../../judge/evidence/calls-of.ts";
 import { hasResponse, isMarkedReplay, isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
 import { isVariation } from "../../../judge/evidence/told-apart.ts";
 import { isWorkFault } from "../../../model/run/work.ts";
@@ -33,8 +34,12 @@ export const resumeAfterFailure: Repair = {
   statement: "first-write",
   requires: "a valid request failed under a fault, and its retry got a final refusal, or a success without an effect",
   recipe: { with: ["fault"] },
-  evidence: (incident) =>
-    incident.violation.harm === "lost" ? failedAndSkipped(incident) : failedAndRefused(incident),
+  evidence(incident) {
+    if (incident.violation.harm === "lost") return failedAndSkipped(incident);
+    return (
+      refusedForProvider(incident) ?? (incident.invariant === "refusal-is-true" ? failedAndRefused(incident) : null)
+    );
+  },
 };
 
 export const commitKeyWithEffect: Repair = {
@@ -214,6 +219,23 @@ function failedAndSkipped(incident: Incident): Evidence | null {
     (one) => isDuring(one, retry) && (one.firedAt > retry.invokedAt || (one.operation === null && !destroysState(one))),
   );
   return hasOwnFault ? null : { facts: [retryFact([first, retry]), effectsFact(incident)], attempts: [first, retry] };
+}
+
+/** A call failed without a decline, and the client got a final refusal. */
+function refusedForProvider({ history, faults, first, last, successes }: Incident): Evidence | null {
+  const fault = faults.find((one) => one.fault === "processor" && one.operation === first.attempt.operation);
+  const calls = callsOf(history, first.attempt.reference);
+  if (fault === undefined || successes.length > 0 || isInvalid(first) || !isRejected(history, last)) return null;
+  if (calls.length === 0 || calls.some(({ result }) => result === "declined" || result === "mismatch")) return null;
+  // A retry that calls again was refused for another reason.
+  if (first !== last && calls.some(({ at }) => at > last.invokedAt)) return null;
+  return {
+    facts: [
+      `The provider declined no call, but ${name(last)} was refused after ${faultWords(fault)}: ${excerpt(bodyOf(last))}`,
+    ],
+    attempts: [first, last],
+    text: "An error or a timeout of the provider is not a decline, and the call may have taken effect. Respond with a 5xx and leave the key open, so that a retry repeats the call with the same provider key.",
+  };
 }
 
 function failedAndRefused(incident: Incident): Evidence | null {

@@ -4,7 +4,9 @@ import { excerpt } from "../../../model/target/operation.ts";
 import { bodyOf, isBefore, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
 import { effectsFact, type Pair } from "../executions.ts";
 import type { Incident } from "../incident.ts";
+import { keyChangeBy } from "../key-steps.ts";
 import type { Repair } from "../repair.ts";
+import { quoted } from "../statements.ts";
 
 export const replayFirstResponse: Repair = {
   id: "replay-first-response",
@@ -61,14 +63,20 @@ export const keyBeforeBusinessRules: Repair = {
 
 export const refusalKeepsRecord: Repair = {
   id: "refusal-keeps-record",
-  title: "keep the stored response when you refuse another request",
+  title: "leave the record of a key unchanged when you refuse another request",
   code: "update idempotency_keys … where key = $1 and token = $2 and state <> 'completed'",
   text: "Only the request that holds the claim may change the record of a key.",
   requires:
-    "after another payload was refused, a retry of the original got that refusal, although other retries are replayed",
+    "another payload was refused, and it changed the key’s record, or a retry of the original then got that refusal",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence(incident) {
     const { history, attempts, first, last, successes, controls } = incident;
+    const other = attempts.find((one) => isBefore(first, one) && isBefore(one, last) && isRejected(history, one));
+    const write = other && !isSameRequest(first, other) ? keyChangeBy(incident, other) : undefined;
+    if (other !== undefined && write !== undefined && successes.includes(first)) {
+      const fact = `${name(other)} was refused, but changed the record of the key with ${quoted(write)}.`;
+      return { facts: [fact], attempts: [first, other, last] };
+    }
     if (!successes.includes(first) || !isSameRequest(first, last) || !isRejected(history, last)) return null;
     if (controls.refusesPlainRetries() || successes.some((one) => !isSameResponse(first, one))) return null;
     const refused = attempts.find((one) => isBefore(one, last) && isSameResponse(one, last));
