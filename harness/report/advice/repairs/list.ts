@@ -26,13 +26,7 @@ import {
   scopeByEndpoint,
   scopeByResource,
 } from "./identity.ts";
-import {
-  commitKeyWithEffect,
-  confirmAfterCommit,
-  findEarlierEffect,
-  refusalLeavesNothing,
-  resumeAfterFailure,
-} from "./interruptions.ts";
+import { commitKeyWithEffect, confirmAfterCommit, findEarlierEffect, resumeAfterFailure } from "./interruptions.ts";
 import { keepKeysUnderOverload } from "./overload.ts";
 import { countOnce, keepThePromise, parkPoisonMessages } from "./promises.ts";
 import {
@@ -43,6 +37,7 @@ import {
   useProviderAnswer,
 } from "./provider.ts";
 import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
+import { refusalLeavesNothing } from "./refusals.ts";
 import { applyOnlyNewerEvents, fetchTheObject, lockTheObject, oneEffectPerObject } from "./related.ts";
 import { keyBeforeBusinessRules, refusalKeepsRecord, replayFirstResponse } from "./responses.ts";
 import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
