@@ -10,7 +10,7 @@ import { corrected } from "./corrections.ts";
 import { withoutKey } from "./given-request.ts";
 import { isCredentialHeader, isKeyHeader, placeInWords, placeNamedIn, USUAL_PLACE } from "./key-place.ts";
 import { isAboutAccounts } from "./openapi/accounts.ts";
-import { bodiesOf } from "./openapi/bodies.ts";
+import { bodiesOf, exampleOf } from "./openapi/bodies.ts";
 import { listOf, literal } from "./openapi/document.ts";
 import { isDestructive } from "./openapi/meaning.ts";
 import { successOf, type Write, writesOf } from "./openapi/operations.ts";
@@ -60,7 +60,8 @@ export async function learnRequests(
       exchange.isSuccess ? 0 : isInvalid(exchange) || exchange.isError ? 2 : 1,
     );
     if (best === undefined) continue;
-    record(write, best);
+    // A request that was not let in says nothing against the document's own example.
+    if (![401, 403].includes(best.exchange.answer.status) || exampleOf(write.media) === undefined) record(write, best);
     if (hints.hasUnnamedKey) declareKey(write, best.sample);
     shown.push(`POST ${write.path} got ${best.exchange.shown}`);
   }

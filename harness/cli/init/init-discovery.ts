@@ -63,12 +63,15 @@ export async function discovered(
     const documented = documentedRequests(files);
     const routes = isStarted && !described ? await servedRoutes(traffic, routesIn(files)) : routesIn(files);
     const guessed = documentOf(files, routes);
-    const shown = documented.map(({ path, body }) => [path, postWith(body)]);
+    const shown = documented
+      .filter(({ path }) => /^[\w/.-]+$/.test(path))
+      .map(({ path, body }) => [path, postWith(body)]);
     const root = routes.length > 0 ? guessed : { ...guessed, paths: Object.fromEntries(shown) };
     const found = { ...(described ?? { root, unread: [], title: "the code" }), isGuessed: !described };
     if (described) addBodies(found.root, guessed);
     if (!isStarted) return { ...found, users: null, caller: null };
-    const users = hasCallers ? null : await signedUp(traffic, writesOf(found.root));
+    const hasSeed = valueIn(given.own, ["start", "seed"]) !== undefined;
+    const users = hasCallers || hasSeed ? null : await signedUp(traffic, writesOf(found.root));
     const hints = {
       documented,
       hasLimits: files.find(/insufficient|out.of.stock/i) !== undefined,

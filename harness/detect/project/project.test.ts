@@ -8,6 +8,7 @@ import { assignmentsIn } from "./env-files.ts";
 import { keyHeadersOf } from "./own-key.ts";
 import { guardOf, missingExtension, projectAt, projectsIn, startOf } from "./project.ts";
 import { documentOf, routesIn } from "./routes.ts";
+import { sqlMigration } from "./sql-files.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -189,6 +190,13 @@ test("Go is built from a copy of the file with its fixed port and database, and 
   expect(project.files.text("main.go")).toContain(":8080");
 });
 
+test("files of SQL neither undo themselves nor switch to another database", async () => {
+  const sql = "CREATE DATABASE shop;\n\\c shop\ncreate table a (\n  ic int);\n-- migrate:down\ndrop table a;";
+  const directory = await temporaryFiles({ "schema.sql": sql });
+  const reader = sqlMigration(projectAt(directory).files, "postgres")?.replace(/ \| psql.*/, "") ?? "";
+  expect(String(execSync(reader, { cwd: directory }))).toBe(";\ncreate table a (\n  ic int);\n");
+});
+
 const has = (text: string): unknown => expect.stringContaining(text);
 const EXPRESS = { "package.json": manifest(["express", "pg"]), "server.js": "process.env.DATABASE_URL" };
 
@@ -236,7 +244,7 @@ test.each<[string, Files, object]>([
   [
     "a SQLite file in the code",
     { ...EXPRESS, "server.js": 'new Database("./orders.db")' },
-    { migrate: has("--exclude '*.db*'"), command: "cd ${scratch} && exec node server.js" },
+    { migrate: has("--exclude '*.db'"), command: "cd ${scratch} && exec node server.js" },
   ],
   [
     "a module of Maven, with a live key in its properties",

@@ -6,6 +6,7 @@ import { isAside, type ProjectFiles } from "./project-files.ts";
 import { chained } from "./stack.ts";
 
 const OWN_FILE = /["'`](sqlite[\w+]*:\/\/\/|file:)?(\.\.?\/)*[\w/-]*\w\.(db|sqlite3?)["'`?]/;
+const DATA = ["'*.db'", "'*.sqlite'", "'*.sqlite3'", "'*-wal'", "'*-shm'"];
 /** They are large, and a link to them does as well. */
 const LINKED = ["node_modules", ".venv", "venv", "env", "vendor"];
 
@@ -20,7 +21,7 @@ export function scratchCopy(files: ProjectFiles, install = ""): ScratchCopy | nu
   const found = files.find(OWN_FILE);
   if (found === undefined || isAside(found.path)) return null;
   const linked = LINKED.filter((name) => files.has(name) || install.includes(`-d ${name} `));
-  const excluded = [...linked.map((name) => `./${name}`), "./.git", "./reports", "'*.db*'", "'*.sqlite*'"];
+  const excluded = [...linked.map((name) => `./${name}`), "./.git", "./reports", ...DATA];
   const entering = "cd ${scratch}";
   const making = chained(
     `tar -cf - ${excluded.map((one) => `--exclude ${one}`).join(" ")} . | tar -xf - -C \${scratch}`,

@@ -12,6 +12,8 @@ const RUNS_THEM =
   /create table|["'`/][\w*.-]+\.sql\b|go:embed|AutoMigrate|migrate\.New|goose\.Up|create_all|synchronize: *true/i;
 /** goose and dbmate keep both directions in one file. */
 const DOWN = "goose Down|migrate:down|migrate Down";
+/** Such a line would lead the others away from the database of the run. */
+const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use |(create|drop) database)";
 
 export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   if ((kind !== "postgres" && kind !== "mysql") || files.find(RUNS_THEM)) return undefined;
@@ -26,7 +28,9 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
   const schema = all.filter((path) => dirname(path) === dirname(first) && !isSeed(path));
   const steps = [...schema, ...all.filter(isSeed)];
   const hasDown = steps.some((path) => new RegExp(DOWN).test(files.text(path)));
-  const reader = `awk 'FNR == 1 { up = 1; print ";" } ${hasDown ? `/${DOWN}/ { up = 0 } ` : ""}up'`;
+  const isLeaving = steps.some((path) => new RegExp(OTHER_DATABASE, "im").test(files.text(path)));
+  const rules = `${hasDown ? `/${DOWN}/ { up = 0 } ` : ""}${isLeaving ? `tolower($0) ~ /${OTHER_DATABASE}/ { next } ` : ""}`;
+  const reader = `awk 'FNR == 1 { up = 1; print ";" } ${rules}up'`;
   // A pattern also takes the migrations that are added later.
   const pattern = `${dirname(first)}/*${first.endsWith(".up.sql") ? ".up" : ""}.sql`;
   const isSorted = schema.length > 1 && [...schema].sort().join() === schema.join();
@@ -34,7 +38,7 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
     (path) => dirname(path) === dirname(first) && path.endsWith(pattern.replace(/.*\*/, "")),
   );
   const paths = isSorted && matched.length === schema.length ? [pattern, ...all.filter(isSeed)] : steps;
-  return steps.length === 1 && !hasDown
+  return steps.length === 1 && rules === ""
     ? `${CLIENTS[kind]} < ${first}`
     : `${reader} ${paths.join(" ")} | ${CLIENTS[kind]}`;
 }
