@@ -29,7 +29,7 @@ test("a failure stays open until its replay passes, and its files stay after tha
   expect(failed).toMatchObject({ code: 1, stdout: expect.stringMatching(/^x FAILED /) });
   await serve("reference");
   const fixed = await idemproof(again, { directory });
-  expect(fixed).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\+ FIXED +One order took effect twice\n/) });
+  expect(fixed).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\+ FIXED +One order was created twice\n/) });
   expect((await idemproof(again, { directory })).stdout).toBe("no failure is open\n");
   const kept = join(directory, ".idemproof", "failures", "check-then-act");
   const [run = ""] = (await readdir(kept)).filter((name) => name !== "open.json");

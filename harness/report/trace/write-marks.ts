@@ -135,6 +135,7 @@ function likeliest<One extends Deed>(found: Case, deeds: readonly One[]): readon
     (deed: Deed) =>
       isStatement(deed) && !found.isOfKey(deed) && deed.step.writes.some((table) => table.includes(thing)),
     (deed: Deed) => isStatement(deed) && deed.step.names.length > 0 && !deed.step.hasKey,
+    (deed: Deed) => isStatement(deed) && !deed.step.hasKey && !found.isOfKey(deed),
     (deed: Deed) => isStatement(deed) && !deed.step.hasKey,
     (deed: Deed) => !found.isOfKey(deed),
   ];
