@@ -8,6 +8,7 @@ import { faultClause } from "./fault-clause.ts";
 const NAMED_MAX = 4;
 const STEPS_MAX = 16;
 const KEY_CHARACTERS = 40;
+const MAY_RETRY = "retry if needed";
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /** By the name of each planned operation. */
@@ -26,7 +27,12 @@ export interface Wording {
 }
 
 export function recipeWords(steps: readonly Step[], wording: Wording): readonly string[] {
-  const all = new Words(wording).of(steps);
+  // Only a request with a fault is likely to need its retries, and a later step may name them anyway.
+  const all = new Words(wording)
+    .of(steps)
+    .filter(
+      (words, at, each) => words !== MAY_RETRY || (each[at - 1]?.endsWith(")") && !each[at + 1]?.includes("retry ")),
+    );
   const folded = all.flatMap((words, index) => {
     const end = all.findIndex((other, at) => at > index && other !== words);
     const times = (end < 0 ? all.length : end) - index;
@@ -67,7 +73,7 @@ class Words {
       case "persist": {
         const isRetry = step.attempts.every((one) => this.#hasSent(one));
         const requests = this.#several(step.attempts, "");
-        if (!isRetry) return [`send ${requests}${step.attempts.length > 1 ? " at once" : ""}`, "retry if needed"];
+        if (!isRetry) return [`send ${requests}${step.attempts.length > 1 ? " at once" : ""}`, MAY_RETRY];
         return [`${step.only === "unanswered" ? "if needed, " : ""}retry ${requests} until the response is final`];
       }
       case "together":

@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { redirectWarnings } from "../core/warning.ts";
 import { mistakesIn } from "../dev/testing/target-text.ts";
 import { readClient } from "./client-file.ts";
 import { readTarget } from "./target-file.ts";
@@ -96,14 +97,22 @@ test.each([
   ["replicas: 2", "cwd: ..", "did you mean directory?"],
   ["path: /orders", "url: /orders", "did you mean path?"],
   ["90000", "90,000", 'found "90,000", expected a whole number'],
-  ["server.js", "server.js –port 1", "found a long dash"],
-  ["server.js", "server.js “a b”", "found a curly quote"],
   ['"1.10"', "${HOME}", "write ${env:HOME}"],
   ['"1.10"', "@latest", "found a value that begins with @, expected quotes"],
   ['"1.10"', '"C:\\Users"', "found a backslash within double quotes"],
   ["name: shop", "<<<<<<< HEAD\nname: shop", "1:1: found a mark of a merge conflict"],
 ])("%j typed as %j gets one message with the cause", async (clean, instead, words) => {
   expect(await mistakesIn(typed(clean, instead))).toEqual([expect.stringContaining(words)]);
+});
+
+test.each([
+  ["server.js –port 1", "found a long dash"],
+  ["server.js “a b”", "found a curly quote"],
+])("the command %j gets a warning, and the file opens", async (instead, words) => {
+  const warnings: string[] = [];
+  using _ = redirectWarnings((text) => warnings.push(text));
+  await read(typed("server.js", instead));
+  expect(warnings).toEqual([expect.stringContaining(words)]);
 });
 
 test("a client file is read in the same way", async () => {

@@ -1,6 +1,7 @@
 /** Files that people pass by mistake, and characters that come along when they copy an example. */
+import { warn } from "../core/warning.ts";
 import { isMap, type Path } from "./file-value.ts";
-import type { Mistake } from "./mistake.ts";
+import { lineOf, type Mistake } from "./mistake.ts";
 import type { ProblemAtOffset } from "./yaml-references.ts";
 
 const FENCE = "found a Markdown fence (```), expected only the lines between the fences";
@@ -31,21 +32,29 @@ function isBetweenNames(before: string): boolean {
   return text === "" || text === "-" || text.endsWith(":");
 }
 
-/** Such spaces, quotes, and dashes break a command or SQL. In a body they may be meant. */
+/** Such spaces, quotes, and dashes can break a command or SQL. In a body they may be meant. */
 export function copiedSpaces(value: unknown, path: Path = []): readonly Mistake[] {
   const name = String(path.at(-1));
   if (typeof value === "string") {
     if (!["command", "install", "migrate", "prepare", "seed", "sql"].includes(name)) return [];
-    if (value.includes("\u00a0")) return [{ path, problem: SPACE }];
-    // Within straight quotes and in a comment they are plain text.
-    const code = value.replaceAll(/'[^']*'|"[^"]*"|(^|\s)(#|--\s).*|\/\*[^*]*\*\//g, "");
-    if (/[“”‘’]/.test(code)) return [{ path, problem: CURLY }];
-    return /\s[–—]\w/.test(code) ? [{ path, problem: DASH }] : [];
+    const problem = copiedIn(value);
+    if (problem === SPACE && ["command", "prepare", "sql"].includes(name)) return [{ path, problem }];
+    // `echo “done”` works, and earlier releases accept it.
+    if (problem !== null) warn(lineOf({ path, problem }));
+    return [];
   }
   if (typeof value !== "object" || value === null || name === "body") return [];
   return Object.entries(value).flatMap(([key, inner]) =>
     copiedSpaces(inner, [...path, Array.isArray(value) ? Number(key) : key]),
   );
+}
+
+function copiedIn(text: string): string | null {
+  if (text.includes("\u00a0")) return SPACE;
+  // Within straight quotes and in a comment they are plain text.
+  const code = text.replaceAll(/'[^']*'|"[^"]*"|(^|\s)(#|--\s).*|\/\*[^*]*\*\//g, "");
+  if (/[“”‘’]/.test(code)) return CURLY;
+  return /\s[–—]\w/.test(code) ? DASH : null;
 }
 
 /** What the file is instead, as a whole message, or null. */

@@ -157,7 +157,7 @@ function omissionsOf({ history: { trace }, requests, deeds }: Case, shown: reado
       : [
           trace === undefined
             ? "The statements of these requests were not recorded."
-            : "Statements are not shown: no store proxy stood before the stores. Only PostgreSQL, MySQL, and Redis can have one.",
+            : "Statements are not shown: this environment had no store proxy. It gets one for PostgreSQL, MySQL, or Redis if a scenario needs it.",
         ]),
     ...(trace?.unseen ?? []).map((store) => `What the service sends to ${store} is not shown: it has no store proxy.`),
     ...(isShared ? ["Several requests were at work at once, so the record cannot tie every step to one of them."] : []),
