@@ -345,6 +345,10 @@ test.each<[string, Files]>([
     },
   ],
   [
+    "a server without a router",
+    { "server.js": 'if (path === "/api/orders") {\nconst { amount, note } = await json(request);' },
+  ],
+  [
     "Gin",
     {
       "main.go": 'api := r.Group("/api")\norders := api.Group("/orders")\norders.POST("", h.Create)\n',

@@ -28,9 +28,9 @@ const ROUTES = [
   // The handler checks the method.
   `\\.Handle(?:Func)?\\("(/(?!health|ready|metrics)[^"]+)"(?!.*Methods\\()`,
 ].map((source) => new RegExp(source, "g"));
-/** A server without a router compares the path by itself. */
+/** A server without a router compares the path by itself. A pattern for `/orders/{id}` suggests `/orders`. */
 const COMPARED =
-  /(?:\b(?:path|pathname|url)\b[^\n=!]{0,20}[=!]==? *|case )["'](\/(?!health|ready)[\w/-]+)["']|case "POST", \["([\w-]+)"\]/g;
+  /(?:\b(?:path|pathname|url)\b[^\n=!]{0,20}[=!]==? *|case )["'](\/(?!health|ready)[\w/-]+)["']|case "POST", \["([\w-]+)"\]|\/\^\\\/([\w-]+)\\\//g;
 /** NestJS and Spring. */
 const ANNOTATED = /@Post(?:Mapping)?\b(?:\(\s*(?:(?:value|path)\s*=\s*)?["']([^"']*))?/g;
 const OF_A_CLASS = /@(?:Controller|RequestMapping)\(\s*(?:\{\s*path:\s*|(?:value|path)\s*=\s*)?["']([^"']*)/;
@@ -60,7 +60,7 @@ export function routesIn(files: ProjectFiles): readonly Route[] {
   const compared = files.sources.flatMap((source) =>
     [...source.text.matchAll(COMPARED)].map((one) => ({
       mount: "",
-      own: one[1] ?? `/${one[2]}`,
+      own: one[1] ?? `/${one[2] ?? one[3]}`,
       source,
       code: source.text.slice(one.index),
     })),
