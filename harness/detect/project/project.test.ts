@@ -167,6 +167,14 @@ test("a limit of requests is raised, and the service's own API key gets a known 
   });
 });
 
+test("a project with Kafka does not start without a broker", async () => {
+  const { problem } = await proposed({
+    "package.json": manifest(["express"]),
+    "server.js": "process.env.KAFKA_BROKERS",
+  });
+  expect(problem).toMatch(/KAFKA_BROKERS.*start.beside/);
+});
+
 test("Alembic gets the database of the run instead of that in alembic.ini", async () => {
   const found = await proposed({
     "requirements.txt": "fastapi",

@@ -114,7 +114,10 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
     },
     variables,
     usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
-    problem: overrideProblem(files, commands, variables) ?? (isLed ? undefined : fixedAddress(files)),
+    problem:
+      overrideProblem(files, commands, variables) ??
+      (isLed ? undefined : fixedAddress(files)) ??
+      missingKafka(variables),
   };
 }
 
@@ -177,6 +180,15 @@ function fixedAddress(files: ProjectFiles): string | undefined {
   const found = files.find(FIXED_ADDRESS);
   if (found === undefined || isAside(found.path)) return undefined;
   return `${found.place} names a database of yours, and the requests would write to it: write ${readingOf(found.path, "DATABASE_URL")} there instead of the address`;
+}
+
+/** Without a broker no consumer works, and a run would pass without their effects. */
+function missingKafka(variables: readonly Variable[]): string | undefined {
+  const { name } = variables.find(({ value }) => value.includes("${sharedPort.kafka}")) ?? {};
+  return (
+    name &&
+    `the service reads ${name}, and Idemproof starts no Kafka, so a run would miss the effects of its consumers: below start.beside, add broker: <a command that starts Kafka on the port \${sharedPort.kafka}>`
+  );
 }
 
 function readingOf(path: string, variable: string): string {

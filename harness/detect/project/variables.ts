@@ -73,12 +73,7 @@ export function variablesFor(
     if (OF_TESTS.test(name) && !isInherited) return [];
     const upper = { ...known, name: name.toUpperCase().replaceAll(/\W/g, "_") };
     const port = portValue(upper);
-    if (port !== undefined)
-      return {
-        name,
-        value: port,
-        ...(port.includes("kafka") && { why: "Idemproof starts no Kafka: start one on this port in `beside`" }),
-      };
+    if (port !== undefined) return { name, value: port };
     if (RATE_LIMIT.test(upper.name) && /^\d*$/.test(value))
       return { name, value: "1000000", why: "a run sends many requests" };
     const store = storeValue(upper.name, value, usual, drivers);
