@@ -153,7 +153,7 @@ async function recordToTheEnd(
       ? `waiting ${backS} s for jobs to come back (work.comesBackMs)`
       : "waiting until the service stops writing",
   );
-  await Promise.all(stages.map(readGroundTruth));
+  await Promise.all(stages.map((stage) => readGroundTruth(stage)));
   const end = await endingOf(stages, played);
   const lostAt = lostSince();
   first.journal.record({

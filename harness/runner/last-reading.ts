@@ -10,7 +10,7 @@ import { untilWorkIsBack } from "./work/settle.ts";
 const QUIET_WITHIN_MS = 10_000;
 
 /** Reads the ground truth when it has stopped changing, or when the wait for that is over. */
-export async function readGroundTruth(stage: Stage): Promise<void> {
+export async function readGroundTruth(stage: Stage, { waitsForBusyTables = true } = {}): Promise<void> {
   const { name, target, groundTruth, journal, signal, now } = stage;
   // An interrupted run does not wait until the ground truth stops changing.
   if (signal.aborted) return;
@@ -29,7 +29,7 @@ export async function readGroundTruth(stage: Stage): Promise<void> {
       const last = await groundTruth.readAtTheEnd(QUIET_WITHIN_MS, 2 * (stage.running.workers?.delayMs ?? 0));
       journal.record({ type: "observed", at: now(), scenario: null, stage: name, books: last });
     };
-    await settleAll([groundTruth.exists ? readQueries() : undefined, tables?.settle()]);
+    await settleAll([groundTruth.exists ? readQueries() : undefined, tables?.settle(waitsForBusyTables)]);
     const reading = await tables?.read();
     if (reading !== undefined) journal.record({ type: "written", at: now(), stage: name, reading });
   } catch (error) {

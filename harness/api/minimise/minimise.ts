@@ -80,9 +80,11 @@ async function experiment(
     else begun.push({ finding, search, rate: await search.repeat() });
   }
   const [best, ...others] = begun.toSorted((one, other) => other.rate - one.rate);
-  if (best !== undefined) results.push([best.finding, await best.search.result()]);
-  const unrepeated = others.filter(({ rate, search }) => rate === 0 && search.whyNot().tries);
-  return [...results, ...unrepeated.map(({ finding, search }): Result => [finding, search.whyNot()])];
+  const found = await best?.search.result();
+  if (best && found) results.push([best.finding, found]);
+  // Beside a recipe, a violation that had no trial gets an experiment of its own later.
+  const failed = others.filter(({ rate, search }) => rate === 0 && (!found?.recipe || search.whyNot().tries));
+  return [...results, ...failed.map(({ finding, search }): Result => [finding, search.whyNot()])];
 }
 
 /** A text says why there can be no search. */

@@ -1,13 +1,15 @@
 /** Runs recipes one at a time, judges them, and writes them into the history apart from the run. */
 import { devNull } from "node:os";
 import { dirname } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
 import { withTrialFootprints } from "../../judge/trials.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import type { BrokenInvariant } from "../../model/run/recipe.ts";
+import { type BrokenInvariant, ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
+import { quietMsOf } from "../../model/run/work.ts";
 import { HistoryBuilder } from "../../recording/history-builder.ts";
 import { Journal } from "../../recording/journal.ts";
 import { readGroundTruth } from "../../runner/last-reading.ts";
@@ -22,6 +24,8 @@ export const CONTEXT = "context-";
 
 /** The last reading may end this long after the time of its cause. */
 const READING_GRACE_MS = 5_000;
+/** The jobs of earlier trials get this many times as long as a clean one takes. */
+const BACKLOG_TIMES = 4;
 
 export interface Trial {
   readonly id: string;
@@ -73,7 +77,7 @@ export class Trials implements AsyncDisposable {
     const from = performance.now();
     // A reading may wait minutes for a lost job. Then the trials of this batch stay unjudged.
     const late = AbortSignal.timeout(Math.round(Math.max(0, until - from)) + READING_GRACE_MS);
-    await readGroundTruth({ ...stage, signal: AbortSignal.any([stage.signal, late]) });
+    await readGroundTruth({ ...stage, signal: AbortSignal.any([stage.signal, late]) }, { waitsForBusyTables: false });
     await recordTraces(stage);
     stage.signal.throwIfAborted();
     if (late.aborted) return;
@@ -107,8 +111,10 @@ export class Trials implements AsyncDisposable {
       const earlier = this.of(stage, steps);
       let lastMs = earlier.at(-1)?.ms ?? expectedMs;
       for (let count = earlier.length, spentMs = 0; count < tries && spentMs < msMax; count += 1) {
+        if (performance.now() + lastMs > until || stage.state.isBroken) break;
+        // The fault would strike the job of an earlier trial.
+        if (begun.length > 0 && ingredientsOf(steps).includes("fault")) await untilWorkIsDone(stage, until);
         const from = performance.now();
-        if (from + lastMs > until || stage.state.isBroken) break;
         const id = this.#nextId();
         await traced({ ...stage, signal }, id, dirname(this.#history.path), (one) => runRecipe(one, id, steps)).catch(
           (error: unknown) => {
@@ -142,6 +148,14 @@ export class Trials implements AsyncDisposable {
     // The watch of the tables follows the attempts.
     if (event.type === "invoked" || event.type === "completed") this.#history.announce(event);
   }
+}
+
+async function untilWorkIsDone({ running: { workers }, signal }: Stage, until: number): Promise<void> {
+  if (!workers || workers.delayMs === 0) return;
+  const quietMs = quietMsOf(workers);
+  // A worker that has not polled yet looks idle.
+  await sleep(quietMs, undefined, { signal });
+  await workers.watch.untilSettled(quietMs, Math.min(BACKLOG_TIMES * quietMs, until - performance.now()), signal);
 }
 
 function violationsIn({ findings, history }: ScenarioVerdict): readonly BrokenInvariant[] {

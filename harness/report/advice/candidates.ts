@@ -9,7 +9,10 @@ const CANDIDATES_MAX = 3;
 
 /** The lead of the first cause that has had no experiment, and violations with its symptom from other scenarios. */
 export function candidatesOf(causes: readonly Cause[]): readonly Finding[] {
-  const open = causes.filter(({ lead }) => isOpen(lead));
+  const all = causes.flatMap(({ members }) => members);
+  // Another experiment on this symptom would fail as that one did.
+  const vain = all.filter((one) => one.notMinimised && !all.some((two) => two.experiment && hasSameSymptom(one, two)));
+  const open = causes.filter(({ lead }) => isOpen(lead) && !vain.some((one) => hasSameSymptom(one, lead)));
   const lead = open[0]?.lead;
   if (lead === undefined) return [];
   const alike = open

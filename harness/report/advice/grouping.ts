@@ -136,6 +136,7 @@ function byTrigger(one: Finding, other: Finding): number {
   return (
     byKind(one, other) ||
     Number(!one.repair) - Number(!other.repair) ||
+    Number(!one.notMinimised) - Number(!other.notMinimised) ||
     Number(one.rival !== undefined) - Number(other.rival !== undefined) ||
     (one.switches ?? Number.MAX_SAFE_INTEGER) - (other.switches ?? Number.MAX_SAFE_INTEGER) ||
     one.faults.length - other.faults.length ||

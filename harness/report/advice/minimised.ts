@@ -32,7 +32,7 @@ export function withExperiment(finding: Finding, history: RunHistory, diagnose: 
 
 /** Something that its scenario did not plan had a part in it. So a repair that rests on a recipe would be a guess. */
 function unrepeated(finding: Finding): Finding {
-  return { ...finding, isUnrepeated: true, repair: null, facts: [] };
+  return { ...finding, isUnrepeated: true, ...(finding.repair?.recipe && { repair: null, facts: [] }) };
 }
 
 /** The same harm at the same place, whatever led to it. */

@@ -160,6 +160,9 @@ function omissionsOf({ history: { trace }, requests, deeds }: Case, shown: reado
             : "Statements are not shown: this environment had no store proxy. It gets one for PostgreSQL, MySQL, or Redis if a scenario needs it.",
         ]),
     ...(trace?.unseen ?? []).map((store) => `What the service sends to ${store} is not shown: it has no store proxy.`),
+    ...(trace === undefined && deeds.some(({ step, makers }) => step.type === "statement" && makers.length === 0)
+      ? ["A job ran in a replica meanwhile. Some of its statements are shown as those of the request there."]
+      : []),
     ...(isShared ? ["Several requests were at work at once, so the record cannot tie every step to one of them."] : []),
     ...(deeds.some(({ step }) => step.at === Infinity)
       ? ["The calls to the processor are in their own order. Their times were not recorded."]

@@ -62,6 +62,11 @@ function callStepsOf(history: History, requests: readonly Recorded[]): readonly 
 function interleavedDeedsOf(history: History, requests: readonly Recorded[]): readonly Deed[] {
   const order = orderOf(history, { attempts: requests.map(({ attempt }) => attempt.id), key: null });
   const steps = order?.steps ?? [];
+  const late = requests.flatMap(({ attempt }) =>
+    (history.footprints?.tallies.get(attempt.reference) ?? []).flatMap(({ site, isLate, isMain }) =>
+      isLate && !isMain ? site : [],
+    ),
+  );
   return steps.map(({ attemptId, at, replica, text, result, hasWaited }, index) => {
     const later = steps.slice(index).filter((one) => one.attemptId === attemptId);
     const isCommitted =
@@ -78,7 +83,8 @@ function interleavedDeedsOf(history: History, requests: readonly Recorded[]): re
     };
     return {
       step,
-      makers: requests.filter(({ attempt }) => attempt.id === attemptId),
+      // The scheduler gives a request all statements of its replica, also those of a job there.
+      makers: late.includes(written ?? "") ? [] : requests.filter(({ attempt }) => attempt.id === attemptId),
       names: [],
       fate: isCommitted ? "committed" : "unknown",
     };

@@ -115,7 +115,9 @@ export class TableWatch {
   }
 
   /** Waits until the writes that come after a response have stopped. */
-  async settle(): Promise<void> {
+  async settle(waitsForBusy = true): Promise<void> {
+    // The work that an earlier wait could not outlast will not stop now.
+    const endless = waitsForBusy ? [] : (this.#busy ?? []);
     const { stage, first } = this.#parts;
     await this.#use(async (probe) => {
       let writtenAt = performance.now();
@@ -132,7 +134,7 @@ export class TableWatch {
         await sleep(Math.max(0, writtenAt + quietMs - performance.now()), undefined, { signal: stage.signal });
         this.#busy = [...new Set([...(await probe.collect())].filter((kind) => kinds.has(kind)).map(tableOfWork))];
         writtenAt = performance.now();
-      } while (this.#busy.length > 0 && writtenAt < until);
+      } while (this.#busy.some((table) => !endless.includes(table)) && writtenAt < until);
     });
   }
 

@@ -43,7 +43,7 @@ import { keyBeforeBusinessRules, refusalKeepsRecord, replayFirstResponse } from 
 import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
 import { claimJobOnce, enqueueWithCommit, finishJobLast, makeJobRepeatable } from "./work.ts";
 
-const WORK = [enqueueWithCommit, finishJobLast, makeJobRepeatable, claimJobOnce];
+const WORK = [enqueueWithCommit, finishJobLast, claimJobOnce, makeJobRepeatable];
 const DUPLICATED = [
   ...WORK,
   keepKeysUnderOverload,

@@ -33,9 +33,13 @@ export const makeJobRepeatable: Repair = {
   title: "let a job that runs again skip the steps that are done",
   code: "begin; insert into done_steps (job, step) values ($1, $2) on conflict do nothing; if inserted, write the effect; commit",
   text: "A queue delivers a job again if its worker fails or stalls before the acknowledgement. Commit a unique record of each step with its effect.",
-  requires: "a single request succeeded, its worker failed, stalled, or was killed, and its work happened twice",
-  recipe: { with: ["fault"] },
-  evidence: afterOwnFault("twice", ["kill-worker", "worker-error", "pause-worker"]),
+  requires: "a single request succeeded, and the work after its response happened twice",
+  evidence(incident) {
+    const { violation, attempts, successes, first } = incident;
+    const found = afterOwnFault("twice", ["kill-worker", "worker-error", "pause-worker"])(incident);
+    if (found !== null || violation.harm !== "twice" || attempts.length > 1 || successes.length === 0) return found;
+    return isOfJob(incident) ? { facts: [`${name(first)} had no retry, so its job ran twice.`], attempts } : null;
+  },
 };
 
 export const claimJobOnce: Repair = {
