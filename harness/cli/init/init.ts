@@ -94,7 +94,10 @@ async function init(words: Arguments, service: Service | null, session: Session)
   }
   if (service !== null) {
     process.stderr.write(planText(given, service, options));
-    const refusal = new Failure("usage", "correct how the service starts");
+    const refusal = new Failure(
+      "usage",
+      "nothing was started. If these commands are right, run init again and answer y. If not, correct `start`",
+    );
     if (!(await dialog.allows("init will start the service like this, and send it test requests")))
       throw service.title === undefined
         ? new Failure("usage", "nothing was started")

@@ -11,6 +11,8 @@ export interface KeyNeed {
   readonly needless: string | null;
   /** Some request was treated differently because of its key. */
   readonly isKeyRead: boolean;
+  /** It inserts a row, and knows a repeat by its payload. Concurrent duplicates can get past such a check. */
+  readonly isKnownByPayload?: boolean;
 }
 
 export const NEED_REQUESTS = 6;
@@ -28,7 +30,8 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   const other = await sendSettled(client);
   await database?.changes();
   const first = await sendSettled(client);
-  const written = new Set((await database?.changes())?.map(contentOf));
+  const rows = (await database?.changes()) ?? [];
+  const written = new Set(rows.map(contentOf));
   const twin = await client.sendTwin(first);
   await settled(client);
   const writtenAgain = (await database?.changes()) ?? [];
@@ -44,11 +47,14 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   if ("path" in client.target.contract.key.placement) return { needless: null, isKeyRead: true };
   const missing = await client.send({ key: null });
   const reused = await changed.send(hasSetup ? { operation: first.operation } : { key: first.key });
-  const byEffect = isSameEffect
-    ? "its effect is idempotent: the same request with another key got the same response, and no further change was seen"
-    : null;
+  const isKnownByPayload = isSameEffect && rows.some(({ isNew }) => isNew);
+  const byEffect =
+    isSameEffect && !isKnownByPayload
+      ? "its effect is idempotent: the same request with another key got the same response, and no further change was seen"
+      : null;
   return {
     needless: isOtherEffect ? null : (needlessByMethod(client.operation.request) ?? byEffect),
+    isKnownByPayload,
     isKeyRead:
       first.isSuccess &&
       (missing.isRefusal || reused.isRefusal || (!getsSameResponse && identity.isSame(first, retry))),

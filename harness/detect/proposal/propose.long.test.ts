@@ -245,4 +245,16 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
     expect(notes[0]).toContain("POST /set needs no key: its effect is idempotent");
     expect(notes[1]).toContain("POST /add was not seen to read a key");
   });
+
+  test("an operation that inserts a row unless it finds one stays, because duplicates can race there", async () => {
+    const { operations } = await proposalFor("postgres", {
+      tables: "create table sales (reference text)",
+      writes: {
+        "/orders":
+          "insert into sales select ${reference} where not exists (select from sales where reference = ${reference})",
+      },
+      isKeyless: true,
+    });
+    expect(operations.map(({ line }) => line)).toEqual(["POST /orders"]);
+  });
 });

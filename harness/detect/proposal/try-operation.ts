@@ -103,9 +103,13 @@ async function withPromises(
     (text, [pointer, value]) => withValue(text, pointer, value),
     sample.body,
   );
-  const { needless, isKeyRead } = await keyNeedOf(client, draft.clientFor({ ...sample, body }), database);
+  const { needless, isKeyRead, isKnownByPayload } = await keyNeedOf(
+    client,
+    draft.clientFor({ ...sample, body }),
+    database,
+  );
   if (!isKeyRead && needless !== null) return needless;
-  if (!isKeyRead && candidate.isGuess)
+  if (!isKeyRead && !isKnownByPayload && candidate.isGuess)
     throw new Failure("not-ready", "it declares no key, and was not seen to honour one: name the place of its key");
   const observations = [...(await observe(client, earlier?.client))];
   if (draft.first.answer.status === 202) observations.push(...(await afterJob(draft)));
