@@ -12,6 +12,8 @@ const TRIES_MAX = 3;
 /** The pause grows with the wait, so that the checks take no processor time from a slow start. */
 const BETWEEN_CHECKS = { minMs: 10, maxMs: 200, shareOfWait: 0.02 };
 
+const SILENT = "it neither listens nor logs. Check that the command starts the server, and on the port ${port}";
+
 export interface Readiness {
   /** The server in messages, such as "PostgreSQL". */
   readonly name: string;
@@ -78,7 +80,7 @@ export async function untilReady(
       const limit = `${readyMs} ms${readyMsKey === undefined ? "" : ` (${readyMsKey})`}`;
       throw await notReady(`${name} was not ready within ${limit}: ${messageOf(problem)}`, process, problem, {
         service: service(true),
-        fixIn,
+        fixIn: fixIn && ((log) => fixIn(log) ?? (log.trim() === "" && isRefused(problem) ? SILENT : null)),
       });
     }
     await onProblem?.(problem, process.log);
@@ -92,6 +94,10 @@ function problemOf(check: () => Promise<void>): Promise<unknown> {
     () => null,
     (error: unknown) => error,
   );
+}
+
+function isRefused(problem: unknown): boolean {
+  return messageOf(problem).includes("ECONNREFUSED");
 }
 
 async function notReady(

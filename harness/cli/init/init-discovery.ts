@@ -68,7 +68,11 @@ export async function discovered(
       .map(({ path, body }) => [path, postWith(body)]);
     const root = routes.length > 0 ? guessed : { ...guessed, paths: Object.fromEntries(shown) };
     const found = { ...(described ?? { root, unread: [], title: "the code" }), isGuessed: !described };
-    if (described) addBodies(found.root, guessed);
+    if (described) {
+      addBodies(found.root, guessed, ["{}"]);
+      // A handler that reads its raw body has none in the document.
+      addBodies(found.root, { paths: Object.fromEntries(shown) }, ["{}", ""]);
+    }
     if (!isStarted) return { ...found, users: null, caller: null };
     const hasSeed = valueIn(given.own, ["start", "seed"]) !== undefined;
     const users = hasCallers || hasSeed ? null : await signedUp(traffic, writesOf(found.root));
@@ -102,10 +106,11 @@ function documentedCallers(documented: readonly Documented[]): readonly Written[
 }
 
 /** A generated document often has no fields, because the code lacks the annotations. */
-function addBodies(root: Written, guessed: Written): void {
+function addBodies(root: Written, guessed: Written, empty: readonly string[]): void {
   for (const write of writesOf(root)) {
     const requestBody = valueIn(guessed, ["paths", write.ownPath, write.method.toLowerCase(), "requestBody"]);
-    if (requestBody !== undefined && bodiesOf(write)[0] === "{}") Object.assign(write.operation, { requestBody });
+    if (requestBody !== undefined && empty.includes(bodiesOf(write)[0] ?? ""))
+      Object.assign(write.operation, { requestBody });
   }
 }
 

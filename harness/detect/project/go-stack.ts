@@ -25,9 +25,16 @@ interface Replacement {
 
 export function goStack(files: ProjectFiles): Stack | null {
   const code = files.sources.filter(({ path }) => path.endsWith(".go"));
-  const programs = code
-    .filter(({ text }) => /^package main\b/m.test(text) && /^func main\(/m.test(text) && !/go:build ignore/.test(text))
-    .map(({ path }) => (dirname(path) === "." ? "." : `./${dirname(path)}`));
+  const mains = code.filter(
+    ({ text }) => /^package main\b/m.test(text) && /^func main\(/m.test(text) && !/go:build ignore/.test(text),
+  );
+  // Several programs in one folder compile only file by file.
+  const programs = ranked(mains, ({ text }) => Number(!/ListenAndServe|\.(Run|Listen|Start)\(/.test(text))).map(
+    ({ path }) => {
+      if (mains.some((one) => one.path !== path && dirname(one.path) === dirname(path))) return `./${path}`;
+      return dirname(path) === "." ? "." : `./${dirname(path)}`;
+    },
+  );
   const [server] = ranked(
     programs.filter((one) => ![WORKER, MIGRATOR, SEEDER].some((pattern) => pattern.test(one))),
     (one) => 2 * Number(isAside(one)) - Number(/api|serve|app|web|http|^\.$/.test(one)),

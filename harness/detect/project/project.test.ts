@@ -198,6 +198,21 @@ test("Go is built from a copy of the file with its fixed port and database, and 
   expect(project.files.text("main.go")).toContain(":8080");
 });
 
+test("a single file of FastAPI needs no list of packages, and its SQLite file is not the developer's", async () => {
+  const code = 'import sqlite3\nfrom fastapi import FastAPI\napp = FastAPI()\nDB = "orders.db"\n';
+  const command = expect.stringMatching(/^cd \$\{scratch\} && exec .*main:app/);
+  expect(await proposed({ "main.py": code })).toMatchObject({ title: "FastAPI", command });
+});
+
+test("of two Go programs in one folder, only the file of the server is built", async () => {
+  const start = await proposed({
+    "go.mod": "module shop",
+    "flood.go": "package main\nfunc main() {}",
+    "main.go": 'package main\nfunc main() { http.ListenAndServe(":"+os.Getenv("PORT"), nil) }',
+  });
+  expect(start).toMatchObject({ install: expect.stringMatching(/server \.\/main\.go$/) });
+});
+
 test("files of SQL neither undo themselves nor switch to another database", async () => {
   const sql = "CREATE DATABASE shop;\n\\c shop\ncreate table a (\n  ic int);\n-- migrate:down\ndrop table a;";
   const directory = await temporaryFiles({ "schema.sql": sql });

@@ -26,7 +26,12 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const listed = [...requirements, "pyproject.toml", "Pipfile", "setup.py"].map((one) => files.text(one)).join("\n");
   const libraries = `${listed}${files.find(/^import sqlite3/) ? "\nsqlite" : ""}`;
   const found = djangoOf(files, libraries) ?? applicationOf(files) ?? scriptOf(files);
-  if (found === null || (listed.trim() === "" && !files.has("manage.py"))) return null;
+  const isDeclared = listed.trim() !== "" || files.has("manage.py");
+  // With a list of packages below, that folder is the project.
+  const hasOtherList = files.paths.some((path) =>
+    /(^|\/)(package\.json|requirements\.txt|pyproject\.toml)$/.test(path),
+  );
+  if (found === null || (!isDeclared && (hasOtherList || applicationOf(files) === null))) return null;
   const { root, ...server } = found;
   const lacksServer = server.command.startsWith("uvicorn") && !/uvicorn|fastapi\W.*(standard|all)/i.test(listed);
   const { install, bin } = environmentOf(files, requirements[0], lacksServer ? "uvicorn" : "");

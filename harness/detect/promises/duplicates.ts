@@ -39,7 +39,7 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   if (isRace) {
     responses = withHarm(
       responses,
-      "duplicates at the same moment got different successes",
+      "duplicates at the same moment got different successes (to see this, a run needs the effects or `replay.body: verbatim`)",
       "duplicates get different successes",
     );
   }
