@@ -41,7 +41,7 @@ export async function minimise(judgement: Judgement, minimising: Minimising): Pr
     const candidates = nextToMinimise(current);
     const [lead] = candidates;
     if (lead === undefined) break;
-    const failure = `${lead.scenario} broke ${lead.invariant}: ${excerpt(redacted(lead.violation.message, secrets))}`;
+    const failure = `scenario ${lead.scenario} violated ${lead.invariant}: ${excerpt(redacted(lead.violation.message, secrets))}`;
     progress.failure?.(`${failure}. Minimising it; --no-minimise skips this`);
     progress.step(`minimising failure ${count}`);
     const found = await experiment(candidates, judgement, trials, minimising).catch((error: unknown): Result[] => {

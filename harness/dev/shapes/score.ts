@@ -17,7 +17,8 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "side-before-claim": ["count-once"],
   "respond-before-commit": ["confirm-after-commit"],
   "no-keys": ["recognise-retries"],
-  "enqueue-before-commit": ["enqueue-with-commit", "commit-writes-together"],
+  // Each of these moves the job into the transaction of the key.
+  "enqueue-before-commit": ["enqueue-with-commit", "commit-writes-together", "count-once", "commit-key-with-effect"],
   "enqueue-after-commit": ["enqueue-with-commit", "commit-writes-together"],
   "pollers-share-row": ["claim-job-once"],
   "done-before-work": ["finish-job-last"],

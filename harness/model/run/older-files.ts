@@ -95,8 +95,11 @@ export function olderEnding(reasons: readonly string[]): (typeof ENDINGS)[number
   return ENDINGS.find(([pattern]) => reasons.some((reason) => pattern.test(reason)))?.[1] ?? "done";
 }
 
-/** Releases word this reason differently, and `--known` compares reasons. */
+/** Releases word these reasons differently, and `--known` compares reasons. */
 export function reasonIdentity(reason: string): string {
+  const [, undecided] =
+    /^(?:it is undecided|Idemproof cannot tell) whether writes to (.+) are effects:/.exec(reason) ?? [];
+  if (undecided !== undefined) return `undecided ${undecided}`;
   return /^every operation (was answered alike|got the same response)/.test(reason) ? "equal responses" : reason;
 }
 

@@ -55,7 +55,7 @@ export const commitKeyWithEffect: Repair = {
     const commit = keyCommitOf(incident);
     // The effect was committed before the key could refuse the request.
     const isTooLate = violation.kind === "effect-of-refused-request" && commit.when === "after";
-    if (violation.kind === "effect-of-refused-request" && !(isTooLate && isMismatch(run.contract, last))) return null;
+    if (violation.kind === "effect-of-refused-request" && !(isTooLate && isRefusedForKey(incident))) return null;
     if (violation.harm === undefined || isTooLate)
       return "fact" in commit ? { facts: [`${violation.message}.`, commit.fact], attempts: [last] } : null;
     const isLost = violation.harm === "lost";
@@ -193,6 +193,11 @@ function nameOneEffect({ first, successes, effects, faults }: Incident): boolean
   if (named === undefined || ids.filter((id) => id === named).length !== 1) return false;
   const isAlone = successes.every((one) => one === first || (isBefore(first, one) && isSameResponse(first, one)));
   return isAlone && faults.some((fault) => isDuring(fault, first));
+}
+
+/** The last request was refused because another payload has its key. */
+function isRefusedForKey({ history, last, successes }: Incident): boolean {
+  return isMismatch(history.contract, last) || (isRejected(history, last) && successes.length > 0);
 }
 
 function hasLostStore({ faults }: Incident): boolean {
