@@ -104,6 +104,15 @@ test.each([
   expect(linesOf(withSteps(twice(0, 30), steps))).not.toContain("✗");
 });
 
+test("without a clean request, a wrong total does not mark two writes to a table that it does not name", () => {
+  const sketch = twice(0, 30)
+    .books([effect("op")])
+    .totals({ quantity: "1" }, [effect("op", { quantity: "2" })]);
+  const lines = linesOf(withSteps(sketch, [sql(2, INSERT, "INSERT 0 1"), sql(3, INSERT, "INSERT 0 1")]));
+  expect(lines).toContain(INSERT);
+  expect(lines).not.toContain("written a second time");
+});
+
 test("a write that a clean request makes twice is marked only the third time", () => {
   const clean = [sql(2, INSERT, "INSERT 0 1"), sql(3, INSERT, "INSERT 0 1")];
   const lines = linesOf(withSteps(twice(0, 30), [...clean, sql(35, INSERT, "INSERT 0 1")]), clean);

@@ -35,7 +35,11 @@ export function secondWrites(found: Case): readonly Remark[] {
   });
   // What follows from a second effect, such as its job, is not marked.
   const seconds = likeliest(found, repeated.length > 0 ? repeated : always);
+  // Without a clean request to compare, two writes to another table may be right, as those of a ledger are.
+  const mayBeRight = (deed: Deed): boolean =>
+    !found.clean && found.violation.kind === "wrong-total" && !isJudged(found, deed);
   return seconds
+    .filter((one) => !mayBeRight(one))
     .filter((one, _, [earliest = one]) => isSameActor(one, earliest))
     .map(({ step, first }) =>
       mark(
