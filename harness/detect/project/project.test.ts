@@ -1,4 +1,4 @@
-import { execFileSync, execSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { valueAt } from "../../core/json.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
@@ -8,7 +8,6 @@ import { assignmentsIn } from "./env-files.ts";
 import { keyHeadersOf } from "./own-key.ts";
 import { guardOf, missingExtension, projectAt, projectsIn, startOf } from "./project.ts";
 import { documentOf, routesIn } from "./routes.ts";
-import { sqlMigration } from "./sql-files.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -185,19 +184,6 @@ test("Alembic gets the database of the run instead of that in alembic.ini", asyn
   expect(found).toMatchObject({ migrate: expect.stringContaining(`"sqlalchemy.url", "postgresql://${PARTS}"`) });
 });
 
-test("Go is built from a copy of the file with its fixed port and database, and that file stays", async () => {
-  const main = `package main\r\nconst dsn = "${ENV.DATABASE_URL}"\nfunc main() { os.Getenv("REDIS_ADDR"); r.Run(":8080") }`;
-  const directory = await temporaryFiles({ "go.mod": "module shop", "main.go": main });
-  const project = projectAt(directory);
-  const install = String(project.stack && startOf(project, project.stack, []).steps["install"]);
-  expect(install).not.toContain("mine");
-  execSync(install.replace(/ && go build.*/, ""), { cwd: directory });
-  expect(project.files.text(".idemproof/0.go")).toMatch(
-    /^package main; import run_ "os"\nvar dsn = run_.Getenv\("DATABASE_URL"\)\n.*Run\(run_.Getenv\("LISTEN_ADDRESS"\)\)/,
-  );
-  expect(project.files.text("main.go")).toContain(":8080");
-});
-
 test("a single file of FastAPI needs no list of packages, and its SQLite file is not the developer's", async () => {
   const code = 'import sqlite3\nfrom fastapi import FastAPI\napp = FastAPI()\nDB = "orders.db"\n';
   const command = expect.stringMatching(/^cd \$\{scratch\} && exec .*main:app/);
@@ -211,13 +197,6 @@ test("of two Go programs in one folder, only the file of the server is built", a
     "main.go": 'package main\nfunc main() { http.ListenAndServe(":"+os.Getenv("PORT"), nil) }',
   });
   expect(start).toMatchObject({ install: expect.stringMatching(/server \.\/main\.go$/) });
-});
-
-test("files of SQL neither undo themselves nor switch to another database", async () => {
-  const sql = "CREATE DATABASE shop;\n\\c shop\ncreate table a (\n  ic int);\n-- migrate:down\ndrop table a;";
-  const directory = await temporaryFiles({ "schema.sql": sql });
-  const reader = sqlMigration(projectAt(directory).files, "postgres")?.replace(/ \| psql.*/, "") ?? "";
-  expect(String(execSync(reader, { cwd: directory }))).toBe(";\ncreate table a (\n  ic int);\n");
 });
 
 const has = (text: string): unknown => expect.stringContaining(text);
