@@ -11,7 +11,7 @@ export interface Session {
   readonly scenario: Scenario;
   readonly isPlayed: boolean;
   readonly manual: readonly ManualStep[];
-  /** All steps of the recipe. Left out: there is none, and `scenario` is the one that found the failure. */
+  /** All steps of the recipe. Left out if the failure has no recipe. Then `scenario` is the one that found it. */
   readonly recipe?: readonly Step[];
   /** What the failure is, and what Idemproof has played of it. */
   readonly before: readonly string[];

@@ -35,7 +35,7 @@ const WORDS: Readonly<Record<string, string>> = {
   "store-fails-over": "the store fails over",
 } satisfies Partial<Record<FaultStep["fault"], string>>;
 
-/** `struck`: what the fault hit in a trial. It says more than the number of a step. */
+/** `struck`: the statement that the fault hit in a trial. It replaces the number of the step. */
 export function faultClause(fault: FaultStep, struck?: string): string {
   const phase = fault.at?.phase;
   if (struck !== undefined && fault.fault === "write-refused") return `the database refuses ${struck}`;

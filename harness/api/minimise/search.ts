@@ -51,8 +51,9 @@ export class Search {
   async repeat(): Promise<number> {
     const run = (recipes: readonly Steps[]) => this.#run(recipes, TRIES.usual, SEARCH_MS_MAX);
     await run(this.#firstBatch());
-    const needs = ingredientsOf(this.#failing() ?? []);
-    const mayNeedTime = needs.length === 0 ? this.#failing() === undefined : needs.includes("wait");
+    const failing = this.#failing();
+    const needs = ingredientsOf(failing ?? []);
+    const mayNeedTime = failing === undefined || needs.includes("wait");
     if (mayNeedTime || (needs.includes("other-key") && !needs.includes("fault")))
       await run([this.#first.paused].filter(hasRequest));
     for (const one of this.#first.slices) if (this.#failing() === undefined) await run([one]);
@@ -63,7 +64,7 @@ export class Search {
   async result(): Promise<Found> {
     const { slices, retry } = this.#first;
     const found = this.#failing();
-    // A failure that strikes at random may have struck a larger recipe first.
+    // A random failure may show in a large recipe first, although a plain retry has it too.
     const rare = found === undefined ? [retry, slices[0] ?? []] : this.#rate(found) < RARE_RATE ? [retry] : [];
     await this.#run(rare.filter(hasRequest), TRIES.rare, RARE_MS_MAX);
     let best = this.#failing();

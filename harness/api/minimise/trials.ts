@@ -112,7 +112,7 @@ export class Trials implements AsyncDisposable {
       let lastMs = earlier.at(-1)?.ms ?? expectedMs;
       for (let count = earlier.length, spentMs = 0; count < tries && spentMs < msMax; count += 1) {
         if (performance.now() + lastMs > until || stage.state.isBroken) break;
-        // The fault would strike the job of an earlier trial.
+        // The fault would hit the job of an earlier trial.
         if (begun.length > 0 && ingredientsOf(steps).includes("fault")) await untilWorkIsDone(stage, until);
         const from = performance.now();
         const id = this.#nextId();

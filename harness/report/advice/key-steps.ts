@@ -26,8 +26,7 @@ const REMOVAL = /^(delete from|del|unlink) /;
 /** Null: there is no trace, or it shows none of these. */
 export function passageOf(incident: Incident): Passage | null {
   const own = statementsBy(incident, incident.attempts);
-  const effects = writesOf(incident).filter(({ isEffect }) => isEffect);
-  const executions = own.filter((deed) => isLasting(deed) && effects.some((one) => isLike(deed, one)));
+  const executions = own.filter(effectTest(incident)).filter(isLasting);
   const [first] = executions;
   const second = executions.find(({ makers }) => !makers.some((one) => first?.makers.includes(one)));
   const removal = own.find((deed) => isWrongRemoval(incident, deed, own));
@@ -48,8 +47,8 @@ export function storedForRetry(incident: Incident, failed: Recorded, retry: Reco
 /** A write with the key that `failed` made after its effect, and that stayed when the effect was rolled back. */
 export function storedTooEarly(incident: Incident, failed: Recorded): string | undefined {
   const steps = statementsBy(incident, [failed]);
-  const effects = writesOf(incident).filter(({ isEffect }) => isEffect);
-  const undone = steps.findIndex((deed) => deed.fate === "undone" && effects.some((one) => isLike(deed, one)));
+  const isEffect = effectTest(incident);
+  const undone = steps.findIndex((deed) => deed.fate === "undone" && isEffect(deed));
   if (undone < 0) return undefined;
   return steps.slice(undone).find((one) => one.step.hasKey && isLasting(one) && !REMOVAL.test(one.step.text))?.step
     .text;
@@ -61,6 +60,12 @@ export function keyChangeBy(incident: Incident, refused: Recorded): string | und
   const table = record && tableOf(record)?.split(".").at(-1);
   const isOfRecord = ({ step }: Statement): boolean => step.hasKey === true && step.writes.includes(table ?? "");
   return statementsBy(incident, [refused]).find((one) => isOfRecord(one) && isLasting(one))?.step.text;
+}
+
+/** Says whether a statement is one with which a fault-free request writes its effect. */
+function effectTest(incident: Incident): (deed: Statement) => boolean {
+  const effects = writesOf(incident).filter(({ isEffect }) => isEffect);
+  return (deed) => effects.some((one) => isLike(deed, one));
 }
 
 function statementsBy({ history }: Incident, requests: readonly Recorded[]): readonly Statement[] {
