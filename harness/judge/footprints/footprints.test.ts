@@ -139,11 +139,6 @@ test("work that never stops in one table hides no duplicate in another, and lose
   expect(failedWith([rows("orders")], ["jobs"])).toEqual([]);
 });
 
-test("a row that a timer has not reached yet is not lost", () => {
-  const footprint = [learned("orders", ["marker", "in-response", "late-update"], { updates: 83 })];
-  expect(judged(retried(), footprint, [rows("orders")]).failed).toEqual([]);
-});
-
 test("a row that no job has finished is lost", () => {
   const footprint = [learned("orders", ["marker", "in-response", "late-update"], { updates: 2 })];
   const failedWith = (more: Partial<Write>) => judged(retried(), footprint, [rows("orders", 1, more)]).failed;

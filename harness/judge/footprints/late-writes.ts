@@ -5,9 +5,6 @@ import { amountOf } from "./measures.ts";
 import type { Part } from "./roles.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
-/** More updates of each sample come from a timer, which may not have reached a new row yet. */
-const UPDATES_MAX = 20;
-
 /** A query may read a row that a job inserts, or select the rows that a job has moved on. */
 export function isQueriedLate(part: Part, { writes }: WrittenUse, { queried }: TableRules): boolean {
   if (!queried.includes(baseNameOf(part.table))) return false;
@@ -23,8 +20,7 @@ export function unfinishedAt(part: Part, use: WrittenUse, rules: TableRules): re
   const found = write.updates ?? 0;
   // Without a column that shows the state, only a row that was never updated is sure to wait.
   const isOtherState = Object.keys(write.states ?? {}).some((state) => !finish.states.has(state));
-  const isUntouched = found === 0 && finish.updates <= UPDATES_MAX;
-  if (found >= finish.updates || !(isUntouched || isOtherState)) return [];
+  if (found >= finish.updates || (found > 0 && !isOtherState)) return [];
   const what = `the number of updates of its row in ${name}`;
   return [
     {

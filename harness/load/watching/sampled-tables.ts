@@ -17,6 +17,8 @@ export interface Comparison {
   writesOf(changes: readonly OwnedChange[]): readonly Write[];
 }
 
+import { timerTest } from "../../probes/tables/timers.ts";
+
 export class SampledTables {
   /** The tables that samples wrote. */
   readonly written: ReadonlySet<string>;
@@ -41,7 +43,7 @@ export class SampledTables {
     this.#calibration = calibration;
     this.#names = names;
     this.#isPublic = isPublic;
-    const { samples, commits, strays } = calibration;
+    const { samples, commits, strays, timers } = calibration;
     const changes = samples.flatMap((sample) => sample.changes.map(({ change }) => change));
     const once = samples.filter(({ kind }) => kind === "once");
     this.written = new Set(changes.map(({ table }) => table.name));
@@ -52,7 +54,7 @@ export class SampledTables {
     this.traced = naming(({ attempt: { reference, key } }) => [reference, ...(key === null ? [] : formsOfKey(key))]);
     this.crowded = new Set(strays.flatMap(({ change }) => (change.kind === "delete" ? [] : change.table.name)));
     this.kinds = new Set(changes.filter(({ kind }) => kind !== "delete").map(kindOfWork));
-    this.lateMs = latenessOf(samples, livesIn(commits)).ms;
+    this.lateMs = latenessOf(samples, livesIn(commits), timers).ms;
     this.learn(commits);
   }
 
@@ -84,10 +86,11 @@ export class SampledTables {
   }
 
   comparisonFor(commits: readonly Commit[]): Comparison {
-    const { samples, commits: earlier } = this.#calibration;
+    const { samples, commits: earlier, timers } = this.#calibration;
     const all = [...earlier, ...commits];
     const lives = livesIn(all);
-    const known = { changedColumns: this.#changedColumns, stateColumns: stateColumnsOf(samples, all, lives), lives };
+    const stateColumns = stateColumnsOf(samples, all, lives);
+    const known = { changedColumns: this.#changedColumns, stateColumns, lives, isByTimer: timerTest(timers) };
     const summed = (changes: readonly OwnedChange[]) => publicWrites(changes, known, this.#isPublic);
     return {
       samples: samplesOf(samples, summed, this.#names),

@@ -10,7 +10,7 @@ export interface Lateness {
   readonly kinds: ReadonlySet<string>;
 }
 
-/** What changes one row more often is a periodic job, which never stops. */
+/** What changes one row more often may never stop, as in a row that all operations share. */
 const REPEATS_MAX = 2;
 
 /** Equal for two changes that write to the same columns. */
@@ -24,12 +24,14 @@ export function tableOfWork(kind: string): string {
   return kind.split("\0")[0] ?? kind;
 }
 
-export function latenessOf(samples: readonly SeenSample[], lives: Lives): Lateness {
+/** `timers`: as `timersOf` gives them. */
+export function latenessOf(samples: readonly SeenSample[], lives: Lives, timers: ReadonlySet<string>): Lateness {
   const late = samples.flatMap((sample) => {
     const changes = sample.changes.filter(({ change, isUntied }) => change.kind !== "delete" && !isUntied);
     const from = (changes.findLast(({ isLate }) => !isLate) ?? changes[0])?.commit.atMs ?? 0;
     return changes.flatMap(({ isLate, change, commit }) => {
       const kind = kindOfWork(change);
+      if (change.kind === "update" && timers.has(kind)) return [];
       const same = isLate ? grouped(lives.get(change)?.changes ?? [], kindOfWork).get(kind) : undefined;
       return same !== undefined && same.length <= REPEATS_MAX ? { ms: commit.atMs - from, kind } : [];
     });

@@ -30,9 +30,12 @@ function written(transactions: readonly (readonly RowChange[])[], names = new Op
   return Object.fromEntries(
     owned.map(([owner, changes]) => [
       owner,
-      summedWrites(changes, { changedColumns: columns, stateColumns: new Map(), lives: livesIn(commits) }).map(
-        ({ write }) => `${write.column ?? write.table} ${write.net}`,
-      ),
+      summedWrites(changes, {
+        changedColumns: columns,
+        stateColumns: new Map(),
+        lives: livesIn(commits),
+        isByTimer: () => false,
+      }).map(({ write }) => `${write.column ?? write.table} ${write.net}`),
     ]),
   );
 }

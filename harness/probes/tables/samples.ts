@@ -46,11 +46,7 @@ export function samplesOf(
       const other = writeOf(one, varied?.writes ?? []);
       const found: Readonly<Partial<Record<Trait, boolean>>> = {
         late: own.some(({ isLate }) => isLate),
-        "late-update":
-          one.write.updates !== undefined &&
-          sample.changes.some(
-            ({ change, isLate }) => isLate && change.kind === "update" && change.table.name === one.table,
-          ),
+        "late-update": sample.changes.some((change) => change.isLate && one.later?.includes(change)),
         untied: own.every(({ isUntied }) => isUntied),
         stamp: one.write.kind === "state" && own.every((change) => isStamped(change, one.write.column)),
         amount: other !== undefined && isInProportion(one, other, varied?.factor ?? Number.NaN),

@@ -1,7 +1,7 @@
 /** Sums the row changes of one operation or one transaction, table by table. */
 import { grouped } from "../../core/grouped.ts";
 import { nameOfWrite, type Write } from "../../model/run/writes.ts";
-import type { Commit, OwnedChange, TableShape } from "./change-log.ts";
+import type { Commit, OwnedChange, RowChange, TableShape } from "./change-log.ts";
 import { differencesOf } from "./differences.ts";
 import type { Lives } from "./row-lives.ts";
 import { type StateColumns, statesOf } from "./row-state.ts";
@@ -10,6 +10,8 @@ export interface SummedWrite {
   readonly write: Write;
   /** The changes that made it. */
   readonly changes: readonly OwnedChange[];
+  /** For `rows`: the changes that `write.updates` counts. */
+  readonly later?: readonly OwnedChange[];
 }
 
 /** What the whole log shows. */
@@ -18,6 +20,8 @@ export interface Knowledge {
   readonly changedColumns: ReadonlySet<string>;
   readonly stateColumns: StateColumns;
   readonly lives: Lives;
+  /** The updates of a timer are no progress of an operation. */
+  isByTimer(update: RowChange): boolean;
 }
 
 /** Rounding removes the noise of floating-point columns. */
@@ -41,9 +45,9 @@ export function summedWrites(owned: readonly OwnedChange[], known: Knowledge): S
     const own = new Set(inserts.map(({ change }) => known.lives.get(change)));
     const ofOthers = all.filter(({ change }) => !own.has(known.lives.get(change)));
     const inserting = new Set(inserts.map(({ commit }) => commit));
-    const updates = all.filter(
-      ({ change, commit }) => change.kind === "update" && own.has(known.lives.get(change)) && !inserting.has(commit),
-    );
+    const updates = all
+      .filter(({ change }) => change.kind === "update" && own.has(known.lives.get(change)))
+      .filter(({ change, commit }) => !inserting.has(commit) && !known.isByTimer(change));
     return [
       ...insertedRows(table, inserts, updates, known),
       ...deletedRows(table, ofOthers),
@@ -65,7 +69,7 @@ function insertedRows(
   const states = statesOf(table, left, known.stateColumns);
   const write = { table: table.name, kind: "rows", net: left.length, commits: commitsOf(changes) } as const;
   const later = { ...(deleted > 0 && { deleted }), ...(updates.length > 0 && { updates: commitsOf(updates) }) };
-  return [{ write: { ...write, ...later, states }, changes }];
+  return [{ write: { ...write, ...later, states }, changes, later: updates }];
 }
 
 function deletedRows(table: TableShape, all: readonly OwnedChange[]): SummedWrite[] {

@@ -12,6 +12,7 @@ import { type StateColumns, stateColumnsIn } from "./row-state.ts";
 import { type NotedSample, type SeenSample, samplesOf } from "./samples.ts";
 import { strayKindsIn } from "./stray-work.ts";
 import { addChangedColumns, type Knowledge, type SummedWrite, summedWrites } from "./summed-writes.ts";
+import { timersOf, timerTest } from "./timers.ts";
 import { type IdPlace, idPlacesIn, type Success, unstoredIn } from "./unstored-ids.ts";
 import { type FinishedSetup, WatchedDatabase } from "./watched-database.ts";
 
@@ -29,6 +30,7 @@ export interface SharedNames {
 /** What the samples show about the rows of all environments. */
 export interface Lessons {
   readonly lateness: Lateness;
+  readonly timers: ReadonlySet<string>;
   readonly stateColumns: StateColumns;
   readonly idPlaces: readonly IdPlace[];
 }
@@ -39,6 +41,7 @@ export interface TableCalibration {
   readonly commits: readonly Commit[];
   /** What setups and jobs wrote. */
   readonly strays: readonly OwnedChange[];
+  readonly timers: ReadonlySet<string>;
 }
 
 export interface ReadingOptions {
@@ -53,6 +56,8 @@ export class TableProbe {
   readonly #shared: SharedNames;
   #samples: NotedSample[] = [];
   readonly #setups: (readonly [fromMs: number, untilMs: number])[] = [];
+  /** All that was committed before this time has been collected. */
+  #collectedAtMs = 0;
   #changes = 0;
   #bytes = 0;
 
@@ -89,16 +94,17 @@ export class TableProbe {
 
   /** What came after the responses to the samples: with the name of an operation, and without. */
   lateKinds(): { readonly tied: ReadonlySet<string>; readonly stray: ReadonlySet<string> } {
-    const { samples, divisions, lives } = this.#view();
+    const { samples, divisions, lives, timers } = this.#view();
     const isOfSetup = ({ commit: { atMs } }: OwnedChange): boolean =>
       this.#setups.some(([fromMs, untilMs]) => atMs >= fromMs && atMs <= untilMs);
     const untied = divisions.flatMap((one) => one.untied).filter((one) => !isOfSetup(one));
-    return { tied: latenessOf(samples, lives).kinds, stray: strayKindsIn(untied, samples) };
+    return { tied: latenessOf(samples, lives, timers).kinds, stray: strayKindsIn(untied, samples) };
   }
 
   /** Resolves to the kinds of inserts and updates since the last call (`kindOfWork`). */
   async collect(): Promise<ReadonlySet<string>> {
     const written = new Set<string>();
+    const fromMs = Date.now();
     for (const { log, commits } of this.#databases) {
       for await (const batch of log.read()) {
         addChangedColumns(this.#shared.changedColumns, batch);
@@ -111,26 +117,28 @@ export class TableProbe {
         checkChanges(this.#changes, this.#bytes);
       }
     }
+    this.#collectedAtMs = fromMs;
     return written;
   }
 
   lessons(): Lessons {
-    const { samples, commits, lives } = this.#view();
+    const { samples, commits, lives, timers } = this.#view();
     return {
-      lateness: latenessOf(samples, lives),
+      lateness: latenessOf(samples, lives, timers),
+      timers,
       stateColumns: stateColumnsOf(samples, commits, lives),
       idPlaces: idPlacesIn(samples),
     };
   }
 
   reading(
-    { stateColumns, idPlaces }: Lessons,
+    { stateColumns, idPlaces, timers }: Lessons,
     { isPublic, spanOf }: ReadingOptions,
   ): Required<Pick<TableReading, "written" | "samples" | "untied" | "setups" | "unstored">> {
     const { names, changedColumns, successes } = this.#shared;
     const { divisions, samples, commits, lives } = this.#view();
     const summed = (changes: readonly OwnedChange[]) =>
-      publicWrites(changes, { changedColumns, stateColumns, lives }, isPublic);
+      publicWrites(changes, { changedColumns, stateColumns, lives, isByTimer: timerTest(timers) }, isPublic);
     const writesOf = (changes: readonly OwnedChange[]): Write[] => summed(changes).map(({ write }) => write);
     const references = [...new Set(divisions.flatMap(({ tied }) => [...tied.keys()]))];
     const operations = references.map((reference) => ({
@@ -161,11 +169,11 @@ export class TableProbe {
 
   /** All that it has seen, as data for another thread. */
   calibration(): TableCalibration {
-    const { samples, commits, divisions } = this.#view();
+    const { samples, commits, divisions, timers } = this.#view();
     const own = new Set(samples.flatMap(({ changes }) => changes.map(({ change }) => change)));
     const ofSetups = divisions.flatMap(({ ofSetups: some }) => some);
     const strays = [...ofSetups, ...divisions.flatMap(({ untied }) => untied)].filter(({ change }) => !own.has(change));
-    return { samples, commits, strays };
+    return { samples, commits, strays, timers };
   }
 
   #view() {
@@ -174,11 +182,13 @@ export class TableProbe {
       ...sample,
       changes: divided.flatMap((one) => one.database.changesOf(sample, one)),
     }));
+    const lives = new Map(this.#databases.flatMap(({ commits }) => [...livesIn(commits)]));
     return {
       divisions: divided,
       samples,
       commits: this.#databases.flatMap(({ commits }) => commits),
-      lives: new Map(this.#databases.flatMap(({ commits }) => [...livesIn(commits)])),
+      lives,
+      timers: timersOf(samples, lives, this.#collectedAtMs),
     };
   }
 }

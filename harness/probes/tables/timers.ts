@@ -1,0 +1,34 @@
+/** Tells the updates of a timer from those of a job. A job ends, and a timer comes back to the same row again and again. */
+import { grouped } from "../../core/grouped.ts";
+import type { RowChange } from "./change-log.ts";
+import { kindOfWork } from "./lateness.ts";
+import type { Lives } from "./row-lives.ts";
+import type { SampleChange, SeenSample } from "./samples.ts";
+
+/** Updates have ended when none has come for this many times their longest pause. */
+const PAUSES_TO_END = 3;
+
+/** The kinds (`kindOfWork`) that still update the rows of samples at `untilMs`, up to which the log was read. */
+export function timersOf(samples: readonly SeenSample[], lives: Lives, untilMs: number): ReadonlySet<string> {
+  const repeated = samples.flatMap(({ changes }) => {
+    const late = changes.filter(({ change, isLate, isUntied }) => change.kind === "update" && isLate && !isUntied);
+    return [...grouped(late, ({ change }) => lives.get(change)).values()]
+      .flatMap((ofRow) => [...grouped(ofRow, ({ change }) => kindOfWork(change)).values()])
+      .filter((same) => same.length > 1);
+  });
+  const kinds = [...grouped(repeated, (same) => kindOfWork(same[0].change))];
+  // Most rows decide, because the job of the last sample may still run.
+  const isTimer = (rows: readonly (readonly SampleChange[])[]): boolean =>
+    2 * rows.filter((updates) => goOn(updates, untilMs)).length > rows.length;
+  return new Set(kinds.flatMap(([kind, rows]) => (isTimer(rows) ? kind : [])));
+}
+
+export function timerTest(timers: ReadonlySet<string>): (update: RowChange) => boolean {
+  return (update) => timers.size > 0 && timers.has(kindOfWork(update));
+}
+
+function goOn(updates: readonly SampleChange[], untilMs: number): boolean {
+  const times = updates.map(({ commit }) => commit.atMs);
+  const pauseMs = times.reduce((longest, at, index) => Math.max(longest, at - (times[index - 1] ?? at)), 0);
+  return untilMs - (times.at(-1) ?? 0) <= PAUSES_TO_END * pauseMs;
+}
