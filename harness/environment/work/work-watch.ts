@@ -15,6 +15,7 @@ import {
 } from "../../store-proxy/statement-watch.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { Injection } from "../failpoints.ts";
+import { untilQuiet } from "../until-quiet.ts";
 import { counts, type NamedStep, type Sighting, type WorkPattern } from "./work-pattern.ts";
 
 export interface WatchedProcess {
@@ -39,7 +40,6 @@ interface Progress {
   isComplete: boolean;
 }
 
-const LOOK_EVERY_MS = 20;
 /** A busy machine can put this much time between two steps. */
 const PASSED_BY_MS = 2_000;
 /** Work that has taken its last step may still acknowledge its message. */
@@ -120,14 +120,14 @@ export class WorkWatch {
 
   /** Resolves when the last step of the work has passed, or when none has come for `quietMs`. */
   async untilSettled(quietMs: number, withinMs: number, signal: AbortSignal): Promise<void> {
-    const from = performance.now();
-    const isSettled = (): boolean => {
-      const { activeAt = from, isComplete = false } = this.#progress ?? {};
-      return performance.now() - Math.max(activeAt, from) >= (isComplete ? AFTER_WORK_MS : quietMs);
-    };
     const stop = this.#watch.begin();
     try {
-      while (!isSettled() && performance.now() - from < withinMs) await sleep(LOOK_EVERY_MS, undefined, { signal });
+      await untilQuiet({
+        quietMs: () => (this.#progress?.isComplete ? AFTER_WORK_MS : quietMs),
+        activeAt: () => this.#progress?.activeAt ?? 0,
+        withinMs,
+        signal,
+      });
     } finally {
       stop();
     }

@@ -3,6 +3,7 @@
  * samples are sent again, and each waits for its job.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { untilQuiet } from "../../environment/until-quiet.ts";
 import type { TableProbe } from "../../probes/tables/table-probe.ts";
 
 /** Job libraries poll every two seconds or more often. */
@@ -57,13 +58,12 @@ export class StrayWork {
   }
 
   /** False: the writes kept coming. */
-  async #untilQuiet(probe: TableProbe, quietMs: number, withinMs: number, signal: AbortSignal): Promise<boolean> {
-    const from = performance.now();
-    for (let writtenAt = from; performance.now() - writtenAt < quietMs; ) {
-      if (writtenAt - from > withinMs) return false;
-      await sleep(LOOK_EVERY_MS, undefined, { signal });
+  #untilQuiet(probe: TableProbe, quietMs: number, withinMs: number, signal: AbortSignal): Promise<boolean> {
+    let writtenAt = 0;
+    const activeAt = async (): Promise<number> => {
       if ([...(await probe.collect())].some((kind) => this.kinds.has(kind))) writtenAt = performance.now();
-    }
-    return true;
+      return writtenAt;
+    };
+    return untilQuiet({ quietMs: () => quietMs, activeAt, withinMs: withinMs + quietMs, signal });
   }
 }

@@ -1,7 +1,7 @@
 /** Watches the tables of one environment. A stream that fails never ends the run: its reading says what went wrong. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
+import { untilQuiet } from "../../environment/until-quiet.ts";
 import {
   baseNameOf,
   isRepeatedByRetries,
@@ -120,7 +120,6 @@ export class TableWatch {
     const endless = waitsForBusy ? [] : (this.#busy ?? []);
     const { stage, first } = this.#parts;
     await this.#use(async (probe) => {
-      let writtenAt = performance.now();
       const [lessons] = await Promise.all([(first ?? this).#lastLessons(), first && probe.collect()]);
       // The first reading can take long, and that is not the service's delay.
       const until = performance.now() + (stage.running.workers?.patterns?.size ? BACKLOG_MS : QUIET_WITHIN_MS);
@@ -131,10 +130,9 @@ export class TableWatch {
       const delayMs = Math.max(late?.ms ?? 0, stage.running.workers?.delayMs ?? 0);
       const quietMs = Math.min(Math.max(leastMs, 1.5 * delayMs), QUIET_MS_MAX);
       do {
-        await sleep(Math.max(0, writtenAt + quietMs - performance.now()), undefined, { signal: stage.signal });
+        await untilQuiet({ quietMs: () => quietMs, signal: stage.signal });
         this.#busy = [...new Set([...(await probe.collect())].filter((kind) => kinds.has(kind)).map(tableOfWork))];
-        writtenAt = performance.now();
-      } while (this.#busy.some((table) => !endless.includes(table)) && writtenAt < until);
+      } while (this.#busy.some((table) => !endless.includes(table)) && performance.now() < until);
     });
   }
 

@@ -1,5 +1,5 @@
 /** Sends each operation twice, alone, and learns which statements and calls follow its response. */
-import { setTimeout as sleep } from "node:timers/promises";
+import { untilQuiet } from "../../environment/until-quiet.ts";
 import {
   patternOf,
   SAMPLED_REPLICA,
@@ -17,13 +17,14 @@ import type { Stage } from "../stage.ts";
 
 const IDLE_MS = 600;
 const LONG_IDLE_MS_MAX = 4_000;
+/** The jobs of earlier requests get this long to end. */
+const BACKLOG_MS = 10_000;
 /** Job libraries poll every two seconds or more often, unless the target file says that work takes longer to come. */
 const FIRST_STEP_MS = { usual: 3_000, max: 15_000 };
 /** The longest pause within the work, as when an outbox feeds a queue that is polled too. */
 const PAUSE_MS = 1_200;
 /** A timer that the idle time did not show must not keep a sample open. */
 const SAMPLE_MS_MAX = 10_000;
-const LOOK_EVERY_MS = 20;
 
 export async function learnWork(
   stage: Stage,
@@ -32,42 +33,75 @@ export async function learnWork(
 ): Promise<ReadonlyMap<string, WorkPattern>> {
   const builder = new AttemptBuilder(stage, "work");
   const patterns = new Map<string, WorkPattern>();
-  const planOf = (endpoint: string, number: number) => ({
-    operation: `${endpoint}-${number}`,
-    endpoint,
-    caller: firstCallerOf(stage),
-    replica: SAMPLED_REPLICA,
-  });
-  await builder.prepare(endpoints.flatMap((endpoint) => [planOf(endpoint, 1), planOf(endpoint, 2)]));
+  const plansOf = (endpoint: string, numbers: readonly number[]) =>
+    numbers.map((number) => ({
+      operation: `${endpoint}-${number}`,
+      endpoint,
+      caller: firstCallerOf(stage),
+      replica: SAMPLED_REPLICA,
+    }));
+  await builder.prepare(endpoints.flatMap((endpoint) => plansOf(endpoint, [1, 2])));
   let idle = await idleSightings(stage, workers);
   let isIdleLong = false;
-  for (const endpoint of endpoints) {
-    const sample = (number: number): Promise<WorkSample> => {
-      const plan = planOf(endpoint, number);
+  const lookForTimers = async (ms: number): Promise<void> => {
+    if (!isIdleLong) idle = [...idle, ...(await withoutJobs(stage, workers, Math.min(ms, LONG_IDLE_MS_MAX)))];
+    isIdleLong = true;
+  };
+  /** `isCutShort`: what looked like its work ended a sample before a slow poller could have begun. */
+  const learn = async (plans: ReturnType<typeof plansOf>) => {
+    const samples: WorkSample[] = [];
+    let isCutShort = false;
+    for (const plan of plans) {
       const keyNames = namesOfKey(builder.namesOf(plan.operation).uuid);
-      return sampleOf(stage, workers, { idle, keyNames, send: () => sendPlain(stage, builder, plan) });
-    };
-    const samples = [await sample(1), await sample(2)] as const;
-    let pattern = patternOf(idle, ...samples);
-    // A slower timer, such as the maintenance of a queue, can fall into both samples and look like their last steps.
-    if (pattern !== null && pattern.delayMs > IDLE_MS && !isIdleLong) {
-      const ms = Math.min(pattern.delayMs + PAUSE_MS, LONG_IDLE_MS_MAX);
-      idle = [...idle, ...(await workers.watch.record([], () => sleep(ms, undefined, { signal: stage.signal })))];
-      isIdleLong = true;
-      pattern = patternOf(idle, ...samples);
+      const sample = await sampleOf(stage, workers, { idle, keyNames, send: () => sendPlain(stage, builder, plan) });
+      samples.push(sample);
+      const delayMs = patternOf(idle, sample, sample)?.delayMs;
+      if (delayMs === undefined) continue;
+      isCutShort ||= delayMs + PAUSE_MS < firstStepMs(stage);
+      // A slower timer, such as the maintenance of a queue, can fall into a sample and look like its last steps.
+      if (delayMs > IDLE_MS) await lookForTimers(delayMs + PAUSE_MS);
+    }
+    const [first, second] = samples;
+    return { pattern: first && second ? patternOf(idle, first, second) : null, isCutShort };
+  };
+  for (const endpoint of endpoints) {
+    let { pattern, isCutShort } = await learn(plansOf(endpoint, [1, 2]));
+    if (pattern === null && isCutShort) {
+      const plans = plansOf(endpoint, [3, 4]);
+      await builder.prepare(plans);
+      await lookForTimers(LONG_IDLE_MS_MAX);
+      ({ pattern } = await learn(plans));
     }
     if (pattern !== null) patterns.set(endpoint, pattern);
   }
   return patterns;
 }
 
-/** Earlier requests may have left jobs. What is in two watches in a row is a timer, and no work of theirs. */
-async function idleSightings({ signal }: Stage, { watch }: Workers): Promise<readonly Sighting[]> {
-  const look = () => watch.record([], () => sleep(IDLE_MS, undefined, { signal }));
+/** Earlier requests may have left jobs that name no operation. What is in every watch is a timer, and no work of theirs. */
+async function idleSightings(stage: Stage, workers: Workers): Promise<readonly Sighting[]> {
   const end = performance.now() + FIRST_STEP_MS.usual;
-  let seen = await look();
-  while (timersIn(seen).size > 0 && performance.now() < end) seen = await look();
+  let seen = await withoutJobs(stage, workers, IDLE_MS);
+  while (timersIn(seen).size > 0 && performance.now() < end) seen = await watched(stage, workers, IDLE_MS);
   return seen;
+}
+
+/** A job that is seen in the idle time would count as a timer. So it watches again while statements name an operation. */
+async function withoutJobs(stage: Stage, workers: Workers, ms: number): Promise<readonly Sighting[]> {
+  const end = performance.now() + BACKLOG_MS;
+  let seen = await watched(stage, workers, ms);
+  while (seen.some(({ hasKey, isEmpty }) => hasKey && !isEmpty) && performance.now() < end)
+    seen = await watched(stage, workers, ms);
+  return seen;
+}
+
+/** Every marker begins with the id of the run. */
+function watched({ runId, signal }: Stage, { watch }: Workers, ms: number): Promise<readonly Sighting[]> {
+  return watch.record([runId], () => untilQuiet({ quietMs: () => ms, signal }));
+}
+
+function firstStepMs({ target, timeoutMs }: Stage): number {
+  const declaredMs = Math.min(target.file.work?.comesBackMs ?? 0, FIRST_STEP_MS.max);
+  return Math.max(stretchedMs(FIRST_STEP_MS.usual, timeoutMs), declaredMs);
 }
 
 interface Sampling {
@@ -77,10 +111,9 @@ interface Sampling {
 }
 
 async function sampleOf(stage: Stage, { watch }: Workers, { idle, keyNames, send }: Sampling): Promise<WorkSample> {
-  const { running, target, timeoutMs, signal } = stage;
+  const { running, signal } = stage;
   const timers = timersIn(idle);
-  const declaredMs = Math.min(target.file.work?.comesBackMs ?? 0, FIRST_STEP_MS.max);
-  const firstMs = Math.max(stretchedMs(FIRST_STEP_MS.usual, timeoutMs), declaredMs);
+  const firstMs = firstStepMs(stage);
   let respondedAt = Infinity;
   const calledAt = (): number | null => {
     const at = running.dependencies?.log.calls.at(-1)?.at ?? -Infinity;
@@ -89,15 +122,11 @@ async function sampleOf(stage: Stage, { watch }: Workers, { idle, keyNames, send
   const sightings = await watch.record(keyNames, async (seen) => {
     await send();
     respondedAt = performance.now();
-    const endOf = (): number => {
-      const late = seen.filter(({ at, process }) => at >= respondedAt || process !== SAMPLED_REPLICA);
-      const last = late.findLast(({ name, isEmpty }) => !isEmpty && !timers.has(name));
-      const activeAt = Math.max(last?.at ?? 0, calledAt() ?? 0);
-      return activeAt === 0
-        ? respondedAt + firstMs
-        : Math.min(activeAt + PAUSE_MS, respondedAt + firstMs + SAMPLE_MS_MAX);
-    };
-    while (performance.now() < endOf()) await sleep(LOOK_EVERY_MS, undefined, { signal });
+    const isWork = ({ at, process, name, isEmpty }: Sighting): boolean =>
+      (at >= respondedAt || process !== SAMPLED_REPLICA) && !isEmpty && !timers.has(name);
+    const activeAt = (): number => Math.max(seen.findLast(isWork)?.at ?? 0, calledAt() ?? 0);
+    const quietMs = (): number => (activeAt() === 0 ? firstMs : PAUSE_MS);
+    await untilQuiet({ activeAt, quietMs, withinMs: firstMs + SAMPLE_MS_MAX, signal });
   });
   return { sightings, respondedAt, calledAt: calledAt() };
 }
