@@ -6,6 +6,8 @@ import { phasesAt, SEVERAL_WORKERS, spread, WORK, workPlan } from "../harness/pl
 /** Each pause can take a whole lease. */
 const PAUSES_MAX = 4;
 const PAUSES_MS_MAX = 60_000;
+/** A quick run includes the scenario if the lease is at most this long. */
+const QUICK_LEASE_MS_MAX = 5_000;
 
 const scenario: Scenario = {
   id: "work-paused",
@@ -16,6 +18,7 @@ const scenario: Scenario = {
   usesStoreProxy: true,
   usesWork: true,
   isLong: true,
+  isCore: ({ comesBackMs = Infinity }) => comesBackMs <= QUICK_LEASE_MS_MAX,
   needs: [
     WORK,
     need(
@@ -37,7 +40,9 @@ const scenario: Scenario = {
         const phases = phasesAt("after", "work", steps, (step, index) => {
           return step.hasRival && index < last && (step.isPublished || step.isRead);
         });
-        return spread(phases, most).map((phase) => ({ phase, fault: { fault: "pause-worker" } }));
+        // By the last of them, the worker has passed every check of its lease that comes too early.
+        const chosen = context.isCoreOnly ? phases.slice(-1) : spread(phases, most);
+        return chosen.map((phase) => ({ phase, fault: { fault: "pause-worker" } }));
       },
       "the work has no statement before its last commit",
     );
