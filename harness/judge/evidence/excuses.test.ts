@@ -128,6 +128,27 @@ test("a slow request does not explain a timeout a minute later", () => {
   expect([at(1_000), at(60_000)]).toEqual([["slow-machine"], [null]]);
 });
 
+/** Three waves of clients time out, the last of them at 26 s. */
+function queued(): HistorySketch {
+  const sketch = new HistorySketch();
+  for (const ms of [0, 8_000, 16_000]) sketch.attempt(fresh(ms), ms, ms + 10_000, timeout);
+  return sketch;
+}
+
+test("a slow response at the end of a queue explains all its timeouts", () => {
+  expect(excuses(queued().attempt(fresh("slow"), 26_100, 35_000))).toEqual(Array(3).fill("slow-machine"));
+});
+
+test.each([
+  { isBusy: true, servesAgain: true, excuse: "slow-machine" },
+  { isBusy: true, servesAgain: false, excuse: null },
+  { isBusy: false, servesAgain: true, excuse: null },
+])("a busy machine explains a queue that ends, and no deadlock: %j", ({ isBusy, servesAgain, excuse }) => {
+  const sketch = servesAgain ? queued().attempt(fresh("next"), 27_000, 27_010) : queued();
+  const scenarios = scenariosOf(sketch, [{ type: "busy", at: 0, spans: isBusy ? [{ from: 0, until: 30e6 }] : [] }]);
+  expect(scenarios.flatMap((one) => [...excusesOf(one).values()])).toEqual(Array(3).fill(excuse));
+});
+
 test("a slow request of another scenario in the same environment explains a timeout", () => {
   const sketch = new HistorySketch().attempt({}, 0, 2_000, timeout).attempt(fresh("slow"), 1, 1_500);
   const events = sketch

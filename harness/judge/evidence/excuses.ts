@@ -26,7 +26,7 @@ export const EXCUSES = {
     "A 502, 503, or 504 after `PROCESSOR_PATIENCE_MS`, from an operation that calls a provider. Limited by `SLOW_ERRORS_MAX`.",
   "busy-machine": "A server error after `OWN_TIMEOUT_MS`, while the machine lacked CPU. Limited by `SLOW_ERRORS_MAX`.",
   "slow-machine":
-    "The request timed out while other requests were slow too, or the machine stalled. The scenario is [repeated](../start/pass.md#inconclusive-runs).",
+    "The request timed out while other requests were slow too, the machine stalled, or a busy machine let requests queue up. The scenario is [repeated](../start/pass.md#inconclusive-runs).",
   "shed-load": "A 503 or a timeout in `bench` or `load`. It is a figure for thresholds there.",
 } as const;
 

@@ -19,6 +19,7 @@ import { faultReach } from "./fault-reach.ts";
 import { operationIdentity } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 import { endpointOf, isConflict, isServerError, isTurnedAway } from "./responses.ts";
+import { timeoutQueues } from "./timeout-queues.ts";
 
 type Times = Pick<Recorded, "invokedAt" | "completedAt">;
 
@@ -51,8 +52,11 @@ export const delayMicros = oncePerHistory((history): Micros => {
 });
 
 /** A slow server error while the machine lacked CPU: a timeout of the target itself may have run out. */
-export function mayBeOfBusyMachine({ busy }: History, recorded: Recorded): boolean {
-  if (!isServerError(recorded) || tookMicros(recorded) < OWN_TIMEOUT_MS * 1000) return false;
+export function mayBeOfBusyMachine(history: History, recorded: Recorded): boolean {
+  return isServerError(recorded) && tookMicros(recorded) >= OWN_TIMEOUT_MS * 1000 && lackedCpu(history, recorded);
+}
+
+function lackedCpu({ busy }: History, recorded: Recorded): boolean {
   return overlapMicros(busy, recorded) >= tookMicros(recorded) * BUSY_SHARE;
 }
 
@@ -70,16 +74,18 @@ export function mayBeSlowness(history: History, recorded: Recorded): boolean {
   // In a stall every request in flight times out, so no slow response shows it.
   const stalls = history.busy.filter(({ isStall }) => isStall);
   if (overlapMicros(stalls, recorded) >= microsMin) return true;
-  const period = periodOf(recorded);
+  const queue = timeoutQueues(history).get(recorded);
+  if (queue?.hasDrained && lackedCpu(history, recorded)) return true;
+  const [first, last] = [periodOf(recorded.invokedAt) - 1, periodOf(queue?.until ?? recorded.invokedAt) + 1];
   // Scenarios that run at the same time share the replicas.
   const near = history.environment.flatMap((scenario) =>
-    [period - 1, period, period + 1].flatMap((one) => slowest(scenario).get(one) ?? []),
+    [...slowest(scenario)].flatMap(([period, some]) => (period >= first && period <= last ? some : [])),
   );
   return near.some(({ identity, micros }) => identity !== own && micros >= microsMin);
 }
 
-function periodOf({ invokedAt }: Times): number {
-  return Math.floor(invokedAt / (SLOW_PERIOD_MS * 1000));
+function periodOf(at: Micros): number {
+  return Math.floor(at / (SLOW_PERIOD_MS * 1000));
 }
 
 interface Slowest {
@@ -92,7 +98,7 @@ const slowest = oncePerHistory((history): ReadonlyMap<number, readonly Slowest[]
   const faults = faultReach(history);
   const byPeriod = new Map<number, readonly Slowest[]>();
   for (const recorded of history.attempts) {
-    const found = byPeriod.get(periodOf(recorded)) ?? [];
+    const found = byPeriod.get(periodOf(recorded.invokedAt)) ?? [];
     const micros = unaskedMicros(history, recorded);
     if (recorded.outcome.kind !== "responded" || isServerError(recorded) || micros <= (found[1]?.micros ?? 0)) continue;
     if (faults.lastTouching(recorded) !== null) continue;
@@ -102,7 +108,7 @@ const slowest = oncePerHistory((history): ReadonlyMap<number, readonly Slowest[]
     const longest = [...found.filter((one) => one !== same), { identity, micros }]
       .sort((one, other) => other.micros - one.micros)
       .slice(0, 2);
-    byPeriod.set(periodOf(recorded), longest);
+    byPeriod.set(periodOf(recorded.invokedAt), longest);
   }
   return byPeriod;
 });

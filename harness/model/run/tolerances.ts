@@ -64,7 +64,7 @@ export const PROCESSOR_PATIENCE_MS = 250;
 export const SLOW_MS = 1_000;
 /** That other request must also have taken this share of the time of the request that timed out. */
 export const SLOW_SHARE = 0.25;
-/** It must have begun in the same period of this length, or in a neighbouring one. */
+/** It must have begun at most one period of this length before the timeout, or after the timeouts that overlap it. */
 export const SLOW_PERIOD_MS = 10_000;
 
 // Repeats

@@ -1,0 +1,41 @@
+/** While the queue of a service is longer than the timeout, all requests time out, and no response shows how slow it is. */
+import type { History, Recorded } from "../../model/run/history.ts";
+import { SLOW_PERIOD_MS } from "../../model/run/tolerances.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { isTimeout } from "./errors.ts";
+import { oncePerHistory } from "./once.ts";
+
+/** Timeouts that overlap each other without a gap. */
+export interface TimeoutQueue {
+  readonly until: Micros;
+  /** It held several operations, and each of its replicas served a request soon after it. A deadlock does not end so. */
+  readonly hasDrained: boolean;
+}
+
+/** For each attempt that timed out. */
+export const timeoutQueues = oncePerHistory((history): ReadonlyMap<Recorded, TimeoutQueue> => {
+  const runs: { readonly timeouts: Recorded[]; until: Micros }[] = [];
+  for (const one of history.attempts.filter(isTimeout).sort((one, other) => one.invokedAt - other.invokedAt)) {
+    const open = runs.at(-1);
+    if (open === undefined || one.invokedAt > open.until) runs.push({ timeouts: [one], until: one.completedAt });
+    else {
+      open.timeouts.push(one);
+      open.until = Math.max(open.until, one.completedAt);
+    }
+  }
+  return new Map(
+    runs.flatMap(({ timeouts, until }) => {
+      const queue = { until, hasDrained: hasDrained(history, timeouts, until) };
+      return timeouts.map((one) => [one, queue] as const);
+    }),
+  );
+});
+
+function hasDrained({ environment }: History, timeouts: readonly Recorded[], until: Micros): boolean {
+  if (new Set(timeouts.map(({ attempt }) => attempt.operation)).size < 2) return false;
+  const isSoonAfter = ({ invokedAt }: Recorded) => invokedAt >= until && invokedAt < until + SLOW_PERIOD_MS * 1000;
+  const isServed = ({ outcome }: Recorded) => outcome.kind === "responded" && outcome.status < 500;
+  const served = environment.flatMap(({ attempts }) => attempts.filter(isSoonAfter).filter(isServed));
+  const replicas = new Set(served.map(({ attempt }) => attempt.replica));
+  return timeouts.every(({ attempt }) => replicas.has(attempt.replica));
+}
