@@ -8,7 +8,7 @@ import type { Headers } from "../model/target/operation.ts";
 import { Client, type Exchange } from "./client.ts";
 import { corrected } from "./corrections.ts";
 import { withoutKey } from "./given-request.ts";
-import { isCredentialHeader, isKeyHeader, placeInWords, placeNamedIn, USUAL_PLACE } from "./key-place.ts";
+import { isCredentialHeader, isKeyField, isKeyHeader, placeInWords, placeNamedIn, USUAL_PLACE } from "./key-place.ts";
 import { isAboutAccounts } from "./openapi/accounts.ts";
 import { bodiesOf, exampleOf } from "./openapi/bodies.ts";
 import { listOf, literal } from "./openapi/document.ts";
@@ -31,6 +31,7 @@ export interface Hints {
   readonly hasLimits: boolean;
   /** The code speaks of idempotency, and of no header or field with that word. */
   readonly hasUnnamedKey: boolean;
+  readonly hasKeyHeader: boolean;
 }
 
 interface Tried {
@@ -62,7 +63,7 @@ export async function learnRequests(
     if (best === undefined) continue;
     // A request that was not let in says nothing against the document's own example.
     if (![401, 403].includes(best.exchange.answer.status) || exampleOf(write.media) === undefined) record(write, best);
-    if (hints.hasUnnamedKey) declareKey(write, best.sample);
+    declareKey(write, best.sample, hints);
     shown.push(`POST ${write.path} got ${best.exchange.shown}`);
   }
   return /got 40[13]\b/.test(shown[0] ?? "") ? (shown[0] ?? null) : null;
@@ -144,8 +145,11 @@ function record(write: Write, { sample, exchange }: Tried): void {
   });
 }
 
-function declareKey({ media }: Write, { body }: Sample): void {
-  const field = leavesIn(body).find(({ pointer }) => ID_OF_A_REQUEST.test(pointer));
+function declareKey({ media }: Write, { body }: Sample, { hasUnnamedKey, hasKeyHeader }: Hints): void {
+  const field = leavesIn(body).find(
+    ({ pointer }) =>
+      (hasUnnamedKey && ID_OF_A_REQUEST.test(pointer)) || (!hasKeyHeader && isKeyField(pointer.slice(1))),
+  );
   if (field === undefined) return;
   const properties = { [nameAt(field.pointer)]: { type: "string", description: "The idempotency key" } };
   Object.assign(media, { schema: { allOf: [media["schema"] ?? {}, { properties }] } });

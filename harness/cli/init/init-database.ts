@@ -22,6 +22,8 @@ interface Context {
   /** When the service was started. */
   readonly sinceMs: number;
   readonly signal: AbortSignal;
+  /** Sends one request that writes. */
+  readonly send: () => Promise<unknown>;
 }
 
 /** Null: there is none, or there are several, of which one would show only a part of the effects. */
@@ -42,7 +44,8 @@ export async function lookedDatabase(options: InitOptions, context: Context): Pr
   };
   const looked = on === undefined ? null : await open(on);
   if (named !== undefined || !isStarted || second !== undefined || (await hasTables(looked))) return looked;
-  const file = await sqliteFile(context);
+  // Many services open their SQLite file only when a request needs it.
+  const file = (await sqliteFile(context)) ?? (await context.send().then(() => sqliteFile(context)));
   if (file === null) return looked;
   await looked?.database[Symbol.asyncDispose]();
   return open(`${SQLITE}${file}`);

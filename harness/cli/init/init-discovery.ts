@@ -1,4 +1,5 @@
 /** Finds the operations of a service if the user names none: in the document that it serves, in a file, or in its code. */
+
 import { join } from "node:path";
 import { checkHosts } from "../../api/hosts.ts";
 import { isCredentialHeader, USUAL_PLACE } from "../../detect/key-place.ts";
@@ -9,7 +10,8 @@ import { writesOf } from "../../detect/openapi/operations.ts";
 import { type Documented, documentedRequests } from "../../detect/project/documented-requests.ts";
 import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
-import { documentOf, postWith, routesIn } from "../../detect/project/routes.ts";
+import { documentOf, postWith, readsKeyHeader, routesIn } from "../../detect/project/routes.ts";
+import { hasLimits } from "../../detect/project/seed.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -78,7 +80,8 @@ export async function discovered(
     const users = hasCallers || hasSeed ? null : await signedUp(traffic, writesOf(found.root));
     const hints = {
       documented,
-      hasLimits: files.find(/insufficient|out.of.stock/i) !== undefined,
+      hasLimits: hasLimits(files),
+      hasKeyHeader: readsKeyHeader(files),
       hasUnnamedKey:
         files.find(/idempoten/i) !== undefined && !files.find(/["'`](x-)?idempoten\w*[-_]?key["'`]|= Header\(/i),
     };

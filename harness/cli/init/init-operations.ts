@@ -1,4 +1,5 @@
 /** Tries the operations at the service, asks what the evidence leaves open, and writes the file. */
+
 import { dirname, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { additionsTo } from "../../detect/proposal/additions.ts";
@@ -12,9 +13,11 @@ import type { InitSource } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf } from "./init-options.ts";
 import type { Output } from "./init-output.ts";
+import { ASSUMED_LINE } from "./init-place.ts";
 import { shortRun } from "./init-run.ts";
+import { SeededFailure, tryWithSeed } from "./init-seed.ts";
 import { NOTHING_SEEN, type Summary } from "./init-summary.ts";
-import { askPermission, type Findings, type Trial, tryAtService } from "./init-trial.ts";
+import { askPermission, type Findings, type Trial } from "./init-trial.ts";
 import { withWrites } from "./init-writes.ts";
 
 const RESPONSES_ONLY =
@@ -38,7 +41,9 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     await output.leaveDraft(found.given, source, notes);
     return { ...NOTHING_SEEN, file: output.path, requests: found.requests, notes };
   }
-  const textOf = (one: Proposal): string => targetText(found.given, one, output.ownText);
+  const isDropped = valueIn(found.given.place, ["start", "env", "DATABASE_URL"]) === undefined;
+  const ownText = isDropped ? output.ownText?.replace(ASSUMED_LINE, "") : output.ownText;
+  const textOf = (one: Proposal): string => targetText(found.given, one, ownText);
   const operations: ProposedOperation[] = [];
   for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
   const drafted = { ...proposal, operations };
@@ -72,7 +77,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
 /** Asks for credentials while the service refuses the caller. Any other failure leaves a draft. */
 async function withCredentials(trial: Trial, source: InitSource, session: Session): Promise<Findings> {
   try {
-    return await tryAtService(trial);
+    return await tryWithSeed(trial);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     const { given } = trial;
@@ -82,7 +87,9 @@ async function withCredentials(trial: Trial, source: InitSource, session: Sessio
     const caller = mayAsk ? await session.dialog.caller(withoutEnvironment(cause), source.askedCaller) : null;
     if (caller !== null)
       return withCredentials({ ...trial, given: { ...given, caller }, isInstalled: true }, source, session);
-    if (!mayAsk || source.found === undefined) throw await session.output.failure(error, given, source);
+    const last = error instanceof SeededFailure ? error.trial : trial;
+    if (!mayAsk || source.found === undefined)
+      throw await session.output.failure(error, last.given, { ...source, candidates: last.candidates });
     // The next init finds all operations again, and can then try them.
     const asked = source.askedCaller ?? { headers: { authorization: "Bearer ${env:IDEMPROOF_AUTH_TOKEN}" } };
     const variables = [...new Set(JSON.stringify(asked).match(/(?<=\$\{env:)\w+/g))];

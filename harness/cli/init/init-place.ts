@@ -23,6 +23,10 @@ const REASONS = {
   "start/files/port.cjs": "replaces the fixed port",
 };
 
+const ASSUMED = "an empty database for each run, in case the service uses one";
+/** In a draft, this line is still a guess of `init`, and not the user's. */
+export const ASSUMED_LINE = new RegExp(`^ *DATABASE_URL: .*\\$\\{postgres.* # ${ASSUMED}\\r?\\n`, "m");
+
 export interface Place extends Pick<Given, "place" | "reasons" | "workers"> {
   /** `init` added `DATABASE_URL` on its own. */
   readonly isPostgresAssumed?: boolean;
@@ -63,7 +67,9 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
   const variables = service.variables.filter(({ name }) => !(name in given));
   const known = { ...Object.fromEntries(variables.map(({ name, value }) => [name, value])), ...given };
   const isProcess = !("compose" in steps);
-  const isPostgresAssumed = isProcess && assumesPostgres(options, partial, service, { ...steps, env: known });
+  const isDrafted = ASSUMED_LINE.test(partial?.text ?? "") && !namesIn(JSON.stringify(steps)).includes("postgres");
+  const isPostgresAssumed =
+    isDrafted || (isProcess && assumesPostgres(options, partial, service, { ...steps, env: known }));
   const needsPort = isProcess && !namesIn(JSON.stringify([steps, known])).includes("port");
   const env = {
     ...(needsPort && { PORT: "${port}" }),
@@ -78,6 +84,7 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
     reasons: {
       ...REASONS,
       ...("DATABASE_URL" in given && { "start/env/DATABASE_URL": "given" }),
+      ...(isPostgresAssumed && { "start/env/DATABASE_URL": ASSUMED }),
       ...Object.fromEntries(variables.flatMap(({ name, why }) => (why ? [[`start/env/${name}`, why]] : []))),
       ...Object.fromEntries(invented.map((name) => [`dependencies/${name}`, "a guess: write its real responses"])),
     },

@@ -1,7 +1,9 @@
 /** What `init` takes from the project's folder: how the service starts, or what keeps it from its env files. */
+
 import { statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { BROKER } from "../../detect/project/kafka-broker.ts";
 import { composeFileOf } from "../../detect/project/processes.ts";
 import {
   guardOf,
@@ -98,9 +100,9 @@ async function found(options: InitOptions, output: string): Promise<Service | nu
     project,
     title: `${stack.title}${folder === "." ? "" : ` in ${folder}`}`,
     databaseUrl: sqlKindOf(stack.libraries) === "postgres" ? stack.urlOf?.("postgres") : undefined,
-    workers: Object.keys(mapIn(start.steps, ["beside"])),
+    workers: Object.keys(mapIn(start.steps, ["beside"])).filter((name) => name !== BROKER),
     notes: [
-      ...(obstacle === null ? [] : [`${compose} is not used: ${obstacle}`]),
+      ...(obstacle === null ? [] : [`the service starts without ${compose}. To use that file: ${obstacle}`]),
       ...(rivals.length === 0 ? [] : [`other services, each for an init in its folder: ${rivals.join(", ")}`]),
     ],
     problem: start.problem ?? lackingExtension(project, options),

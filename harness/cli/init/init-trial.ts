@@ -3,7 +3,7 @@
 import { checkHosts } from "../../api/hosts.ts";
 import { Failure } from "../../core/fail.ts";
 import { ALL_REPEATS_MAX } from "../../detect/client.ts";
-import { draftTarget } from "../../detect/proposal/draft.ts";
+import { acceptedDraft, draftTarget, keyFormsAt } from "../../detect/proposal/draft.ts";
 import { withoutGroundTruth } from "../../detect/proposal/ground-truth.ts";
 import type { Given, Proposal } from "../../detect/proposal/proposal.ts";
 import { type Candidates, triedProposal } from "../../detect/proposal/propose.ts";
@@ -11,14 +11,14 @@ import { READY_REQUESTS_MAX, readyRequest } from "../../detect/proposal/ready.ts
 import { SHARE_NOTHING, SHARING_REQUESTS_MAX, shareNothing } from "../../detect/proposal/replicas.ts";
 import { WEBHOOK_ROUTES_MAX, withStripeWebhook } from "../../detect/proposal/stripe-webhook.ts";
 import { requestsAtMost } from "../../detect/proposal/try-operation.ts";
-import type { Written } from "../../detect/sample.ts";
+import type { Candidate, Written } from "../../detect/sample.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget, TargetFile } from "../../model/target/target.ts";
 import { storeAt } from "../../stores/list.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
-import { hasTables, lookedDatabase } from "./init-database.ts";
+import { hasTables, type Looked, lookedDatabase } from "./init-database.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE } from "./init-run.ts";
@@ -43,6 +43,12 @@ export interface Trial {
   readonly isPostgresAssumed: boolean;
   /** An earlier start has run `start.install`. */
   readonly isInstalled: boolean;
+  /** The code refuses requests for a lack of funds or stock. */
+  readonly hasLimits: boolean;
+  /** Called before the first operation is tried. It ends the trial if it throws. */
+  readonly onStarted?: ((looked: Looked) => Promise<void>) | undefined;
+  /** Gets the refused operations at the end of the trial, while the database still runs. */
+  readonly onRefused?: (refused: readonly Candidate[], looked: Looked) => Promise<void>;
 }
 
 /** Resolves to the most requests that may be sent. Throws a `usage` failure for a wrong or a forbidden trial. */
@@ -104,14 +110,21 @@ function tryOnce(trial: Trial): Promise<Findings> {
     const traffic = trafficTo(running.urls, signal);
     const ready = isReadyKnown ? {} : await readyRequest(traffic, candidates[0].samples[0].path, readyPaths);
     const known = withStart(given, { ...ready });
-    const looked = await lookedDatabase(options, { given, running, sinceMs, signal });
+    // The trial of the operation meets the same failure, and reports it.
+    const send = () => acceptedDraft(traffic, known, candidates[0], keyFormsAt(candidates[0].key)).catch(() => null);
+    const looked = await lookedDatabase(options, { given, running, sinceMs, signal, send });
     await using database = looked?.database ?? null;
-    const explored = { given: known, traffic, database, processor: running.processor };
+    if (looked !== null) await trial.onStarted?.(looked);
+    const refused: Candidate[] = [];
+    const onRefused = (one: Candidate) => void refused.push(one);
+    const explored = { given: known, traffic, database, processor: running.processor, onRefused };
     const mayRunAlone = isAssumed && Object.keys(running.databases).length === 1 && running.urls.length > 1;
     const isChosen = valueIn(given.place, ["start", "replicas"]) !== undefined;
     const isAlone = mayRunAlone && !isChosen && (await shareNothing(explored, candidates[0]));
     if (isAlone) traffic.urls = running.urls.slice(0, 1);
-    const tried = await triedProposal(explored, candidates, looked?.on ?? "");
+    const tried = await triedProposal(explored, candidates, looked?.on ?? "").finally(
+      () => looked && refused.length > 0 && trial.onRefused?.(refused, looked),
+    );
     const proposal = { ...tried, notes: [...(isAlone ? [SHARE_NOTHING] : []), ...tried.notes] };
     const isUnused = looked?.on.startsWith("sqlite") || (looked?.on === "postgres" && !(await hasTables(looked)));
     const { DATABASE_URL: _, ...env } = mapIn(given.place, ["start", "env"]);

@@ -1,4 +1,5 @@
 /** `idemproof init`: finds the service and its operations, tries them, and writes a target file. If that fails, it leaves a draft. */
+
 import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { Command } from "commander";
@@ -6,6 +7,7 @@ import { Failure } from "../../core/fail.ts";
 import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { webhookPaths } from "../../detect/project/routes.ts";
+import { hasLimits } from "../../detect/project/seed.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
@@ -26,6 +28,7 @@ import { withStart } from "./init-trial.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
 const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
+const NOT_ALLOWED = "nothing was started, because the answer was not y. Run init again, and answer y";
 const NO_PROJECT =
   "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>' or --url <url>";
 
@@ -94,14 +97,11 @@ async function init(words: Arguments, service: Service | null, session: Session)
   }
   if (service !== null) {
     process.stderr.write(planText(given, service, options));
-    const refusal = new Failure(
-      "usage",
-      "nothing was started. If these commands are right, run init again and answer y. If not, correct `start`",
-    );
-    if (!(await dialog.allows("init will start the service like this, and send it test requests")))
-      throw service.title === undefined
-        ? new Failure("usage", "nothing was started")
-        : await output.failure(refusal, given, drafted);
+    if (!(await dialog.allows("init will start the service like this, and send it test requests"))) {
+      if (service.title === undefined) throw new Failure("usage", NOT_ALLOWED);
+      await output.leaveDraft(given, drafted, notes);
+      throw new Failure("usage", `${NOT_ALLOWED}. To change a command first, edit the draft ${output.path}`);
+    }
   }
   const files = service?.project.files ?? new ProjectFiles(".");
   if (payloads.length > 0) return initDeliveries(given, payloads, route, { ...session, files, isTried });
@@ -113,7 +113,7 @@ async function init(words: Arguments, service: Service | null, session: Session)
       });
   const hooks = isAsked && !("dependencies" in given.place) ? [] : webhookPaths(files, "stripe");
   const offer = hooks
-    .filter((path) => !isAsked && /hook/.test(path))
+    .filter((path) => !isAsked && /hook/.test(path) && !("stripe" in mapIn(given.place, ["dependencies"])))
     .slice(0, 1)
     .map((path) => `to test POST ${path} with a saved payload, give it to init with --webhook`);
   const source = { ...found, notes: [...notes, ...found.notes, ...offer] };
@@ -133,6 +133,7 @@ async function init(words: Arguments, service: Service | null, session: Session)
     webhookPaths: hooks,
     isPostgresAssumed,
     isInstalled: !isAsked,
+    hasLimits: hasLimits(files),
   };
   return initOperations(trial, source, { output, dialog, isTried });
 }

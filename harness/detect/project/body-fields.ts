@@ -151,10 +151,10 @@ function ofObject(code: string): readonly Field[] {
 function ofUses(code: string): readonly Field[] {
   const [, names = ""] = /\{([^{}]*)\}\s*=[^;{]*?(?:\bbody\b|json\(|text\(req)/.exec(code) ?? [];
   const [, variable = "data"] =
-    /(\w+)\s*=\s*(?:await )?(?:json\.loads\(|request\.(?:get_)?json|request\.data)/.exec(code) ?? [];
+    /(\w+)\s*=\s*(?:await )?(?:json\.loads\(|request\.(?:(?:get_)?json|data)\b(?!\.get|\[))/.exec(code) ?? [];
   const uses = code.matchAll(
     new RegExp(
-      `\\b(?:body|${variable})(?:\\[["'](\\w+)|\\.get\\(["'](\\w+))|\\bbody\\??\\.(\\w+)\\b(?!\\()|loads\\([\\w.]+\\)\\[["'](\\w+)`,
+      `\\b(?:body|request\\.(?:data|json)|${variable})(?:\\[["'](\\w+)|\\.get\\(["'](\\w+))|\\bbody\\??\\.(\\w+)\\b(?!\\()|loads\\([\\w.]+\\)\\[["'](\\w+)`,
       "g",
     ),
   );

@@ -1,8 +1,10 @@
 /** A project for Node.js: Express, Fastify, NestJS, and others, with the migrations of Prisma or of a script. */
+
 import { parseJson } from "../../core/json.ts";
 import { isMap, ranked } from "../sample.ts";
 import { hasFixedRedis, nodeHook } from "./hooks.ts";
 import type { ProjectFiles } from "./project-files.ts";
+import { schemaScript } from "./sql-files.ts";
 import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
 
 type Scripts = Readonly<Record<string, string>>;
@@ -30,7 +32,11 @@ export function nodeStack(files: ProjectFiles): Stack | null {
   const [, framework] = Object.entries(FRAMEWORKS).find(([name]) => packages.includes(name)) ?? [];
   const isServer = framework !== undefined || (workspaces === undefined && files.find(/createServer\(|\.listen\(/));
   const entry = entryOf(files, String(main), ["server", "index", "app", "main"]);
-  const script = ["start:prod", "start", "serve", "dev"].find((name) => name in scripts);
+  const script =
+    ["start:prod", "start", "serve", "dev"].find((name) => name in scripts) ??
+    (entry === undefined
+      ? Object.keys(scripts).find((name) => /server\.[cm]?[jt]s$/.test(scripts[name] ?? ""))
+      : undefined);
   if (!isServer || (script ?? entry) === undefined) return null;
   const stepsOf = (name?: string): readonly string[] => (name ? scriptSteps(files, scripts, packages, name) : []);
   const steps = script === undefined ? [`node ${entry}`] : stepsOf(script);
@@ -138,7 +144,10 @@ function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonl
   if (file !== undefined && !files.find(/["'][./\w]*\/migrate(\.\w+)?["']/)) return `node ${file}`;
   if (packages.includes("sequelize-cli")) return "npx sequelize-cli db:migrate";
   if (files.paths.some((path) => /^knexfile\./.test(path))) return "npx knex migrate:latest";
-  return files.paths.some((path) => /^drizzle\.config\./.test(path)) ? "npx drizzle-kit push" : undefined;
+  if (files.paths.some((path) => /^drizzle\.config\./.test(path))) return "npx drizzle-kit push";
+  const { path } = schemaScript(files, /\.[cm]?[jt]s$/) ?? {};
+  const own = path && Object.keys(scripts).find((name) => scripts[name]?.includes(path));
+  return own ? `npm run ${own}` : path?.endsWith("js") ? `node ${path}` : undefined;
 }
 
 function workersOf(files: ProjectFiles, scripts: Scripts, stepsOf: (name: string) => readonly string[]): Scripts {

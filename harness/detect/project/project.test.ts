@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { valueAt } from "../../core/json.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import type { Written } from "../sample.ts";
@@ -166,12 +166,23 @@ test("a limit of requests is raised, and the service's own API key gets a known 
   });
 });
 
-test("a project with Kafka does not start without a broker", async () => {
-  const { problem } = await proposed({
+test("a project with Kafka gets a broker and waits for its consumer, or does not start", async () => {
+  const project = {
     "package.json": manifest(["express"]),
-    "server.js": "process.env.KAFKA_BROKERS",
-  });
-  expect(problem).toMatch(/KAFKA_BROKERS.*start.beside/);
+    "server.js": "process.env.KAFKA_BROKERS; kafka.consumer({ groupId })",
+  };
+  try {
+    vi.stubEnv("PATH", await temporaryFiles({ mvn: "", java: "" }));
+    expect(await proposed(project)).toMatchObject({
+      beside: { kafka: expect.stringContaining("kafka.Kafka") },
+      seed: expect.stringContaining("__consumer_offsets"),
+      problem: undefined,
+    });
+    vi.stubEnv("PATH", "");
+    expect((await proposed(project)).problem).toMatch(/KAFKA_BROKERS.*start.beside/);
+  } finally {
+    vi.unstubAllEnvs();
+  }
 });
 
 test("Alembic gets the database of the run instead of that in alembic.ini", async () => {

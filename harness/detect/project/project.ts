@@ -1,9 +1,11 @@
 /** Finds the service in a folder, and proposes how to start it. Nothing is run here. */
+
 import { join, relative, resolve } from "node:path";
 import { namesIn } from "../../core/placeholder.ts";
 import { ranked } from "../sample.ts";
 import { type Assignment, envAssignments, overridingPlace } from "./env-files.ts";
 import { goStack } from "./go-stack.ts";
+import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./kafka-broker.ts";
 import { nodeStack } from "./node-stack.ts";
 import { processesOf } from "./processes.ts";
 import { isAside, ProjectFiles } from "./project-files.ts";
@@ -102,14 +104,17 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
   const variables = [...own, ...found.filter(({ name }) => !(name in (stack.env ?? {})))];
   const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
   const copy = isLed ? null : scratchCopy(files, stack.install);
-  const beside = workers.map(([name, one]) => [name, chained(copy?.entering, `exec ${one}`)]);
+  const ofKafka = variables.find(({ value }) => value === KAFKA_ADDRESS);
+  const kafka = ofKafka && kafkaBroker(files);
+  const running = (command = "") => chained(kafka?.started, copy?.entering, `exec ${command}`);
+  const beside = [...(kafka ? [[BROKER, kafka.command]] : []), ...workers.map(([name, one]) => [name, running(one)])];
   return {
     steps: {
-      install: withoutStores(stack.install, variables, files),
+      install: chained(withoutStores(stack.install, variables, files), kafka?.install),
       migrate: chained(copy?.making, migrate),
-      seed: seed && chained(copy?.entering, seed),
-      files: stack.files,
-      command: chained(copy?.entering, `exec ${stack.command}`),
+      seed: chained(kafka?.joined, seed && copy?.entering, seed),
+      files: kafka ? { ...stack.files, ...kafka.files } : stack.files,
+      command: running(stack.command),
       beside: beside.length === 0 ? undefined : Object.fromEntries(beside),
     },
     variables,
@@ -117,7 +122,7 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
     problem:
       overrideProblem(files, commands, variables) ??
       (isLed ? undefined : fixedAddress(files)) ??
-      missingKafka(variables),
+      (ofKafka && !kafka ? missingKafka(ofKafka) : undefined),
   };
 }
 
@@ -183,12 +188,8 @@ function fixedAddress(files: ProjectFiles): string | undefined {
 }
 
 /** Without a broker no consumer works, and a run would pass without their effects. */
-function missingKafka(variables: readonly Variable[]): string | undefined {
-  const { name } = variables.find(({ value }) => value.includes("${sharedPort.kafka}")) ?? {};
-  return (
-    name &&
-    `the service reads ${name}, and Idemproof starts no Kafka, so a run would miss the effects of its consumers: below start.beside, add broker: <a command that starts Kafka on the port \${sharedPort.kafka}>`
-  );
+function missingKafka({ name }: Variable): string {
+  return `the service reads ${name}, and a run without Kafka would miss the effects of its consumers: install Maven and Java 17, with which init starts a broker. Or add broker: <a command that starts Kafka on the port \${sharedPort.kafka}> below start.beside`;
 }
 
 function readingOf(path: string, variable: string): string {

@@ -1,10 +1,12 @@
 /** A project for Python: Django, FastAPI, Flask, or a script, with the migrations of Django or Alembic, and Celery. */
+
 import { basename, dirname, join, relative } from "node:path";
 import { ranked } from "../sample.ts";
 import { djangoSettings } from "./django-settings.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "./hooks.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 import { environmentOf } from "./python-environment.ts";
+import { schemaScript } from "./sql-files.ts";
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
 
 const REQUIREMENTS = /^requirements(\.txt|[/_-](base|prod\w*|dev\w*|local)\.txt)$/;
@@ -37,6 +39,8 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const { install, bin } = environmentOf(files, requirements[0], lacksServer ? "uvicorn" : "");
   const local = (command: string): string => `${bin}${command.replace(/^(uv|poetry|pipenv) run /, "")}`;
   const alembic = files.paths.find((path) => basename(path) === "alembic.ini");
+  const running = (one?: SourceFile): string | undefined =>
+    one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;
   const script = (name: RegExp, work?: RegExp): string | undefined => {
     const isIt = ({ path, text }: SourceFile): boolean =>
       name.test(basename(path)) ||
@@ -48,13 +52,14 @@ export function pythonStack(files: ProjectFiles): Stack | null {
         isIt(source) &&
         /^(if __name__|\w[\w.]*\()/m.test(source.text),
     );
-    return one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;
+    return running(one);
   };
   const migrate =
     server.migrate ??
     (alembic
       ? alembicOf(files, alembic)
-      : script(/^(migrate|(init|create|setup)_(db|tables))\.py$/, /schema|create_all|migrat|init_db/i));
+      : (script(/^(migrate|(init|create|setup)_(db|tables))\.py$/, /schema|create_all|migrat|init_db/i) ??
+        running(schemaScript(files, /\.py$/))));
   const seed = server.seed ?? script(/^seed\w*\.py$/);
   const celery = files.find(/^(\w+)\s*=\s*(celery\.)?Celery\(/);
   const broker = /redis/i.test(libraries) ? "${redis}" : "${amqp}";

@@ -30,7 +30,7 @@ const ROUTES = [
 ].map((source) => new RegExp(source, "g"));
 /** A server without a router compares the path by itself. A pattern for `/orders/{id}` suggests `/orders`. */
 const COMPARED =
-  /(?:\b(?:path|pathname|url)\b[^\n=!]{0,20}[=!]==? *|case )["'](\/(?!health|ready)[\w/-]+)["']|case "POST", \["([\w-]+)"\]|\/\^\\\/([\w-]+)\\\//g;
+  /(?:\b(?:path|pathname|url)\b[^\n=!]{0,20}[=!]==? *|case )["'](\/(?!health|ready)[\w/-]+)["']|case "POST", \[("[\w", -]+")\]|\/\^\\\/([\w-]+)\\\//g;
 /** NestJS and Spring. */
 const ANNOTATED = /@Post(?:Mapping)?\b(?:\(\s*(?:(?:value|path)\s*=\s*)?["']([^"']*))?/g;
 const OF_A_CLASS = /@(?:Controller|RequestMapping)\(\s*(?:\{\s*path:\s*|(?:value|path)\s*=\s*)?["']([^"']*)/;
@@ -60,7 +60,7 @@ export function routesIn(files: ProjectFiles): readonly Route[] {
   const compared = files.sources.flatMap((source) =>
     [...source.text.matchAll(COMPARED)].map((one) => ({
       mount: "",
-      own: one[1] ?? `/${one[2] ?? one[3]}`,
+      own: one[1] ?? `/${one[2]?.match(/[\w-]+/g)?.join("/") ?? one[3]}`,
       source,
       code: source.text.slice(one.index),
     })),
@@ -113,10 +113,17 @@ function djangoRoutes(files: ProjectFiles, { text }: SourceFile, mount: string):
 /** Of two routes with one path, the first counts. */
 export function documentOf(files: ProjectFiles, routes: readonly Route[]): Written {
   const distinct = routes.filter(({ path }, index) => routes.findIndex((one) => one.path === path) === index);
+  // A class that stores the key may also be that of the body.
+  const isInBody = ([name]: readonly [string, unknown]): boolean => !isKeyField(name) || !readsKeyHeader(files);
+  const bodyOf = (route: Route): Written => Object.fromEntries(Object.entries(bodyIn(files, route)).filter(isInBody));
   return {
     openapi: "3.0.3",
-    paths: Object.fromEntries(distinct.map((one) => [one.path, postWith(bodyIn(files, one))])),
+    paths: Object.fromEntries(distinct.map((one) => [one.path, postWith(bodyOf(one))])),
   };
+}
+
+export function readsKeyHeader(files: ProjectFiles): boolean {
+  return files.find(/["'`](x-|HTTP_(X_)?(?=\w+_KEY))?idempoten[a-z]+(-|(?<=HTTP_\w+)_)key["'`]/i) !== undefined;
 }
 
 export function postWith(example: Written): Written {

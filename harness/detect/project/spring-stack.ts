@@ -1,7 +1,9 @@
 /** A Spring Boot project. Its variables win over application.properties, so they replace every address there. */
+
 import { parseAllDocuments } from "yaml";
 import { leavesIn } from "../sample.ts";
 import { type Assignment, assignmentsIn } from "./env-files.ts";
+import { KAFKA_ADDRESS } from "./kafka-broker.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { isInstalled, type Stack, sqlKindOf } from "./stack.ts";
 
@@ -45,7 +47,9 @@ export function springStack(files: ProjectFiles): Stack | null {
           SPRING_DATASOURCE_DRIVER_CLASS_NAME: "org.postgresql.Driver",
           SPRING_JPA_DATABASE_PLATFORM: "org.hibernate.dialect.PostgreSQLDialect",
         }),
-      ...has(/kafka/, { SPRING_KAFKA_BOOTSTRAP_SERVERS: "127.0.0.1:${sharedPort.kafka}" }),
+      // Otherwise each restart of a replica would delete the data of all.
+      ...(files.find(/ddl-auto\W+create/) && { SPRING_JPA_HIBERNATE_DDL_AUTO: "update" }),
+      ...has(/kafka/, { SPRING_KAFKA_BOOTSTRAP_SERVERS: KAFKA_ADDRESS }),
       ...has(/data-mongodb/, { SPRING_DATA_MONGODB_URI: "mongodb://unset.invalid/app" }),
       ...has(/data-redis/, { SPRING_DATA_REDIS_URL: "${redis}" }),
       ...has(/starter-amqp/, { SPRING_RABBITMQ_ADDRESSES: "${amqp}" }),

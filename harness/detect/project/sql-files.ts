@@ -1,15 +1,17 @@
 /** A migration from the project's files of SQL, for a project whose code does not run them. */
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import { ranked } from "../sample.ts";
-import type { ProjectFiles } from "./project-files.ts";
+import type { ProjectFiles, SourceFile } from "./project-files.ts";
 import type { SqlKind } from "./stack.ts";
 
-const CLIENTS = {
+export const SQL_CLIENTS = {
   postgres: "psql '${postgres}' -q -v ON_ERROR_STOP=1",
   mysql: "mysql -h ${mysql.host} -P ${mysql.port} -u ${mysql.user} ${mysql.database}",
 };
 const RUNS_THEM =
   /create table|["'`/][\w*.-]+\.sql\b|go:embed|AutoMigrate|migrate\.New|goose\.Up|create_all|synchronize: *true/i;
+/** Such code is a part of the service. */
+const SERVES = /\.(listen|post)\(|\bexports?\b|\b(FastAPI|Starlette|Flask|serve_forever|Celery|Worker)\(/;
 /** goose and dbmate keep both directions in one file. */
 const DOWN = "goose Down|migrate:down|migrate Down";
 /** Such a line would lead the others away from the database of the run. */
@@ -39,6 +41,20 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
   );
   const paths = isSorted && matched.length === schema.length ? [pattern, ...all.filter(isSeed)] : steps;
   return steps.length === 1 && rules === ""
-    ? `${CLIENTS[kind]} < ${first}`
-    : `${reader} ${paths.join(" ")} | ${CLIENTS[kind]}`;
+    ? `${SQL_CLIENTS[kind]} < ${first}`
+    : `${reader} ${paths.join(" ")} | ${SQL_CLIENTS[kind]}`;
+}
+
+/** A script that creates the tables, and that no other code loads. `ending`: of its name. */
+export function schemaScript({ sources }: ProjectFiles, ending: RegExp): SourceFile | undefined {
+  return sources.find(({ path, text }) => {
+    const stem = basename(path).replace(ending, "");
+    const isScript = ending.test(path) && /^[\w-]+$/.test(stem) && !/migrations?\/|versions\//.test(path);
+    const isRun = !path.endsWith(".py") || /^(if __name__|with |\w[\w.]*\()/m.test(text);
+    if (!isScript || !isRun || !/create table|create_all\(|schema\.sql/i.test(text) || SERVES.test(text)) return false;
+    const loading = new RegExp(
+      `\\b(import|from|require)\\b.*\\b${stem === "index" ? basename(dirname(path)) : stem}\\b`,
+    );
+    return stem !== "__init__" && !sources.some((one) => one.path !== path && loading.test(one.text));
+  });
 }

@@ -2,7 +2,9 @@
  * Proposes `start.env`. A variable that is set wins over an env file that the service loads. So each address and each
  * secret of such a file gets a value here, and none of them is copied.
  */
+
 import type { Assignment } from "./env-files.ts";
+import { KAFKA_ADDRESS } from "./kafka-broker.ts";
 import type { Read } from "./read-variables.ts";
 import { type Drivers, storeValue, usualKind } from "./store-variables.ts";
 
@@ -82,7 +84,7 @@ export function variablesFor(
     if (safe === undefined) return plainVariable(known, loadsEnvFiles);
     // An empty line of a sample, or a default in the code, marks a feature that the service can do without.
     const isOptional = assigned ? value === "" && !known.read : known.read?.fallback !== undefined;
-    const isNeeded = /^(https?|smtps?):/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
+    const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
     if (store === undefined && !isInherited && isOptional && !isNeeded) return [];
     const replaces = assigned?.mayBeLoaded && assigned.value !== "" ? assigned.file : undefined;
     const why = safe.includes(NO_HOST)
@@ -108,7 +110,7 @@ function portValue({ name, value }: Known): string | undefined {
       name,
     ) ?? [];
   if (other !== undefined) return `${/PORT$/.test(name) ? "" : "127.0.0.1:"}\${port.${other.toLowerCase()}}`;
-  if (/KAFKA\w*_(BROKERS?|SERVERS)$/.test(name)) return "127.0.0.1:${sharedPort.kafka}";
+  if (/KAFKA\w*_(BROKERS?|SERVERS)$/.test(name)) return KAFKA_ADDRESS;
   if (new RegExp(`${OWN}(ADDR|ADDRESS|LISTEN|BIND)$`).test(name) && !value.includes("://"))
     return value === "" || value.includes(":") ? "127.0.0.1:${port}" : "127.0.0.1";
   const isHost = new RegExp(`${OWN}HOST$|ALLOWED_HOSTS$`).test(name);

@@ -112,11 +112,14 @@ function refusedWith(refused?: Exchange): never {
   );
 }
 
+export const NEEDS_DATA =
+  "the request needs data that is not there. Create it with a command in `start.seed`, which runs when the service is ready";
+
 function adviceOn(status: number, shown = ""): string {
   if (status === 401 || status === 403)
     return "give credentials in `callers`, or with --header 'authorization: Bearer …'";
   if (/insufficient|out of stock|(account|user|customer|merchant|product|wallet).*not (found|exist)/i.test(shown))
-    return "the request needs data that is not there. Create it with a `setup`, or with a command at the end of `start.migrate`";
+    return NEEDS_DATA;
   if (status >= 500) return "the service may lack a table, a variable, or data, or the body may be wrong";
   if (status === 404 || status === 405)
     return "correct the method and the path, and create the resources in the path with `setup`";

@@ -36,6 +36,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       tried.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
+      if (/^it got (?!40[13]\b)/.test(error.message)) explored.onRefused?.(candidate);
       // The user's operation stays in the file, and would stop every run.
       if (candidate.own !== undefined)
         throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });

@@ -3,6 +3,7 @@ import type { Processor } from "../../environment/dependencies/running-processor
 import type { Client } from "../client.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import type { Observation } from "../promises/observation.ts";
+import type { Candidate } from "../sample.ts";
 import type { Traffic } from "../traffic.ts";
 import type { KeyForm } from "./draft.ts";
 import type { Given, ProposedOperation } from "./proposal.ts";
@@ -10,6 +11,8 @@ import type { Referenced } from "./reference.ts";
 
 /** A service that runs, and what shows its effects. */
 export interface Explored {
+  /** Called for an operation of which the service accepts no request, although it lets the caller in. */
+  readonly onRefused?: (candidate: Candidate) => void;
   readonly given: Given;
   readonly traffic: Traffic;
   readonly database: WatchedDatabase | null;

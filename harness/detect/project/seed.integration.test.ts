@@ -1,0 +1,75 @@
+import { join } from "node:path";
+import Database from "libsql";
+import { expect, onTestFinished, test } from "vitest";
+import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { Environment } from "../../environment/environment.ts";
+import { STORES } from "../../stores/list.ts";
+import { MysqlSession } from "../../stores/mysql/session.ts";
+import { PostgresSession } from "../../stores/postgres/session.ts";
+import { readTarget } from "../../target-file/target-file.ts";
+import { givenCandidate } from "../given-request.ts";
+import { WatchedDatabase } from "../ground-truth/watched-database.ts";
+import { seedFor } from "./seed.ts";
+
+const { signal } = new AbortController();
+const SCHEMA = [
+  "create table users (id int primary key, email varchar(50) not null unique, created_at timestamp not null)",
+  `create table wallets (id int primary key, owner int not null, currency char(3) not null, is_open boolean not null,
+    balance numeric(10, 2) default 0, reserved_balance int not null, foreign key (owner) references users (id))`,
+  "create table products (sku varchar(20) primary key, stock int not null)",
+  "insert into products values ('tea', 3)",
+  "create table transfers (id int primary key, from_wallet_id int not null, sku varchar(20), amount int not null)",
+];
+const BODY = { fromWalletId: "first", to: 7, currency: "EUR", amount: 5, items: [{ sku: "tea" }], note: "a gift" };
+
+async function expectSeeded(on: string, url: string, run: (sql: string) => unknown): Promise<void> {
+  for (const sql of SCHEMA) await run(sql);
+  await using database = await WatchedDatabase.open(url, signal);
+  const seedOf = (body: object) =>
+    seedFor(
+      [givenCandidate({ method: "POST", path: "/pay", headers: {}, body: JSON.stringify(body) }, null)],
+      database,
+      on,
+    );
+  const seed = await seedOf(BODY);
+  for (const sql of seed?.command.split("\n").slice(1, -1) ?? []) await run(sql);
+  const rows = async (sql: string) => (await database.query(sql)).map((row) => Object.values(row).join(" "));
+  expect(await rows("select id, currency, reserved_balance from wallets where balance = 10000000 order by 1")).toEqual([
+    "1 EUR 0",
+    "7 EUR 0",
+  ]);
+  expect(await rows("select sku, stock from products")).toEqual(["tea 10000000"]);
+  expect(await seedOf(BODY)).toBeNull();
+  expect(await rows("select id from transfers")).toEqual([]);
+  expect(JSON.parse(seed?.samples.get("POST /pay")?.body ?? "")).toEqual({ ...BODY, fromWalletId: 1 });
+}
+
+async function started(store: string): Promise<string> {
+  const folder = await temporaryFiles();
+  const start = { env: { PORT: "${port}", DB: `\${${store}}` }, command: misbehaving("none"), replicas: 1 };
+  const target = await readTarget(await writeTargetFolder(folder, { start }));
+  const options = { stores: STORES, usesLinks: false, logs: folder, secrets: [], signal };
+  const environment = await Environment.open(target, { ...options, stage: "calm", onStep: () => undefined });
+  onTestFinished(() => environment[Symbol.asyncDispose]());
+  return environment.target.databases[store] ?? "";
+}
+
+test("SQLite gets the rows that a request names, with their parents and funds, and no others", async () => {
+  const file = join(await temporaryFiles(), "app.db");
+  const writer = new Database(file);
+  onTestFinished(() => void writer.close());
+  await expectSeeded("sqlite://${scratch}/app.db", `sqlite://${file}`, (sql) => writer.exec(sql));
+});
+
+test("PostgreSQL gets the same rows", async () => {
+  const url = await started("postgres");
+  await using session = await PostgresSession.open(url);
+  await expectSeeded("postgres", url, (sql) => session.query(sql));
+});
+
+test("MySQL gets the same rows", { tags: "mysql", timeout: 180_000 }, async () => {
+  const url = await started("mysql");
+  await using session = await MysqlSession.open(url);
+  await expectSeeded("mysql", url, (sql) => session.query(sql));
+});
