@@ -23,7 +23,7 @@ interface Context {
   readonly sinceMs: number;
   readonly signal: AbortSignal;
   /** Sends one request that writes. */
-  readonly send: () => Promise<unknown>;
+  readonly send?: () => Promise<unknown>;
 }
 
 /** Null: there is none, or there are several, of which one would show only a part of the effects. */
@@ -45,7 +45,7 @@ export async function lookedDatabase(options: InitOptions, context: Context): Pr
   const looked = on === undefined ? null : await open(on);
   if (named !== undefined || !isStarted || second !== undefined || (await hasTables(looked))) return looked;
   // Many services open their SQLite file only when a request needs it.
-  const file = (await sqliteFile(context)) ?? (await context.send().then(() => sqliteFile(context)));
+  const file = (await sqliteFile(context)) ?? (await context.send?.().then(() => sqliteFile(context))) ?? null;
   if (file === null) return looked;
   await looked?.database[Symbol.asyncDispose]();
   return open(`${SQLITE}${file}`);

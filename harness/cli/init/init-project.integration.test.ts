@@ -150,6 +150,33 @@ test("without a document, init learns the path and the request from the service,
   expect(ran.stdout, ran.stderr).toMatch(/ 0 violated, /);
 });
 
+/** It opens its SQLite file at the first order. */
+const LAZY = `
+let db;
+require("node:http").createServer(({ method, headers }, response) => {
+  if (method === "GET") return response.end();
+  db ??= new (require(${JSON.stringify(join(PROJECT, "node_modules", "libsql"))}))(process.argv[2] + "/lazy.db", { timeout: 5000 });
+  db.exec("create table if not exists orders (key text unique)");
+  const key = headers["idempotency-key"];
+  if (key) db.prepare("insert or ignore into orders values (?)").run(key);
+  response.writeHead(key ? 201 : 400).end(JSON.stringify({ id: key }));
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test("a SQLite file of the first request is watched, and the PostgreSQL that a draft guessed is left out", async () => {
+  const directory = await temporaryFiles({ "server.js": LAZY });
+  const options = ["--request", "POST /orders", "--yes"];
+  const drafted = await idemproof(["init", "--start", "exec node wrong.js ${scratch}", ...options], { directory });
+  const path = join(directory, "target.yaml");
+  const draft = await readFile(path, "utf8");
+  expect(draft, drafted.stderr).toContain("${postgres}");
+  await writeFile(path, draft.replace("exec node wrong.js", "exec node server.js"));
+  const { code, stdout, stderr } = await idemproof(["init", "target.yaml", "--yes"], { directory });
+  expect(code, stderr).toBe(0);
+  const { start, tables } = parse(await readFile(path, "utf8"));
+  expect([start.env, tables.on]).toEqual([{ PORT: "${port}" }, "sqlite://${scratch}/lazy.db"]);
+  expect(stdout).not.toMatch(/FOUND .*wrote|short run failed/);
+});
+
 test("a saved event becomes a signed delivery, and a receiver that handles it twice is FOUND", async () => {
   const { init, directory } = await shop();
   const event = { id: "evt_1", object: "event", type: "charge.succeeded", data: { object: { id: "ch_1" } } };

@@ -29,7 +29,7 @@ export async function tryWithSeed(trial: Trial): Promise<Findings> {
   const outcome = await tryWithRows({
     ...trial,
     async onStarted({ database, on }) {
-      topUp = trial.hasLimits ? await seedFor([], database, on) : null;
+      topUp = trial.hasLimits ? await seedFor([], database, on).catch(noSeed) : null;
       if (topUp !== null) throw new Failure("not-ready", "the sample data has too few funds");
     },
   });
@@ -46,7 +46,7 @@ async function tryWithRows(trial: Trial): Promise<Findings | Failure> {
   const first = await outcomeOf({
     ...trial,
     async onRefused(refused, { database, on }) {
-      seed = await seedFor(refused, database, on);
+      seed = await seedFor(refused, database, on).catch(noSeed);
     },
   });
   if (seed === null) return first;
@@ -58,6 +58,12 @@ async function tryWithRows(trial: Trial): Promise<Findings | Failure> {
   if (!(first instanceof Failure)) return first;
   const isNoUse = first.message === second.message && !first.message.includes(NEEDS_DATA);
   return isNoUse ? first : new SeededFailure(second, seeded);
+}
+
+/** A table that cannot be read gets no rows, and the trial keeps its own result. */
+function noSeed(error: unknown): null {
+  if (error instanceof Failure) return null;
+  throw error;
 }
 
 function withNote(found: Findings, note: string): Findings {

@@ -112,7 +112,8 @@ function tryOnce(trial: Trial): Promise<Findings> {
     const known = withStart(given, { ...ready });
     // The trial of the operation meets the same failure, and reports it.
     const send = () => acceptedDraft(traffic, known, candidates[0], keyFormsAt(candidates[0].key)).catch(() => null);
-    const looked = await lookedDatabase(options, { given, running, sinceMs, signal, send });
+    const mayHaveFile = isAssumed || JSON.stringify(given.place).includes("${scratch");
+    const looked = await lookedDatabase(options, { given, running, sinceMs, signal, ...(mayHaveFile && { send }) });
     await using database = looked?.database ?? null;
     if (looked !== null) await trial.onStarted?.(looked);
     const refused: Candidate[] = [];

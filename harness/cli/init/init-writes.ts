@@ -23,13 +23,17 @@ export function writesSeen(judgement: Judgement, lineOf: (name?: string) => stri
   const { tables = [], footprints = [], warnings = [], omitted = [] } = judgement.history.watchedTables ?? {};
   const { verdict, reasons, invariants } = reportOf(judgement);
   const twice = invariants.flatMap(({ violations }) => violations.filter(({ harm }) => harm === "twice"));
+  // A question about both harms may only say that the role of a write is unknown.
+  const isRepeated = (name: string) => footprints.some((one) => one.name === name && one.seen.endsWith("each attempt"));
   const findings = [
     ...[...grouped(twice, ({ operation, invariant }) => `${operation} ${invariant}`).values()].map(
       ([{ operation, actual, expected }]) =>
         `${lineOf(operation)}: a retry took effect again: found ${actual}, expected ${expected}`,
     ),
     ...warnings.flatMap(({ name, harms }) =>
-      harms.includes("twice") ? `a retry wrote to ${name} again, which is a defect unless it is a log` : [],
+      harms.includes("twice") && (!harms.includes("lost") || isRepeated(name))
+        ? `a retry wrote to ${name} again, which is a defect unless it is a log`
+        : [],
     ),
   ];
   // The columns of a key record say nothing that its table does not.

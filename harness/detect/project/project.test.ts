@@ -185,6 +185,30 @@ test("a project with Kafka gets a broker and waits for its consumer, or does not
   }
 });
 
+test("a script that creates the tables is the migration, unless the service loads it", async () => {
+  const project = { "package.json": manifest(["express", "pg"]), "server.js": "app.listen(process.env.PORT)" };
+  const tables = 'pool.query("create table orders (id int)")';
+  expect(await proposed({ ...project, "tools/tables.js": tables })).toMatchObject({ migrate: "node tools/tables.js" });
+  const loading = { ...project, "server.js": 'require("./tables")', "tables.js": tables };
+  expect(await proposed(loading)).toMatchObject({ migrate: undefined });
+});
+
+test("a webhook secret with a default in the code is set, so that the stand-in can sign its events", async () => {
+  const { env } = await proposed({
+    "package.json": manifest(["express"]),
+    "server.js": 'process.env.STRIPE_WEBHOOK_SECRET ?? "whsec_example"',
+  });
+  expect(env["STRIPE_WEBHOOK_SECRET"]).toMatch(/^whsec_(?!example)/);
+});
+
+test("Hibernate does not drop the tables when a replica restarts", async () => {
+  const { env } = await proposed({
+    "pom.xml": "spring-boot postgresql",
+    "src/main/resources/application.properties": "spring.jpa.hibernate.ddl-auto=create-drop",
+  });
+  expect(env["SPRING_JPA_HIBERNATE_DDL_AUTO"]).toBe("update");
+});
+
 test("Alembic gets the database of the run instead of that in alembic.ini", async () => {
   const found = await proposed({
     "requirements.txt": "fastapi",

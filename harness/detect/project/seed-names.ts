@@ -10,7 +10,7 @@ const SIDE =
   /^(from|to|source|src|destination|dest|dst|target|sender|receiver|recipient|payer|payee|debit|credit)(_|$)/;
 const HOLDER = /(^|_)(account|wallet|balance|user|customer)$/;
 const IDENTIFIER = /(^|_)(id|uuid|number|no|code|sku|name|username|email)$/;
-export const NUMERIC = /int|serial|numeric|decimal|real|double|float|money|number/;
+export const NUMERIC = /^(big|small|tiny|medium)?int(?!erval)|numeric|decimal|real|double|float|number/;
 
 /** `createdAt` and `"Created-At"` become `created_at`. */
 export function plainName(name: string): string {

@@ -36,7 +36,7 @@ export function springStack(files: ProjectFiles): Stack | null {
   };
   return {
     title: "Spring Boot",
-    install: isMaven ? `${maven} -q -B -Dmaven.test.skip package` : `${gradle} -q bootJar`,
+    install: isMaven ? `${maven} -q -B -Dmaven.test.skip package` : `${gradle} -q --no-daemon bootJar`,
     // The option shortens the start. The largest jar is the one with the libraries.
     command: `java -XX:TieredStopAtLevel=1 -jar $(ls -S ${module}${isMaven ? "target" : "build/libs"}/*.jar | head -1)`,
     env: {
