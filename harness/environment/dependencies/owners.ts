@@ -2,12 +2,16 @@
 
 import { NameIndex } from "../../model/run/name-index.ts";
 import type { Attempt } from "../../model/target/operation.ts";
+import { digestsIn, type KeyHash, keyHashOf } from "./key-hashes.ts";
 import { namesInText } from "./names.ts";
 
 /** After its client has left, a handler may continue for this long after its last call. */
 const LINGER_MS = 700;
 /** A retry, a reconciler, or a replica that wakes up may take this long to continue an unfinished operation. */
 const UNFINISHED_MS = 10_000;
+
+/** One search for the hash of a key takes some milliseconds, and most services send none. */
+const SEARCHES_MAX = 2;
 
 /** An operation, or its `setup`. */
 export interface Owner {
@@ -17,6 +21,8 @@ export interface Owner {
   /** Equal for requests that the target may treat as one operation. */
   readonly scope: string;
   readonly isSetup: boolean;
+  /** Left out for a `setup`. */
+  readonly asked?: { readonly caller: string; readonly path: string };
   readonly beganAt: number;
   /** The routes at which it has an effect or a decline. */
   readonly decided: Set<string>;
@@ -52,6 +58,9 @@ export class Owners {
   readonly #flights = new Set<Flight>();
   readonly #interrupted = new Set<Owner>();
   readonly #abandoned = new WeakSet<Owner>();
+  readonly #keyHashes: KeyHash[] = [];
+  /** By caller and endpoint. */
+  readonly #searches = new Map<string, number>();
 
   /** A load ties its calls in another thread, so nothing is noted here any more. */
   isClosed = false;
@@ -67,10 +76,28 @@ export class Owners {
   }
 
   /** For a request that is known from a history, and not as a flight. */
-  noteSent({ reference, endpoint, key }: Attempt): void {
+  noteSent({ reference, endpoint, key, caller, request: { path } }: Attempt): void {
     if (this.byReference.has(reference)) return;
     this.names.note({ reference, key }, null);
-    this.#add({ reference, endpoint, key, scope: reference, isSetup: false }, -Infinity);
+    this.#add({ reference, endpoint, key, scope: reference, isSetup: false, asked: { caller, path } }, -Infinity);
+  }
+
+  /** For a call with a provider key, once its operation is known. */
+  learnKeyHash({ key, endpoint, asked }: Owner, providerKey: string, names: readonly string[]): void {
+    const [digest] = digestsIn(namesInText(providerKey));
+    if (key === null || asked === undefined || digest === undefined) return;
+    const subject = `${asked.caller} ${endpoint}`;
+    const searches = this.#searches.get(subject) ?? 0;
+    if (searches >= SEARCHES_MAX || this.names.ownersOfWord(digest).byKey.length > 0) return;
+    this.#searches.set(subject, searches + 1);
+    const found = keyHashOf(digest, key, [asked.caller, ...names], [asked.path, endpoint]);
+    if (found === null) return;
+    this.#keyHashes.push(found);
+    for (const owner of [...this.byReference.values()].flat()) this.#noteHashes(owner, [found]);
+  }
+
+  #noteHashes(owner: Owner, hashes: readonly KeyHash[]): void {
+    if (owner.key !== null) for (const made of hashes) this.names.noteKeyForm(owner, made(owner.key));
   }
 
   forget(isOld: (reference: string) => boolean): void {
@@ -85,7 +112,8 @@ export class Owners {
     const scope = key === null ? operation : JSON.stringify([caller, endpoint, query, key]);
     const known = this.byReference.get(reference)?.find((one) => one.scope === scope);
     if (known === undefined) this.names.note(attempt, null);
-    return this.#fly(known ?? this.#add({ reference, endpoint, key, scope, isSetup: false }), replica);
+    const asked = { caller, path: attempt.request.path };
+    return this.#fly(known ?? this.#add({ reference, endpoint, key, scope, isSetup: false, asked }), replica);
   }
 
   setup(reference: string, endpoint: string, replica: number): (landing: Landing) => void {
@@ -116,11 +144,15 @@ export class Owners {
     return this.#interrupted.size > 0;
   }
 
-  #add(names: Pick<Owner, "reference" | "endpoint" | "key" | "scope" | "isSetup">, beganAt = performance.now()): Owner {
+  #add(
+    names: Pick<Owner, "reference" | "endpoint" | "key" | "scope" | "isSetup" | "asked">,
+    beganAt = performance.now(),
+  ): Owner {
     const times = { beganAt, interruptedAt: -Infinity, lastCallAt: -Infinity, landedAt: Infinity };
     const state = { decided: new Set<string>(), arrivals: new Map(), hasFinalResponse: false, isAcknowledged: false };
     const owner: Owner = { ...names, ...times, ...state };
     this.byReference.set(names.reference, [...(this.byReference.get(names.reference) ?? []), owner]);
+    this.#noteHashes(owner, this.#keyHashes);
     return owner;
   }
 

@@ -15,7 +15,13 @@ function environment() {
   return {
     log,
     request(name: string, replica = 0) {
-      const attempt = { operation: name, reference: markerOf(name), key: keyOf(name), endpoint: "pay" } as Attempt;
+      const attempt = {
+        operation: name,
+        reference: markerOf(name),
+        key: keyOf(name),
+        endpoint: "pay",
+        request: { path: "/pay" },
+      } as Attempt;
       const land = log.owners.request(attempt, replica);
       return (kind: Landing["kind"] = "final", text = "") => land({ kind, text });
     },
@@ -39,6 +45,22 @@ test("among several operations in flight, a marker, a key, or its hash names the
   for (const text of [markerOf("a"), `pay_${keyOf("b")}`, createHash("sha256").update(keyOf("a")).digest("hex"), ""])
     world.call(text);
   expect(world.ties()).toEqual(["a by name", "b by name", "a by name", null]);
+});
+
+test.each(["7:", "41|/pay|"])("one call shows that the provider key is a hash of %s and the key", (before) => {
+  const world = environment();
+  const call = (name: string): void => {
+    const key = createHash("sha256")
+      .update(before + keyOf(name))
+      .digest("hex");
+    world.call(key, key);
+  };
+  const a = world.request("a");
+  call("a");
+  a();
+  for (const name of ["b", "c"]) world.request(name);
+  for (const name of ["c", "b", "d"]) call(name);
+  expect(world.ties()).toEqual(["a by name", "c by name", "b by name", null]);
 });
 
 test("a call without names belongs to the only operation in flight at its replica", () => {

@@ -49,6 +49,7 @@ export class Ties {
   /** Call it in order of arrival, when the call has its result. */
   learn(call: SeenCall, tie: Tie): void {
     const { reference } = tie.owner;
+    if (call.key !== null) this.#owners.learnKeyHash(tie.owner, call.key, call.names);
     if (call.key !== null && call.noun !== null && this.firstUseOf(call) === undefined)
       this.#firstUses.set(keyOf(call), tie);
     // A name in the calls of two operations identifies neither.

@@ -43,6 +43,11 @@ export class NameIndex {
     if (text !== "") this.#waiting.push(["byId", { reference, key }, text]);
   }
 
+  /** For a text that stands for its key in this service, such as a hash of the user and the key. */
+  noteKeyForm({ reference, key }: NameOwner, word: string): void {
+    this.#add(word, "byKey", { reference, key });
+  }
+
   /** For each word of the text, in their order. */
   ownersOf(text: string): readonly NameOwners[] {
     return this.#wordsIn(text).map((word) => this.ownersOfWord(word));

@@ -1,0 +1,37 @@
+/**
+ * Many services send a provider a hash of the user and the client's key, such as sha256("7:" + key). One call whose
+ * operation is known shows how they make it. After that, the hash names the operation of every call.
+ */
+import { hash } from "node:crypto";
+
+export type KeyHash = (key: string) => string;
+
+const BY_LENGTH: Readonly<Record<number, string>> = { 32: "md5", 40: "sha1", 64: "sha256", 128: "sha512" };
+const SEPARATORS = [":", "|", "-", "_", "/", ".", " ", "\n", "\0", ""];
+/** The users of a fresh database have small ids. */
+const SMALL_IDS = Array.from({ length: 100 }, (_, id) => String(id));
+
+export function digestsIn(names: readonly string[]): readonly string[] {
+  return names.filter((name) => name.length in BY_LENGTH && /^[0-9a-f]+$/.test(name));
+}
+
+/** `users`: what may stand for the user beside a small id. `routes`: the same for the operation, which is optional. */
+export function keyHashOf(
+  digest: string,
+  key: string,
+  users: readonly string[],
+  routes: readonly string[],
+): KeyHash | null {
+  const algorithm = BY_LENGTH[digest.length] ?? "sha256";
+  for (const user of [...users, ...SMALL_IDS])
+    for (const separator of SEPARATORS) {
+      const befores = [[user], ...routes.map((route) => [user, route])].map(
+        (parts) => parts.join(separator) + separator,
+      );
+      for (const [before, after] of [...befores.map((one) => [one, ""]), ["", separator + user]]) {
+        const made: KeyHash = (text) => hash(algorithm, `${before}${text}${after}`, "hex");
+        if (made(key) === digest) return made;
+      }
+    }
+  return null;
+}
