@@ -41,13 +41,17 @@ function stepsOfCallers(file: unknown): readonly string[] {
 /** In a body or a path the text may be meant, so this is only a warning. */
 export function unknownInBodies(file: unknown): readonly string[] {
   return Object.keys(mapIn(file, ["operations"])).flatMap((operation) => {
-    const known = ["operation", "key", ...stepsOfCallers(file), ...stepsOf(file, operation)];
+    const known = namesForBodies(file, operation);
     return [["request", "path"], ["request", "body"], ["setup"]].flatMap((part) =>
       textsIn(file, ["operations", operation, ...part]).flatMap(({ path, text }) =>
         unknownIn(text, known).map((name) => lineOf({ path, problem: problemOf(name, known) })),
       ),
     );
   });
+}
+
+export function namesForBodies(file: unknown, operation: Path[number]): readonly string[] {
+  return ["operation", "key", ...stepsOfCallers(file), ...stepsOf(file, operation)];
 }
 
 function unknownIn(text: string, known: readonly string[]): readonly string[] {
@@ -59,12 +63,12 @@ function problemOf(name: string, known: readonly string[]): string {
   return `found \${${name}}, which is not defined, expected ${all.join(", ")}, or $\${${name}} for the text itself${suggestion(name, known)}`;
 }
 
-interface PlacedText {
+export interface PlacedText {
   readonly path: Path;
   readonly text: string;
 }
 
-function textsIn(file: unknown, path: Path): readonly PlacedText[] {
+export function textsIn(file: unknown, path: Path): readonly PlacedText[] {
   const value = valueIn(file, path);
   if (typeof value === "string") return [{ path, text: value }];
   if (typeof value !== "object" || value === null) return [];

@@ -10,7 +10,7 @@ import { type StartText, startTexts } from "./start-texts.ts";
 
 const STORE_NAMES = STORES.map(({ id }) => id);
 const SERVER_NAMES = ["amqp", "processor", "failpoints"];
-const PROVIDED_NAMES = [...REPLICA_NAMES, "scratch", "files", ...STORE_NAMES, ...SERVER_NAMES];
+export const PROVIDED_NAMES = [...REPLICA_NAMES, "scratch", "files", ...STORE_NAMES, ...SERVER_NAMES];
 /** Beside `${postgres.port}`, these are meant as parts of the URL, and would each start another server. */
 const MISNAMED_PART = /^\w+\.(hostname|username|pass|name|db|dbname|url)$/;
 

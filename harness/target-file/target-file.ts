@@ -21,6 +21,7 @@ import { withForms } from "./forms.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
 import { PARTS, type Part, partOf } from "./parts.ts";
 import { withPendingStatuses } from "./pending-rules.ts";
+import { lookAlikeWarnings } from "./placeholder-look-alikes.ts";
 import { unknownInBodies } from "./placeholder-rules.ts";
 import { rowsOf } from "./rows/read-rows.ts";
 import { slotsOfPart } from "./rows/slots.ts";
@@ -98,7 +99,7 @@ function check(
   if (!parsed.success || mistakes.length > 0) return { mistakes: withoutRepetitions(mistakes) };
   const { file, setsUpAsClient, ...ofPart } = partOf(withPendingStatuses(parsed.data), value, part);
   const written = input as DescribedTarget["written"];
-  const warnings = unknownInBodies(value);
+  const warnings = [...unknownInBodies(value), ...lookAlikeWarnings(input)];
   return {
     file,
     written,
