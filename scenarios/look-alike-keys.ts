@@ -1,7 +1,7 @@
 /** Keys that a careless store confuses, because it ignores case, cuts long keys, or compares only their beginning. */
 
 import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
-import { keyOf, UNIQUE } from "../harness/plan/keys.ts";
+import { bodyOf, keyOf, UNIQUE } from "../harness/plan/keys.ts";
 
 const scenario: Scenario = {
   id: "look-alike-keys",
@@ -20,7 +20,7 @@ const scenario: Scenario = {
     });
     const attempts = similarKeys(context).map((key, index) => withKey(`similar-${index + 1}`, key));
     // No key ends in a space: some web servers keep it and some cut it, which says nothing about the idempotency layer.
-    return [{ do: "send", attempts: [...attempts, ...attempts] }, { do: "observe" }];
+    return [{ do: "send", attempts: [...attempts, ...attempts, ...longKeys(context)] }, { do: "observe" }];
   },
 };
 
@@ -29,8 +29,7 @@ function similarKeys(context: PlanContext): readonly string[] {
   if (format === "uuid") return [keyOf("a"), keyOf("b")];
   const unique = ownKey(context, "a");
   const longest = maxLength === "undocumented" ? 64 : maxLength;
-  // `UNIQUE` is a placeholder with another length than the text that replaces it.
-  const long = unique.padEnd(longest - UNIQUE_CHARACTERS + UNIQUE.length - 1, "x");
+  const long = padded(unique, longest - 1);
   return [
     `${unique}-abc`,
     ...(caseSensitive === true ? [`${unique}-ABC`, `${unique}-Abc`] : []),
@@ -39,6 +38,38 @@ function similarKeys(context: PlanContext): readonly string[] {
     `${long}1`,
     `${long}2`,
   ];
+}
+
+/** A service that refuses the longer keys may still cut the shorter ones. A provider takes 255 characters, with a prefix. */
+const LONG_KEYS = [64, 200];
+
+/**
+ * Where the contract is silent, the target may refuse a long key in any way. But if it accepts two, it must execute both.
+ * Their bodies are equal, because a fingerprint would otherwise turn the collision into a refusal.
+ */
+function longKeys(context: PlanContext): readonly AttemptPlan[] {
+  const {
+    contract,
+    endpoints: [{ name: endpoint, delivery }],
+    callers: [caller],
+  } = context;
+  if (delivery !== null || contract.key.maxLength !== "undocumented" || contract.key.malformed !== "undocumented")
+    return [];
+  return LONG_KEYS.flatMap((length) =>
+    [1, 2].map((last) => ({
+      operation: `long-${length}-${last}`,
+      endpoint,
+      caller,
+      key: `${padded(`${length}-${UNIQUE}`, length - 1)}${last}`,
+      malformed: "too-long" as const,
+      ...bodyOf(context, `long-${length}-1`),
+    })),
+  );
+}
+
+/** `UNIQUE` is a placeholder with another length than the text that replaces it. */
+function padded(unique: string, length: number): string {
+  return unique.padEnd(length - UNIQUE_CHARACTERS + UNIQUE.length, "x");
 }
 
 /** `runner/sending/operation-names.ts` makes texts of this length. */

@@ -2,6 +2,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { loadScenarios } from "../harness/api/scenarios.ts";
+import { neutral } from "../harness/contracts/neutral.ts";
 import { PROJECT } from "../harness/dev/testing/command.ts";
 import {
   contextFor,
@@ -12,6 +13,7 @@ import {
 } from "../harness/dev/testing/plan-contexts.ts";
 import { mistakesIn } from "../harness/dev/testing/plan-mistakes.ts";
 import { planText } from "../harness/dev/testing/plan-text.ts";
+import { requestsIn } from "../harness/model/run/recipe.ts";
 import { planIfPossible } from "../harness/plan/need.ts";
 
 const PLANS = join(PROJECT, "scenarios", "plans");
@@ -42,6 +44,15 @@ test.each(scenarios)("the same seed gives the same plan of $id", (scenario) => {
       planIfPossible(scenario, contextFor(facts, scenario)),
     );
   }
+});
+
+test("where the contract is silent about long keys, two that differ at their end get one body", () => {
+  const [scenario] = scenarios.filter(({ id }) => id === "look-alike-keys");
+  const plan = scenario?.plan({ ...contextFor(richTarget, scenario), contract: neutral });
+  const long = requestsIn(Array.isArray(plan) ? plan : []).filter(({ malformed }) => malformed === "too-long");
+  const keys = long.map(({ key }) => key?.replace("${unique}", "u".repeat(12)) ?? "");
+  expect(keys.map((key) => `${key.length} …${key.slice(-2)}`)).toEqual(["64 …x1", "64 …x2", "200 …x1", "200 …x2"]);
+  expect(long.map(({ reference }) => reference)).toEqual(["long-64-1", "long-64-1", "long-200-1", "long-200-1"]);
 });
 
 test("no record is left of a scenario that is gone", async () => {

@@ -1,5 +1,6 @@
 /** One key for the same action on two resources, such as the captures of two payments. Often only the path differs. */
-import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { SHARED_TEXT } from "../harness/model/target/operation.ts";
 import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
 import { keyOf } from "../harness/plan/keys.ts";
 import { SETUP } from "../harness/plan/needs.ts";
@@ -16,17 +17,22 @@ const scenario: Scenario = {
 
   plan(context) {
     const [caller] = context.callers;
+    const rivals = (endpoint: string, name: string, shared: Partial<AttemptPlan> = {}): readonly AttemptPlan[] => {
+      const first = { operation: `${endpoint}-${name}`, endpoint, caller, ...shared };
+      return [
+        first,
+        { ...first, operation: `${first.operation}-other`, key: keyOf(first.operation), onOtherResource: true },
+      ];
+    };
     return context.endpoints
       .filter(({ hasSetup }) => hasSetup)
-      .flatMap(({ name: endpoint }) =>
-        rivalsInTurnAndRacing(context, (name): readonly AttemptPlan[] => {
-          const operation = `${endpoint}-${name}`;
-          return [
-            { operation, endpoint, caller },
-            { operation: `${operation}-other`, endpoint, caller, key: keyOf(operation), onOtherResource: true },
-          ];
-        }),
-      );
+      .flatMap(({ name: endpoint, canShareText }): readonly Step[] => [
+        ...rivalsInTurnAndRacing(context, (name) => rivals(endpoint, name)),
+        // Different markers would hide a fingerprint that has the body, but not the id in the path.
+        ...(canShareText
+          ? [{ do: "send", attempts: rivals(endpoint, "equal", { payload: SHARED_TEXT }) } as const]
+          : []),
+      ]);
   },
 };
 

@@ -103,7 +103,7 @@ export function reconcile(history: History, violations: readonly Violation[]): R
     const found = harmed ?? classOf(entry, holdings);
     counts[found] = (counts[found] ?? 0) + 1;
     // How a target treats a value that it may refuse does not make the run inconclusive.
-    const isOdd = use.attempts.every(({ attempt }) => isVariation(attempt));
+    const isOdd = use.attempts.every(({ attempt }) => isVariation(attempt) || attempt.malformed !== null);
     if (found === "unresolved-unknown" && !isOdd) unresolved.push(listed(history, use, holdings));
   }
   return isCounted || effects.known ? { counts, notCompared, unresolved, reason: null } : notReconciled(effects.reason);

@@ -1,7 +1,9 @@
 /** The steps of a recipe, in words. Its operations are called A, B, and so on. */
+
 import { grouped } from "../core/grouped.ts";
 import { plannedKey, requestsIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
+import { hasSharedText } from "../model/target/operation.ts";
 import { faultClause } from "./fault-clause.ts";
 
 /** More operations than this are only counted. */
@@ -194,7 +196,7 @@ function variantWords({ payload, withQuery, forged, credential, signedMsAgo, lar
     pair: `the ${payload?.kind === "pair" ? payload.side : "first"} payload of a pair`,
   };
   return [
-    payloads[payload?.kind ?? ""],
+    hasSharedText(payload) ? "a fixed text in place of its marker" : payloads[payload?.kind ?? ""],
     withQuery && "a query",
     forged && `the internal header ${forged.join(", ")}`,
     credential !== undefined && "another credential",

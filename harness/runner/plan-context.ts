@@ -12,7 +12,14 @@ import { FLOOR_MS_MAX, type InterleavingLimits } from "../model/run/interleaving
 import type { LoadLimits } from "../model/run/load.ts";
 import type { Endpoint, PlanContext, Scenario } from "../model/run/scenario.ts";
 import { otherSubscribers } from "../model/target/fan-out.ts";
-import { changeableFields, freeTexts, invalidListText, spellingsOf, variedFields } from "../model/target/payload.ts";
+import {
+  canShareText,
+  changeableFields,
+  freeTexts,
+  invalidListText,
+  spellingsOf,
+  variedFields,
+} from "../model/target/payload.ts";
 import { groupOutlinesOf } from "../model/target/related.ts";
 import type { Target, TargetOperation } from "../model/target/target.ts";
 import { withCalls } from "./call-facts.ts";
@@ -178,6 +185,7 @@ function endpointOf(
     ...(file.deliveries && { subscribers: otherSubscribers(file.deliveries, name) }),
     hasBody: operation.request.body !== undefined,
     hasSetup: operation.setup !== undefined,
+    canShareText: file.deliveries?.[name] === undefined && canShareText(operation),
     query: operation.query ?? null,
     slowMs: operation.slow?.ms ?? statements?.slowMsOf(name) ?? null,
     canFail: operation.fails !== undefined || (statements?.canFail(name) ?? false),

@@ -61,6 +61,7 @@ const charge: Endpoint = {
   ...order,
   name: "create-charge",
   hasSetup: true,
+  canShareText: true,
   work: undefined,
   delivery: null,
   phases: [

@@ -4,6 +4,7 @@ import type { FaultStep } from "../../model/run/fault.ts";
 import { phaseOfCall } from "../../model/run/outbound.ts";
 import type { AttemptPlan, Endpoint, Step } from "../../model/run/scenario.ts";
 import { isWorkFault } from "../../model/run/work.ts";
+import { hasSharedText } from "../../model/target/operation.ts";
 import type { VariationName } from "../../model/target/payload-variation.ts";
 import type { TargetFacts } from "./plan-contexts.ts";
 
@@ -70,6 +71,7 @@ function offersPayload(endpoint: Endpoint, payload: NonNullable<AttemptPlan["pay
     case "spelling":
       return endpoint.spellings.some(({ name }) => name === payload.name);
     case "changed":
+      if (hasSharedText(payload)) return endpoint.canShareText === true;
       if (payload.variation === undefined) return endpoint.fields.includes(payload.field);
       return offersVariation(endpoint, payload.field, payload.variation);
     case "other":

@@ -1,5 +1,6 @@
 /** Decides whether equal bodies prove a replay, or whether this target always sends the same body. */
 import type { History } from "../../model/run/history.ts";
+import { hasSharedText } from "../../model/target/operation.ts";
 import { hasOrdinaryKey, ownerOf } from "./key-group.ts";
 import { plainText } from "./response-difference.ts";
 import { isSuccess, type RecordedResponse } from "./responses.ts";
@@ -52,9 +53,13 @@ function executionsByRequest(history: History): ReadonlyMap<string, Executions> 
 
 /** Groups with the same result differ only in their key. */
 function requestOf({ attempt: { caller, endpoint, query, payload } }: RecordedResponse): string {
-  return JSON.stringify([caller, endpoint, query, payload]);
+  return JSON.stringify([caller, endpoint, query, hasSharedText(payload) ? { kind: "original" } : payload]);
 }
 
-function withoutEcho({ attempt: { key, reference }, outcome: { body } }: RecordedResponse): string {
-  return plainText(body.text.replaceAll(reference, "").replaceAll(key ?? "", ""));
+/** The shared text has the form of a marker. */
+const SHARED_MARKER = /ip[0-9a-f]{8}-[0-9a-f]{16}/;
+
+function withoutEcho({ attempt: { key, reference, payload, request }, outcome: { body } }: RecordedResponse): string {
+  const marker = (hasSharedText(payload) && SHARED_MARKER.exec(request.body)?.[0]) || reference;
+  return plainText(body.text.replaceAll(marker, "").replaceAll(key ?? "", ""));
 }

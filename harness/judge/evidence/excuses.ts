@@ -20,7 +20,8 @@ export const EXCUSES = {
     "A pool still held a connection that a fault had cut. One error for each connection of that replica, within `DEAD_CONNECTION_MS`.",
   "stored-error": "The key got the same error as under a fault, and the contract allows stored errors. That key only.",
   "injected-failure": "Idemproof made a request with this key fail. That key only; timeouts for `RECOVERY_MS`.",
-  "unusual-value": "Idemproof generated an unusual value that the target does not have to accept. That request only.",
+  "unusual-value":
+    "Idemproof generated an unusual value or key that the target does not have to accept. That request only.",
   overloaded: "A 503 with `Retry-After`. Ends if the key stays refused while new keys are served.",
   "missed-deadline":
     "A 502, 503, or 504 after `PROCESSOR_PATIENCE_MS`, from an operation that calls a provider. Limited by `SLOW_ERRORS_MAX`.",
@@ -59,7 +60,8 @@ function excuseOf(history: History, error: Recorded, isStored: boolean): Excuse 
   if (fault !== null) return fault;
   if (isUnderLoad(history.scenario) && isShed(error.outcome)) return "shed-load";
   if (isStored) return "stored-error";
-  if (!isTimeout(error) && isVariation(error.attempt)) return "unusual-value";
+  const isOddKey = error.attempt.malformed !== null && history.contract.key.malformed === "undocumented";
+  if (!isTimeout(error) && (isOddKey || isVariation(error.attempt))) return "unusual-value";
   return explanationOf(history, error, OF_LOAD);
 }
 

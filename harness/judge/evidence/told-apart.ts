@@ -10,7 +10,7 @@ import type { History, OperationRecord, Recorded } from "../../model/run/history
 import type { Verdict } from "../../model/run/invariant.ts";
 import { isForOtherEndpoint } from "../../model/target/delivery.ts";
 import { hasSpoiledItem } from "../../model/target/invalid-item.ts";
-import type { Attempt, Payload } from "../../model/target/operation.ts";
+import { type Attempt, hasSharedText, type Payload } from "../../model/target/operation.ts";
 import { formValue } from "../../model/target/payload-form.ts";
 import type { VariationName } from "../../model/target/payload-variation.ts";
 import { oncePerHistory } from "./once.ts";
@@ -21,7 +21,10 @@ const NEVER_EQUAL: readonly VariationName[] = ["sign", "scale", "size"];
 
 /** Did Idemproof generate this value? The target may refuse it or fail on it, regardless of its key. */
 export function isVariation(attempt: Attempt): boolean {
-  return variationOf(attempt.payload) !== null || isForOtherEndpoint(attempt) || hasSpoiledItem(attempt);
+  const { payload } = attempt;
+  return (
+    variationOf(payload) !== null || hasSharedText(payload) || isForOtherEndpoint(attempt) || hasSpoiledItem(attempt)
+  );
 }
 
 /** Does the target distinguish this payload from the plain one? Always true if it is not a variation. */

@@ -13,7 +13,7 @@ import {
   violation,
 } from "../../model/run/invariant.ts";
 import { type Contract, patternsText, type Treatment } from "../../model/target/contract.ts";
-import { excerpt, excerptAround, OTHER_RESOURCE } from "../../model/target/operation.ts";
+import { excerpt, excerptAround, hasSharedText, OTHER_RESOURCE } from "../../model/target/operation.ts";
 import { DistinguishableBodies } from "../evidence/distinguishable-bodies.ts";
 import { effectCounter } from "../evidence/effect-counts.ts";
 import { promisesEffect } from "../evidence/jobs.ts";
@@ -256,7 +256,7 @@ function signOfReplay(
     return "it is marked as a replay, although it was the first request in its own scope";
   }
   if (hasOwnEffect(history, responded)) return null;
-  if (isOnTwoResources(groups) && effectCounter(history) !== null && promisesEffect(history, responded)) {
+  if (isOnTwoResources(groups) && wouldShowEffect(history, owner) && promisesEffect(history, responded)) {
     return "it had no effect on its own resource";
   }
   // Some APIs respond to every retry with the same error, such as 409. It shows no caller's result.
@@ -265,6 +265,12 @@ function signOfReplay(
     return "the two bodies are equal, although every other execution of this request got a different body";
   }
   return null;
+}
+
+/** Without its marker, an effect is certain to be found only by a query that returns the id of the resource. */
+function wouldShowEffect(history: History, owner: Recorded): boolean {
+  if (!hasSharedText(owner.attempt.payload)) return effectCounter(history) !== null;
+  return history.effects.known && hasOwnEffect(history, owner);
 }
 
 function errorFault(history: History, pair: Pair, responded: RecordedResponse): "right" | "unjudged" | Fault {

@@ -163,6 +163,8 @@ export interface Endpoint {
   readonly hasBody: boolean;
   /** Each operation acts on a resource of its own, which `setup` makes. */
   readonly hasSetup?: boolean;
+  /** Two of its requests can have equal bodies on two resources, but only if they share the text of `${operation}`. */
+  readonly canShareText?: boolean;
   readonly query: string | null;
   readonly slowMs: number | null;
   readonly canFail: boolean;
@@ -293,7 +295,7 @@ export interface AttemptPlan {
   /** Default: replicas take turns. */
   readonly replica?: number;
   readonly condition?: Condition;
-  /** Why the target has to refuse the key. */
+  /** Why the target may refuse the key. With `contract.key.malformed`, it must. */
   readonly malformed?: "empty" | "too-long" | "charset";
   /** The client also sends these of `contract.internalHeaders`, with the values given there. */
   readonly forged?: readonly string[];

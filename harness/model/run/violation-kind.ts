@@ -4,6 +4,7 @@ export const VIOLATION_KINDS = [
   // Effects.
   "extra-effect",
   "several-payloads-executed",
+  "several-results",
   "missing-effect",
   "wrong-total",
   "wrong-final-state",

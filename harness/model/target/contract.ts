@@ -92,7 +92,7 @@ const replay = z
     body: z
       .enum(["verbatim", "current-state"])
       .describe(
-        "`verbatim`: the same bytes as the first response. `current-state`: the body may have changed since, and is not compared",
+        "`verbatim`: the same bytes as the first response. `current-state`: the body may have changed since. At most its ids are compared",
       ),
     statuses: statuses.describe(
       'Statuses that a replay may have instead of the first response\'s. They count as a success, so name the error code of a refusal that means "already done": `{ status: 409, pointer: /code, value: already_done }`',

@@ -62,6 +62,16 @@ export interface HttpRequest {
 /** In place of a query: the request uses a key on another resource. No real query contains `#`. */
 export const OTHER_RESOURCE = "#other-resource";
 
+/**
+ * The body has the same text in place of `${operation}` as that of another operation, so that only the path differs. No
+ * operation has that text as its marker.
+ */
+export const SHARED_TEXT = { kind: "changed", field: "${operation}" } as const satisfies Payload;
+
+export function hasSharedText(payload: Payload | undefined): boolean {
+  return payload?.kind === "changed" && payload.field === SHARED_TEXT.field;
+}
+
 export interface Attempt {
   readonly id: string;
   readonly scenario: string;

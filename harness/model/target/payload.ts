@@ -12,6 +12,7 @@ import type { Payload, Spelling } from "./operation.ts";
 import { escapedFor, filledBody, type Values } from "./payload-format.ts";
 import { otherValueOf } from "./payload-value.ts";
 import { isFreeText, type VariationName, variationsOf, variedValue } from "./payload-variation.ts";
+import { valueNamesOf } from "./setup.ts";
 import type { TargetOperation, Variation } from "./target.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -97,6 +98,15 @@ function bodyText(operation: TargetOperation, payload: Payload): string {
     case "pair":
       return listedText(operation, operation.different[payload.index]?.[payload.side === "first" ? 0 : 1]);
   }
+}
+
+/** Is the resource only in the path, and the marker only in the body? */
+export function canShareText(operation: TargetOperation): boolean {
+  const names = valueNamesOf(operation.setup ?? {}).map((name) => `\${${name}}`);
+  const [path, body] = [operation.request.path, plainText(operation)];
+  const isOnlyIn = (here: string, there: string, some: readonly string[]): boolean =>
+    some.some((name) => here.includes(name)) && !some.some((name) => there.includes(name));
+  return isOnlyIn(path, body, names) && isOnlyIn(body, path, ["${operation}"]);
 }
 
 /** The body with an invalid last item in its list. Null: it has no list. */

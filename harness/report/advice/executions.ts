@@ -22,6 +22,7 @@ const ID = /\d|.[A-Z]/;
  * outnumber the effects. `{"duplicate":true}`, or a timestamp in every response, does not prove an execution.
  */
 export function executions(incident: Incident): readonly Recorded[] {
+  if (incident.violation.kind === "several-results") return incident.witnesses;
   const found = [...grouped(freshSuccesses(incident), bodyOf).values()].map(([first]) => first);
   const shapeOf = (one: Recorded): string => bodyOf(one).replace(/[\w-]+/g, (word) => (ID.test(word) ? "" : word));
   const byRequest = [...grouped(found, ({ attempt }) => attempt.fingerprint).values()];
@@ -85,7 +86,8 @@ export function repeatedAfterFailure(incident: Incident): Pair | null {
   return rivals.length > 0 || isAccountedFor ? null : [failed, retry];
 }
 
-export function effectsFact({ effects }: Incident): string {
+export function effectsFact({ effects, violation }: Incident): string {
+  if (violation.kind === "several-results") return `The responses name different results: ${violation.actual}.`;
   const count = effects?.length;
   return `The database has ${count === 1 ? "1 effect" : `${count || "no"} effects`} of the operation.`;
 }

@@ -4,7 +4,7 @@ import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { type Contract, fittedKey } from "../../model/target/contract.ts";
 import { signatureOf } from "../../model/target/delivery.ts";
 import type { Attempt, HttpRequest } from "../../model/target/operation.ts";
-import { fingerprintOf, OTHER_RESOURCE } from "../../model/target/operation.ts";
+import { fingerprintOf, hasSharedText, OTHER_RESOURCE } from "../../model/target/operation.ts";
 import { renderBody, withKeyInBody } from "../../model/target/payload.ts";
 import { formText } from "../../model/target/payload-form.ts";
 import { filledPath, type Values } from "../../model/target/payload-format.ts";
@@ -104,7 +104,9 @@ export class AttemptBuilder {
     const query = plan.withQuery && operation.query ? operation.query : "";
     const values = { ...this.#stage.sessions.valuesOf(plan.caller), ...this.#setupValues(plan, reference) };
     const event = "eventOf" in payload ? file.operations[payload.eventOf] : undefined;
-    const text = renderBody(event ?? operation, event ? { kind: "original" } : payload, reference, values);
+    const isShared = hasSharedText(payload);
+    const marker = isShared ? this.namesOf(`text of ${key}`).reference : reference;
+    const text = renderBody(event ?? operation, event || isShared ? { kind: "original" } : payload, marker, values);
     const { placement } = contract.key;
     const headers = this.#headers.of({
       plan,
@@ -226,7 +228,8 @@ export class AttemptBuilder {
    * payload under a used key goes to the resource of that key, or the two requests would differ in more than the payload.
    */
   #referenceOf(plan: AttemptPlan): string {
-    const keyOwner = plan.payload && /^\$\{uuid:([^}]+)\}$/.exec(plan.key ?? "")?.[1];
+    const keyOwner =
+      plan.payload && !plan.onOtherResource ? /^\$\{uuid:([^}]+)\}$/.exec(plan.key ?? "")?.[1] : undefined;
     return this.namesOf((this.hasSetup(plan) ? (plan.resourceOf ?? keyOwner) : plan.reference) ?? plan.operation)
       .reference;
   }
