@@ -38,7 +38,9 @@ export function sessionOf(replay: RecordedViolation): Session {
   return {
     ...{ scenario, isPlayed: true, manual: canSend ? [[attempt], [attempt]] : [] },
     before: [...failure, `This failure has no recipe, so the whole scenario ${scenario.id} has run.`],
-    words: canSend ? ["These lines send a plain request and its retry, which may not fail.", ...expires] : [],
+    words: canSend
+      ? ["These lines send only a plain request and its retry, so they may not show the failure.", ...expires]
+      : [],
   };
 }
 

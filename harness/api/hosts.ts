@@ -27,7 +27,7 @@ export function checkHosts(file: Hosts, allowed: readonly string[]): void {
   refuse(
     Object.values(file.dependencies ?? {}).flatMap(({ forward }) => (forward ? forwardUrl(forward) : [])),
     (hosts) =>
-      `a dependency of ${file.name} forwards to a server that is not on this machine (${hosts}). It would really execute every call. If it may`,
+      `a dependency of ${file.name} forwards to a server that is not on this machine (${hosts}). It would really execute every call. If you want that`,
   );
 }
 

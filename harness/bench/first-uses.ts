@@ -53,6 +53,7 @@ export async function sendFirstUses(
 
 function planFor(traffic: Traffic, answer: ResponseSize): LoadPlan {
   const plan = answer === "small" ? traffic.firstUse() : traffic.large();
-  if (plan === null) throw new Error("the target file has no request with a large response");
+  if (plan === null)
+    throw new Error("the target file has no request with a large response: add operations.<name>.large");
   return plan;
 }

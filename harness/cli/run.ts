@@ -73,7 +73,7 @@ export function runCommand(): Command {
     .option("--success <status>", "with --url: statuses that acknowledge the operation (default: 200,201,202)", several)
     .option(
       "--outcome <pointer>",
-      "with --url: fields that the target must fingerprint, such as /amount (repeatable)",
+      "with --url: fields in which another value makes another request, such as /amount (repeatable)",
       several,
     )
     .option(

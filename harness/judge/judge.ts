@@ -323,8 +323,8 @@ export function overall(invariant: Invariant, scenarios: readonly ScenarioVerdic
   const violations: { scenario: string; violation: Violation }[] = [];
   for (const { verdict, history } of findings) {
     if ("checked" in verdict) checked += verdict.checked;
-    // If the result is inconclusive, the skip reasons of other scenarios do not explain it.
-    if ("reason" in verdict && (result !== "inconclusive" || verdict.result === result)) reasons.add(verdict.reason);
+    // That some scenarios had nothing to check explains only a skip.
+    if ("reason" in verdict && (verdict.result !== "skip" || result === "skip")) reasons.add(verdict.reason);
     if (verdict.result !== "fail") continue;
     for (const violation of verdict.violations) violations.push({ scenario: history.scenario.id, violation });
   }

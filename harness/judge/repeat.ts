@@ -28,7 +28,7 @@ export function repeatFor(
 export function reasonTexts(history: History, reasons: readonly Reason[]): readonly string[] {
   const { repeats = [] } = history.scenario;
   const advice = wasRepeatedWhileBusy(history)
-    ? "The machine was too busy: run the test on an idle machine"
+    ? "The machine was busy meanwhile, so an idle one may help"
     : "Look for the cause in the target's log, or leave the scenario out with --except";
   return reasons.map(({ text, remedy }, index) =>
     index === 0 && remedy !== undefined && repeats.length > 0

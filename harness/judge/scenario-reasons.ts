@@ -46,7 +46,7 @@ function timingReasons(history: History): readonly string[] {
     reasons.push(`the requests of ${counted(scenario.unraced, "burst")} never overlapped, even after repeats`);
   if (missedFaults.length > 0) {
     reasons.push(
-      `${counted(missedFaults.length, "fault")} never fired: ${[...new Set(missedFaults)].slice(0, 3).join("; ")}`,
+      `${counted(missedFaults.length, "fault")} never fired: ${[...new Set(missedFaults)].slice(0, 3).join("; ")}${unusedDatabase(history)}`,
     );
   }
   const attempts = attemptsOfLastTry(history);
@@ -64,6 +64,13 @@ function timingReasons(history: History): readonly string[] {
       `${counted(stopped.length, "client")} gave up before a final response, such as at ${name(stopped[0])}`,
     );
   return reasons;
+}
+
+/** The first write of a request is refused at any speed, if there is one. */
+function unusedDatabase({ scenario }: History): string {
+  return scenario.id === "each-write-refused"
+    ? ". If the service writes nothing to ${postgres} or ${scratch}, point it there, or remove that name from `start`"
+    : "";
 }
 
 /** A burst opens many connections at once, and closing a connection with unread bytes causes a reset. */

@@ -59,7 +59,7 @@ export function leftOutOf({ canKill, contract, endpoints, links }: PlanContext):
   const unseen = endpoints.filter(({ phases }) => phases.length === 0).map(({ name }) => name);
   return [
     ...(canKill ? [] : ["kills and restarts (start)"]),
-    ...(unseen.length > 0 ? [`faults at the statements of ${unseen.join(", ")} (a store in start.env)`] : []),
+    ...(unseen.length > 0 ? [`faults at the statements of ${unseen.join(", ")} (name its store in start.env)`] : []),
     ...(unseen.length > 0 && links.client !== "there" ? ["lost responses"] : []),
     ...(hasLongLease(contract) ? [`ends of leases (contract.leaseMs of at most ${LEASE_MS_MAX})`] : []),
   ];

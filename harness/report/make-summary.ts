@@ -10,7 +10,7 @@ import type { Summary, SummaryResult } from "./summary.ts";
 /** What a summary needs beside the report, which lists only some violations. */
 export interface Seen {
   readonly found: readonly (Pick<Found, "scenario" | "state"> & {
-    readonly violation: { readonly harm?: Harm | undefined };
+    readonly violation: { readonly harm?: Harm | undefined; readonly kind?: string | undefined };
   })[];
   /** The note about a key that was still in progress when its client stopped. */
   readonly abandoned?: string | undefined;
@@ -90,7 +90,11 @@ function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
     return { state: "partial", reason: "for equal payloads; another payload got the first response" };
   if (harm !== "wrong-answer" || clean.state !== "unchecked" || report.watched?.isReceiver) return clean;
   const ofRetries = cleanResult(["refusal-is-true"], report, seen);
-  return ofRetries.state === "held"
+  // Whether a retry that got another response was misled, only the owner can say.
+  const differs = report.invariants.some(({ id, verdict }) => id === "replay-is-identical" && verdict === "fail");
+  return ofRetries.state === "held" &&
+    !differs &&
+    !seen.found.some(({ violation }) => violation.kind === "several-results")
     ? { state: "partial", reason: "for retries; other callers and payloads not checked" }
     : clean;
 }

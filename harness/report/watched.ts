@@ -26,7 +26,13 @@ export const watchedSchema = z.strictObject({
     .optional()
     .describe("What the run saw that may be a harm, each with the line of the target file that makes it a failure"),
   /** The first of several operations, and the scenarios that used no other. Left out if there are none. */
-  firstOperationOnly: z.strictObject({ operation: z.string(), scenarios: z.array(z.string()) }).optional(),
+  firstOperationOnly: z
+    .strictObject({
+      operation: z.string(),
+      scenarios: z.array(z.string()),
+      apart: z.array(z.string()).optional().describe("The operations that write their keys with other statements"),
+    })
+    .optional(),
   /** What one fault-free operation writes, and how each write is judged. */
   footprints: z
     .array(z.strictObject({ operation: z.string(), name: z.string(), role: z.string(), seen: z.string() }))

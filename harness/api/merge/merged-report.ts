@@ -74,7 +74,7 @@ export function notesOf(starts: readonly JudgedStart[]): readonly string[] {
     ({ text }) => text,
   );
   const each = [...sizes].map(([text, same]) => `${text} in shard ${same.map(({ shard }) => shard.index).join(", ")}`);
-  const advice = "Give --concurrency and --rounds to make them equal";
+  const advice = "To make them equal, run every shard with the same --concurrency and --rounds";
   const differing = `the target was slower on some machines, so the sizes differ: ${each.join("; ")}. ${advice}`;
   return [...(sizes.size > 1 ? [differing] : []), ...saved];
 }

@@ -17,7 +17,10 @@ export async function withSecondOperation(tried: TriedOperation, { own }: Candid
   const isMovable =
     own === undefined && sample.body.includes("${operation}") && !JSON.stringify(ownSetup).includes("${operation}");
   if (!isMovable)
-    return { ...tried, findings: [...findings, `${seen}. A run sends one for each \`setup\`, and does not see this`] };
+    return {
+      ...tried,
+      findings: [...findings, `${seen}. A run gives each operation its own resource, so it will not report this`],
+    };
   const setup: Written = { ...sample.setup, ...ownSetup };
   return {
     ...tried,

@@ -5,7 +5,7 @@ import { contractSchema } from "../../model/target/contract.ts";
 import { type Form, formOf } from "../../target-file/form.ts";
 import { allowedBy, code, sentence, text } from "./markdown.ts";
 
-const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm fails a run. A response is a
+const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm or a server error fails a run. A response is a
 status, or a status with [an error code](../guides/promises.md#error-codes-and-final-refusals).`;
 
 export function contractPage(): string {

@@ -2,7 +2,7 @@
 import type { Scenario } from "../../model/run/scenario.ts";
 import { code, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `A run skips a scenario if the target lacks what it needs. The needs are [keys of the target file](target-file.md), mostly of an
+const INTRODUCTION = `A requirement applies as far as the contract promises it. A run skips a scenario if the target lacks what it needs. The needs are [keys of the target file](target-file.md), mostly of an
 operation, and these:`;
 
 const HOOKS = `A service with a [store proxy](../guides/faults.md#faults-between-statements) needs no \`slow\` and no \`fails\`.

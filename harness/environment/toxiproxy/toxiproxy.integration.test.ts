@@ -308,7 +308,7 @@ test("without any server, the error lists every way to get one, and why each fai
   - give the URL of a running one in --toxiproxy or IDEMPROOF_TOXIPROXY_URL (not given)
   - put toxiproxy-server on PATH (not found)
   - put toxiproxy-server 2.12.0 at ${machine.cached} (not found)
-  - let this machine reach its release, or a copy that IDEMPROOF_TOXIPROXY_RELEASES names, to download it once (${NO_RELEASES.url}/${name} cannot be downloaded: bad port)
+  - let this machine download it once, from its release page or from a mirror in IDEMPROOF_TOXIPROXY_RELEASES (${NO_RELEASES.url}/${name} cannot be downloaded: bad port)
   - put go on PATH, to build it once (not found)
   - start a Docker engine that has ghcr.io/shopify/toxiproxy:2.12.0 or can pull it (not found)`,
   });

@@ -115,7 +115,7 @@ function waysTo(context: StartContext, releases: Releases): readonly Way[] {
       start: () => startFile(cached, "cached", context),
     },
     {
-      advice: `let this machine reach its release, or a copy that ${RELEASES_VARIABLE} names, to download it once`,
+      advice: `let this machine download it once, from its release page or from a mirror in ${RELEASES_VARIABLE}`,
       start: async () => {
         context.onFetch?.();
         onStep(`downloading Toxiproxy ${TOXIPROXY_VERSION} (10 MB), once`);

@@ -45,7 +45,7 @@ export function lockAdvice(history: History): readonly string[] {
       ? "its retries timed out. Let a claim expire"
       : "other requests waited for its database locks. Let the database end idle transactions (`idle_in_transaction_session_timeout` in PostgreSQL, `idle_transaction_timeout` in MariaDB, `wait_timeout` in MySQL)";
   return [
-    `while Idemproof kept a request frozen, ${advice}, and set \`contract.leaseMs\` so that a run checks that limit`,
+    `when Idemproof paused a request in the middle of its work, ${advice}, and set \`contract.leaseMs\` so that a run checks that limit`,
   ];
 }
 

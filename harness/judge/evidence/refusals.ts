@@ -27,7 +27,7 @@ function untried(history: History, refusals: readonly FaultWindow[]): readonly s
   const [struck] = last === undefined ? [] : meanwhile(history, last);
   if (struck === undefined) return [];
   return [
-    `${history.scenario.id}: an operation of ${struck.attempt.endpoint} may make more writes and commits than the database refused; the later ones were not tried`,
+    `${history.scenario.id}: an operation of ${struck.attempt.endpoint} may make more writes and commits than a run refuses in turn, so a failure of its last ones was not tested`,
   ];
 }
 

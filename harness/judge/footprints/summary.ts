@@ -51,7 +51,7 @@ export function summaryOf(
 }
 
 function noEffectOf(endpoints: readonly string[]): string {
-  return `no table shows an effect of ${endpoints.join(", ")}: send \${operation} in a field that is stored, or name the table in tables.count`;
+  return `no table shows an effect of ${endpoints.join(", ")}: check that the service writes to the watched database. If it does, send \${operation} in a field that is stored, or name the table in tables.count`;
 }
 
 function seenOf(part: Part): string {

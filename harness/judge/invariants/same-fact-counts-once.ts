@@ -6,6 +6,6 @@ import { relatedVerdict } from "../ledger/related-verdict.ts";
 export const sameFactCountsOnce = {
   id: "same-fact-counts-once",
   level: "must",
-  statement: "If several messages announce one fact, what each does alone happens once",
+  statement: "If several messages announce one fact, its effect happens once",
   check: (history: History) => relatedVerdict(history, "same"),
 } as const satisfies Invariant;

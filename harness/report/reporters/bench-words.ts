@@ -102,8 +102,8 @@ export function machineText({ machine }: Pick<BenchReport, "machine">): string {
 
 export function againText(holdsZero: boolean): string {
   return holdsZero
-    ? "A/A: the interval at p50 contains zero, as it should for equal requests"
-    : "A/A: the interval at p50 does not contain zero, although both classes send equal requests";
+    ? "A/A: two sets of equal requests showed no difference at p50, as they should"
+    : "A/A: two sets of equal requests showed a difference at p50, so the measurement is noisy";
 }
 
 export function measuredIn(classes: readonly ClassReport[]): readonly ClassReport[] {

@@ -87,7 +87,7 @@ function summaryCases(report: Report): readonly Case[] {
     ...questionsOf(report).map((one) => caseOf(`question: ${one.name}`, "inconclusive", questionLines(one))),
     caseOf("what was watched", "pass", [
       watchedText(report),
-      `keys: ${countsText(report.reconciliation)}`,
+      `keys: ${countsText(report)}`,
       ...remarksOf(report).map(remarkText),
       ...nextSteps(report).map((step) => `to check next: ${step}`),
     ]),

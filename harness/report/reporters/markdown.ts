@@ -39,7 +39,7 @@ export function markdownReport(given: Report): string {
     ...report.notes.map((note) => `- note: ${cell(note)}`),
     "",
     ...race(report.race),
-    ...keys(report.reconciliation),
+    ...keys(report),
     ...gaps(report),
     "| Invariant | Verdict | Checked | |",
     "| --- | --- | ---: | --- |",
@@ -124,12 +124,12 @@ function race(found: Report["race"]): string[] {
   ];
 }
 
-function keys(found: Report["reconciliation"]): string[] {
-  const unresolved = found.unresolved.map(
+function keys(report: Report): string[] {
+  const unresolved = report.reconciliation.unresolved.map(
     (one) =>
       `- unresolved: \`${one.reference}\` in \`${one.scenario}\`, key ${one.key === null ? "none" : `\`${one.key}\``}: ${cell(knownText(one))}`,
   );
-  return [`Keys: ${cell(countsText(found))}.`, "", ...(unresolved.length > 0 ? [...unresolved, ""] : [])];
+  return [`Keys: ${cell(countsText(report))}.`, "", ...(unresolved.length > 0 ? [...unresolved, ""] : [])];
 }
 
 function failures(report: Report): string[] {

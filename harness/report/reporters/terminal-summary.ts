@@ -31,12 +31,13 @@ export function openQuestionLines(report: Report, colors: Colors): readonly stri
   return questionsOf(report).flatMap(questionLines).map(colors.yellow);
 }
 
-export function keyLines({ reconciliation, watched }: Report, colors: Colors): string[] {
+export function keyLines(report: Report, colors: Colors): string[] {
+  const { reconciliation, watched } = report;
   const { unresolved, counts } = reconciliation;
   const shown = unresolved.slice(0, UNRESOLVED_SHOWN_MAX);
   const more = counts["unresolved-unknown"] - shown.length;
   return [
-    `${watched?.groups ? "objects" : "keys"}: ${countsText(reconciliation)}`,
+    `${watched?.groups ? "objects" : "keys"}: ${countsText(report)}`,
     ...shown.map(
       (one) =>
         `  ${colors.yellow(`${MARKS.inconclusive} ${one.reference}`)} in ${one.scenario}, key ${one.key ?? "none"}: ${knownText(one)}`,

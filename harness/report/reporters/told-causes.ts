@@ -1,5 +1,5 @@
 /** What is wrong, in the order in which people should read it: harm, then broken promises, then recommendations. */
-import { HARMS } from "../../model/target/harm.ts";
+import { HARMS, type Harm } from "../../model/target/harm.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 
 type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
@@ -31,7 +31,7 @@ export function toldCauses(report: Report): readonly ToldCause[] {
     const others = consequences.flatMap((id) => byId.get(id) ?? []);
     return [
       {
-        title: harm === undefined ? invariant.statement : sentence(HARMS[harm]),
+        title: harm === undefined ? invariant.statement : sentence(harmText(harm, lead)),
         ...minimising,
         lead,
         others,
@@ -44,6 +44,13 @@ export function toldCauses(report: Report): readonly ToldCause[] {
   });
   const rankOf = (cause: ToldCause): number => (cause.isAdvice ? 2 : Number(cause.isKnown));
   return told.sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** A queue has no client, and a message gets no response. */
+function harmText(harm: Harm, { witnesses, kind }: ReportedViolation): string {
+  if (harm === "stuck" && kind === "blocked-message") return "other messages wait behind one that always fails";
+  const isMessage = witnesses.some(({ request }) => request.startsWith("PUBLISH "));
+  return harm === "stuck" && isMessage ? "a message is not acknowledged in time" : HARMS[harm];
 }
 
 function isKnown({ known }: Report, { invariant, scenario }: ReportedViolation): boolean {

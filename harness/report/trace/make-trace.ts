@@ -177,7 +177,7 @@ function untied({ history: { trace }, violation }: Case, remarks: readonly Remar
   return [
     ...(isUnmarked ? ["The record ties none of these steps to the second effect."] : []),
     ...(hasJob && !trace?.isAlone
-      ? ["Some steps outside of requests name no operation, and may be for another one."]
+      ? ["Some background steps name no operation, so they may belong to another one."]
       : []),
   ];
 }

@@ -48,11 +48,11 @@ test("the target file wins, and the output proposes its line only near a limit",
   const textOf = (ms: number, earlier = {}) =>
     loadText(speedOf(ms), { ...run, sizing: sizingOf(speedOf(ms), earlier) });
   expect(textOf(3)).toBe(
-    "run size: up to 50 duplicates at once, 5 rounds, timeout 10 s (a request keeps a replica busy for 3 ms)",
+    "run size: up to 50 duplicates at once, 5 rounds, timeout 10 s (each request delays the others by 3 ms)",
   );
   expect(textOf(14)).toContain("to keep this one, add `size: full`");
   expect(textOf(14, { declared: "small" })).toMatch(
-    /^run size small, as the target file says: .*\(a request keeps a replica busy for 14 ms\)$/,
+    /^run size small, as the target file says: .*\(each request delays the others by 14 ms\)$/,
   );
 });
 

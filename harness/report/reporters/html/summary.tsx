@@ -21,7 +21,7 @@ export function Summary({ report }: { report: Report }): VNode | null {
           ))}
         </tbody>
       </table>
-      {report.reconciliation.reason === null && <p class="after">{`Keys: ${countsText(report.reconciliation)}.`}</p>}
+      {report.reconciliation.reason === null && <p class="after">{`Keys: ${countsText(report)}.`}</p>}
     </>
   );
 }

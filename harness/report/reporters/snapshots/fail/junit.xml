@@ -221,7 +221,7 @@ page: report.html#once-completed-always-completed.2]]></failure>
     </testcase>
     <testcase classname="check-then-act.summary" name="what was watched" time="0">
       <system-out><![CDATA[watched the effects query
-keys: 0 exactly once, 2 duplicated, 0 lost]]></system-out>
+keys: 0 operations took effect exactly once, 2 duplicated, 0 lost]]></system-out>
     </testcase>
   </testsuite>
 </testsuites>

@@ -78,7 +78,7 @@
     </testcase>
     <testcase classname="reference.summary" name="what was watched" time="0">
       <system-out><![CDATA[watched calls to processor; the effects query
-keys: 56 exactly once, 0 duplicated, 0 lost]]></system-out>
+keys: 56 operations took effect exactly once, 0 duplicated, 0 lost]]></system-out>
     </testcase>
   </testsuite>
 </testsuites>
