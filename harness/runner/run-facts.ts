@@ -1,7 +1,6 @@
 /** What a run knows of its target when it begins, as the history keeps it. No secrets. */
 
 import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
-import type { PlainWrite } from "../model/run/plain-write.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import type { Contract } from "../model/target/contract.ts";
@@ -9,6 +8,7 @@ import { groupOutlinesOf } from "../model/target/related.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { TargetOperation } from "../model/target/target.ts";
 import type { Calibration } from "./calibration/calibrate.ts";
+import type { OperationStatements } from "./calibration/learn-statements.ts";
 import { callFactsOf } from "./call-facts.ts";
 import type { Stage } from "./stage.ts";
 import { stripeEndpointsOf } from "./stripe/endpoints.ts";
@@ -51,7 +51,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
           ...(operation.refused && { refused: operation.refused }),
           ...(operation.pending && { pending: operation.pending }),
           ...(groundTruth.isLate && { isEffectLate: true }),
-          ...(hasQueue(stage, found?.statements?.byEndpoint.get(name)?.writes ?? [], operation) && { hasQueue: true }),
+          ...lateWorkOf(stage, operation, found?.statements?.byEndpoint.get(name)),
           ...(operation.setup && { hasSetup: true }),
           ...(target.deliveryContract && file.deliveries?.[name] && { deliveryContract: target.deliveryContract }),
           answer: operation.answer ?? null,
@@ -86,10 +86,15 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
   };
 }
 
-/** A handler that responds before its own commit has none. `writes`: what a request commits before it responds. */
-function hasQueue({ target, running }: Stage, writes: readonly PlainWrite[], { success }: TargetOperation): boolean {
-  if (target.file.work !== undefined || running.workers?.all.length) return true;
-  return writes.length > 0 && (success.includes(202) || writes.some(({ isEffect }) => !isEffect));
+/** `writes`: what a request commits before it responds. One that responds before its own commit has queued nothing. */
+function lateWorkOf(
+  { target, running }: Stage,
+  { success }: TargetOperation,
+  { writes = [], isCommitLate = false }: Partial<OperationStatements> = {},
+): Pick<EndpointFacts, "hasQueue" | "isCommitLate"> {
+  const mayEnqueue = writes.length > 0 && (success.includes(202) || writes.some(({ isEffect }) => !isEffect));
+  const hasQueue = target.file.work !== undefined || (!isCommitLate && (mayEnqueue || running.workers?.all.length));
+  return { ...(hasQueue && { hasQueue: true }), ...(isCommitLate && { isCommitLate }) };
 }
 
 function receiverFactsOf(file: Stage["target"]["file"]): Pick<RunFacts, "isReceiver" | "lacksOrder" | "unrelated"> {

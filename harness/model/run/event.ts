@@ -86,6 +86,8 @@ export interface EndpointFacts {
   readonly isEffectLate?: true;
   /** It may leave a job somewhere before it responds, so that work which a fault interrupts can come back. */
   readonly hasQueue?: true;
+  /** A request writes its effect itself, and responds before it commits that. */
+  readonly isCommitLate?: true;
   /** Columns of the effects that share only their name with a value of the response. */
   readonly foreignColumns?: readonly string[];
   /** Columns of the effects, and where a response has the same value. Null: under the same name, at the top. */

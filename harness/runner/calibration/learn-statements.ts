@@ -34,7 +34,7 @@ import { withIds } from "../sending/request-identity.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
 import { firstCallerOf } from "./plain-request.ts";
-import { plainWritesOf } from "./plain-writes.ts";
+import { leavesEffectOpen, plainWritesOf } from "./plain-writes.ts";
 
 const SCENARIO = "statements";
 const REPLICA = 0;
@@ -60,12 +60,14 @@ export interface StatementLesson {
   readonly holdsDuplicates: boolean;
 }
 
-interface OperationStatements {
+export interface OperationStatements {
   readonly moments: Moments;
   /** It has no failpoints of its own. */
   readonly isBare: boolean;
   readonly habits: Habits;
   readonly writes: readonly PlainWrite[];
+  /** Its response came while the transaction of its effect was still open. */
+  readonly isCommitLate: boolean;
 }
 
 /**
@@ -127,7 +129,7 @@ class Lesson {
   readonly #builder: AttemptBuilder;
   #firstUse: readonly SeenStatement[] = [];
   #moments: Moments = new Map();
-  #uses: Pick<OperationStatements, "habits" | "writes"> | null = null;
+  #uses: Pick<OperationStatements, "habits" | "writes" | "isCommitLate"> | null = null;
   /** A request was held and then refused. */
   hasHung = false;
 
@@ -161,6 +163,7 @@ class Lesson {
     this.#uses = {
       habits: habitsOf(sightings, ofTimers),
       writes: plainWritesOf(sightings.second.filter(isOwn), tables),
+      isCommitLate: [sightings.first, sightings.second].some((one) => leavesEffectOpen(one.filter(isOwn), tables)),
     };
     this.#learn(
       momentsOfFirstUse(this.#firstUse, tables),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { SeenStatement } from "../../store-proxy/moments.ts";
 import { readStatement } from "../../store-proxy/statement.ts";
-import { plainWritesOf } from "./plain-writes.ts";
+import { leavesEffectOpen, plainWritesOf } from "./plain-writes.ts";
 
 function seen(name: string, isSplitCommit = false): SeenStatement {
   return { name, statement: readStatement(name), hasKey: false, isPublished: name === "commit", isSplitCommit };
@@ -22,4 +22,16 @@ test("a write on another connection commits alone, even in the middle of a trans
 test("nothing is recorded if two transactions were open at once, or a commit was not seen", () => {
   expect(commits(order, key, commit, commit)).toEqual([]);
   expect(commits(key, commit, order)).toEqual([]);
+});
+
+test("a response comes before its commit only if the key and an effect are still open", () => {
+  const keyed = (one: SeenStatement) => ({ ...one, hasKey: true });
+  const isOpen = (...all: SeenStatement[]) => leavesEffectOpen(all, ["orders"]);
+  expect(isOpen(keyed(key), commit, order, keyed(key))).toBe(true);
+  expect(isOpen(keyed(order))).toBe(true);
+  expect(isOpen(order, keyed(key), commit)).toBe(false);
+  expect(isOpen(order, keyed(key), seen("rollback"))).toBe(false);
+  // The response is stored after it was sent, or a worker has begun.
+  expect(isOpen(order, commit, keyed(key))).toBe(false);
+  expect(isOpen(keyed(key), commit, order)).toBe(false);
 });

@@ -31,3 +31,14 @@ export function plainWritesOf(seen: readonly SeenStatement[], effectTables: read
     })),
   );
 }
+
+/**
+ * A request has written its key and more than that, and has not ended this transaction. Without the key, the statements
+ * may be those of a quick worker. The key alone is often stored just after the response.
+ */
+export function leavesEffectOpen(seen: readonly SeenStatement[], effectTables: readonly string[]): boolean {
+  const end = seen.findLastIndex(({ isPublished, statement }) => isPublished || statement.kind === "rollback");
+  const open = seen.slice(end + 1).filter(({ statement }) => statement.writes.length > 0);
+  const tables = new Set(open.flatMap(({ statement }) => statement.writes));
+  return open.some(({ hasKey }) => hasKey) && (tables.size > 1 || effectTables.some((one) => tables.has(one)));
+}
