@@ -45,7 +45,7 @@ interface OpenOptions extends EnvironmentOptions {
   /** Shared by the environments of one run. */
   readonly preparation?: Preparation;
   readonly onFirstReplica?: () => void;
-  readonly sqliteControls?: (path: string) => SqliteControls;
+  readonly sqliteControls?: (path: string, isGuess: boolean) => Promise<SqliteControls | undefined>;
 }
 
 export class Environment implements AsyncDisposable {
@@ -178,7 +178,7 @@ async function startTarget(
   const scratch = stack === null ? names.scratch : undefined;
   if (scratch !== undefined) await reaper.removeAtEnd(socketOf(scratch));
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
-  const sqlite = sqliteFile === undefined ? undefined : options.sqliteControls?.(filledIn(sqliteFile, names));
+  const sqlite = sqliteFile && (await options.sqliteControls?.(filledIn(sqliteFile.path, names), sqliteFile.isGuess));
   return {
     ...given,
     names: withUrlParts(names),

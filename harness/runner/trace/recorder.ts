@@ -78,7 +78,8 @@ export async function recordTraces(stage: Stage): Promise<void> {
 
 /** What the store proxies can see. */
 export function storesOf({ running, target }: Stage): Pick<Trace, "hasStatements" | "unseen"> {
-  const unseen = [...(sqliteFileOf(target.file) === undefined ? [] : ["SQLite"]), ...(running.unknownStores ?? [])];
+  const hasSqlite = running.controls.sqlite !== undefined || sqliteFileOf(target.file)?.isGuess === false;
+  const unseen = [...(hasSqlite ? ["SQLite"] : []), ...(running.unknownStores ?? [])];
   return { hasStatements: running.storeProxies.length > 0, ...(unseen.length > 0 && { unseen }) };
 }
 

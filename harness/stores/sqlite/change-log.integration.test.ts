@@ -128,7 +128,7 @@ test("neither init nor the fault that refuses a write sees the log, and the log 
   const { query, syntax } = sqliteAccess();
   const [columns] = await query(`sqlite://${path}`, [syntax.columns], signal, 30_000);
   expect(columns?.rows.map(({ owner }) => owner)).toEqual(['"t"']);
-  const controls = sqliteControls(path);
+  const controls = (await sqliteControls(path, true)) ?? expect.fail("the file is not taken for SQLite");
   await controls.learnWrites(async () => run("insert into t values (1)"));
   expect(await (await controls.failOnce(2))()).toEqual({ hasFired: false });
   expect([(await changesIn(log)).length, log.omitted]).toEqual([2, []]);

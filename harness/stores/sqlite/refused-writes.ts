@@ -2,6 +2,7 @@
  * Refuses a write in a SQLite file with a trigger. A rollback would also undo a trigger's count of the writes. So two
  * plain requests first show which kinds of write they make, and each kind is then refused during one whole request.
  */
+import { isSqlite } from "./scratch-files.ts";
 import type { SqliteControls } from "../../model/run/controls.ts";
 import { readSqlite, writeSqlite } from "./query.ts";
 
@@ -18,7 +19,8 @@ interface Write {
   readonly verb: keyof typeof WORDS;
 }
 
-export function sqliteControls(path: string): SqliteControls {
+export async function sqliteControls(path: string, isGuess: boolean): Promise<SqliteControls | undefined> {
+  if (isGuess && !(await isSqlite(path).catch(() => false))) return undefined;
   let writes: readonly Write[] = [];
   return {
     async learnWrites(send) {

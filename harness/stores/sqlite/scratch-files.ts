@@ -20,7 +20,7 @@ export async function sqliteFilesBelow(folder: string, levels = LEVELS_MAX): Pro
   return found.sort();
 }
 
-async function isSqlite(path: string): Promise<boolean> {
+export async function isSqlite(path: string): Promise<boolean> {
   await using file = await open(path);
   const { buffer } = await file.read(Buffer.alloc(MAGIC.length), 0, MAGIC.length, 0);
   return buffer.toString("latin1") === MAGIC;
