@@ -96,7 +96,9 @@ export class StatementWatch {
     // A Redis command has values behind its key.
     const text = SQL.test(statement.text) ? statement.text : statement.text.split(" ", 2).join(" ");
     const name = kind === "commit" ? `${COMMIT_OF}${transaction.lastWrite ?? ""}` : text;
-    if (kind === "write") transaction.lastWrite = text;
+    // A function, such as that of a lock, says less about a transaction than a table does.
+    if (kind === "write" && (statement.writes.length > 0 || transaction.lastWrite === null))
+      transaction.lastWrite = text;
     return { step, replica, name, owner: transaction.owner };
   }
 }
