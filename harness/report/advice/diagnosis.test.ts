@@ -251,3 +251,25 @@ describe("a request without a retry, and a fault in its work", () => {
     expect(repairOf(sketch.books(rows(effects)))).toBe(repair);
   });
 });
+
+test.each([
+  ["ask-the-provider", ["charged", "charged"]],
+  ["same-provider-payload", ["charged", "mismatch"]],
+] as const)("%s follows from the calls %j", (repair, results) => {
+  const sketch = new HistorySketch()
+    .fault("throw", { operation: "op" }, 5, 21)
+    .attempt({ endpoint: "charge" }, 0, 20, answer(500))
+    .attempt({ endpoint: "charge" }, 30, 50, results[1] === "mismatch" ? answer(402) : created(1))
+    .account(results.map((result) => ({ result })));
+  expect(repairOf(sketch.books(rows(results[1] === "mismatch" ? 0 : 1)))).toBe(repair);
+});
+
+test("a payload in another serialization that executes again needs a canonical form", () => {
+  const other = { operation: "other", key: "other" };
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20, created(1))
+    .attempt({ payload: { kind: "spelling", name: "fields in another order" } }, 30, 50, created(2))
+    .attempt(other, 100, 110, created(1))
+    .attempt(other, 120, 130, created(1));
+  expect(repairOf(sketch.books([...rows(2), ...rows(1, "other")]))).toBe("canonical-payloads");
+});

@@ -9,6 +9,7 @@ import { fits } from "./experiment.ts";
 import { faultsAround } from "./faults.ts";
 import { type Incident, type IncidentReader, incidentReader, inOrder } from "./incident.ts";
 import { ingredientsIn, isOfJob, mayBeChance, triggerOfRecipe } from "./ingredients.ts";
+import { passageOf } from "./key-steps.ts";
 import { provingAttempts, triggerOf } from "./proof.ts";
 import type { Evidence, Repair } from "./repair.ts";
 import { commitWritesTogether } from "./repairs/footprints.ts";
@@ -27,6 +28,8 @@ export interface Diagnosis extends Evidence {
   readonly mayBeChance?: boolean;
   /** Only for a trial: the harm is in the work after the response. */
   readonly isOfJob?: boolean;
+  /** Only for a trial: the statement that let a second request past the key, and how. */
+  readonly gap?: string | undefined;
 }
 
 /** With a `recipe`, only a repair that fits it is chosen. */
@@ -57,6 +60,7 @@ function diagnosisOf(incident: Incident): Diagnosis {
       faults: history.faults,
       mayBeChance: false,
       isOfJob: isOfJob(incident),
+      gap: gapOf(incident),
       ...triggerOfRecipe(recipe, history),
     };
   const faults = found.repair === null ? incident.faults : faultsAround(history, attempts);
@@ -64,6 +68,12 @@ function diagnosisOf(incident: Incident): Diagnosis {
   const rival = mayBeMisbooked(incident) && { rival: commitWritesTogether };
   const ingredients = ingredientsIn(incident);
   return { ...found, ...rival, attempts, faults, trigger, ingredients, mayBeChance: mayBeChance(incident) };
+}
+
+/** To take a key over is no mistake by itself. */
+function gapOf(incident: Incident): string | undefined {
+  const passage = passageOf(incident);
+  return passage === null || passage.how === "taken-over" ? undefined : `${passage.how} ${passage.text}`;
 }
 
 /** Only time ties a surplus to this operation. It may be the late write of another one. */

@@ -33,9 +33,9 @@ export function executions(incident: Incident): readonly Recorded[] {
 /** The effect may be written after the response, so that a worker can duplicate it without any retry. */
 export function mayFinishLater(incident: Incident): boolean {
   const { history, first, successes } = incident;
-  const { pending } = endpointOf(history, first);
+  const { pending, isCommitLate } = endpointOf(history, first);
   const writes = writesOf(incident);
-  if (writes.some(({ isEffect }) => isEffect)) return false;
+  if (isCommitLate || writes.some(({ isEffect }) => isEffect)) return false;
   const main = history.footprints?.tallies.get(first.attempt.reference)?.find(({ isMain }) => isMain);
   if (main !== undefined && !history.effects.known) return main.isLate === true;
   return writes.length > 0 || pending !== undefined || successes.some((one) => statusOf(one) === 202);

@@ -61,7 +61,7 @@ function sourcesOf({ lead: { violation }, members }: Cause): number {
 
 /**
  * A violation that a recipe covers takes its diagnosis from that recipe. One that needed an accident is no proof of a
- * second defect, so it joins a recipe with its symptom.
+ * second defect, so it joins a recipe with its symptom. Recipes that pass the key at the same statement are one cause.
  */
 function underRecipes(clusters: readonly Cause[]): Cause[] {
   const leads = clusters.map(({ lead }) => lead);
@@ -76,7 +76,9 @@ function underRecipes(clusters: readonly Cause[]): Cause[] {
     const isChance = tried !== undefined || lead.mayBeChance;
     return proved.find((one) => isChance && hasSameSymptom(one, lead)) ?? tried ?? lead;
   };
-  return clusters.map(({ lead, members }) => ({ lead: leadFor(lead), members }));
+  const firstWith = (lead: Finding): Finding =>
+    proved.find(({ gap, keyLayer }) => gap !== undefined && gap === lead.gap && keyLayer === lead.keyLayer) ?? lead;
+  return clusters.map(({ lead, members }) => ({ lead: firstWith(leadFor(lead)), members }));
 }
 
 /** The worst violation of a key represents it. The others are its symptoms, so their repairs are ignored. */

@@ -2,10 +2,15 @@ import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { Step as PlanStep } from "../../model/run/scenario.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { historyOf } from "../../recording/history-builder.ts";
+import { nextToMinimise } from "../causes.ts";
 import { reportOf } from "../make-report.ts";
 import { toldCauses } from "../reporters/told-causes.ts";
+import { diagnoser } from "./diagnosis.ts";
+import { causesOf } from "./grouping.ts";
 
 const LOOK = "select response from keys where key = $1";
 const LOCK = "select pg_advisory_xact_lock($1)";
@@ -18,7 +23,7 @@ const FREE = "delete from keys where key = $1";
 type Step = readonly [ms: number, replica: number, text: string, rows: number];
 
 /** Each statement commits by itself. `commits`: those of the claim, the order, and the completion in a clean request. */
-function adviceFor(sketch: HistorySketch, given: readonly Step[], commits = [1, 2, 2]) {
+function eventsOf(sketch: HistorySketch, given: readonly Step[], commits = [1, 2, 2]) {
   const steps = given.map(([ms, replica, text, rows]): TracedStatement => {
     const [, table] = /^(?:insert into|update|delete from) (\w+)/.exec(text) ?? [];
     return {
@@ -33,7 +38,11 @@ function adviceFor(sketch: HistorySketch, given: readonly Step[], commits = [1, 
     return { text, commit: commits[index], hasKey: text !== ORDER, isEffect: text === ORDER };
   });
   for (const event of events) if (event.type === "run") Object.assign(event.run.endpoints["create"] ?? {}, { writes });
-  return toldCauses(reportOf(judge(historyOf(events), invariants)))[0]?.lead.advice;
+  return events;
+}
+
+function adviceFor(...given: Parameters<typeof eventsOf>) {
+  return toldCauses(reportOf(judge(historyOf(eventsOf(...given)), invariants)))[0]?.lead.advice;
 }
 
 const created = (id: number) => answer(201, { id: String(id) });
@@ -127,4 +136,37 @@ test.each([
       [30_001, 1, LOOK, rows],
     ])?.id,
   ).toBe(id);
+});
+
+test.each([
+  ["the same statement are one cause", 0, 1],
+  ["different places are two causes", 1, 2],
+])("a race and a crash that pass the key at %s", (_, rows, count) => {
+  const renamed = (events: readonly Event[], id: string): Event[] =>
+    JSON.parse(JSON.stringify(events).replaceAll(`"${SCENARIO}"`, `"${id}"`).replaceAll('"op"', `"${id}"`));
+  const parts = [
+    eventsOf(race(), [[2, 0, CLAIM, 1], [3, 1, CLAIM, 0], ...ORDERS]),
+    eventsOf(failed().books(TWICE), [
+      [2, 0, CLAIM, 1],
+      [10, 0, ORDER, 1],
+      [31, 1, rows === 0 ? CLAIM : TAKE, rows],
+      [32, 1, ORDER, 1],
+    ]),
+  ];
+  const findings = parts.flatMap((events, index) => {
+    const judgement = judge(historyOf(renamed(events, `scenario-${index}`)), invariants);
+    const [found] = nextToMinimise(judgement);
+    const [trial] = judgement.history.scenarios;
+    if (!found || !trial) throw new Error("the sketch has no failure");
+    const attempts = [0, 1].map((replica) => ({ operation: "a", endpoint: "create", caller: "alice", replica }));
+    const steps: readonly PlanStep[] =
+      index === 0
+        ? [{ do: "burst", barrier: "last-body-byte", attempts }]
+        : [{ do: "send", attempts: attempts.map((one) => ({ ...one, condition: "fails" })) }];
+    const tried = { steps, tries: 3, failed: 3, fine: 0 };
+    const recipe = { ...tried, isFaulty: true, controls: [], trial: "", violations: [found] as const };
+    const proved = { ...found, ...diagnoser(judgement)(trial, found, recipe), repair: null };
+    return { ...proved, experiment: { recipe, trial, shown: proved } };
+  });
+  expect(causesOf(findings)).toHaveLength(count);
 });

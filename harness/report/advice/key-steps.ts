@@ -3,9 +3,9 @@ import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { deedsOf } from "../trace/deeds.ts";
-import { type Deed, isChange, isLasting, isStatement, rowsOf } from "../trace/timeline.ts";
+import { type Deed, isChange, isLasting, isLock, isRemoval, isStatement, rowsOf } from "../trace/timeline.ts";
 import type { Incident } from "./incident.ts";
-import { LOCK, tableOf, writesOf } from "./statements.ts";
+import { tableOf, writesOf } from "./statements.ts";
 
 type Statement = Deed<TracedStatement>;
 
@@ -20,8 +20,6 @@ export interface Passage {
   /** Undefined: the trace cannot tell which of several requests it was. */
   readonly by: Recorded | undefined;
 }
-
-const REMOVAL = /^(delete from|del|unlink) /;
 
 /** Null: there is no trace, or it shows none of these. */
 export function passageOf(incident: Incident): Passage | null {
@@ -50,8 +48,7 @@ export function storedTooEarly(incident: Incident, failed: Recorded): string | u
   const isEffect = effectTest(incident);
   const undone = steps.findIndex((deed) => deed.fate === "undone" && isEffect(deed));
   if (undone < 0) return undefined;
-  return steps.slice(undone).find((one) => one.step.hasKey && isLasting(one) && !REMOVAL.test(one.step.text))?.step
-    .text;
+  return steps.slice(undone).find((one) => one.step.hasKey && isLasting(one) && !isRemoval(one))?.step.text;
 }
 
 /** A write with which `refused` changed the table of the key. */
@@ -78,13 +75,13 @@ function statementsBy({ history }: Incident, requests: readonly Recorded[]): rea
 function isWrongRemoval(incident: Incident, removal: Statement, all: readonly Statement[]): boolean {
   const { step, makers } = removal;
   const writes = writesOf(incident);
-  if (!step.hasKey || !REMOVAL.test(step.text) || !isLasting(removal)) return false;
+  if (!step.hasKey || !isRemoval(removal) || !isLasting(removal)) return false;
   if (writes.some((one) => isLike(removal, one)) || makers.every((one) => isSuccess(incident.history, one)))
     return false;
   const held = all.findLast(
     (one) =>
       one.step.at < (step.endedAt ?? step.at) &&
-      !REMOVAL.test(one.step.text) &&
+      !isRemoval(one) &&
       one.step.writes.some((table) => step.writes.includes(table)) &&
       isChange(one) &&
       one.fate !== "undone",
@@ -99,14 +96,14 @@ function isWrongRemoval(incident: Incident, removal: Statement, all: readonly St
 /** `steps`: those of the request that made `effect`. */
 function pastKey(steps: readonly Statement[], effect: Statement): Passage | null {
   const before = steps.slice(0, steps.indexOf(effect));
-  const lock = before.findIndex(({ step }) => LOCK.test(step.text));
+  const lock = before.findIndex(isLock);
   const isLookUp = ({ step }: Statement): boolean =>
     step.hasKey === true && (/\bfrom\b/.test(step.text) || step.kind === "read");
   const stale = before.slice(0, Math.max(0, lock)).findLast(isLookUp);
   if (stale !== undefined && !before.slice(lock + 1).some(isLookUp) && !before[lock]?.step.text.includes(" from "))
     return passage("read-before-lock", stale);
   const writes = steps.filter(
-    ({ step }) => step.hasKey && step.writes.length > 0 && !REMOVAL.test(step.text) && !LOCK.test(step.text),
+    (one) => one.step.hasKey && one.step.writes.length > 0 && !isRemoval(one) && !isLock(one),
   );
   const [claim] = writes;
   const hasClaimed = writes.some((one) => (one === claim || before.includes(one)) && isChange(one));
@@ -118,10 +115,10 @@ function bothHold(all: readonly Statement[], first: Statement, second: Statement
   const [one, other] = [first, second]
     .flatMap(({ makers: [maker] }) => {
       const isOwn = (deed: Statement): boolean => deed.makers.every((each) => each === maker) && isLasting(deed);
-      return all.find((deed) => deed.step.hasKey && !LOCK.test(deed.step.text) && isOwn(deed)) ?? [];
+      return all.find((deed) => deed.step.hasKey && !isLock(deed) && isOwn(deed)) ?? [];
     })
     .sort((a, b) => a.step.at - b.step.at);
-  if (one === undefined || other === undefined || all.some(({ step }) => REMOVAL.test(step.text))) return null;
+  if (one === undefined || other === undefined || all.some(isRemoval)) return null;
   if (/^update |\bdo update\b/.test(other.step.text) && other.step.at < second.step.at)
     return passage("taken-over", other);
   const isPlainInsert = /^insert /.test(other.step.text) && !/\bupdate\b/.test(other.step.text);

@@ -4,12 +4,13 @@ import { endpointOf } from "../../judge/evidence/responses.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { orderOf } from "../reported-interleaving.ts";
+import { deedsOf } from "../trace/deeds.ts";
+import { isStatement, takesLock } from "../trace/timeline.ts";
 import type { Incident } from "./incident.ts";
 
 /** Which statement with the key a repair is about. */
 export type KeyStatement = "first-use" | "first-write" | "last-write";
 
-export const LOCK = /advisory_(xact_)?lock|get_lock\(|for update/;
 const WRITE = /^(?:insert(?: ignore)? into|replace into|update|delete from)\s+([\w.$]+)/;
 /** The proxy takes a call of a function for a write. These take a lock, or tell an id. */
 const STORES_NOTHING = /^select (pg_(?!logical_emit)|get_lock|release_lock)/;
@@ -54,7 +55,7 @@ export function statementsOf({ history, violation, last }: Incident): readonly s
 }
 
 export function lockOf(incident: Incident): string | undefined {
-  return statementsOf(incident).find((text) => LOCK.test(text));
+  return statementsOf(incident).find(takesLock);
 }
 
 export function statementFacts(incident: Incident, which: KeyStatement | undefined): readonly string[] {
@@ -91,6 +92,13 @@ export function repeatedWriteOf({ history, last }: Incident): string | undefined
     step.type === "statement" && sites.some((site) => writesTo(step, site)) ? step.text : [],
   );
   return texts.find((text, index) => texts.indexOf(text) < index);
+}
+
+/** The first statement of a trial that failed in a worker, after the operation had begun. */
+export function failedOutsideRequests({ history, first }: Incident): string | undefined {
+  return deedsOf(history, history.trace?.steps ?? [], history.attempts)
+    .filter(isStatement)
+    .find(({ step, makers }) => step.hasFailed && makers.length === 0 && step.at > first.invokedAt)?.step.text;
 }
 
 /** The writes of a fault-free request were seen, and none has the client's key. */

@@ -1,5 +1,6 @@
 /** Whether a fault-free request writes its key in the transaction of its effect. */
 import type { PlainWrite } from "../../model/run/plain-write.ts";
+import type { Tally } from "../../model/run/tally.ts";
 import type { Incident } from "./incident.ts";
 import { headOf, tableOf, writesOf } from "./statements.ts";
 
@@ -27,6 +28,24 @@ export function keyCommitOf(incident: Incident): KeyCommit {
     when,
     fact: `A fault-free request commits its key (\`${headOf(key)}\`) separately, ${when} its effect (\`${headOf(effect)}\`).`,
   };
+}
+
+/**
+ * A write that a request commits before its effect, and that the operation has more often than its effect.
+ * So it stayed when a request failed, lost a race, or was refused.
+ */
+export function writtenTooEarly(incident: Incident): PlainWrite | undefined {
+  const tallies = incident.history.footprints?.tallies.get(incident.last.attempt.reference) ?? [];
+  const main = tallies.find(({ isMain }) => isMain);
+  const writes = writesOf(incident);
+  if (main === undefined || main.least > 1) return undefined;
+  const writesTo = (write: PlainWrite, { site }: Tally): boolean =>
+    site.split(/[./]/).includes(tableOf(write)?.split(".").at(-1) ?? "");
+  const effect = writes.find((one) => writesTo(one, main)) ?? writes.find(({ isEffect }) => isEffect);
+  const surplus = tallies.filter(({ least, isLate }) => least > main.least && !isLate);
+  return writes.find(
+    (one) => one.commit < (effect?.commit ?? 0) && !one.hasKey && surplus.some((tally) => writesTo(one, tally)),
+  );
 }
 
 /** A fault-free request commits a claim before its effect, and completes it after the effect has committed. */

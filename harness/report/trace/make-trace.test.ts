@@ -8,6 +8,7 @@ import { reportOf } from "../make-report.ts";
 import type { ReportedViolation } from "../report.ts";
 import { traceLines } from "../reporters/trace-text.ts";
 import { traceOf } from "./make-trace.ts";
+import { takesLock } from "./timeline.ts";
 
 /** A statement at a millisecond. By default it is a transaction of its own, on replica 0. */
 function sql(ms: number, text: string, result: string, more: Partial<TracedStatement> = {}): TracedStatement {
@@ -377,4 +378,24 @@ test("the release of a lock is not said to free the key", () => {
   const unlock = keyed(6, "del lock:?", "1", { kind: "write", writes: ["lock:?"] });
   const steps = [lock(2), inserted(3), keyed(4, CLAIM, "INSERT 0 1"), unlock, lock(31), inserted(35)];
   expect(linesOf(withSteps(twice(0, 30), steps))).not.toMatch(/frees the key|writes the key again/);
+});
+
+test.each([
+  ["enqueued twice", 2, "✗ 5 A2 insert into jobs (id) values ($1) → 1 row\n^ written a second time: step 2"],
+  ["enqueued once", 1, "✗ 9 mailer insert into orders"],
+])("the first mark of a job that was %s is at the step that repeats first", (_, count, marked) => {
+  const ofJob = { worker: "mailer", names: ["a1", "a2"] };
+  const jobs = [2, 32].slice(0, count).map((ms) => sql(ms, "insert into jobs (id) values ($1)", "INSERT 0 1"));
+  const work = [60, 70].flatMap((ms) => [
+    sql(ms, "delete from jobs returning id", "DELETE 1", ofJob),
+    sql(ms + 1, INSERT, "INSERT 0 1", ofJob),
+  ]);
+  const lines = linesOf(withSteps(twice(0, 30), [...jobs, ...work]));
+  expect(lines.slice(lines.indexOf("✗"))).toSatisfy((rest) => rest.startsWith(marked));
+});
+
+test("only a statement that takes a lock counts as one", () => {
+  const locks = ["select pg_advisory_xact_lock($1)", "select get_lock(?, ?)", "select 1 from keys for update"];
+  const others = ["select pg_advisory_unlock($1)", "select release_lock(?)", "update keys set at = clock_timestamp()"];
+  expect([...locks, ...others].filter(takesLock)).toEqual(locks);
 });

@@ -93,8 +93,13 @@ export function isFunction({ kind, text, reads, writes }: TracedStatement): bool
   return kind === "write" && reads.length + writes.length === 0 && /^(select|call) /.test(text);
 }
 
+/** `clock_timestamp()` and `pg_advisory_unlock()` take none. */
+export function takesLock(text: string): boolean {
+  return /(?<![a-z]|release_)lock\w*\(| for (no key )?update\b/.test(text);
+}
+
 export function isLock({ step }: Deed): boolean {
-  return step.type === "statement" && /(?<!un|release_)lock\w*\(| for (no key )?update\b/.test(step.text);
+  return step.type === "statement" && takesLock(step.text);
 }
 
 export function isRemoval({ step }: Deed): boolean {

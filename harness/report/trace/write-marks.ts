@@ -38,23 +38,39 @@ export function secondWrites(found: Case): readonly Remark[] {
   // Without a clean request to compare, two writes to another table may be right, as those of a ledger are.
   const mayBeRight = (deed: Deed): boolean =>
     !found.clean && found.violation.kind === "wrong-total" && !isJudged(found, deed);
-  return seconds
+  const marked = seconds
     .filter((one) => !mayBeRight(one))
-    .filter((one, _, [earliest = one]) => isSameActor(one, earliest))
-    .map(({ step, first }) =>
-      mark(
-        step,
-        (stepOf) => `written a second time: ${stepOf(first.step)} did the same, and both were committed`,
-        first.step,
-      ),
-    );
+    .filter((one, _, [earliest = one]) => isSameActor(one, earliest));
+  // A job that was enqueued twice rightly runs twice, so the second enqueue comes first.
+  const enqueued = marked[0]?.makers.length === 0 ? repeated.filter((one) => isForJob(found, one)).slice(0, 1) : [];
+  return [...enqueued, ...marked].map(({ step, first }) =>
+    mark(
+      step,
+      (stepOf) => `written a second time: ${stepOf(first.step)} did the same, and both were committed`,
+      first.step,
+    ),
+  );
+}
+
+/** A request inserts into a table that a worker reads and changes. */
+function isForJob({ deeds, clean, isOfKey }: Case, write: Deed): boolean {
+  if (!isStatement(write)) return false;
+  const all = [...deeds, ...(clean ?? [])].filter(isStatement);
+  const ofWorkers = all.flatMap(({ step, makers }) => (makers.length === 0 ? step : []));
+  const isQueue = (table: string): boolean =>
+    ofWorkers.some(({ reads }) => reads.includes(table)) && ofWorkers.some(({ writes }) => writes.includes(table));
+  return (
+    write.makers.length > 0 && !isOfKey(write) && placeOf(write).startsWith("insert") && write.step.writes.some(isQueue)
+  );
 }
 
 /** If no plain write is repeated, the effect may be that of a function or a procedure. */
 export function secondFunction({ own }: Case): readonly Remark[] {
   const runs = own
     .filter(isStatement)
-    .filter((one) => isFunction(one.step) && one.step.names.length > 0 && !/lock\w*\(/.test(one.step.text))
+    .filter(
+      (one) => isFunction(one.step) && one.step.names.length > 0 && !/(?<![a-z])(un)?lock\w*\(/.test(one.step.text),
+    )
     .filter(({ step, fate }) => fate === "committed" && !step.hasFailed);
   for (const [first, ...later] of grouped(runs, ({ step }) => step.text).values()) {
     const second = later.find((one) => !isSameActor(one, first));
@@ -102,7 +118,10 @@ export function lostWrites(found: Case): Losses {
   const although = success === undefined ? "" : `, although ${labelOf(success)} succeeds`;
   const remarks = new Map<Remark["about"], Remark>();
   const missing: Deed[] = [];
-  for (const deed of likeliest(found, lacking)) {
+  const likely = likeliest(found, lacking);
+  // A job that was never enqueued cannot run, so the lost enqueue comes first.
+  const enqueued = likely[0]?.makers.length === 0 ? lacking.filter((one) => isForJob(found, one)).slice(0, 1) : [];
+  for (const deed of new Set([...enqueued, ...likely])) {
     const tried = own.findLast((one) => placeOf(one) === placeOf(deed));
     const remark =
       tried === undefined

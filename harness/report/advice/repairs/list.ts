@@ -109,6 +109,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
     compareBeforeTakeover,
     commitKeyWithEffect,
     resumeAfterFailure,
+    countOnce,
   ],
   "refusal-is-true": [...REFUSED, resumeAfterFailure],
   "effect-matches-answer": [],

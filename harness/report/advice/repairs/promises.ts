@@ -1,23 +1,32 @@
 /** Repairs that ask for exactly what the violation found missing. The violation is their only fact. */
+import { fits } from "../experiment.ts";
 import type { Incident } from "../incident.ts";
 import { isOfJob } from "../ingredients.ts";
-import { possibleExecutions } from "../proof.ts";
+import { possibleExecutions, provingAttempts } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { quoted, repeatedWriteOf } from "../statements.ts";
+import { headOf, quoted, repeatedWriteOf } from "../statements.ts";
+import { writtenTooEarly } from "../transactions.ts";
 
 export const countOnce: Repair = {
   id: "count-once",
   title: "make every write of the operation only once for each key",
   code: "write only in the transaction that completes the key for the first time",
   text: "A duplicate must skip every write of the operation, not only the main one. Move this write into the transaction that completes the key. That includes a concurrent duplicate: decide by a unique key, or read the state after you get a lock.",
-  requires: "without a fault, a total differs after retries from that of one request",
-  recipe: { without: ["fault"] },
+  requires:
+    "retries without a fault repeat a write, or a write that commits before the effect stays when its request has no effect",
   evidence(incident) {
-    const { violation, attempts, faults } = incident;
-    if (violation.harm !== "twice" || attempts.length < 2 || faults.length > 0) return null;
+    const { violation, attempts, faults, recipe } = incident;
+    if (violation.harm === "lost" || attempts.length < 2) return null;
+    const early = writtenTooEarly(incident);
+    if (early !== undefined) {
+      const fact = `A request commits ${quoted(headOf(early))} separately, before its effect. It stays if the effect does not follow.`;
+      return { facts: [fact], attempts: provingAttempts(incident) };
+    }
+    if (violation.harm !== "twice" || faults.length > 0 || (recipe && !fits(recipe, { without: ["fault"] })))
+      return null;
     // A job that runs twice repeats its writes without any retry.
-    if (incident.recipe === null && isOfJob(incident)) return null;
-    const write = repeatedWriteOf(incident);
+    if (recipe === null && isOfJob(incident)) return null;
+    const write = isOfJob(incident) ? undefined : repeatedWriteOf(incident);
     const fact = write === undefined ? `${violation.message}.` : `A duplicate ran ${quoted(write)} again.`;
     return { facts: [fact], attempts: possibleExecutions(incident) };
   },

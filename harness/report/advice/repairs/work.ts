@@ -1,12 +1,12 @@
 /** Repairs for the work after a response. One request started that work, so its key plays no part. */
 import { callsOf, usualSiteOf } from "../../../judge/evidence/calls-of.ts";
-import { name } from "../../../judge/evidence/responses.ts";
+import { endpointOf, name } from "../../../judge/evidence/responses.ts";
 import { isBefore } from "../attempts.ts";
 import { faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import { isOfJob } from "../ingredients.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { quoted, repeatedWriteOf } from "../statements.ts";
+import { failedOutsideRequests, quoted, repeatedWriteOf } from "../statements.ts";
 
 export const enqueueWithCommit: Repair = {
   id: "enqueue-with-commit",
@@ -25,7 +25,8 @@ export const finishJobLast: Repair = {
   text: "A job that is acknowledged or marked as done before its work, or that has no retries, does not survive a failure of its worker.",
   requires: "a single request succeeded, its worker or a call of it failed, and its work did not come back",
   recipe: { with: ["fault"] },
-  evidence: afterOwnFault("lost", ["kill-worker", "worker-error", "processor"]),
+  evidence: (incident) =>
+    afterOwnFault("lost", ["kill-worker", "worker-error", "processor"])(incident) ?? failedInJob(incident),
 };
 
 export const makeJobRepeatable: Repair = {
@@ -57,6 +58,21 @@ export function hasLateCall({ history, last }: Incident): boolean {
   return callsOf(history, last.attempt.reference).some((call) => usualSiteOf(history, call)?.isAwaited === false);
 }
 
+/** The request itself commits the missing effect after its response, so no job has lost it. */
+function lacksOwnEffect({ history, first, effects }: Incident): boolean {
+  return effects?.length === 0 && endpointOf(history, first).isCommitLate === true;
+}
+
+/** A fault that was meant for the request has hit its job. */
+function failedInJob(incident: Incident): Evidence | null {
+  const { violation, successes, first } = incident;
+  if (violation.harm !== "lost" || successes[0] !== first || !isOfJob(incident) || lacksOwnEffect(incident))
+    return null;
+  const failed = failedOutsideRequests(incident);
+  if (failed === undefined) return null;
+  return { facts: [`${name(first)} succeeded, and then a job failed at ${quoted(failed)}.`], attempts: [first] };
+}
+
 function byTwoWorkers(incident: Incident): Evidence | null {
   const { history, violation, attempts, first } = incident;
   const write = repeatedWriteOf(incident);
@@ -73,6 +89,7 @@ function afterOwnFault(harm: "lost" | "twice", faults: readonly string[]): Repai
     // Later requests only got a replay.
     const isAlone = successes[0] === first && attempts.every((one) => one === first || isBefore(first, one));
     if (violation.harm !== harm || !isAlone || (harm === "twice" && attempts.length > 1)) return null;
+    if (lacksOwnEffect(incident)) return null;
     const fault = history.faults.find((one) => one.operation === first.attempt.operation && faults.includes(one.fault));
     if (fault === undefined || (fault.fault === "processor" && !hasLateCall(incident))) return null;
     return { facts: [`${name(first)} succeeded, and its work met ${faultWords(fault)}.`], attempts: [first] };
