@@ -77,11 +77,13 @@ function factsOfOne(
   const isJobsOwn =
     (isLate || isOfJobRow) &&
     (isBusy(measure.table) || measure.isOptional || (isOfOwnRows(measure, all) && !traits.has("amount")));
+  const isRestless = isLate && !isQuiet && !given.isOptional && !isOfOwnRows(measure, all);
   return {
     ...measure,
     bookings,
     ...(!isQuiet && { finish: null }),
-    isRestless: isLate && !isQuiet && !given.isOptional && !isOfOwnRows(measure, all),
+    isRestless,
+    isBehind: isRestless && isBusy(measure.table) && traits.has("named"),
     isBackground: (hasWindows && bookings === null && !isTied) || (isJobsOwn && !measure.isPerAttempt),
     isWrittenByRefused: uses.some(
       (use) => isCleanRefusal(use) && (amountOf(measure, writeOf(measure, use.writes)) !== 0 || bookings?.has(use)),

@@ -130,12 +130,15 @@ test("a write of a job that is missing without any fault is lost", () => {
 test("work that never stops in one table hides no duplicate in another, and loses nothing there", () => {
   const footprint = [ORDERS, learned("shipments", ["link", "named", "amount", "late"], { transactions: [1] })];
   const twice = [rows("orders"), rows("shipments", 2, { commits: 2 })];
-  const failedWith = (writes: readonly Write[], busy: readonly string[]) => {
-    const rules = { count: ["shipments"], ignore: [], queried: [], records: [] };
+  const failedWith = (writes: readonly Write[], busy: readonly string[], count = ["shipments"]) => {
+    const rules = { count, ignore: [], queried: [], records: [] };
     return judged(retried(), footprint, writes, { quiet: false, busy, rules }).failed;
   };
   expect(failedWith(twice, ["jobs"])).toEqual(["totals-count-once"]);
-  expect(failedWith(twice, ["shipments"])).toEqual([]);
+  // In its own table, only the target file can tell a backlog from a job that runs for ever.
+  expect(failedWith(twice, ["shipments"], [])).toEqual([]);
+  expect(failedWith(twice, ["shipments"])).toEqual(["totals-count-once"]);
+  expect(failedWith([rows("orders")], ["shipments"])).toEqual([]);
   expect(failedWith([rows("orders")], ["jobs"])).toEqual([]);
 });
 

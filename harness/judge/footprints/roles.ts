@@ -18,6 +18,8 @@ export interface Facts extends Measure {
   readonly isBackground: boolean;
   /** Every operation writes it after its response, and that had not stopped at the last reading. */
   readonly isRestless: boolean;
+  /** It is restless in its own table, and names its operation. So the workers may only be behind. */
+  readonly isBehind: boolean;
   /** An operation that was refused, without any fault, wrote it too. */
   readonly isWrittenByRefused: boolean;
   /** Of an optional write: an operation with a retry or a fault wrote it more often than any clean one. */
@@ -83,7 +85,7 @@ function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules, m
     if (isKeyRecord(rows) && !(mayGuess && isLikelyOrder(rows))) return "key record";
   }
   if (!isCounted && (measure.isOverwritten || isLog(measure))) return "log";
-  if (measure.isBackground) return "background";
+  if (measure.isBackground && !(isCounted && measure.isBehind)) return "background";
   return measure.isOptional && !measure.isPerAttempt && !measure.isExceeded ? "varies" : null;
 }
 

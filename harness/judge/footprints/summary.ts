@@ -22,7 +22,7 @@ export function summaryOf(
       : [],
   );
   const isSeen = (name: string): boolean =>
-    all.some(({ part }) => isListed([name], part) && (JUDGED.includes(part.role) || part.commits === 0));
+    all.some(({ part }) => isListed([name], part) && (JUDGED.includes(part.role) || part.commits === 0) && !part.isBehind);
   const unjudged = rules.count
     .filter((name) => hasStream && !isSeen(name) && all.some(({ part }) => isListed([name], part)))
     .map((name) => {
@@ -30,7 +30,8 @@ export function summaryOf(
       const why = isRestless
         ? "the work after the responses still wrote to it at the end of the run"
         : "fault-free operations do not all write the same to it";
-      return `tables.count: ${name} was not checked, because ${why}`;
+      const what = judged.some((part) => isListed([name], part)) ? "checked only for duplicates" : "not checked";
+      return `tables.count: ${name} was ${what}, because ${why}`;
     });
   const noEffect = (some: typeof unseen) => (some.length === 0 ? [] : [noEffectOf(some.map(({ name }) => name))]);
   // A stream that is lost early leaves no samples.
