@@ -273,3 +273,14 @@ test("a payload in another serialization that executes again needs a canonical f
     .attempt(other, 120, 130, created(1));
   expect(repairOf(sketch.books([...rows(2), ...rows(1, "other")]))).toBe("canonical-payloads");
 });
+
+test("server errors are a cause of their own beside replays with another body", () => {
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20, created(1))
+    .attempt({}, 1, 21, answer(500))
+    .attempt({}, 30, 50, answer(201, { message: "already processed" }));
+  expect(judged(sketch.books(rows(1))).leads.map(({ invariant }) => invariant)).toEqual([
+    "replay-is-identical",
+    "duplicates-cause-no-server-error",
+  ]);
+});

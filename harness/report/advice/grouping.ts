@@ -85,7 +85,14 @@ function underRecipes(clusters: readonly Cause[]): Cause[] {
 function byKey(findings: readonly Finding[]): Cause[] {
   const keyOf = ({ scenario, violation }: Finding): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
   const clusters = [...grouped(findings.toSorted(byHarm), keyOf).values()];
-  return clusters.map((members) => ({ lead: members[0], members }));
+  return clusters
+    .flatMap((all) => [...grouped(all, (one) => isApart(all[0], one)).values()])
+    .map((members) => ({ lead: members[0], members }));
+}
+
+/** A replay that only looks different does not make a service fail. */
+function isApart({ invariant, violation }: Finding, other: Finding): boolean {
+  return invariant === "replay-is-identical" && violation.harm === undefined && AVAILABILITY.includes(other.invariant);
 }
 
 function yieldingToRivals(clusters: readonly Cause[]): Cause[] {
@@ -106,6 +113,7 @@ function explains({ lead, members }: Cause, other: Cause): boolean {
 /** `other` has no repair. */
 function accountsFor({ lead, members }: Cause, other: Finding): boolean {
   if (lead === other) return true;
+  if (isApart(lead, other)) return false;
   // A guess must not hide a recipe.
   if (other.experiment && !lead.experiment) return false;
   if (weightOf(lead) > weightOf(other) || lead.keyLayer !== other.keyLayer) return false;
