@@ -3,6 +3,7 @@
  * that passes is judged once.
  */
 import type { Judgement } from "../judge/judge.ts";
+import { openWorkIn } from "../judge/late-work-notes.ts";
 import { REPEATS_MS } from "../model/run/tolerances.ts";
 import { Budget } from "../runner/budget.ts";
 import type { RunSize } from "../runner/plan-context.ts";
@@ -39,11 +40,14 @@ export class Repeats {
     if (!this.#isOpen(judgement)) return null;
     const budget = new Budget(this.#options.size.scenariosUntil);
     if (!this.#hasTime(budget)) return null;
-    const wanted = scenarios.flatMap(({ history: { scenario }, repeat }) => {
-      const stage = this.#stages.find(({ state }) => state.played.has(scenario.id));
-      return repeat === undefined || stage === undefined ? [] : { stage, scenario, repeat };
+    const isDecided = !this.#options.knowsFailures && scenarios.some(({ result }) => result === "fail");
+    const wanted = scenarios.flatMap(({ history: one, repeat }) => {
+      const stage = this.#stages.find(({ state }) => state.played.has(one.scenario.id));
+      // Missing work may be a further defect, or the cause of the known failure.
+      if (repeat === undefined || stage === undefined || (isDecided && openWorkIn(one) === 0)) return [];
+      return { stage, scenario: one.scenario, repeat };
     });
-    if (wanted.length === 0 && !(isFirst && wasReadTooEarly(judgement))) return null;
+    if (wanted.length === 0 && !(isFirst && !isDecided && wasReadTooEarly(judgement))) return null;
     return async () => {
       for (const { stage, scenario, repeat } of wanted) {
         if (!this.#hasTime(budget)) return;
@@ -53,12 +57,11 @@ export class Repeats {
     };
   }
 
-  #isOpen({ result, history, scenarios }: Judgement): boolean {
-    const { size, knowsFailures } = this.#options;
+  #isOpen({ result, history }: Judgement): boolean {
+    const { size } = this.#options;
     // `explore` has spent its whole budget on the first try.
     if (result === "pass" || history.ending !== "done" || size.interleavings?.isWhole) return false;
-    if (history.scenarios.some(({ scenario }) => scenario.skipKind === "bail")) return false;
-    return knowsFailures === true || scenarios.every((scenario) => scenario.result !== "fail");
+    return !history.scenarios.some(({ scenario }) => scenario.skipKind === "bail");
   }
 
   #hasTime(budget: Budget): boolean {

@@ -30,22 +30,27 @@ export function lateWorkNotes(history: History): readonly string[] {
   ];
 }
 
-export function lateWorkReasons(history: History): readonly Reason[] {
-  const { faults, forestalledFaults, scenario } = history;
+/** How many operations lack work that the fault of another one may have hit. Only a repeat can tell. */
+export function openWorkIn(history: History): number {
   const markers = new Set(
     missingLateCalls(history).flatMap((one) => (one.absence === "met-again" ? one.reference : [])),
   );
-  const open = ledgerOf(history).filter(
+  return ledgerOf(history).filter(
     ({ use, awaited }) =>
       (awaited === "met-again" || markers.has(use.reference)) && use.attempts.every((one) => isInLastTry(history, one)),
-  );
+  ).length;
+}
+
+export function lateWorkReasons(history: History): readonly Reason[] {
+  const { faults, forestalledFaults, scenario } = history;
+  const open = openWorkIn(history);
   const since = scenario.repeats?.at(-1)?.at ?? -Infinity;
   const fired = faults.filter(({ fault, from }) => isWorkFault(fault) && from >= since).length;
   const missed = forestalledFaults.filter(isOfWork).length;
   return [
-    ...(open.length > 0
+    ...(open > 0
       ? [
-          `the work of ${counted(open.length, "operation")} is missing, perhaps because of a fault that was meant for another operation`,
+          `the work of ${counted(open, "operation")} is missing, perhaps because of a fault that was meant for another operation`,
         ]
       : []),
     ...(missed > fired

@@ -22,7 +22,9 @@ export function summaryOf(
       : [],
   );
   const isSeen = (name: string): boolean =>
-    all.some(({ part }) => isListed([name], part) && (JUDGED.includes(part.role) || part.commits === 0) && !part.isBehind);
+    all.some(
+      ({ part }) => isListed([name], part) && (JUDGED.includes(part.role) || part.commits === 0) && !part.isBehind,
+    );
   const unjudged = rules.count
     .filter((name) => hasStream && !isSeen(name) && all.some(({ part }) => isListed([name], part)))
     .map((name) => {
