@@ -3,7 +3,6 @@ import { answer, HistorySketch, lost, SCENARIO } from "../../dev/testing/history
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
-import type { TracedStatement } from "../../model/run/trace.ts";
 import type { Trait } from "../../model/run/writes.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../make-report.ts";
@@ -65,18 +64,20 @@ test("it is not named if only the work is repeated, or if it commits with the ef
 });
 
 test.each([
-  [25, "a1 (201) succeeded, and then a job failed at `insert into parcels values ($1)`."],
-  [10, "no advice"],
-])("lost work is blamed on its job only if a statement failed outside the request: at %i ms", (ms, fact) => {
-  const step: TracedStatement = {
-    ...{ type: "statement", at: ms * 1000, endedAt: ms * 1000 + 1, replica: 0, connection: 1, transaction: 1 },
-    ...{ text: "insert into parcels values ($1)", kind: "write", reads: [], writes: ["parcels"], names: [] },
-    ...{ result: "error 53100: disk full", hasFailed: true },
-  };
-  const trace = { steps: [step], isCut: false, hasStatements: true, logs: [] };
-  const sketch = new HistorySketch()
-    .fault("write-refused", { operation: "op" }, 0, 30)
-    .attempt({ key: "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01" }, 0, 20, answer(201))
-    .event({ type: "trace", at: 0, scenario: SCENARIO, trace });
-  expect(adviceFor(sketch, { orders: 1, jobs: 1 }, 2)).toEqual([fact]);
-});
+  [0, "parcels", "a1 (201) succeeded, and then a job met a write that the database refuses (an insert into parcels)."],
+  [2, "parcels", "a1 (201) succeeded, and then a job met a write that the database refuses (an insert into parcels)."],
+  [0, "orders", "no advice"],
+  [2, "jobs", "no advice"],
+])(
+  "%i parcels after a refused write to %s are blamed on the job only if that write is the job's",
+  (count, table, fact) => {
+    const key = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
+    const fault = { type: "fault", scenario: SCENARIO, id: "f", fault: "write-refused", operation: "op" } as const;
+    const sketch = new HistorySketch()
+      .event({ ...fault, at: 0, state: "injected", replica: null })
+      .event({ ...fault, at: 30_000, state: "healed", replica: null, struck: `an insert into ${table}` })
+      .attempt({ key }, 0, 20, answer(201))
+      .attempt({ key }, 40, 50, answer(201));
+    expect(adviceFor(sketch, { orders: 1, jobs: 1, ...(count > 0 && { parcels: count }) }, 2)).toEqual([fact]);
+  },
+);

@@ -4,8 +4,7 @@ import { endpointOf } from "../../judge/evidence/responses.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { orderOf } from "../reported-interleaving.ts";
-import { deedsOf } from "../trace/deeds.ts";
-import { isStatement, takesLock } from "../trace/timeline.ts";
+import { takesLock } from "../trace/timeline.ts";
 import type { Incident } from "./incident.ts";
 
 /** Which statement with the key a repair is about. */
@@ -92,13 +91,6 @@ export function repeatedWriteOf({ history, last }: Incident): string | undefined
     step.type === "statement" && sites.some((site) => writesTo(step, site)) ? step.text : [],
   );
   return texts.find((text, index) => texts.indexOf(text) < index);
-}
-
-/** The first statement of a trial that failed in a worker, after the operation had begun. */
-export function failedOutsideRequests({ history, first }: Incident): string | undefined {
-  return deedsOf(history, history.trace?.steps ?? [], history.attempts)
-    .filter(isStatement)
-    .find(({ step, makers }) => step.hasFailed && makers.length === 0 && step.at > first.invokedAt)?.step.text;
 }
 
 /** The writes of a fault-free request were seen, and none has the client's key. */

@@ -2,9 +2,10 @@
  * Refuses a write in a SQLite file with a trigger. A rollback would also undo a trigger's count of the writes. So two
  * plain requests first show which kinds of write they make, and each kind is then refused during one whole request.
  */
-import { isSqlite } from "./scratch-files.ts";
+
 import type { SqliteControls } from "../../model/run/controls.ts";
 import { readSqlite, writeSqlite } from "./query.ts";
+import { isSqlite } from "./scratch-files.ts";
 
 const TIMEOUT_MS = 30_000;
 const LOG = "idemproof_writes";

@@ -6,7 +6,7 @@ import { faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import { isOfJob } from "../ingredients.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { failedOutsideRequests, quoted, repeatedWriteOf } from "../statements.ts";
+import { quoted, repeatedWriteOf } from "../statements.ts";
 
 export const enqueueWithCommit: Repair = {
   id: "enqueue-with-commit",
@@ -26,7 +26,7 @@ export const finishJobLast: Repair = {
   requires: "a single request succeeded, its worker or a call of it failed, and its work did not come back",
   recipe: { with: ["fault"] },
   evidence: (incident) =>
-    afterOwnFault("lost", ["kill-worker", "worker-error", "processor"])(incident) ?? failedInJob(incident),
+    afterOwnFault("lost", ["kill-worker", "worker-error", "processor"])(incident) ?? refusedInJob(incident, "lost"),
 };
 
 export const makeJobRepeatable: Repair = {
@@ -37,7 +37,9 @@ export const makeJobRepeatable: Repair = {
   requires: "a single request succeeded, and the work after its response happened twice",
   evidence(incident) {
     const { violation, attempts, successes, first } = incident;
-    const found = afterOwnFault("twice", ["kill-worker", "worker-error", "pause-worker"])(incident);
+    const found =
+      afterOwnFault("twice", ["kill-worker", "worker-error", "pause-worker"])(incident) ??
+      refusedInJob(incident, "twice");
     if (found !== null || violation.harm !== "twice" || attempts.length > 1 || successes.length === 0) return found;
     return isOfJob(incident) ? { facts: [`${name(first)} had no retry, so its job ran twice.`], attempts } : null;
   },
@@ -63,14 +65,21 @@ function lacksOwnEffect({ history, first, effects }: Incident): boolean {
   return effects?.length === 0 && endpointOf(history, first).isCommitLate === true;
 }
 
-/** A fault that was meant for the request has hit its job. */
-function failedInJob(incident: Incident): Evidence | null {
-  const { violation, successes, first } = incident;
-  if (violation.harm !== "lost" || successes[0] !== first || !isOfJob(incident) || lacksOwnEffect(incident))
-    return null;
-  const failed = failedOutsideRequests(incident);
-  if (failed === undefined) return null;
-  return { facts: [`${name(first)} succeeded, and then a job failed at ${quoted(failed)}.`], attempts: [first] };
+/** The database refused a write of the job, although the fault was meant for a request. */
+function refusedInJob(incident: Incident, harm: "lost" | "twice"): Evidence | null {
+  const { history, violation, successes, first } = incident;
+  if (violation.harm !== harm || successes[0] !== first || !isOfJob(incident) || lacksOwnEffect(incident)) return null;
+  const tallies = history.footprints?.tallies.get(first.attempt.reference) ?? [];
+  // A second enqueue explains a second job.
+  if (tallies.some(({ isLate, least }) => !isLate && least > 1)) return null;
+  const isWrittenByJob = (table: string): boolean => tallies.some(({ site, isLate }) => site === table && isLate);
+  const fault = history.faults.find(
+    (one) =>
+      one.fault === "write-refused" && one.until > first.invokedAt && one.struck?.split(" ").some(isWrittenByJob),
+  );
+  if (fault === undefined) return null;
+  const fact = `${name(first)} succeeded, and then a job met ${faultWords(fault)}.`;
+  return { facts: [fact], attempts: [first] };
 }
 
 function byTwoWorkers(incident: Incident): Evidence | null {
