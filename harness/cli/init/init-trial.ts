@@ -132,7 +132,11 @@ function tryOnce(trial: Trial): Promise<Findings> {
     const isDropped = isUnused && isAssumed;
     const changes = { ...(isDropped && { env }), ...(isAlone && { replicas: 1 }) };
     const isEmpty = looked?.on === "postgres" && isUnused;
-    const unseen = withoutGroundTruth("the service made no table in ${postgres}, so init saw no database");
+    const unseen = withoutGroundTruth(
+      isDropped
+        ? "the service did not use the PostgreSQL that init offered, so the file leaves it out"
+        : "the service made no table in ${postgres}, so init saw no database",
+    );
     const hasSeveral = looked === null && Object.values(running.databases).some((url) => storeAt(url)?.sql);
     const isNamed = ["effects", "totals", "dependencies"].some(
       (name) => (given.own?.[name] ?? given.place[name]) !== undefined,
