@@ -40,8 +40,9 @@ const scenario: Scenario = {
         const phases = phasesAt("after", "work", steps, (step, index) => {
           return step.hasRival && index < last && (step.isPublished || step.isRead);
         });
-        // By the last of them, the worker has passed every check of its lease that comes too early.
-        const chosen = context.isCoreOnly ? phases.slice(-1) : spread(phases, most);
+        // `work-two-workers` holds a worker after its poll too.
+        const polls = context.isCoreOnly ? phasesAt("after", "work", steps, ({ isPoll, isRead }) => isPoll && isRead) : [];
+        const chosen = spread(phases, most).filter((phase) => !polls.includes(phase));
         return chosen.map((phase) => ({ phase, fault: { fault: "pause-worker" } }));
       },
       "the work has no statement before its last commit",

@@ -82,6 +82,7 @@ async function runWaiting(
       waiting.delete(scenario);
       if (scenario.usesWork)
         await work?.learnIn(on).catch((error: unknown) => budget.signal.aborted || Promise.reject(error));
+      else if (on.running.workers) on.running.workers.mayHaveBacklog = true;
       const planned = planFor({ stage: on, scenario });
       const plan = budget.signal.aborted && !("skip" in planned) ? budget.skip : planned;
       if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);

@@ -2,9 +2,10 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WorkerControls } from "../../model/run/controls.ts";
-import type { Work, WorkStep } from "../../model/run/work.ts";
+import { quietMsOf, type Work, type WorkStep } from "../../model/run/work.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import type { Injection } from "../failpoints.ts";
+import { untilQuiet } from "../until-quiet.ts";
 import type { Worker } from "../worker.ts";
 import type { NamedStep, WorkPattern } from "./work-pattern.ts";
 import { type WatchedProcess, WorkWatch } from "./work-watch.ts";
@@ -19,6 +20,8 @@ export class Workers implements WorkerControls, AsyncDisposable {
   readonly watch: WorkWatch;
   /** By endpoint. Null: the run has not looked yet. */
   patterns: ReadonlyMap<string, WorkPattern> | null = null;
+  /** A scenario has run that does not wait for its jobs. */
+  mayHaveBacklog = false;
   readonly #processes: readonly WatchedProcess[];
   /** The killed workers, and whether each had a connection to a store. */
   readonly #wasConnected = new Map<string, boolean>();
@@ -50,6 +53,22 @@ export class Workers implements WorkerControls, AsyncDisposable {
   arm(endpoint: string, phase: string, strike: Injection): () => void {
     const pattern = this.patterns?.get(endpoint);
     return pattern === undefined ? () => undefined : this.watch.arm(pattern, phase, strike);
+  }
+
+  /** Waits until no job has taken a step for as long as a clean one may need to begin. Without jobs it returns at once. */
+  async untilIdle(withinMs: number, signal: AbortSignal): Promise<void> {
+    this.mayHaveBacklog = false;
+    if (this.delayMs === 0) return;
+    const names = new Set([...(this.patterns?.values() ?? [])].flatMap(({ steps }) => steps.map(({ name }) => name)));
+    const quietMs = quietMsOf(this);
+    await this.watch.record([], (seen) =>
+      untilQuiet({
+        quietMs: () => quietMs,
+        activeAt: () => seen.findLast(({ name, isEmpty }) => !isEmpty && names.has(name))?.at ?? 0,
+        withinMs,
+        signal,
+      }),
+    );
   }
 
   async kill(name: string): Promise<void> {

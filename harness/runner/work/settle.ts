@@ -8,6 +8,8 @@ import type { Stage } from "../stage.ts";
 const RETRY_MS = 4_000;
 /** Work that keeps failing must not hold its scenario up. */
 const QUIET_TIMES_MAX = 4;
+/** The jobs of earlier scenarios get this long to end. */
+const BACKLOG_MS = 15_000;
 const LOOK_EVERY_MS = 50;
 
 /**
@@ -17,6 +19,11 @@ const LOOK_EVERY_MS = 50;
 export async function settle(stage: Stage, step: Extract<Step, { do: "settle" }>, isRepeat: boolean): Promise<void> {
   const { running, target, timeoutMs, signal } = stage;
   const { comesBackMs = 0 } = target.file.work ?? {};
+  // An earlier job would take the steps of the next one, so that its fault comes at another step, and ends too early.
+  if (running.workers?.mayHaveBacklog) {
+    await sleep(Math.min(comesBackInMs(stage), RETRY_MS), undefined, { signal });
+    await running.workers.untilIdle(BACKLOG_MS, signal);
+  }
   const backMs = isRepeat ? Math.max(comesBackMs, RETRY_MS) : step.untilBack ? comesBackMs : 0;
   const quietMs = backMs + stretchedMs(step.quietMs, timeoutMs);
   await running.workers?.watch.untilSettled(quietMs, backMs + QUIET_TIMES_MAX * (quietMs - backMs), signal);
