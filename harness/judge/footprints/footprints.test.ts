@@ -127,6 +127,18 @@ test("a write of a job that is missing without any fault is lost", () => {
   expect(judged(retried(), footprint, [rows("orders")], { quiet: false }).failed).toEqual([]);
 });
 
+test("one sample of any kind shows that a quick job makes a write", () => {
+  const payouts = learned("payouts", ["link", "amount"], { transactions: [1] });
+  const sample = (kind: Sample["kind"]): Sample => ({
+    ...{ endpoint: "create", kind, request: '/orders {"reference":""}' },
+    writes: [ORDERS, kind === "varied" ? { ...payouts, traits: [...payouts.traits, "late"] } : payouts],
+  });
+  const samples = (["once", "once", "once", "retried", "varied"] as const).map(sample);
+  expect(judged(retried(), [], [rows("orders"), rows("payouts", 2)], { samples }).failed).toEqual([
+    "totals-count-once",
+  ]);
+});
+
 test("work that never stops in one table hides no duplicate in another, and loses nothing there", () => {
   const footprint = [ORDERS, learned("shipments", ["link", "named", "amount", "late"], { transactions: [1] })];
   const twice = [rows("orders"), rows("shipments", 2, { commits: 2 })];

@@ -75,7 +75,12 @@ function measureOf({ table, column, kind }: Site, samples: readonly Sample[], us
   const seen = once.filter((one) => one !== undefined);
   const isPerAttempt = isRepeatedByRetries(site, samples);
   const shown = seen.length < once.length && isPerAttempt ? retried.filter((one) => one !== undefined) : seen;
-  const traits = traitsOf(shown);
+  const traits = new Set(traitsOf(shown));
+  // On a busy machine, a quick job can commit before the response of each plain sample is seen.
+  const isLateIn = ({ kind: sampled, writes }: Sample): boolean =>
+    sampled !== "other" &&
+    ["named", "late"].every((trait) => writeOf(site, writes)?.traits.some((one) => one === trait));
+  if (kind === "rows" && !isPerAttempt && shown.length > 0 && samples.some(isLateIn)) traits.add("late");
   const isTransient = shown.some(({ deleted }) => deleted !== undefined);
   const controls = uses.filter(isControl).flatMap(({ writes }) => writeOf(site, writes) ?? []);
   const [again] = writesIn("again");
