@@ -41,7 +41,9 @@ const scenario: Scenario = {
           return step.hasRival && index < last && (step.isPublished || step.isRead);
         });
         // `work-two-workers` holds a worker after its poll too.
-        const polls = context.isCoreOnly ? phasesAt("after", "work", steps, ({ isPoll, isRead }) => isPoll && isRead) : [];
+        const polls = context.isCoreOnly
+          ? phasesAt("after", "work", steps, ({ isPoll, isRead }) => isPoll && isRead)
+          : [];
         const chosen = spread(phases, most).filter((phase) => !polls.includes(phase));
         return chosen.map((phase) => ({ phase, fault: { fault: "pause-worker" } }));
       },

@@ -1,7 +1,9 @@
 /** What a run saw the service do, as far as it tells which gap matters. A name only suggests: it changes no verdict. */
 import type { Report } from "../report.ts";
 
-export type Evidence = Pick<Report, "watched" | "orders">;
+export type Evidence = Pick<Report, "watched" | "orders"> & {
+  readonly scenarios?: readonly Pick<Report["scenarios"][number], "id" | "skipKind">[];
+};
 
 const CALLING = /stripe|paypal|adyen|provider|gateway|charge|payment|payout|mail|sms|notif/i;
 const ACTING_ON_SOMETHING = /refund|capture|cancel|void|confirm|redeem|approve|revers/i;

@@ -65,7 +65,15 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   },
   bail: { topic: "scenarios after the first failure", fix: "run without --bail", rank: RANKS.leftOut },
   "no-time": { topic: "scenarios that had no time left", fix: "raise --budget", rank: RANKS.leftOut },
-  quick: { topic: "the long scenarios", fix: "run without --quick", rank: RANKS.leftOut },
+  quick: {
+    topic: "the long scenarios",
+    fix: "run without --quick",
+    rank: RANKS.leftOut,
+    seen: ({ scenarios }) =>
+      scenarios?.some(({ id, skipKind }) => id === "work-paused" && skipKind === "quick")
+        ? { topic: "a worker that outlasts its lease, and the other long scenarios" }
+        : undefined,
+  },
   "no-comes-back": {
     topic: "that a job comes back after a fault",
     fix: "work.comesBackMs: 5s, and start the worker with a shorter lease",

@@ -53,6 +53,15 @@ test("a scenario that could not run is a step, with its reason", () => {
   expect(nextSteps(skipping(["no-invalid", "other"]))[0]).toBe("s1: Toxiproxy is missing");
 });
 
+test("a quick run says that it has paused no worker", () => {
+  const report = skipping(["quick"]);
+  const scenarios = report.scenarios.map((one) => ({ ...one, id: "work-paused" }));
+  expect(topicsOf(report)).toEqual(["the long scenarios"]);
+  expect(topicsOf({ ...report, scenarios })).toEqual([
+    "a worker that outlasts its lease, and the other long scenarios",
+  ]);
+});
+
 test("every skipped scenario is counted once, by its kind of reason", () => {
   const report = skipping(["quick", "quick", "no-redis", "no-failover", "no-query", "no-time", "other"]);
   expect(skipCountLines(report)).toEqual([
