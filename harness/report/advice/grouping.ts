@@ -117,6 +117,7 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
   // A guess must not hide a recipe.
   if (other.experiment && !lead.experiment) return false;
   if (weightOf(lead) > weightOf(other) || lead.keyLayer !== other.keyLayer) return false;
+  if (other.mayBeChance && hasSameSymptom(lead, other)) return true;
   const { harm } = other.violation;
   // Requests that both win a race break promises about their responses too.
   const isRace = lead.violation.harm === "twice" && lead.trigger === "concurrent" && other.trigger === "concurrent";
@@ -158,6 +159,7 @@ function byKind(one: Finding, other: Finding): number {
   return (
     weightOf(one) - weightOf(other) ||
     Number(!one.experiment) - Number(!other.experiment) ||
+    Number(one.mayBeChance === true) - Number(other.mayBeChance === true) ||
     TRIGGERS.indexOf(one.trigger) - TRIGGERS.indexOf(other.trigger) ||
     byHarm(one, other)
   );
