@@ -39,6 +39,8 @@ const WORDS: Readonly<Record<string, string>> = {
 export function faultClause(fault: FaultStep, struck?: string): string {
   const phase = fault.at?.phase;
   if (struck !== undefined && fault.fault === "write-refused") return `the database refuses ${struck}`;
+  if (struck !== undefined && fault.fault === "commit-refused")
+    return `the store refuses ${struck.replace(/^before /, "")}`;
   if (struck !== undefined && isPhaseOfWork(phase ?? "")) return `${whatOf(fault)} ${struck}`;
   return `${whatOf(fault)}${phase === undefined ? "" : ` ${phaseWords(phase)}`}`;
 }
