@@ -10,6 +10,8 @@ const RETRY_MS = 4_000;
 const QUIET_TIMES_MAX = 4;
 /** The jobs of earlier scenarios get this long to end. */
 const BACKLOG_MS = 15_000;
+/** The steps of another job can look like a takeover, so a pause lasts its whole lease up to this length. */
+const WHOLE_LEASE_MS_MAX = 5_000;
 const LOOK_EVERY_MS = 50;
 
 /**
@@ -26,7 +28,10 @@ export async function settle(stage: Stage, step: Extract<Step, { do: "settle" }>
   }
   const backMs = isRepeat ? Math.max(comesBackMs, RETRY_MS) : step.untilBack ? comesBackMs : 0;
   const quietMs = backMs + stretchedMs(step.quietMs, timeoutMs);
-  await running.workers?.watch.untilSettled(quietMs, backMs + QUIET_TIMES_MAX * (quietMs - backMs), signal);
+  await Promise.all([
+    running.workers?.watch.untilSettled(quietMs, backMs + QUIET_TIMES_MAX * (quietMs - backMs), signal),
+    step.untilBack && sleep(Math.min(comesBackMs, WHOLE_LEASE_MS_MAX), undefined, { signal }),
+  ]);
   // Only then do calls without a name belong to the next operation.
   if (running.dependencies?.plans.late?.unnamed.size) await running.dependencies.late.settle(signal);
 }
