@@ -60,7 +60,8 @@ const RULES: readonly Rule[] = [
       "two replicas tried to create the same table. Create the tables in start.migrate, which runs once before the replicas start",
   ],
   [
-    /relation \\?"([\w.]+)\\?" does not exist|Table '([\w.]+)' doesn't exist|no such table: ([\w.]+)/,
+    // PostgreSQL only notes that it skips a `drop … if exists`, which Hibernate sends at each start.
+    /relation \\?"([\w.]+)\\?" does not exist(?!, skipping)|Table '([\w.]+)' doesn't exist|no such table: ([\w.]+)/,
     (name) => `the database of a run is empty, and lacks the table ${name}. Create the schema in start.migrate`,
   ],
   [
