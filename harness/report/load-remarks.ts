@@ -33,7 +33,7 @@ export function loadText(
   const findings = [
     ...(sizing === undefined
       ? [`a request took ${Math.ceil(latencyMs)} ms`, ...(setupMs > 0 ? [`its setup ${Math.ceil(setupMs)} ms`] : [])]
-      : [`each request delays the others by ${Math.ceil(sizing.workMs)} ms`]),
+      : [`each request delays the others by ${Math.max(1, Math.ceil(sizing.workMs))} ms`]),
     ...(slowdown >= BUSY_SLOWDOWN ? ["the machine was under load"] : []),
   ];
   const mayChange = sizing?.isNearLimit && sizing.by !== "target-file";

@@ -45,6 +45,13 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     topic: "effects in the database",
     fix: 'effects: { sql: "select <column> as operation from <table>", on: postgres }',
     rank: RANKS.blind,
+    seen: ({ watched }) =>
+      watched?.omitted.some((one) => one.startsWith("writes to "))
+        ? {
+            topic: "effects in a store that is not watched",
+            fix: 'effects: { command: "<print the effects as JSON>" }',
+          }
+        : undefined,
   },
   "not-started": {
     topic: "crashes and pauses",
