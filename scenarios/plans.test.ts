@@ -48,7 +48,8 @@ test.each(scenarios)("the same seed gives the same plan of $id", (scenario) => {
 
 test("where the contract is silent about long keys, two that differ at their end get one body", () => {
   const [scenario] = scenarios.filter(({ id }) => id === "look-alike-keys");
-  const plan = scenario?.plan({ ...contextFor(richTarget, scenario), contract: neutral });
+  const endpoints = [{ ...richTarget.endpoints[0], delivery: null }] as const;
+  const plan = scenario?.plan({ ...contextFor(richTarget, scenario), endpoints, contract: neutral });
   const long = requestsIn(Array.isArray(plan) ? plan : []).filter(({ malformed }) => malformed === "too-long");
   const keys = long.map(({ key }) => key?.replace("${unique}", "u".repeat(12)) ?? "");
   expect(keys.map((key) => `${key.length} …${key.slice(-2)}`)).toEqual(["64 …x1", "64 …x2", "200 …x1", "200 …x2"]);
