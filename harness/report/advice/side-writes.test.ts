@@ -8,6 +8,7 @@ import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../make-report.ts";
 import { toldCauses } from "../reporters/told-causes.ts";
 
+const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
 const TRAITS: Record<string, readonly Trait[]> = {
   orders: ["marker", "in-response", "amount"],
   jobs: ["marker"],
@@ -28,7 +29,10 @@ function adviceFor(sketch: HistorySketch, counts: Record<string, number>, jobCom
     return { ...rows(table, 1), traits: ["named" as const, ...traits], transactions };
   });
   const reading = {
-    written: [{ references: ["op"], writes: Object.entries(counts).map(([table, net]) => rows(table, net)) }],
+    written: [
+      { references: ["op"], writes: Object.entries(counts).map(([table, net]) => rows(table, net)) },
+      { references: ["first"], writes: Object.keys(TRAITS).map((table) => rows(table, 1)) },
+    ],
     quiet: true,
     omitted: [],
     samples: (["once", "once", "once", "retried"] as const).map((kind) => {
@@ -71,13 +75,21 @@ test.each([
 ])(
   "%i parcels after a refused write to %s are blamed on the job only if that write is the job's",
   (count, table, fact) => {
-    const key = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
     const fault = { type: "fault", scenario: SCENARIO, id: "f", fault: "write-refused", operation: "op" } as const;
     const sketch = new HistorySketch()
       .event({ ...fault, at: 0, state: "injected", replica: null })
       .event({ ...fault, at: 30_000, state: "healed", replica: null, struck: `an insert into ${table}` })
-      .attempt({ key }, 0, 20, answer(201))
-      .attempt({ key }, 40, 50, answer(201));
+      .attempt({ key: KEY }, 0, 20, answer(201))
+      .attempt({ key: KEY }, 40, 50, answer(201));
     expect(adviceFor(sketch, { orders: 1, jobs: 1, ...(count > 0 && { parcels: count }) }, 2)).toEqual([fact]);
   },
 );
+
+test("a request that is refused for its key and leaves only another write must skip that write", () => {
+  const sketch = new HistorySketch()
+    .attempt({ key: KEY, operation: "first" }, 0, 20, answer(201))
+    .attempt({ key: KEY, query: "#other-resource" }, 30, 50, answer(422, { code: "key-reused" }));
+  expect(adviceFor(sketch, { parcels: 1 }, 2)).toContainEqual(
+    expect.stringMatching(/rejected .* 1 effect of it in parcels/),
+  );
+});

@@ -22,6 +22,8 @@ export const countOnce: Repair = {
       const fact = `A request commits ${quoted(headOf(early))} separately, before its effect. It stays if the effect does not follow.`;
       return { facts: [fact], attempts: provingAttempts(incident) };
     }
+    if (faults.length === 0 && hasOnlySideWrite(incident))
+      return { facts: [`${violation.message}.`], attempts: provingAttempts(incident) };
     if (violation.harm !== "twice" || faults.length > 0 || (recipe && !fits(recipe, { without: ["fault"] })))
       return null;
     // A job that runs twice repeats its writes without any retry.
@@ -31,6 +33,12 @@ export const countOnce: Repair = {
     return { facts: [fact], attempts: possibleExecutions(incident) };
   },
 };
+
+/** A request was refused because another one has its key. It left a write, but not the main one. */
+function hasOnlySideWrite({ violation, history, last, successes }: Incident): boolean {
+  const main = history.footprints?.tallies.get(last.attempt.reference)?.find(({ isMain }) => isMain);
+  return violation.kind === "effect-of-refused-request" && successes.length > 0 && main?.least === 0;
+}
 
 export const parkPoisonMessages: Repair = {
   id: "park-poison-messages",
