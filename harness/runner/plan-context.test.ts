@@ -22,6 +22,7 @@ test("a plan knows of the reference target's operations what the target file say
       isSigned: false,
       hasList: false,
       hasSetup: false,
+      canShareText: false,
       delivery: null,
       work: undefined,
     })),

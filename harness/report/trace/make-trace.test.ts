@@ -300,7 +300,7 @@ test("a trace says which store it could not see, and which steps it could not ti
     /\nWhat the service sends to SQLite is not shown: it has no store proxy\.$/,
   );
   const job = sql(25, "update jobs set done = ?", "UPDATE 1", { worker: "mailer" });
-  expect(linesOf(withSteps(twice(0, 30), [job]))).toMatch(/ties none of these steps.*\n.*may be for another one/);
+  expect(linesOf(withSteps(twice(0, 30), [job]))).toMatch(/ties none of these steps.*\n.*may belong to another one/);
 });
 
 test("two workers that take one job are shown at their polls, and the polls that found nothing are left out", () => {
