@@ -399,3 +399,11 @@ test("only a statement that takes a lock counts as one", () => {
   const others = ["select pg_advisory_unlock($1)", "select release_lock(?)", "update keys set at = clock_timestamp()"];
   expect([...locks, ...others].filter(takesLock)).toEqual(locks);
 });
+
+test("of two operations with one marker and one effect, the later one is marked as lost", () => {
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20)
+    .attempt({ operation: "two", key: "k2", reference: "op" }, 30, 50);
+  const lines = linesOf(sketch.books([effect("op")]));
+  expect(lines.match(/✗ \d+ \w+ ←/g)).toEqual(["✗ 4 B ←"]);
+});

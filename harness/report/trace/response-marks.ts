@@ -94,7 +94,9 @@ export function wrongResponse({ witnesses, violation, history }: Case): readonly
   // No single one of several related messages is known to be wrong.
   if (history.related !== undefined && history.related.length > 0) return [];
   if (violation.harm === "lost") {
-    const success = named.find((one) => isSuccess(history, one));
+    // Operations with similar keys may share a marker. Then the effect that exists is that of the earlier one.
+    const successes = named.filter((one) => isSuccess(history, one));
+    const success = successes.find(({ attempt }) => attempt.operation === successes.at(-1)?.attempt.operation);
     return success === undefined ? [] : [mark(success, () => "a success, but its effect is missing at the end")];
   }
   const isError = ({ outcome }: Recorded): boolean => outcome.kind !== "responded" || outcome.status >= 500;
