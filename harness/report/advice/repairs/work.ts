@@ -60,9 +60,9 @@ export function hasLateCall({ history, last }: Incident): boolean {
   return callsOf(history, last.attempt.reference).some((call) => usualSiteOf(history, call)?.isAwaited === false);
 }
 
-/** The request itself commits the missing effect after its response, so no job has lost it. */
-function lacksOwnEffect({ history, first, effects }: Incident): boolean {
-  return effects?.length === 0 && endpointOf(history, first).isCommitLate === true;
+/** The request itself goes on after its response, so no job has lost what is missing. */
+function lacksOwnEffect({ history, first, violation }: Incident): boolean {
+  return violation.harm === "lost" && endpointOf(history, first).isCommitLate === true;
 }
 
 /** The database refused a write of the job, although the fault was meant for a request. */
