@@ -16,8 +16,7 @@ test("a commit that follows the response is not taken for a job that may come ba
   const folder = await mkdtemp(join(tmpdir(), "idemproof-late-commit-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const main = join(import.meta.dirname, "..", "..", "cli", "main.js");
-  // The second scenario makes the run learn the statements of a request.
-  const options = ["--only", "work-killed,fault-before-commit", "--no-minimise"];
+  const options = ["--only", "work-killed", "--no-minimise"];
   const { first } = await runTrial({ axes, folder, main, options });
   expect(first).toMatchObject({ verdict: "fail", causes: ["confirm-after-commit"] });
 });

@@ -144,7 +144,8 @@ async function fitTo(
   if (size.share !== undefined && given[0].target.file.start !== undefined) await settleAll(given.map(warmUpReplicas));
   const stages = changed(given, ({ timeoutMs }) => ({ timeoutMs: fit?.timeoutMs ?? timeoutMs, load: size }));
   const withTakeovers = !size.takesTurns && run.scenarios.some(({ isLong }) => isLong);
-  const isNeeded = run.scenarios.some(({ usesStoreProxy }) => !usesStoreProxy);
+  // The statements also tell a job from a request that commits after its response.
+  const isNeeded = run.scenarios.some(({ usesStoreProxy, usesWork }) => usesWork || !usesStoreProxy);
   const statements = isNeeded ? await learnStatements(stages, withTakeovers) : null;
   teachStatements(stages, statements);
   return { stages, ...(fit && { fit }), ...(statements && { statements }) };
