@@ -4,9 +4,12 @@ import type { Event } from "../../model/run/event.ts";
 import type { CallSite, Outbound, OutboundCall } from "../../model/run/outbound.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { watchedCalls } from "../../report/call-warnings.ts";
+import { reportOf } from "../../report/make-report.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
+import { invariants } from "../invariants/list.ts";
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";
 import { oneDownstreamOperation } from "../invariants/one-downstream-operation.ts";
+import { judge } from "../judge.ts";
 import { undecidedReasons } from "../ledger/questions.ts";
 import { reconcile } from "../reconciliation.ts";
 import { undeclaredCallReasons, unlessUnmodelled } from "../undeclared-calls.ts";
@@ -165,6 +168,17 @@ test("after a fault a repeated mail is advice, unless the file demands at most o
     warnings: [expect.stringContaining("after a fault")],
   });
   expect(judged(killed(), [mail(10), mail(40)], { atMostOnce: true }).verdict.result).toBe("fail");
+});
+
+test("a call that is repeated after a fault gets the repair that the service lacks", () => {
+  const repairsOf = (calls: OutboundCall[]) => {
+    const { run } = judged(retried(lost).fault("kill-replica", { replica: 0 }, 15, 25), calls, { atMostOnce: true });
+    return reportOf(judge(run, invariants)).causes?.map(({ repair }) => repair);
+  };
+  const [first, again] = [charge(5, { key: null }), charge(45, { key: null })];
+  expect(repairsOf([charge(5), mail(10), mail(40)])).toEqual(["record-before-call"]);
+  expect(repairsOf([first, charge(35, { ...SEARCH, key: null }), again, mail(48)])).toEqual(["use-provider-answer"]);
+  expect(repairsOf([first, again, mail(48)])).not.toContain("use-provider-answer");
 });
 
 test("a fault before the first mail does not explain the second", () => {

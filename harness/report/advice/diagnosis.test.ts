@@ -264,6 +264,12 @@ test.each([
   expect(repairOf(sketch.books(rows(results[1] === "mismatch" ? 0 : 1)))).toBe(repair);
 });
 
+test("a request without a key that executes breaks a promise of the contract", () => {
+  expect(repairOf(new HistorySketch().attempt({ key: null }, 0, 20, created(1)).books(rows(1)))).toBe(
+    "keep-the-promise",
+  );
+});
+
 test("a payload in another serialization that executes again needs a canonical form", () => {
   const other = { operation: "other", key: "other" };
   const sketch = new HistorySketch()
