@@ -61,14 +61,15 @@ export function hasLateCall({ history, last }: Incident): boolean {
 }
 
 /** The request itself goes on after its response, so no job has lost what is missing. */
-function lacksOwnEffect({ history, first, violation }: Incident): boolean {
+function isLostByLateCommit({ history, first, violation }: Incident): boolean {
   return violation.harm === "lost" && endpointOf(history, first).isCommitLate === true;
 }
 
 /** The database refused a write of the job, although the fault was meant for a request. */
 function refusedInJob(incident: Incident, harm: "lost" | "twice"): Evidence | null {
   const { history, violation, successes, first } = incident;
-  if (violation.harm !== harm || successes[0] !== first || !isOfJob(incident) || lacksOwnEffect(incident)) return null;
+  if (violation.harm !== harm || successes[0] !== first || !isOfJob(incident) || isLostByLateCommit(incident))
+    return null;
   const tallies = history.footprints?.tallies.get(first.attempt.reference) ?? [];
   // A second enqueue explains a second job.
   if (tallies.some(({ isLate, least }) => !isLate && least > 1)) return null;
@@ -98,7 +99,7 @@ function afterOwnFault(harm: "lost" | "twice", faults: readonly string[]): Repai
     // Later requests only got a replay.
     const isAlone = successes[0] === first && attempts.every((one) => one === first || isBefore(first, one));
     if (violation.harm !== harm || !isAlone || (harm === "twice" && attempts.length > 1)) return null;
-    if (lacksOwnEffect(incident)) return null;
+    if (isLostByLateCommit(incident)) return null;
     const fault = history.faults.find((one) => one.operation === first.attempt.operation && faults.includes(one.fault));
     if (fault === undefined || (fault.fault === "processor" && !hasLateCall(incident))) return null;
     return { facts: [`${name(first)} succeeded, and its work met ${faultWords(fault)}.`], attempts: [first] };
