@@ -80,6 +80,11 @@ test("one change in the window of each operation is clean, whichever attempt mad
   expect(judged({ 50: [2, 12, 42, 9002] })).toEqual(CLEAN);
 });
 
+test("the first request may make its change after a retry got the replay", () => {
+  expect(judged({ 50: [2, 27, 42, 9002] })).toEqual(CLEAN);
+  expect(judged({ 50: [2, 42, 9002] }).harms).toEqual(["lost a3"]);
+});
+
 test("a second change belongs to the operation that was retried at that time", () => {
   expect(judged({ 50: [2, 12, 22, 42, 9002] }).harms).toEqual(["twice a2,a3"]);
 });

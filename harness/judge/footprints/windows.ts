@@ -93,7 +93,10 @@ class Books {
   /** False: something is left over in a window in which nothing went wrong. */
   addUp(): boolean {
     const slots = this.#environment.uses.map((use) => slotsOf(use, this.#measureOf(use), this.#rule.isLate));
-    const due = slots.flatMap((own) => own.due);
+    const short = slots.flatMap((own) => own.due);
+    const long = short.map(untilAttemptsEnd);
+    // Short slots say more exactly which operation lacks its change.
+    const due = matched(long, this.#steps).size > matched(short, this.#steps).size ? long : short;
     return this.#bookLosses(due) && this.#bookSurpluses([...due, ...slots.flatMap((own) => own.spare)]);
   }
 
@@ -158,6 +161,12 @@ export function slotsOf(
     .slice(possibleExecutions(measure, write) === 0 ? 0 : made);
   const spare = Math.max(0, use.allowed * measure.commits - made - due.length);
   return { due, spare: Array.from({ length: spare }, () => slotOf(spanOf(use))) };
+}
+
+/** A duplicate can get its replay while the request that executes still writes. */
+function untilAttemptsEnd(slot: Slot): Slot {
+  const earlier = slot.use.flights.filter(({ from }) => from <= slot.until);
+  return { ...slot, until: earlier.reduce((last, { until }) => Math.max(last, until), slot.until) };
 }
 
 /** One attempt executes at most once, unless the service tries again by itself after a fault. */

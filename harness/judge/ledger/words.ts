@@ -24,6 +24,6 @@ export function foundText(tally: Tally): string {
 export function windowText({ window, site, source }: Tally): string {
   if (window === undefined) return "";
   const among =
-    window === 1 ? "no other operation was in flight" : `it is the likeliest of ${window} operations in flight`;
+    window === 1 ? "their times fit no other operation" : `it is the likeliest of ${window} operations in flight`;
   return ` (the ${source === "call" ? "calls" : "changes"} to ${site} name no operation; ${among})`;
 }
