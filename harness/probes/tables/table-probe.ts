@@ -72,6 +72,11 @@ export class TableProbe {
       for (const value of Object.values(values)) this.#shared.names.noteSetup(reference, String(value));
     }
     for (const database of this.#databases) await database.noteSetups(setups);
+    this.disown(fromMs);
+  }
+
+  /** What was written since `fromMs` without the name of an operation may belong to none. */
+  disown(fromMs: number): void {
     this.#setups.push([fromMs, Date.now()]);
   }
 

@@ -13,8 +13,10 @@ export async function learnSqliteWrites(stage: Stage, name: string, steps: reado
   const builder = new AttemptBuilder(stage, `sqlite-writes-${name}`);
   const plans = [1, 2].map((number) => ({ ...fired, operation: `plain-${number}` }));
   await builder.prepare(plans);
-  await sqlite.learnWrites(async () => {
-    const plan = plans.shift();
-    if (plan !== undefined) await sendAttempt(stage, builder.build(plan));
-  });
+  const learn = () =>
+    sqlite.learnWrites(async () => {
+      const plan = plans.shift();
+      if (plan !== undefined) await sendAttempt(stage, builder.build(plan));
+    });
+  await (stage.state.tables?.unrecorded(learn) ?? learn());
 }

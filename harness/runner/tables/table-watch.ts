@@ -82,17 +82,27 @@ export class TableWatch {
     return this.#parts.first?.strayWork ?? this.#strayWork;
   }
 
-  /** Waits for the jobs of requests that no history has. What they have written since `fromMs` belongs to no operation. */
-  async drain(fromMs = Date.now()): Promise<void> {
+  /** Waits for the jobs of requests that no history has. What they write meanwhile belongs to no operation. */
+  async drain(): Promise<void> {
     const { strayWork } = this;
     if (strayWork === null) return;
+    const fromMs = Date.now();
     await this.#inTurn(() =>
       this.#use(async (probe) => {
         if (!(await strayWork.untilDrained(probe, BACKLOG_MS, this.#parts.stage.signal)))
           throw new Error("the workers had not finished the jobs of the first requests after a minute");
-        await probe.noteSetups([], fromMs);
+        probe.disown(fromMs);
       }),
     );
+  }
+
+  /** For requests during the run that no history has. Otherwise their writes would count for other operations. */
+  async unrecorded<Value>(send: () => Promise<Value>): Promise<Value> {
+    const fromMs = Date.now();
+    const value = await send();
+    await this.drain();
+    this.#parts.probe?.disown(fromMs);
+    return value;
   }
 
   /** What the samples of this operation have written so far. */

@@ -49,9 +49,8 @@ export class WorkLesson {
     const { workers } = stage.running;
     if (workers === undefined || workers.patterns !== null) return;
     const endpoints = await this.#endpoints;
-    const fromMs = Date.now();
-    const patterns = endpoints.length === 0 ? new Map() : await learnWork(stage, workers, endpoints);
-    await stage.state.tables?.drain(fromMs);
+    const learn = () => learnWork(stage, workers, endpoints);
+    const patterns = endpoints.length === 0 ? new Map() : await (stage.state.tables?.unrecorded(learn) ?? learn());
     for (const { running } of this.#stages) if (running.workers) running.workers.patterns = patterns;
   }
 }
