@@ -112,7 +112,8 @@ export function shortName(name: string): string {
   const write = /^(with\b.*?\()?\s*((?:insert into|update|delete from|merge into)\s+(?:only\s+)?[\w.$]+)/.exec(name);
   if (write !== null) return `\`${write[1] === undefined ? "" : "with … "}${write[2]}\``;
   const from = /^(select|with)\b.*?\bfrom\s+([\w.$]+)/.exec(name);
-  return from === null ? `\`${name.slice(0, NAME_CHARACTERS)}\`` : `\`${from[1]} … from ${from[2]}\``;
+  if (from !== null) return `\`${from[1]} … from ${from[2]}\``;
+  return `\`${name.length > NAME_CHARACTERS ? `${name.slice(0, NAME_CHARACTERS)}…` : name}\``;
 }
 
 const NAME_CHARACTERS = 60;

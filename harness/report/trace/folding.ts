@@ -1,5 +1,6 @@
 /** Which statements a reader of a long trace can skip. Requests, responses, calls, faults, and remarks always stay. */
 
+import { grouped } from "../../core/grouped.ts";
 import type { Case } from "./case.ts";
 import { type Deed, type Entry, isChange, isFunction, isLock, isStatement, isWrite, type Subject } from "./timeline.ts";
 import { isEffect } from "./write-marks.ts";
@@ -25,6 +26,9 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
     (isEffect(found, deed) || [...deed.step.reads, ...deed.step.writes].some((table) => tables.has(table)));
   const isInvolved = ({ makers }: Deed): boolean =>
     remarked.length === 0 || makers.some((one) => one === found.victims[0] || responses.includes(one));
+  const isCentral = (deed: Deed): boolean =>
+    (decides(deed) && (isVital(deed) || isInvolved(deed))) || (isEarly(deed) && isNear(deed));
+  const backlog = backlogIn(found.deeds, Math.min(...remarked.map(({ step }) => step.at)));
   // From the most generous to the strictest.
   const rules: readonly ((deed: Deed) => boolean)[] = [
     () => true,
@@ -32,10 +36,18 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
     (deed) => decides(deed) || (isEarly(deed) && (isNear(deed) || isWrite(deed))),
     (deed) => decides(deed) || (isEarly(deed) && (isNear(deed) || (isChange(deed) && deed.makers.length === 0))),
     (deed) => decides(deed) || (isEarly(deed) && isNear(deed)),
-    (deed) => (decides(deed) && (isVital(deed) || isInvolved(deed))) || (isEarly(deed) && isNear(deed)),
+    isCentral,
+    (deed) => isVital(deed) || (isCentral(deed) && !backlog.has(deed)),
   ];
   const foldings = rules.map((isKept) => foldedBy(entries, isKept));
   return foldings.find((folded) => entries.length - folded.size <= ROWS_MAX) ?? foldings.at(-1) ?? new Set();
+}
+
+/** A worker may first finish other jobs. These are the statements that their process sends again before `until`. */
+function backlogIn(deeds: readonly Deed[], until: number): ReadonlySet<Deed> {
+  const background = deeds.filter(isStatement).filter(({ step, makers }) => makers.length === 0 && step.at < until);
+  const repeated = grouped(background, ({ step }) => `${step.worker ?? step.replica} ${step.text}`);
+  return new Set([...repeated.values()].flatMap((same) => same.slice(0, -1)));
 }
 
 /** A statement that stays keeps the begin and the end of its transaction. */

@@ -319,6 +319,24 @@ test("two workers that take one job are shown at their polls, and the polls that
   expect(lines).not.toContain("no row");
 });
 
+test("the earlier jobs of a worker are folded", () => {
+  const take = (ms: number) => sql(ms, "update orders set held = ? where id = $1", "UPDATE 1", { worker: "one" });
+  const backlog = Array.from({ length: 40 }, (_, index) => take(21 + index));
+  const steps = [...backlog, ...[70, 71].map((ms) => inserted(ms, { worker: "one", names: ["a1"] }))];
+  const lines = linesOf(withSteps(new HistorySketch().attempt({}, 0, 20).books([effect("op"), effect("op")]), steps));
+  expect(lines).toContain("… 39 more statements\n42 one update orders");
+});
+
+test("a job is not said to miss its step on a row that was never written", () => {
+  const clean = [
+    sql(3, INSERT, "INSERT 0 1"),
+    sql(25, "delete from orders", "DELETE 1", { worker: "one", names: ["a1"] }),
+  ];
+  const lines = linesOf(withSteps(missing(), [sql(2, LOOK, "SELECT 0")]), clean);
+  expect(lines).toContain(`missing ${INSERT}`);
+  expect(lines).not.toContain("delete from orders");
+});
+
 test("the effect of a procedure is marked if no plain write is repeated", () => {
   const run = (ms: number) => sql(ms, "call book($1)", "CALL", { kind: "write", names: ["a1", "a2"] });
   expect(linesOf(withSteps(twice(0, 30), [run(5), run(35)]))).toContain(

@@ -118,7 +118,12 @@ export function lostWrites(found: Case): Losses {
   const although = success === undefined ? "" : `, although ${labelOf(success)} succeeds`;
   const remarks = new Map<Remark["about"], Remark>();
   const missing: Deed[] = [];
-  const likely = likeliest(found, lacking);
+  // A job cannot change or delete a row that was never written.
+  const follows = (one: Deed, earlier: Deed): boolean =>
+    one.makers.length === 0 &&
+    earlier.makers.length > 0 &&
+    tablesOf(one).some((name) => tablesOf(earlier).includes(name));
+  const likely = likeliest(found, lacking).filter((one, _, all) => !all.some((other) => follows(one, other)));
   // A job that was never enqueued cannot run, so the lost enqueue comes first.
   const enqueued = likely[0]?.makers.length === 0 ? lacking.filter((one) => isForJob(found, one)).slice(0, 1) : [];
   for (const deed of new Set([...enqueued, ...likely])) {
@@ -137,6 +142,10 @@ export function lostWrites(found: Case): Losses {
     if (!remarks.has(remark.about)) remarks.set(remark.about, remark);
   }
   return { remarks: [...remarks.values()], missing };
+}
+
+function tablesOf(deed: Deed): readonly string[] {
+  return isStatement(deed) ? deed.step.writes : [];
 }
 
 /** The lasting writes of a clean request. One without a name may be the housekeeping of a worker. */
