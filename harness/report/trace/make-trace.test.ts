@@ -391,6 +391,14 @@ test("a claim that is equal for two payloads is pointed out, and the claim of a 
   expect(lines("b")).toMatch(/→ no row\n✗ 6 A2/);
 });
 
+test("a lock is not blamed for a record that was deleted", () => {
+  const steps = [keyed(2, CLAIM, "INSERT 0 1"), inserted(3), keyed(4, "delete from keys where key = $1", "DELETE 1")];
+  const retry = [keyed(31, LOOK, "SELECT 0"), sql(32, "select ? from seats for update", "SELECT 1"), inserted(35)];
+  const lines = linesOf(withSteps(twice(0, 30), [...steps, ...retry]));
+  expect(lines).toContain("this frees the key");
+  expect(lines).not.toContain("this lock comes after");
+});
+
 test("the release of a lock is not said to free the key", () => {
   const lock = (ms: number) => keyed(ms, "set lock:? ? nx", "OK", { kind: "write", writes: ["lock:?"] });
   const unlock = keyed(6, "del lock:?", "1", { kind: "write", writes: ["lock:?"] });

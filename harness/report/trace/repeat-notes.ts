@@ -26,8 +26,8 @@ export function repeatNotes(found: Case, first: Deed, second: Deed): readonly Re
   const ignored = [first, second].flatMap((effect) => ignoredWrite(found, effect));
   return [
     ...missed,
-    ...lateLock(found, second, missed[0]),
-    ...lost,
+    // No lock would have kept a record that was removed.
+    ...(lost.length > 0 ? lost : lateLock(found, second, missed[0])),
     ...(missed.length + lost.length > 0 ? [] : wayToSecond(found, first, second)),
     ...(ignored.length > 0 || lost.length > 0 ? ignored : ignoredRecord(found, first, second)),
     ...commitWithoutKey(found, first),
