@@ -1,7 +1,7 @@
 /** How many executions of an operation its write to one place shows. */
 import type { Write } from "../../model/run/writes.ts";
 import { amountOf, type Measure, TOLERANCE } from "./measures.ts";
-import { reversalsOf, unusualRowsOf } from "./row-states.ts";
+import { hollowRowsOf, reversalsOf, unusualRowsOf } from "./row-states.ts";
 
 /** Without rows that record a failure, and without reversals and the rows that they may take back. */
 export function settledAmountOf(measure: Measure, write: Write | undefined): number {
@@ -28,9 +28,9 @@ export function provedExecutions(measure: Measure, write: Write | undefined): nu
   return kind === "sum" ? Math.max(1, Math.floor(amount / unit + TOLERANCE)) : Math.ceil(amount / unit);
 }
 
-/** Rows count in any state here: a background job may have moved them on. */
+/** Rows count in almost any state here: a background job may have moved them on. */
 export function possibleExecutions(measure: Measure, write: Write | undefined): number {
-  const amount = amountOf(measure, write);
+  const amount = amountOf(measure, write) - (measure.kind === "rows" ? hollowRowsOf(measure, write) : 0);
   if (measure.isOptional) return Infinity;
   if (amount === 0) return 0;
   return measure.repeatsReference && measure.unit !== null ? Math.ceil(Math.abs(amount / measure.unit)) : Infinity;

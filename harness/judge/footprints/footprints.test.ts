@@ -238,3 +238,30 @@ test("a stream that was lost before its first sample is a blind spot, unlike a d
   const withoutTheLine = { run: {}, scenarios: [], watchedTables } as unknown as RunHistory;
   expect(undecidedReasons(withoutTheLine)).toEqual([expect.stringContaining("`tables.watch: false`")]);
 });
+
+test("a time that is noted later does not stand for the operation", () => {
+  const state = { kind: "state", states: {} } as const;
+  const [status, time] = [
+    { ...state, column: "status" },
+    { ...state, column: "notified_at" },
+  ];
+  const footprint = [
+    learned("seats", ["in-response"], status),
+    learned("seats", ["in-response", "stamp"], { ...time, transactions: [1] }),
+  ];
+  expect(judged(crashed(), footprint, [rows("seats", 1, status)]).failed).toEqual([]);
+  expect(judged(crashed(), footprint, [rows("seats", 2, status)]).failed).toEqual(["at-most-one-effect"]);
+});
+
+test("a success that has only the row of a failure is lost, and does not make such rows effects", () => {
+  const sketch = crashed();
+  for (const operation of ["b", "c"]) {
+    const other = { operation, key: KEY.replace("01", `0${operation}`) };
+    sketch.attempt(other, 4, 5, lost).attempt(other, 6, 7);
+  }
+  const written = [
+    { references: ["op"], writes: [rows("orders", 1, { states: { failed: 1 } })] },
+    { references: ["b", "c"], writes: [rows("orders", 2, { states: { usual: 1, failed: 1 } })] },
+  ];
+  expect(judged(sketch, [ORDERS], [], { written }).failed).toEqual(["acknowledged-effect-exists"]);
+});

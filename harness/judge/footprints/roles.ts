@@ -131,7 +131,13 @@ function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean
       criteriaOf(one).reduce((rank, holds) => 2 * rank + Number(holds), 0) - 1 / (2 + Math.max(0, ...one.transactions));
     return all.toSorted((one, other) => rankOf(other) - rankOf(one))[0];
   };
-  const first = (one: Facts) => [isQueried(one), isResult(one), !one.traits.has("late"), !one.isPerAttempt];
+  const first = (one: Facts) => [
+    isQueried(one),
+    isResult(one),
+    !one.traits.has("late"),
+    !one.isPerAttempt,
+    !one.traits.has("stamp"),
+  ];
   const anchor = best(candidates, (one) => [
     ...first(one),
     one.traits.has("with-key") || (one.kind === "sum" && one.traits.has("amount")),

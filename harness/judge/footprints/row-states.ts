@@ -7,6 +7,8 @@ export interface RowStates {
   readonly states: ReadonlySet<string>;
   /** Other states that reverse nothing: they were seen alone, or beside the only rows of a success. */
   readonly failures: ReadonlySet<string>;
+  /** Failures that are all that some success has left. That operation is lost. */
+  readonly hollow: ReadonlySet<string>;
 }
 
 type Size = Site & { readonly unit: number | null; readonly commits: number };
@@ -18,16 +20,30 @@ export function rowStatesOf(measure: Size, samples: readonly Write[], uses: read
   });
   const isOne = ({ net, commits }: Write): boolean => commits <= measure.commits && net <= (measure.unit ?? net);
   const successes = all.flatMap(({ write, isAcknowledged }) => (isAcknowledged && isOne(write) ? write : []));
-  const states = statesIn([...samples, ...successes]);
+  const sampled = statesIn(samples);
+  const besideSampled = all.flatMap(({ write, isAcknowledged }) =>
+    isAcknowledged && !isOne(write) && rowsIn(write, (state) => sampled.has(state)) === measure.unit ? write : [],
+  );
+  // Either the successes with this state are lost, or the others took effect twice. The fewer operations explain it.
+  const countIn = (writes: readonly Write[], state: string): number =>
+    writes.filter(({ states }) => states?.[state]).length;
+  const isHollow = (state: string): boolean =>
+    !sampled.has(state) && countIn(besideSampled, state) > countIn(successes, state);
+  const seen = [...statesIn([...samples, ...successes])];
+  const states = new Set(seen.filter((state) => !isHollow(state)));
   const withFailures = all.flatMap(({ write, isAcknowledged }) => {
     const usual = rowsIn(write, (state) => states.has(state));
     return usual === 0 || (isAcknowledged && usual === measure.unit) ? write : [];
   });
-  return { states, failures: statesIn(withFailures) };
+  return { states, failures: statesIn(withFailures), hollow: new Set(seen.filter(isHollow)) };
 }
 
 export function unusualRowsOf({ states }: RowStates, write: Write | undefined): number {
   return rowsIn(write, (state) => !states.has(state));
+}
+
+export function hollowRowsOf({ hollow }: RowStates, write: Write | undefined): number {
+  return rowsIn(write, (state) => hollow.has(state));
 }
 
 /** Rows in a state that is neither usual nor known as that of a failure. Each may take back a usual row. */
