@@ -12,6 +12,8 @@ export interface Sighting extends SeenStatement {
    * - `other`: it belongs to another operation.
    */
   readonly whose: "named" | "inferred" | "other" | "unknown";
+  /** Equal for the statements of one connection. */
+  readonly session?: object;
 }
 
 export interface Sightings {
@@ -30,6 +32,15 @@ export interface Habits {
 
 export function isOwn({ whose }: Sighting): boolean {
   return whose === "named" || whose === "inferred";
+}
+
+/** With the statements that came on the request's last connection before one of them named it. */
+export function withUnnamedStart(seen: readonly Sighting[]): readonly Sighting[] {
+  const last = seen.findLastIndex(isOwn);
+  const { session } = seen[last] ?? {};
+  return seen.filter(
+    (one, index) => isOwn(one) || (one.whose === "unknown" && index < last && one.session === session),
+  );
 }
 
 /** A fault must not wait for a statement that came by chance, as that of a job does. */

@@ -130,14 +130,14 @@ export class StatementFailpoints {
   async statementsOf({ key, reference }: Sender, send: () => Promise<unknown>): Promise<readonly Sighting[]> {
     const seen: Sighting[] = [];
     const names = key === null ? [] : namesOfKey(key);
-    this.#record = ({ owner, name, step: { statement, identity, publishes, isSplitCommit } }) => {
+    this.#record = ({ owner, name, step: { statement, identity, publishes, isSplitCommit, session } }) => {
       const ours = this.#names.ownerOf(identity) === null ? "inferred" : "named";
       const whose = owner === null ? "unknown" : owner === (key ?? reference) ? ours : "other";
       const hasKey = mentions(identity, names);
       // A function that is called by itself, such as for a lock, is not known to write.
       const tables = isSplitCommit ? publishes.filter((table) => table !== "*") : publishes;
       const isPublished = tables.length > 0 && statement.kind !== "rollback";
-      seen.push({ name, statement, hasKey, isPublished, isSplitCommit, whose });
+      seen.push({ name, statement, hasKey, isPublished, isSplitCommit, whose, session });
     };
     const stop = this.#watch.begin();
     try {

@@ -5,9 +5,9 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Axes } from "./axes.ts";
 import { runTrial } from "./trial.ts";
 
-// The response names no new row, and the process of the tally could be a worker.
+// The response names no new row, the effect names no request, and the process of the tally could be a worker.
 const axes = {
-  ...{ STORE: "postgres", MECHANISM: "unique", SHAPE: "insert", SIDE: "none", MONEY: "integer", IDS: "serial" },
+  ...{ STORE: "postgres", MECHANISM: "lease", SHAPE: "voucher", SIDE: "none", MONEY: "integer", IDS: "serial" },
   ...{ LINKS: "none", FAILURES: "none", NAMES: "english", NOISE: "none", RESPONSE: "empty", WORKER: "none" },
   DEFECT: "respond-before-commit",
 } as Axes;

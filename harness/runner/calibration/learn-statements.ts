@@ -12,6 +12,7 @@ import {
   recurringOf,
   type Sighting,
   type Sightings,
+  withUnnamedStart,
 } from "../../environment/own-statements.ts";
 import type { StatementFailpoints } from "../../environment/statement-failpoints.ts";
 import { stretchedMs } from "../../model/run/load.ts";
@@ -163,7 +164,7 @@ class Lesson {
     this.#uses = {
       habits: habitsOf(sightings, ofTimers),
       writes: plainWritesOf(sightings.second.filter(isOwn), tables),
-      isCommitLate: [sightings.first, sightings.second].some((one) => leavesEffectOpen(one.filter(isOwn), tables)),
+      isCommitLate: [sightings.first, sightings.second].some((one) => leavesEffectOpen(withUnnamedStart(one), tables)),
     };
     this.#learn(
       momentsOfFirstUse(this.#firstUse, tables),
