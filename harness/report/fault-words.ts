@@ -1,6 +1,6 @@
 /** An injected fault in words that need no manual. */
 import { faultName } from "../model/run/fault-name.ts";
-import type { FaultWindow } from "../model/run/history.ts";
+import type { FaultWindow, History } from "../model/run/history.ts";
 
 type Fault = Pick<FaultWindow, "fault" | "replica" | "link" | "phase" | "struck">;
 
@@ -13,6 +13,13 @@ export function faultWords({ fault, replica, link, phase, struck }: Fault): stri
     ...(replica === null ? [] : [`at replica ${replica}`]),
     ...(place === null ? [] : [`(${place})`]),
   ].join(" ");
+}
+
+/** What follows a response may be the rest of its request. Then no worker was hit. */
+export function withTrueVictim(words: string, { run }: History): string {
+  const endpoints = Object.values(run.endpoints);
+  const hasNoWorker = endpoints.some((one) => one.isCommitLate) && !endpoints.some((one) => one.hasQueue);
+  return hasNoWorker ? words.replace("the worker", "the process") : words;
 }
 
 /** `before-commit` becomes `before the commit`. Other phases are named after a step that was reached. */

@@ -2,6 +2,7 @@
 import type { History } from "../model/run/history.ts";
 import { allSteps, INGREDIENTS, ingredientsOf, type Recipe, requestsIn } from "../model/run/recipe.ts";
 import { neededIngredients, provingControls } from "./advice/experiment.ts";
+import { withTrueVictim } from "./fault-words.ts";
 import { lettersOf, recipeWords } from "./recipe-words.ts";
 import type { ReportedRecipe, ReportedViolation } from "./report.ts";
 
@@ -16,10 +17,11 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
     struck: allSteps(steps).filter((step) => step.do === "during").length === 1 ? trial.faults[0]?.struck : undefined,
     namesReplicas: isOfReplica || fine.some(({ without }) => without === "second-replica"),
   };
+  const wordsOf = (some: Recipe["steps"]) => recipeWords(some, wording).map((words) => withTrueVictim(words, trial));
   // That a failure needs its retry is worth a line only if it needs nothing else.
   const telling = fine.filter(({ without }) => without !== "retry" || ingredientsOf(steps).length === 1);
   const controls = telling.map((one) => {
-    return { without: one.without, words: [...recipeWords(one.steps, wording)], fine: one.fine, tries: one.tries };
+    return { without: one.without, words: wordsOf(one.steps), fine: one.fine, tries: one.tries };
   });
   const labels = trial.operations.flatMap(({ operation }) => {
     const name = operation.slice(operation.indexOf("/") + 1).replace(/~\d+$/, "");
@@ -34,7 +36,7 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
     new Set(trial.attempts.map(({ attempt }) => attempt.replica)).size > 1 &&
     requestsIn(steps).some(({ replica }) => replica === undefined);
   return {
-    words: [...recipeWords(steps, wording)],
+    words: wordsOf(steps),
     failed,
     tries,
     controls: [...new Map(controls.map((one) => [one.words.join(), one])).values()],

@@ -3,7 +3,7 @@
 import type { StageName } from "../../model/run/event.ts";
 import type { Footprints } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import type { Sample, TableReading, Write } from "../../model/run/writes.ts";
+import { baseNameOf, type Sample, type TableReading, type Write } from "../../model/run/writes.ts";
 import { factsOf } from "./facts.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount } from "./measures.ts";
@@ -117,7 +117,11 @@ function talliesOf(
     const { least = 0, most = 0 } = tallies.find(({ isMain }) => isMain) ?? {};
     return [use.reference, Math.max(least, Math.min(use.due.length, most))] as const;
   });
+  const logs = [...footprints.values()]
+    .flatMap(({ parts }) => parts)
+    .filter(({ role, kind }) => kind === "rows" && (role === "log" || role === "ignored"));
   return {
+    logs: new Set(logs.map(({ table }) => baseNameOf(table))),
     tallies: new Map(all.map(({ use, tallies }) => [use.reference, tallies])),
     executions: effects.known || mains.includes(undefined) ? null : new Map(executions),
     lateQueries: new Set(all.flatMap(({ use, isQueryLate }) => (isQueryLate ? use.reference : []))),

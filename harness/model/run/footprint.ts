@@ -15,6 +15,8 @@ export interface Footprints {
   readonly lateQueries?: ReadonlySet<string>;
   /** The markers of operations whose job has written all that it writes for a clean one. */
   readonly finished?: ReadonlySet<string>;
+  /** The tables whose rows are no effects, without their schemas. */
+  readonly logs?: ReadonlySet<string>;
   /** By marker. */
   readonly tallies: ReadonlyMap<string, readonly Tally[]>;
   /** By marker: how often each operation made its main write. Null: a query decides, or some operation has none. */

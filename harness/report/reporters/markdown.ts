@@ -12,6 +12,7 @@ import { printable } from "./printable.ts";
 import { questionsOf } from "./questions.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
+import { shownFailure } from "./shown-failure.ts";
 import { skipCountLines } from "./skip-counts.ts";
 import { summaryRows } from "./summary-rows.ts";
 import { limitText, permitText, sentence, toldCauses } from "./told-causes.ts";
@@ -135,14 +136,15 @@ function keys(report: Report): string[] {
 function failures(report: Report): string[] {
   const limits = (report.limits ?? []).map((limit) => `- ${limit.harm}, ${limit.when}: ${cell(limitText(limit))}`);
   const causes = toldCauses(report).flatMap((cause) => {
-    const { title, lead, others, isAdvice, isKnown } = cause;
+    const { title, others, isAdvice, isKnown } = cause;
+    const permit = permitText(shownFailure(cause));
     return [
       `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${title}`,
       "",
       ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
       ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),
       ...causeMarkdown(cause),
-      ...(permitText(lead) === "" ? [] : [`${cell(permitText(lead))}.`, ""]),
+      ...(permit === "" ? [] : [`${cell(permit)}.`, ""]),
       ...(others.length === 0 ? [] : ["The same cause also shows here:", ""]),
       ...others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`),
       ...(others.length === 0 ? [] : [""]),

@@ -34,7 +34,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
       ? [...labelled(shown.key === null ? [] : [["key", shown.key]]), ...story.map((line) => `    ${line}`)]
       : ["", ...story.map((line) => `  ${line}`.trimEnd()), ""]),
     ...labelled(adviceLines(shown)),
-    ...(permitText(lead) === "" ? [] : [`    ${permitText(lead)}`]),
+    ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
     ...labelled([
       ["found in", `${lead.scenario}${requirementText(cause)}`],
       ["seen in", `${counted(scenarios.length, "scenario")}${alsoText(lead, others)}`],

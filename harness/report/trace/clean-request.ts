@@ -3,19 +3,19 @@ import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { TracedStep } from "../../model/run/trace.ts";
-import { deedsOf } from "./deeds.ts";
+import { deedsOf, type OtherSteps } from "./deeds.ts";
 import { withTies } from "./recorded-steps.ts";
 import { belongsTo, type Deed, isLasting, isUnnamed, placeOf } from "./timeline.ts";
 
 /** Null: no trial has such a request. Its job may name nothing, so one of each write without a name is included. */
-export function cleanDeedsOf(trials: readonly History[], endpoint: string): readonly Deed[] | null {
+export function cleanDeedsOf(trials: readonly History[], endpoint: string, others: OtherSteps): readonly Deed[] | null {
   const calm = trials
     .filter(({ trace, faults }) => trace !== undefined && !trace.isCut && faults.length === 0)
     .sort((one, other) => one.attemptCount - other.attemptCount);
   for (const trial of calm) {
     const [first, second] = trial.attempts;
     if (first === undefined || first.attempt.endpoint !== endpoint || !isClean(trial, first, second)) continue;
-    const deeds = deedsOf(trial, withTies(trial, trial.trace?.steps ?? [], trial.attempts), trial.attempts);
+    const deeds = deedsOf(trial, withTies(trial, trial.trace?.steps ?? [], trial.attempts), trial.attempts, others);
     const own = deeds.filter((deed) => deed.step.at >= first.invokedAt && belongsTo(deed, [first]));
     const all = calm.flatMap((one) => deedsOf(one, one.trace?.steps ?? [], one.attempts));
     const unnamed = grouped(all.filter(isUnnamed).filter(isLasting), placeOf);

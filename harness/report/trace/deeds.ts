@@ -7,20 +7,28 @@ import type { Deed } from "./timeline.ts";
 
 const ENDS_PROCESS = new Set(["kill-replica", "stop-replica", "replica-ended", "redeploy"]);
 
-/**
- * `requests`: all that can have made a step. `isLate`: a clean request makes such a step only after its response, so a
- * request that is in flight at that time is not its maker.
- */
+/** Steps that a request in flight has not made, as other traces show. */
+export interface OtherSteps {
+  /** A clean request makes such a step only after its response. */
+  readonly isLate?: (step: TracedStep) => boolean;
+  /** The replicas make such a step by themselves. */
+  readonly isUnasked?: (step: TracedStep) => boolean;
+}
+
+/** `requests`: all that can have made a step. */
 export function deedsOf(
   history: History,
   steps: readonly TracedStep[],
   requests: readonly Recorded[],
-  isLate: (step: TracedStep) => boolean = () => false,
+  { isLate = () => false, isUnasked = () => false }: OtherSteps = {},
 ): readonly Deed[] {
   const units = grouped(steps, (step) => (step.type === "call" ? step : step.transaction));
   const deeds = [...units.values()].flatMap((unit) => {
     const names = [...new Set(unit.flatMap((step) => step.names))];
-    const isOfProcess = unit.some((step) => isBackground(history, step)) || unit.filter(isWork).every(isLate);
+    const isOfProcess =
+      unit.some((step) => isBackground(history, step)) ||
+      unit.filter(isWork).every(isLate) ||
+      (names.length === 0 && unit.some(isUnasked));
     const makers = isOfProcess
       ? []
       : requests.filter(
@@ -32,7 +40,7 @@ export function deedsOf(
   return deeds.sort((one, other) => (places.get(one.step) ?? 0) - (places.get(other.step) ?? 0));
 }
 
-function isWork(step: TracedStep): boolean {
+export function isWork(step: TracedStep): boolean {
   return step.type === "call" || (step.type === "statement" && !/^(begin|commit|rollback)$/.test(step.text));
 }
 

@@ -33,13 +33,27 @@ export function missedLookup(found: Case, second?: Deed): readonly Remark[] {
       ? !found.isOfKey(read) ||
         found.own.some((one) => one.step.at > read.step.at && isChange(one) && isSameActor(one, read))
       : read.step.at < second.step.at && isSameActor(read, second);
-  const misses = statements.flatMap((read) => {
-    const write =
-      isMiss(read, second === undefined && !found.isOfKey(read)) && goesOn(read) ? missedWrite(found, read) : undefined;
-    // A statement with a further condition rightly finds nothing, such as one that pays only an unpaid order.
-    const isPast = write?.fate === "committed" && (write.end?.at ?? Infinity) < read.step.at;
-    return write === undefined || (isPast && second === undefined && !found.isOfKey(read)) ? [] : { read, write };
-  });
+  // A poll that comes too early does no harm if a later one finds the work.
+  const isMadeGood = ({ step, makers }: Statement): boolean =>
+    second === undefined &&
+    makers.length === 0 &&
+    found.deeds
+      .filter(isStatement)
+      .some(
+        (one) =>
+          one.step.at > step.at && one.step.text === step.text && step.digest === one.step.digest && rowsOf(one.step),
+      );
+  const misses = statements
+    .filter((read) => !isMadeGood(read))
+    .flatMap((read) => {
+      const write =
+        isMiss(read, second === undefined && !found.isOfKey(read)) && goesOn(read)
+          ? missedWrite(found, read)
+          : undefined;
+      // A statement with a further condition rightly finds nothing, such as one that pays only an unpaid order.
+      const isPast = write?.fate === "committed" && (write.end?.at ?? Infinity) < read.step.at;
+      return write === undefined || (isPast && second === undefined && !found.isOfKey(read)) ? [] : { read, write };
+    });
   const miss = misses.findLast(({ read }) => found.isOfKey(read)) ?? misses.at(second === undefined ? 0 : -1);
   return miss === undefined ? [] : missNotes(found, miss.read, miss.write);
 }

@@ -433,3 +433,32 @@ test("of two operations with one marker and one effect, the later one is marked 
   const lines = linesOf(sketch.books([effect("op")]));
   expect(lines.match(/✗ \d+ \w+ ←/g)).toEqual(["✗ 4 B ←"]);
 });
+
+test("of two statements that write one table, the one that runs again is marked", () => {
+  const [take, stamp] = ["update seats set status = $1", "update seats set seen = now()"];
+  const steps = [sql(2, take, "UPDATE 1"), sql(32, take, "UPDATE 1"), sql(33, stamp, "UPDATE 1")];
+  const clean = [sql(2, take, "UPDATE 1"), sql(3, stamp, "UPDATE 1")];
+  expect(linesOf(withSteps(twice(0, 30), steps), clean)).toContain(
+    `✗ 5 A2 ${take} → 1 row\n^ written a second time: step 2`,
+  );
+});
+
+test("a statement that a replica also sends by itself is not given to the request in flight", () => {
+  const steps = [
+    sql(2, INSERT, "INSERT 0 1"),
+    sql(25, "delete from outbox where id in ($1)", "DELETE 1"),
+    sql(32, "delete from outbox where id in ($1,$2)", "DELETE 2"),
+    sql(35, INSERT, "INSERT 0 1"),
+  ];
+  const lines = linesOf(withSteps(twice(0, 30), steps));
+  expect(lines).not.toContain("A2 delete");
+  expect(lines).toContain("A2 insert");
+});
+
+test("a poll that came too early gets no note if a later one finds the job", () => {
+  const poll = (ms: number, rows: number) =>
+    sql(ms, "select ? from jobs where state = ?", `SELECT ${rows}`, { worker: "mailer", names: ["a1"] });
+  const steps = [sql(2, LOOK, "SELECT 0"), poll(3, 0), sql(4, "insert into jobs (id) values ($1)", "INSERT 0 1")];
+  expect(linesOf(withSteps(missing(), steps))).toContain("finds nothing");
+  expect(linesOf(withSteps(missing(), [...steps, poll(10, 1)]))).not.toContain("finds nothing");
+});

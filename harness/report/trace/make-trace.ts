@@ -11,6 +11,7 @@ import { entriesOf, shownRequests } from "./entries.ts";
 import { foldedIn } from "./folding.ts";
 import { keyLayerIn } from "./key-layer.ts";
 import { castOf, type Letters } from "./labels.ts";
+import { processStepsIn } from "./process-steps.ts";
 import { recordedDeedsOf, withTies } from "./recorded-steps.ts";
 import { remarksOn } from "./remarks.ts";
 import { rowOf } from "./row-words.ts";
@@ -56,11 +57,14 @@ export function traceOf(history: History, violation: ReportedViolation, experime
 
 function caseOf(history: History, violation: ReportedViolation, experiment: Experiment | undefined): Case {
   const cast = castOf(history, violation, experiment?.letters);
-  const clean = cleanDeedsOf(experiment?.trials ?? [], cast.victims[0]?.attempt.endpoint ?? "");
+  const trials = experiment?.trials ?? [];
+  const isUnasked = processStepsIn(history, trials);
+  const clean = cleanDeedsOf(trials, cast.victims[0]?.attempt.endpoint ?? "", { isUnasked });
+  const others = { isUnasked, isLate: latenessIn(clean) };
   const deeds =
     history.trace === undefined
       ? recordedDeedsOf(history, cast.requests)
-      : deedsOf(history, withTies(history, history.trace.steps, cast.requests), history.attempts, latenessIn(clean));
+      : deedsOf(history, withTies(history, history.trace.steps, cast.requests), history.attempts, others);
   const from = cast.requests[0]?.invokedAt ?? 0;
   // What came before the first request belongs to its setup.
   const since = deeds.filter(({ step }) => step.at >= from);

@@ -6,9 +6,10 @@ import type { Recorded } from "../../model/run/history.ts";
 import type { OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
 import type { IndeterminateReason } from "../../model/target/operation.ts";
-import { faultWords } from "../fault-words.ts";
+import { faultWords, withTrueVictim } from "../fault-words.ts";
 import type { TraceRow } from "../reported-trace.ts";
 import { addedHeaders } from "../request-difference.ts";
+import type { Case } from "./case.ts";
 import type { Cast } from "./labels.ts";
 import { type Deed, type Entry, isFunction, rowsOf } from "./timeline.ts";
 
@@ -20,14 +21,14 @@ const FIELDS_MAX = 3;
 const MAKERS_MAX = 2;
 
 /** `shown`: the requests that have rows. */
-export function rowOf(entry: Entry, cast: Cast, shown: readonly Recorded[]): TraceRow {
+export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): TraceRow {
   switch (entry.type) {
     case "request":
       return { kind: "request", by: cast.labelOf(entry.request), ...requestWords(entry.request, cast, shown) };
     case "response":
       return { kind: "response", by: cast.labelOf(entry.request), ...responseWords(entry.request, cast, shown) };
     case "fault":
-      return { kind: "fault", by: "", text: faultWords(entry.fault) };
+      return { kind: "fault", by: "", text: withTrueVictim(faultWords(entry.fault), cast.history) };
     case "healed":
       return { kind: "fault", by: "", text: "the fault ends" };
     case "missing":

@@ -26,7 +26,14 @@ export function secondWrites(found: Case): readonly Remark[] {
   const places = [...grouped(found.own.filter(isStatement).filter(isLasting), placeOf)];
   const repeated = places.flatMap(([place, all]) => {
     const second = all[clean.get(place)?.length ?? (isJudged(found, all[0]) ? Math.max(1, Number(due)) : 1)];
-    return second === undefined ? [] : [{ ...second, first: all[0] }];
+    if (second === undefined) return [];
+    // Different statements can write one table, so a statement that runs too often is the better evidence.
+    const usual = clean.get(place)?.map(textOf);
+    const again = [...grouped(all, textOf)].flatMap(([text, same]) => {
+      const surplus = same[Math.max(1, usual?.filter((one) => one === text).length ?? all.indexOf(second))];
+      return surplus === undefined ? [] : { ...surplus, first: same[0] };
+    });
+    return again[0] ?? { ...second, first: all[0] };
   });
   // The clean request may have the defect too.
   const always = places.flatMap(([, [first, ...later]]) => {
@@ -50,6 +57,10 @@ export function secondWrites(found: Case): readonly Remark[] {
       first.step,
     ),
   );
+}
+
+function textOf({ step }: Deed): string {
+  return step.type === "statement" ? step.text : "";
 }
 
 /** A request inserts into a table that a worker reads and changes. */
@@ -158,8 +169,10 @@ export function isEffect(found: Case, deed: Deed): boolean {
   return isJudged(found, deed) || isCounted(found, deed);
 }
 
-/** The writes that the violation is about, as far as that is known. A key record or a log may be repeated too. */
-function likeliest<One extends Deed>(found: Case, deeds: readonly One[]): readonly One[] {
+/** The writes that the violation is about, as far as that is known. A key record may be repeated too. */
+function likeliest<One extends Deed>(found: Case, all: readonly One[]): readonly One[] {
+  const logs = found.history.footprints?.logs;
+  const deeds = all.filter((deed) => isEffect(found, deed) || !tablesOf(deed).some((table) => logs?.has(table)));
   const thing = resourceNameOf(found.victims[0]?.attempt.request.path ?? "");
   const tests = [
     (deed: Deed) => isJudged(found, deed),
