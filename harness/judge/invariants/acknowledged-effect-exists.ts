@@ -9,7 +9,7 @@ import type { Tally } from "../../model/run/tally.ts";
 import { name } from "../evidence/responses.ts";
 import { isLost } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
-import { nounOf, placeOf, windowText } from "../ledger/words.ts";
+import { nounOf, otherWritesOf, placeOf, windowText } from "../ledger/words.ts";
 
 export const acknowledgedEffectExists = {
   id: "acknowledged-effect-exists",
@@ -35,15 +35,17 @@ export const acknowledgedEffectExists = {
   },
 } as const satisfies Invariant;
 
-function missing({ use, witnesses, must }: Entry, tally: Tally): Violation {
+function missing({ use, witnesses, must, tallies }: Entry, tally: Tally): Violation {
   const [noun, place] = [nounOf(tally), placeOf(tally)];
+  const others = tally.source === "table" ? otherWritesOf(tallies) : [];
+  const where = others.length === 0 ? place : `${tally.site}, although it changed ${others.join(" and ")}`;
   return violation(witnesses, {
     kind: noun === "charge" ? "missing-charge" : noun === "call" ? "missing-call" : "missing-effect",
     count: { noun, found: tally.most, due: must },
     harm: "lost",
     message:
       `${use.reference} got a success response in ${witnesses.map(name).join(", ")}, but Idemproof found ` +
-      `${counted(tally.most, noun)} of it in ${place}${windowText(tally)}`,
+      `${counted(tally.most, noun)} of it in ${where}${windowText(tally)}`,
     expected: counted(must, noun),
     actual: `${counted(tally.most, noun)} in ${place}`,
   });

@@ -20,6 +20,14 @@ export function foundText(tally: Tally): string {
   return amounts === undefined || isMain ? counted(least, nounOf(tally)) : `${amounts.what}: ${amounts.found}`;
 }
 
+/** Where an operation that lacks its main write has written as a clean request does. */
+export function otherWritesOf(tallies: readonly Tally[]): readonly string[] {
+  if (!tallies.some(({ source, isMain, most }) => source === "table" && isMain && most === 0)) return [];
+  return tallies.flatMap(({ source, site, least, isLate }) =>
+    source === "table" && least === 1 && !isLate ? site : [],
+  );
+}
+
 /** Empty if the change names its operation. */
 export function windowText({ window, site, source }: Tally): string {
   if (window === undefined) return "";

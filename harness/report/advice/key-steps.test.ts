@@ -23,7 +23,7 @@ const FREE = "delete from keys where key = $1";
 type Step = readonly [ms: number, replica: number, text: string, rows: number];
 
 /** Each statement commits by itself. `commits`: those of the claim, the order, and the completion in a clean request. */
-function eventsOf(sketch: HistorySketch, given: readonly Step[], commits = [1, 2, 2]) {
+function eventsOf(sketch: HistorySketch, given: readonly Step[], commits = [1, 2, 2], beside: readonly string[] = []) {
   const steps = given.map(([ms, replica, text, rows]): TracedStatement => {
     const [, table] = /^(?:insert into|update|delete from) (\w+)/.exec(text) ?? [];
     return {
@@ -37,6 +37,7 @@ function eventsOf(sketch: HistorySketch, given: readonly Step[], commits = [1, 2
   const writes = [CLAIM, ORDER, COMPLETE].map((text, index) => {
     return { text, commit: commits[index], hasKey: text !== ORDER, isEffect: text === ORDER };
   });
+  writes.push(...beside.map((text) => ({ text, commit: commits[1], hasKey: false, isEffect: false })));
   for (const event of events) if (event.type === "run") Object.assign(event.run.endpoints["create"] ?? {}, { writes });
   return events;
 }
@@ -169,4 +170,16 @@ test.each([
     return { ...proved, experiment: { recipe, trial, shown: proved } };
   });
   expect(causesOf(findings)).toHaveLength(count);
+});
+
+test("a message to the change stream cannot be the record of the key, but a procedure can write it", () => {
+  const repairWith = (text: string) => adviceFor(failed().books(TWICE), [], [1, 2, 3], [text])?.id;
+  expect(repairWith("select pg_logical_emit_message(true, ?, $1)")).toBe("commit-key-with-effect");
+  expect(repairWith("call finish($1)")).toBe("find-earlier-effect");
+});
+
+test("a retry that is refused for the effect of its failed request needs the key in that transaction", () => {
+  const refused = () => failed(answer(410)).books([effect("op")]);
+  expect(adviceFor(refused(), [], [1, 2, 3])?.id).toBe("commit-key-with-effect");
+  expect(adviceFor(refused(), [], [1, 2, 2])?.id).not.toBe("commit-key-with-effect");
 });

@@ -23,7 +23,7 @@ const rows = (table: string, net: number) => ({
 });
 
 /** A request writes a job and an order, and the job writes a parcel. `jobCommit`: 1 is before the order, 2 with it. */
-function adviceFor(sketch: HistorySketch, counts: Record<string, number>, jobCommit: number) {
+function causesFor(sketch: HistorySketch, counts: Record<string, number>, jobCommit: number, hasStatements = true) {
   const learned = Object.entries(TRAITS).map(([table, traits]) => {
     const transactions = [{ jobs: jobCommit, orders: 2 }[table] ?? 3];
     return { ...rows(table, 1), traits: ["named" as const, ...traits], transactions };
@@ -47,10 +47,17 @@ function adviceFor(sketch: HistorySketch, counts: Record<string, number>, jobCom
   const events = structuredClone(sketch.withoutGroundTruth().events()).map((event): Event => {
     const create = event.type === "run" && event.run.endpoints["create"];
     if (!create) return event;
-    return { ...event, run: { ...event.run, comesBackMs: 1, endpoints: { create: { ...create, writes } } } };
+    return {
+      ...event,
+      run: { ...event.run, comesBackMs: 1, endpoints: { create: { ...create, writes: hasStatements ? writes : [] } } },
+    };
   });
   const history = historyOf([...events, { type: "written", at: 0, stage: "calm", reading }]);
-  return toldCauses(reportOf(judge(history, invariants))).map(({ lead }) => lead.advice?.facts[0] ?? "no advice");
+  return toldCauses(reportOf(judge(history, invariants)));
+}
+
+function adviceFor(...given: Parameters<typeof causesFor>) {
+  return causesFor(...given).map(({ lead }) => lead.advice?.facts[0] ?? "no advice");
 }
 
 const EARLY = expect.stringContaining("A request commits `insert into jobs` separately, before its effect");
@@ -92,4 +99,17 @@ test("a request that is refused for its key and leaves only another write must s
   expect(adviceFor(sketch, { parcels: 1 }, 2)).toContainEqual(
     expect.stringMatching(/rejected .* 1 effect of it in parcels/),
   );
+});
+
+test("without statements, the counts show that a failed request left its job", () => {
+  const adviceWith = (jobs: number) => adviceFor(crashed(), { orders: 1, jobs, parcels: 2 }, 1, false);
+  expect(adviceWith(2)).toEqual([expect.stringContaining("has one effect, but it wrote jobs again")]);
+  expect(adviceWith(1)).toEqual(["no advice"]);
+});
+
+test("an operation that has only one of its other writes is said to have that one", () => {
+  const [lead] = causesFor(crashed(), { jobs: 1 }, 1, false).map((cause) => cause.lead);
+  expect(lead?.message).toContain("0 effects of it in orders, although it changed jobs");
+  expect(lead?.advice?.id).toBe("commit-writes-together");
+  expect(causesFor(crashed(), {}, 1, false)[0]?.lead.advice?.id).toBe("resume-after-failure");
 });

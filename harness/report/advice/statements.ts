@@ -27,10 +27,15 @@ export function writesOf({ history, last }: Incident): readonly PlainWrite[] {
   const main = history.effects.known ? [] : tallies.flatMap(({ isMain, site }) => (isMain ? site.split(".") : []));
   const isMain = (write: PlainWrite): boolean =>
     main.includes(tableOf(write)?.split(".").at(-1) ?? "") ||
-    (write.text.includes("pg_logical_emit_message") && main.some((site) => site.startsWith("message:")));
+    (isMessage(write) && main.some((site) => site.startsWith("message:")));
   return (endpointOf(history, last).writes ?? [])
     .filter(({ text }) => !STORES_NOTHING.test(text))
     .map((one) => (isMain(one) ? { ...one, isEffect: true } : one));
+}
+
+/** It writes only to the change stream. */
+export function isMessage({ text }: PlainWrite): boolean {
+  return text.startsWith("select pg_logical_emit_message");
 }
 
 /** Null for a Redis command, and for a statement that can write several tables. */

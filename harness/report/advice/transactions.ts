@@ -2,7 +2,7 @@
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { Incident } from "./incident.ts";
-import { headOf, tableOf, writesOf } from "./statements.ts";
+import { headOf, isMessage, tableOf, writesOf } from "./statements.ts";
 
 export type KeyCommit =
   /** `maybe-together`: a write in the transaction of the effect may be the key's record. */
@@ -19,7 +19,8 @@ export function keyCommitOf(incident: Incident): KeyCommit {
   const isOfKey = (one: PlainWrite): boolean =>
     one.hasKey || (tableOf(one) !== null && keyTables.includes(tableOf(one)));
   const beside = writes.filter(({ commit }) => writes.some((one) => one.isEffect && one.commit === commit));
-  if (beside.some((one) => isOfKey(one) || tableOf(one) === null)) return { when: "maybe-together" };
+  const mayWriteAnywhere = (one: PlainWrite): boolean => tableOf(one) === null && !isMessage(one);
+  if (beside.some((one) => isOfKey(one) || mayWriteAnywhere(one))) return { when: "maybe-together" };
   // A request log may have the key too. It comes last, so the first table with the key is the likelier record.
   const key = writes.findLast((one) => isOfKey(one) && tableOf(one) === keyTables[0]) ?? writes.findLast(isOfKey);
   if (key === undefined) return { when: "unknown" };

@@ -1,8 +1,10 @@
 /** The repair for an operation that left only some of its writes. */
 import { name } from "../../../judge/evidence/responses.ts";
+import { otherWritesOf } from "../../../judge/ledger/words.ts";
 import { hasUnknownOutcome } from "../attempts.ts";
 import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";
+import { failedAndSkipped } from "./interruptions.ts";
 
 export const commitWritesTogether: Repair = {
   id: "commit-writes-together",
@@ -12,11 +14,17 @@ export const commitWritesTogether: Repair = {
   requires: "a request got a 5xx or no response, its retry got a success, and the effect lacks one of its writes",
   recipe: { with: ["fault"] },
   evidence(incident) {
-    const { violation, first, successes, effects } = incident;
+    const { invariant, violation, first, successes, effects, history } = incident;
     const [retry] = successes;
-    if (violation.harm !== "lost" || retry === undefined || !hasUnknownOutcome(first) || effects?.length !== 1)
-      return null;
-    const facts = [`${name(first)} failed, and its retry ${name(retry)} reported success.`, effectsFact(incident)];
-    return { facts: [...facts, `${violation.message}.`], attempts: [first, retry] };
+    if (violation.harm !== "lost" || retry === undefined || !hasUnknownOutcome(first)) return null;
+    const isMainLost = invariant !== "totals-count-once";
+    // Any of the writes can be the one that Idemproof takes for the main one.
+    const others = otherWritesOf(history.footprints?.tallies.get(first.attempt.reference) ?? []);
+    if (isMainLost ? others.length === 0 || failedAndSkipped(incident) === null : effects?.length !== 1) return null;
+    const facts = [`${name(first)} failed, and its retry ${name(retry)} reported success.`];
+    return {
+      facts: [...facts, ...(isMainLost ? [] : [effectsFact(incident)]), `${violation.message}.`],
+      attempts: [first, retry],
+    };
   },
 };

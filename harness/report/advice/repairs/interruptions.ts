@@ -2,7 +2,8 @@
 
 import { hasResponse, isMarkedReplay, isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
 import { isWorkFault } from "../../../model/run/work.ts";
-import { bodyOf, hasUnknownOutcome, isBefore, isSameResponse, overlap } from "../attempts.ts";
+import { withTrueVictim } from "../../fault-words.ts";
+import { bodyOf, hasUnknownOutcome, isBefore, isSameRequest, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
@@ -55,7 +56,8 @@ export const commitKeyWithEffect: Repair = {
     const commit = keyCommitOf(incident);
     // The effect was committed before the key could refuse the request.
     const isTooLate = violation.kind === "effect-of-refused-request" && commit.when === "after";
-    if (violation.kind === "effect-of-refused-request" && !(isTooLate && isRefusedForKey(incident))) return null;
+    const isRefused = isRefusedForKey(incident) || isRefusedForOwnEffect(incident);
+    if (violation.kind === "effect-of-refused-request" && !(isTooLate && isRefused)) return null;
     if (violation.harm === undefined || isTooLate)
       return "fact" in commit ? { facts: [`${violation.message}.`, commit.fact], attempts: [last] } : null;
     const isLost = violation.harm === "lost";
@@ -103,7 +105,7 @@ export const confirmAfterCommit: Repair = {
     if (successes.some(({ attempt }) => attempt.fingerprint !== first.attempt.fingerprint)) return null;
     return {
       facts: [
-        `${name(first)} reported success ${isDuring(fault, first) ? "under" : "before"} ${faultWords(fault)}.`,
+        `${name(first)} reported success ${isDuring(fault, first) ? "under" : "before"} ${withTrueVictim(faultWords(fault), incident.history)}.`,
         effects?.length === 0 ? effectsFact(incident) : `${violation.message}.`,
       ],
       attempts: isDuring(fault, first) ? [first] : [first, incident.attempts.at(-1) ?? first],
@@ -170,7 +172,7 @@ export function cameBetween(incident: Incident): Evidence | null {
   return { facts: [fact, effectsFact(incident)], attempts: [first, other] };
 }
 
-function failedAndSkipped(incident: Incident): Evidence | null {
+export function failedAndSkipped(incident: Incident): Evidence | null {
   const {
     first,
     successes: [retry],
@@ -198,6 +200,11 @@ function nameOneEffect({ first, successes, effects, faults }: Incident): boolean
 /** The last request was refused because another payload has its key. */
 function isRefusedForKey({ history, last, successes }: Incident): boolean {
   return isMismatch(history.contract, last) || (isRejected(history, last) && successes.length > 0);
+}
+
+/** A request failed, and its retry was refused as if the work were still to do. */
+function isRefusedForOwnEffect({ first, last, effects }: Incident): boolean {
+  return hasUnknownOutcome(first) && isBefore(first, last) && isSameRequest(first, last) && effects?.length === 1;
 }
 
 function hasLostStore({ faults }: Incident): boolean {

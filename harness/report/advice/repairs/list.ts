@@ -78,6 +78,7 @@ const LOST = [
   ...KEYS,
   confirmOnlyCharges,
   commitKeyWithEffect,
+  commitWritesTogether,
   resumeAfterFailure,
   confirmAfterCommit,
 ];
