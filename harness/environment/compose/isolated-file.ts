@@ -45,7 +45,7 @@ export async function writeIsolatedFile(context: DockerContext, plan: Plan, unit
   const services = units.flatMap((unit) => servicesOf(context, plan, unit));
   const volumes = services.flatMap(([, { volumes = [] }]) => volumes).filter(({ type }) => type === "volume");
   const file = {
-    services: Object.fromEntries(services),
+    services: Object.fromEntries(inTurnForVolumes(services)),
     networks: { default: { labels, enable_ipv6: false, ...(!plan.compose.outbound && ISOLATED) } },
     volumes: Object.fromEntries(volumes.map(({ source }) => [source, { labels }])),
     secrets: await asFiles(plan.project.secrets, "secret", directory),
@@ -56,6 +56,18 @@ export async function writeIsolatedFile(context: DockerContext, plan: Plan, unit
 }
 
 type Definition = { readonly volumes?: readonly Mount[]; readonly [key: string]: unknown };
+
+/** A new container fills an empty volume from its image. The engine fails if two containers do that at once. */
+export function inTurnForVolumes(services: readonly [string, Definition][]): readonly [string, Definition][] {
+  const filledBy = ({ volumes = [] }: Definition) =>
+    volumes.flatMap(({ type, source }) => (type === "volume" ? (source ?? []) : []));
+  return services.map(([name, own], index) => {
+    const earlier = services
+      .slice(0, index)
+      .filter(([, other]) => filledBy(other).some((one) => filledBy(own).includes(one)));
+    return [name, earlier.length === 0 ? own : { ...own, depends_on: earlier.map(([other]) => other) }];
+  });
+}
 
 function servicesOf(context: DockerContext, plan: Plan, unit: Unit): readonly [string, Definition][] {
   const { project, directory } = context;

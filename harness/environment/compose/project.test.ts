@@ -4,6 +4,7 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { STORES } from "../../stores/list.ts";
 import { findStores } from "./find-stores.ts";
 import { builderOf } from "./images.ts";
+import { inTurnForVolumes } from "./isolated-file.ts";
 import { localRoutesOf } from "./local-routes.ts";
 import { type MountOwner, planMounts } from "./mounts.ts";
 import { checkOutsideStores } from "./outside-stores.ts";
@@ -110,4 +111,16 @@ test.for([
   expect(() => checkOutsideStores(project, true, () => ({}))).toThrow(/of api names staging.example.com, which is not/);
   const replaced = Object.fromEntries(Object.keys(environment).map((name) => [name, "${postgres}"]));
   expect(() => checkOutsideStores(project, true, () => replaced)).not.toThrow();
+});
+
+test("containers that share a volume are created in turn", () => {
+  const using = (...sources: string[]) => ({
+    volumes: sources.map((source) => ({ type: "volume", source, target: "/v" })),
+  });
+  const services = inTurnForVolumes([
+    ["db", using("data")],
+    ["api", using("modules")],
+    ["api-2", using("modules")],
+  ]);
+  expect(services.map(([, { depends_on }]) => depends_on)).toEqual([undefined, undefined, ["api"]]);
 });
