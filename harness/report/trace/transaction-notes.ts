@@ -28,7 +28,7 @@ export function outsideWrites(found: Case): readonly Remark[] {
   return remarks.slice(0, NOTES_MAX);
 }
 
-/** For lost work: the last change that a worker made to a table of the request, before the fault. */
+/** For lost work: the last update or delete that a worker made to a table of the request, before the fault. */
 export function takenJob({ own, deeds, history: { faults } }: Case): readonly Remark[] {
   const tables = own.filter(isStatement).flatMap((one) => (one.makers.length > 0 ? one.step.writes : []));
   const hit = deeds.find(({ step }) => step.type === "call" && step.noun !== null && step.result !== "executed");
@@ -37,6 +37,7 @@ export function takenJob({ own, deeds, history: { faults } }: Case): readonly Re
   const at = fault.fault === "processor" ? (hit?.step.at ?? 0) : fault.firedAt;
   const take = deeds
     .filter(isStatement)
+    .filter(({ step }) => !step.text.startsWith("insert"))
     .filter((one) => one.makers.length === 0 && (one.names.length === 0 || own.includes(one)))
     .filter(({ step }) => step.at > (own[0]?.step.at ?? 0) && step.writes.some((table) => tables.includes(table)))
     .findLast((one) => isLasting(one) && (one.end ?? one.step).at < at);
