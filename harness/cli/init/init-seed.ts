@@ -38,7 +38,8 @@ export async function tryWithSeed(trial: Trial): Promise<Findings> {
   const funded = await tryWithRows(withSeed(installed, topUp));
   // The client of the database may be missing, or a constraint may forbid the change.
   const isRefused = funded instanceof Failure && funded.message.startsWith("start.seed");
-  return isRefused ? accepted(await tryWithRows(installed)) : withNote(accepted(funded), TOPPED_UP);
+  if (!isRefused) return withNote(accepted(funded), TOPPED_UP);
+  return withClientNote(accepted(await tryWithRows(installed)), funded, "top up the sample data for a run");
 }
 
 async function tryWithRows(trial: Trial): Promise<Findings | Failure> {
@@ -55,7 +56,7 @@ async function tryWithRows(trial: Trial): Promise<Findings | Failure> {
   const second = await outcomeOf({ ...seeded, isInstalled: true, onStarted: undefined });
   const countOf = (one: Findings | Failure): number => (one instanceof Failure ? -1 : one.proposal.operations.length);
   if (!(second instanceof Failure)) return countOf(second) > countOf(first) ? withNote(second, SEEDED) : first;
-  if (!(first instanceof Failure)) return first;
+  if (!(first instanceof Failure)) return withClientNote(first, second, "create the rows that other requests name");
   const isNoUse = first.message === second.message && !first.message.includes(NEEDS_DATA);
   return isNoUse ? first : new SeededFailure(second, seeded);
 }
@@ -68,6 +69,12 @@ function noSeed(error: unknown): null {
 
 function withNote(found: Findings, note: string): Findings {
   return { ...found, proposal: { ...found.proposal, notes: [note, ...found.proposal.notes] } };
+}
+
+/** A seed that only lacks its program is worth another try. */
+function withClientNote(found: Findings, { message }: Failure, aim: string): Findings {
+  const [, client] = /\b(psql|mysql|python3): (?:command )?not found/.exec(message) ?? [];
+  return client ? withNote(found, `init found no ${client} to ${aim}: install it, and run init again`) : found;
 }
 
 function outcomeOf(trial: Trial): Promise<Findings | Failure> {

@@ -35,7 +35,7 @@ export function columnsNamedBy(field: string, value: unknown, columns: readonly 
   const isCalled = (column: Column, ...names: readonly string[]): boolean => names.includes(plainName(column.name));
   const tables = [...new Set(columns.map(({ table }) => table))];
   const hasFunds = (table: string): boolean => columns.some((one) => one.table === table && isFunds(one));
-  const holders = tables.filter((table) => SIDE.test(whole) && HOLDER.test(thingIn(table)));
+  const holders = tables.filter((table) => SIDE.test(whole) && isOfHolders(table));
   const [called] = [
     ...tables.filter((table) => thingIn(table) === stem),
     ...tables.filter((table) => stem !== "" && thingIn(table).endsWith(`_${stem}`)),
@@ -62,6 +62,11 @@ export function columnsNamedBy(field: string, value: unknown, columns: readonly 
       !isOfRequests(one.table, columns),
   );
   return [...(found === undefined ? [] : [found]), ...funded];
+}
+
+/** Such as that of users: each of its rows owns other rows. */
+export function isOfHolders(table: string): boolean {
+  return HOLDER.test(thingIn(table));
 }
 
 /** A table of transfers or of keys also has amounts and the ids of accounts. It is no table of funds. */

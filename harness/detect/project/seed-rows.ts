@@ -2,7 +2,7 @@
 import { sqlText } from "../../stores/written-row.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import type { Column } from "./seed-columns.ts";
-import { isFunds, isOfRequests, NUMERIC, parentOf, plainName } from "./seed-names.ts";
+import { isFunds, isOfHolders, isOfRequests, NUMERIC, parentOf, plainName } from "./seed-names.ts";
 
 /** Enough for every operation of a run, and little enough for `numeric(10, 2)`. */
 const PLENTY = 10_000_000;
@@ -59,13 +59,25 @@ export class NewRows {
       else if (column.isRequired)
         cells.set(column, given !== undefined && fits(column, given) ? given : usualValue(column, made.size));
     }
+    const values: string[] = [];
     for (const [column, cell] of cells) {
       const parent = parentOf(column, this.#columns);
+      const isFree = column !== key && !fields.has(plainName(column.name));
+      if (parent !== undefined && isFree && !isOfHolders(parent.table) && (await this.#isShared(column))) {
+        // The sample data may get other ids at each start.
+        values.push(`(select ${parent.name} from ${parent.table} order by 1 limit 1)`);
+        continue;
+      }
       if (parent !== undefined) await this.add(parent, cell, fields);
+      values.push(literal(column, cell));
     }
     const names = [...cells.keys()].map(({ name }) => name);
-    const values = [...cells].map(([column, cell]) => literal(column, cell));
     this.statements.push(`insert into ${table} (${names.join(", ")}) values (${values.join(", ")})`);
+  }
+
+  /** Rows of the sample data share a parent, such as a currency. A new one would lack the rows that belong to it. */
+  async #isShared({ table, name }: Column): Promise<boolean> {
+    return (await this.#database.query(`select 1 from ${table} group by ${name} having count(*) > 1`)).length > 0;
   }
 }
 

@@ -62,6 +62,23 @@ test("SQLite gets the rows that a request names, with their parents and funds, a
   await expectSeeded("sqlite://${scratch}/app.db", `sqlite://${file}`, (sql) => writer.exec(sql));
 });
 
+test("a new row shares the parent that the sample data shares, but gets its own user", async () => {
+  const file = join(await temporaryFiles(), "app.db");
+  const writer = new Database(file);
+  onTestFinished(() => void writer.close());
+  writer.exec(`create table users (id text primary key); create table assets (id text primary key);
+    create table wallets (id text primary key, owner text not null references users, kind text not null references assets);
+    insert into users values ('ann'); insert into assets values ('gold');
+    insert into wallets values ('a', 'ann', 'gold'), ('b', 'ann', 'gold')`);
+  await using database = await WatchedDatabase.open(`sqlite://${file}`, signal);
+  const request = givenCandidate({ method: "POST", path: "/pay", headers: {}, body: '{"walletId":"c"}' }, null);
+  const seed = await seedFor([request], database, "sqlite://${scratch}/app.db");
+  for (const sql of seed?.command.split("\n").slice(1, -1) ?? []) writer.exec(sql);
+  expect(await database.query("select owner, kind from wallets where id = 'c'")).toEqual([
+    { owner: "t1", kind: "gold" },
+  ]);
+});
+
 test("PostgreSQL gets the same rows", async () => {
   const url = await started("postgres");
   await using session = await PostgresSession.open(url);
