@@ -19,7 +19,8 @@ test("Go is built from a copy of the file with its fixed port and database, and 
 });
 
 test("files of SQL neither undo themselves nor switch to another database", async () => {
-  const sql = "CREATE DATABASE shop;\n\\c shop\ncreate table a (\n  ic int);\n-- migrate:down\ndrop table a;";
+  const sql =
+    "DROP DATABASE shop;\nCREATE DATABASE shop\n  ENCODING utf8;\n\\c shop\ncreate table a (\n  ic int);\n-- migrate:down\ndrop table a;";
   const directory = await temporaryFiles({ "schema.sql": sql });
   const reader = sqlMigration(projectAt(directory).files, "postgres")?.replace(/ \| psql.*/, "") ?? "";
   expect(String(execSync(reader, { cwd: directory }))).toBe(";\ncreate table a (\n  ic int);\n");

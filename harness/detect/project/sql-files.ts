@@ -15,7 +15,9 @@ const SERVES = /\.(listen|post)\(|\bexports?\b|\b(FastAPI|Starlette|Flask|serve_
 /** goose and dbmate keep both directions in one file. */
 const DOWN = "goose Down|migrate:down|migrate Down";
 /** Such a line would lead the others away from the database of the run. */
-const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use |(create|drop) database)";
+const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use )";
+/** This statement may have several lines. */
+const WHOLE_DATABASE = "^ *(create|drop) database";
 
 export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   if ((kind !== "postgres" && kind !== "mysql") || files.find(RUNS_THEM)) return undefined;
@@ -29,9 +31,12 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
   const isSeed = (path: string): boolean => /seed/i.test(path) && !creating.includes(path) && !/migrat/.test(path);
   const schema = all.filter((path) => dirname(path) === dirname(first) && !isSeed(path));
   const steps = [...schema, ...all.filter(isSeed)];
-  const hasDown = steps.some((path) => new RegExp(DOWN).test(files.text(path)));
-  const isLeaving = steps.some((path) => new RegExp(OTHER_DATABASE, "im").test(files.text(path)));
-  const rules = `${hasDown ? `/${DOWN}/ { up = 0 } ` : ""}${isLeaving ? `tolower($0) ~ /${OTHER_DATABASE}/ { next } ` : ""}`;
+  const has = (pattern: RegExp): boolean => steps.some((path) => pattern.test(files.text(path)));
+  const rules = [
+    has(new RegExp(DOWN)) ? `/${DOWN}/ { up = 0 } ` : "",
+    has(new RegExp(WHOLE_DATABASE, "im")) ? `tolower($0) ~ /${WHOLE_DATABASE}/, /;/ { next } ` : "",
+    has(new RegExp(OTHER_DATABASE, "im")) ? `tolower($0) ~ /${OTHER_DATABASE}/ { next } ` : "",
+  ].join("");
   const reader = `awk 'FNR == 1 { up = 1; print ";" } ${rules}up'`;
   // A pattern also takes the migrations that are added later.
   const pattern = `${dirname(first)}/*${first.endsWith(".up.sql") ? ".up" : ""}.sql`;
