@@ -22,7 +22,9 @@ export function bodyIn(files: ProjectFiles, { source, code }: Handler): Written 
   const handlers = [own, ...namedBy(files, own)];
   const wider = [...handlers.slice(1), own].map((one) => ({ source: one.source, code: one.source.text }));
   for (const handler of [...handlers, ...wider]) {
-    const fields = [ofType(files, handler), ofUses(handler.code)].find((some) => some.length > 0);
+    const fields = [ofType(files, handler), ofUses(handler.code), ofAnnotation(files, handler)].find(
+      (some) => some.length > 0,
+    );
     if (fields !== undefined) return bodyOf(files, fields, 1);
   }
   return {};
@@ -53,9 +55,10 @@ function bodyOf(files: ProjectFiles, fields: readonly Field[], depth: number): W
 function namedBy(files: ProjectFiles, { code }: Handler): readonly Handler[] {
   const [call = ""] = code.split(/=>|\bfunc(?:tion)? ?\(|;|\)\n(?!\s*\))/);
   const names = [...call.replaceAll(/["'`][^"'`]*["'`]/g, "").matchAll(/(?:(\w+)\.)?(\w{3,})/g)].slice(1).reverse();
-  return names.flatMap(([, owner = "", name = ""]) => {
+  const passedOn = code.matchAll(/=>\s*(?:(\w+)\.)?(\w+)\(req(?:uest)?, /g);
+  return [...names, ...passedOn].flatMap(([, owner = "", name = ""]) => {
     const stem = owner.toLowerCase().replace(/s?(controller|handler)s?$/, "");
-    const all = definitionsOf(files, name, "function|func|const|async|static|exports\\.|\\)");
+    const all = definitionsOf(files, name, "function|func|const|async|static|public|exports|\\)");
     return ranked(
       all,
       ({ source }) =>
@@ -93,6 +96,19 @@ function ofType(files: ProjectFiles, handler: Handler): readonly Field[] {
     /(\w+Serializer)\b/,
     new RegExp(`\\b${variable} (?::= &?)?(?:\\w+\\.)?([A-Za-z]\\w+)(?=[{,)\\n])`),
   ].flatMap((pattern) => pattern.exec(code)?.slice(1) ?? []);
+  return ofDefinition(files, handler, name);
+}
+
+/** The type that TypeScript gives to the body, or the schema that a route of Fastify names. */
+function ofAnnotation(files: ProjectFiles, handler: Handler): readonly Field[] {
+  const { code } = handler;
+  const inline = code.search(/\bBody: *\{/);
+  if (inline >= 0) return ofObject(code.slice(inline));
+  const found = /\bbody as (\w+)|: (\w+) = req(?:uest)?\.body\b|\b(?:Body|schema: *\{[^}]*?\bbody): (\w+)/.exec(code);
+  return ofDefinition(files, handler, found?.slice(1).find(Boolean));
+}
+
+function ofDefinition(files: ProjectFiles, handler: Handler, name: string | undefined): readonly Field[] {
   const all = name === undefined ? [] : definitionsOf(files, name, "class|record|type|interface|const");
   const [found] = ranked(all, ({ source }) => Number(source !== handler.source));
   return found === undefined ? [] : fieldsOf(found);
@@ -149,12 +165,12 @@ function ofObject(code: string): readonly Field[] {
 
 /** The fields that the code takes from a parsed body. */
 function ofUses(code: string): readonly Field[] {
-  const [, names = ""] = /\{([^{}]*)\}\s*=[^;{]*?(?:\bbody\b|json\(|text\(req)/.exec(code) ?? [];
+  const [, names = ""] = /\{([^{}]*)\}(?:: \w+)?\s*=[^;{]*?(?:\bbody\b|json\(|text\(req)/.exec(code) ?? [];
   const [, variable = "data"] =
     /(\w+)\s*=\s*(?:await )?(?:json\.loads\(|request\.(?:(?:get_)?json|data)\b(?!\.get|\[))/.exec(code) ?? [];
   const uses = code.matchAll(
     new RegExp(
-      `\\b(?:body|request\\.(?:data|json)|${variable})(?:\\[["'](\\w+)|\\.get\\(["'](\\w+))|\\bbody\\??\\.(\\w+)\\b(?!\\()|loads\\([\\w.]+\\)\\[["'](\\w+)`,
+      `\\b(?:body|request\\.(?:data|json)|${variable})(?:\\[["'](\\w+)|\\.get\\(["'](\\w+))|\\bbody\\??\\.(\\w+)\\b(?!\\()|loads\\([\\w.]+\\)\\[["'](\\w+)|(?<![.\\w])body\\(["'](\\w+)`,
       "g",
     ),
   );
