@@ -20,6 +20,8 @@ const REASONS = {
   "start/env/LISTEN_ADDRESS": "instead of the fixed port",
   "start/files/redis.cjs": "replaces the fixed address of Redis",
   "start/files/sitecustomize.py": "replaces the fixed address of Redis",
+  "start/files/mysql-port.cjs": "replaces the usual port of MySQL",
+  "start/files/postgres-port.cjs": "replaces the usual port of PostgreSQL",
   "start/files/port.cjs": "replaces the fixed port",
 };
 

@@ -29,8 +29,9 @@ for kind in redis.Connection, redis.asyncio.Connection:
 
 export function hasFixedRedis(files: ProjectFiles, libraries: string): boolean {
   const connects = /\b(io)?redis\b|\bbull/i.test(libraries) && files.find(/Redis\(|createClient\(|redis:\/\/|\b6379\b/);
+  // With only its host in a variable, the port is still fixed.
   const isLed = ({ name, fallback = "" }: Read): boolean =>
-    /REDIS_?(UR[LI]|HOST|ADDR|DSN)|BROKER_URL/.test(name) || fallback.startsWith("redis");
+    /REDIS_?(UR[LI]|PORT|ADDR|DSN)|BROKER_URL/.test(name) || /^rediss?:/.test(fallback);
   return Boolean(connects) && !readVariables(files).some(isLed);
 }
 
@@ -42,6 +43,18 @@ export function nodeHook(port: string | undefined, hasRedis: boolean): Hook {
   };
   const options = Object.keys(files).map((name) => `--require \${files}/${name}`);
   return { files, env: options.length === 0 ? {} : { NODE_OPTIONS: options.join(" ") } };
+}
+
+/** Leads the connections to the usual port of a store to that of the run. */
+export function nodePortHook(store: string, usual: number): string {
+  return `const { prototype } = require("node:net").Socket, { connect } = prototype;
+prototype.connect = function (...all) {
+  const [to] = all.flat();
+  if (to === ${usual}) all[0] = \${${store}.port};
+  if (to?.port == ${usual}) to.port = \${${store}.port};
+  return connect.apply(this, all);
+};
+`;
 }
 
 /** Python loads this file by itself, if `PYTHONPATH` has its folder. */

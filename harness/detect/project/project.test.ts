@@ -156,6 +156,40 @@ test("a client with a fixed address of Redis connects to that of the run", async
   expect(String(execFileSync(process.execPath, ["-e", script]))).toBe("reached\n");
 });
 
+test.each([
+  ["mysql", "mysql2", 'net.connect(3306, "127.0.0.1")'],
+  ["postgres", "pg", 'new net.Socket().connect(5432, "127.0.0.1")'],
+])("a client that reads only the host of %s connects to the port of the run", async (store, driver, connecting) => {
+  const code = "process.env.DB_HOST; app.listen(3000)";
+  const found = await proposed({ "package.json": manifest(["express", driver]), "server.js": code });
+  expect(found.env["NODE_OPTIONS"]).toBe(`--require \${files}/port.cjs --require \${files}/${store}-port.cjs`);
+  const hook = String(valueAt(found, `/files/${store}-port.cjs`)).replaceAll(`\${${store}.port}`, "4711");
+  const script = `net.Socket.prototype.connect = (...all) => console.log(all.flat()[0].port ?? all[0]); ${hook} ${connecting}`;
+  expect(String(execFileSync(process.execPath, ["-p", `{ ${script} } ""`], { env: {} })).trim()).toBe("4711");
+});
+
+test("a Python service that reads only the host of a store gets the port of the run, or does not start", async () => {
+  const of = (driver: string, code: string) =>
+    proposed({ "requirements.txt": `fastapi\n${driver}`, "main.py": `app = FastAPI()\n${code}` });
+  const host = 'os.getenv("DB_HOST")';
+  expect(await of("psycopg", host)).toMatchObject({ env: { PGPORT: "${postgres.port}" }, problem: undefined });
+  expect((await of("psycopg", `${host}, 5432`)).problem).toMatch(/^main.py:2 names a database .*5432.*"DB_PORT"/);
+  expect((await of("pymysql", host)).problem).toMatch(/3306/);
+  expect((await of("pymysql", `${host}; os.getenv("DB_PORT", 3306)`)).problem).toBeUndefined();
+  expect((await of("pymysql", 'os.getenv("DB_HOST", "db:3306")')).env).toEqual({
+    DB_HOST: "${mysql.host}:${mysql.port}",
+  });
+  expect(await of("redis", 'Redis(host=os.getenv("REDIS_HOST", "redis"), port=6379)')).toMatchObject({
+    files: { "sitecustomize.py": expect.stringContaining("${redis.port}") },
+    problem: undefined,
+  });
+});
+
+test("a Redis that only an env file names is not started", async () => {
+  const { env } = await proposed({ ...EXPRESS, ".env": "REDIS_URL=redis://mine.example" });
+  expect(env["REDIS_URL"]).toBe("redis://unset.invalid");
+});
+
 test("a limit of requests is raised, and the service's own API key gets a known value", async () => {
   const code = 'process.env.RATE_LIMIT_MAX || "100"; process.env.MERCHANT_API_KEY || "dev"; req.get("X-Merchant-Key")';
   const files = { "package.json": manifest(["express"]), "server.js": code };
@@ -379,6 +413,30 @@ test.each<[string, Files]>([
       "routes.ts": 'router.post("/api/orders", validate(orderSchema), orders.create);\nrouter.get("/", orders.list);',
       "schema.ts":
         "export const orderSchema = z.object({\n  amount: z.number(),\n  note: z.string().max(9),\n  tip: z.number().optional(),\n});",
+    },
+  ],
+  [
+    "a controller of CommonJS",
+    {
+      "routes.js": 'router.post("/api/orders", orders.create);',
+      "orders.js": "exports.create = async (req) => {\n  const { amount, note } = req.body;\n};",
+    },
+  ],
+  [
+    "a route that passes the request on to a class",
+    {
+      "routes.ts": 'router.post("/api/orders", (req, res) => orders.create(req, res));',
+      "orders.ts": "class Orders {\n  public create = (req) => {\n    const { amount, note }: Order = req.body;",
+    },
+  ],
+  ["express-validator", { "app.js": 'app.post("/api/orders", body("amount").isInt(), body("note"), create);' }],
+  ["Fastify with a type", { "app.ts": 'app.post<{ Body: { amount: number; note: string } }>("/api/orders", create);' }],
+  [
+    "a plugin of Fastify with a named schema",
+    {
+      "app.js": 'import orders from "./orders.js";\napp.register(orders, { prefix: "/api/orders" });',
+      "orders.js":
+        'const order = Type.Object({ amount: Type.Integer(), note: Type.String() });\nexport default function (app) {\napp.post("/", { schema: { body: order } }, create);',
     },
   ],
   [

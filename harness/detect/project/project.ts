@@ -3,6 +3,7 @@
 import { join, relative, resolve } from "node:path";
 import { namesIn } from "../../core/placeholder.ts";
 import { ranked } from "../sample.ts";
+import { portChanges } from "./default-port.ts";
 import { type Assignment, envAssignments, overridingPlace } from "./env-files.ts";
 import { goStack } from "./go-stack.ts";
 import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./kafka-broker.ts";
@@ -10,7 +11,7 @@ import { nodeStack } from "./node-stack.ts";
 import { processesOf } from "./processes.ts";
 import { isAside, ProjectFiles } from "./project-files.ts";
 import { pythonStack } from "./python-stack.ts";
-import { readVariables } from "./read-variables.ts";
+import { readingOf, readVariables } from "./read-variables.ts";
 import { scratchCopy } from "./scratch-copy.ts";
 import { springAssignments, springStack } from "./spring-stack.ts";
 import { sqlMigration } from "./sql-files.ts";
@@ -99,9 +100,9 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
     ...springAssignments(files),
   ];
   const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
-  const own = Object.entries(stack.env ?? {}).map(([name, value]) => ({ name, value }));
   const found = variablesFor(readVariables(files), assignments, stack, loads);
-  const variables = [...own, ...found.filter(({ name }) => !(name in (stack.env ?? {})))];
+  const ports = portChanges(files, stack, withValues(stack.env, found));
+  const variables = withValues({ ...stack.env, ...ports.env }, found);
   const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
   const copy = isLed ? null : scratchCopy(files, stack.install);
   const ofKafka = variables.find(({ value }) => value === KAFKA_ADDRESS);
@@ -113,7 +114,7 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
       install: chained(withoutStores(stack.install, variables, files), kafka?.install),
       migrate: chained(copy?.making, migrate),
       seed: chained(kafka?.joined, seed && copy?.entering, seed),
-      files: kafka ? { ...stack.files, ...kafka.files } : stack.files,
+      files: kafka || ports.files ? { ...stack.files, ...ports.files, ...kafka?.files } : stack.files,
       command: running(stack.command),
       beside: beside.length === 0 ? undefined : Object.fromEntries(beside),
     },
@@ -122,6 +123,7 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
     problem:
       overrideProblem(files, commands, variables) ??
       (isLed ? undefined : fixedAddress(files)) ??
+      ports.problem ??
       (ofKafka && !kafka ? missingKafka(ofKafka) : undefined),
   };
 }
@@ -146,6 +148,11 @@ export function missingExtension({ files, stack }: Project): string | undefined 
     .filter((path) => /\.sql$|migrations?\/|versions\//.test(path))
     .map((one) => files.text(one));
   return [stack?.libraries ?? "", ...texts].map((text) => EXTENSION.exec(text)?.[1]).find(Boolean);
+}
+
+function withValues(env: Stack["env"] = {}, found: readonly Variable[]): readonly Variable[] {
+  const own = Object.entries(env).map(([name, value]) => ({ name, value }));
+  return [...own, ...found.filter(({ name }) => !(name in env))];
 }
 
 function pathsFrom({ directory }: ProjectFiles, paths: readonly string[]): readonly string[] {
@@ -190,10 +197,4 @@ function fixedAddress(files: ProjectFiles): string | undefined {
 /** Without a broker no consumer works, and a run would pass without their effects. */
 function missingKafka({ name }: Variable): string {
   return `the service reads ${name}, and a run without Kafka would miss the effects of its consumers: install Maven and Java 17, with which init starts a broker. Or add broker: <a command that starts Kafka on the port \${sharedPort.kafka}> below start.beside`;
-}
-
-function readingOf(path: string, variable: string): string {
-  if (path.endsWith(".py")) return `os.environ["${variable}"]`;
-  if (/\.(java|kt)$/.test(path)) return `System.getenv("${variable}")`;
-  return path.endsWith(".go") ? `os.Getenv("${variable}")` : `process.env.${variable}`;
 }

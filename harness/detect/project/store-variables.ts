@@ -36,7 +36,8 @@ export function storeValue(name: string, value: string, usual: SqlKind, drivers:
   const store = /REDIS|VALKEY/.test(name) ? "redis" : /RABBIT|AMQP/.test(name) ? "amqp" : SQL_NAME.test(name) && sql;
   if (store === false) return undefined;
   if (WHOLE.test(name)) return store === "redis" || store === "amqp" ? `\${${store}}` : sqlUrl(store, "", drivers);
-  if (/ADDR(ESS)?$/.test(name) && store !== "sqlite") return `\${${store}.host}:\${${store}.port}`;
+  const hasPort = /ADDR(ESS)?$/.test(name) || (PARTS.host.test(name) && /:\d+$/.test(value));
+  if (hasPort && store !== "sqlite") return `\${${store}.host}:\${${store}.port}`;
   if (store === "sqlite") return /(PATH|FILE|FILENAME|_NAME|DB|DATABASE)$/.test(name) ? "${scratch}/app.db" : undefined;
   if (/SSL_?MODE$/.test(name)) return "disable";
   if (/(SSL|TLS)$/.test(name) && /^(true|1)$/i.test(value)) return "false";

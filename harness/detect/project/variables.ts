@@ -23,6 +23,7 @@ export const WEBHOOK_SECRET = "whsec_aWRlbXByb29mLXRlc3Qtc2VjcmV0";
 /** No resolver knows this name (RFC 2606). */
 export const NO_HOST = "unset.invalid";
 
+const COPIED = "from";
 const OF_THE_MACHINE = /^(NODE_|NPM_|PYTHON|CI$|HOME$|PATH$|USER$|PWD$|TZ$|DJANGO_SETTINGS)|_PROXY$/;
 const OF_OTHERS = /^(VITE|NEXT_PUBLIC|REACT_APP|PGADMIN|COMPOSE)_|SHADOW/;
 const OF_TESTS = /(^|_)TEST(_|$)/;
@@ -69,7 +70,7 @@ export function variablesFor(
   });
   const values = all.map(({ value }) => value);
   const usual = usualKind(values, drivers);
-  return all.flatMap((known) => {
+  const variables = all.flatMap((known): Variable | readonly Variable[] => {
     const { name, value, assigned, isInherited } = known;
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
     if (OF_TESTS.test(name) && !isInherited) return [];
@@ -78,8 +79,11 @@ export function variablesFor(
     if (port !== undefined) return { name, value: port };
     if (RATE_LIMIT.test(upper.name) && /^\d*$/.test(value))
       return { name, value: "1000000", why: "a run sends many requests" };
-    const store = storeValue(upper.name, value, usual, drivers);
-    if (store !== undefined && !isInherited && !hasDriver(store, drivers)) return [];
+    const named = storeValue(upper.name, value, usual, drivers);
+    const lacksDriver = named !== undefined && !hasDriver(named, drivers);
+    if (lacksDriver && !isInherited) return [];
+    // The code reads other variables, but not this one. It still must not keep the developer's address.
+    const store = lacksDriver && reads.length > 0 && known.read === undefined ? undefined : named;
     const safe = store ?? stripeValue(upper) ?? smtpValue(upper) ?? otherValue(upper);
     if (safe === undefined) return plainVariable(known, loadsEnvFiles);
     // An empty line of a sample, or a default in the code, marks a feature that the service can do without.
@@ -92,6 +96,7 @@ export function variablesFor(
       : replaces && `instead of the value in ${replaces}`;
     return { name, value: safe, ...(why && { why }), ...(replaces && { replaces }) };
   });
+  return withReferences(variables);
 }
 
 export function hasStripeKey(variables: readonly Variable[]): boolean {
@@ -152,8 +157,20 @@ function otherValue({ name, value, isInherited }: Known): string | undefined {
 }
 
 function plainVariable({ name, read, assigned }: Known, loadsEnvFiles: boolean): readonly Variable[] {
-  if (assigned === undefined || assigned.value === "" || assigned.value.includes("$")) return [];
+  if (assigned === undefined || assigned.value === "") return [];
   const isLoaded = assigned.mayBeLoaded && loadsEnvFiles;
   const hasDefault = read?.fallback !== undefined && !assigned.mayBeLoaded;
-  return isLoaded || hasDefault ? [] : [{ name, value: assigned.value, why: `from ${assigned.file}` }];
+  return isLoaded || hasDefault ? [] : [{ name, value: assigned.value, why: `${COPIED} ${assigned.file}` }];
+}
+
+/** A copied value such as `${BASE}/v1` gets the proposed value of `BASE`, which is safe. Without one, it is left out. */
+function withReferences(variables: readonly Variable[]): readonly Variable[] {
+  const refers = ({ value, why = "" }: Variable): boolean => why.startsWith(COPIED) && /\$[\w{(]/.test(value);
+  const values = new Map(variables.filter((one) => !refers(one)).map(({ name, value }) => [name, value]));
+  return variables.flatMap((one) => {
+    if (!refers(one)) return one;
+    const parts = one.value.split(/(\$\{\w+\}|\$[\w{(]+)/);
+    const filled = parts.map((part, at) => (at % 2 === 0 ? part : values.get(part.replace(/^\$\{?(\w+)\}?$/, "$1"))));
+    return filled.includes(undefined) ? [] : { ...one, value: filled.join("") };
+  });
 }
