@@ -246,6 +246,15 @@ describe.concurrent("with the change stream", { timeout: 120_000 }, () => {
     expect(notes[1]).toContain("POST /add was not seen to read a key");
   });
 
+  test("an operation that reads its key comes before one that does not", async () => {
+    const { file } = await proposalFor("postgres", {
+      tables: `${SALES} create table keys (key text check (key <> ''))`,
+      writes: { "/carts": SALE, "/orders": `insert into keys values (\${key}); ${SALE}` },
+      isKeyless: true,
+    });
+    expect(Object.keys(file.operations)).toEqual(["orders", "carts"]);
+  });
+
   test("an operation that inserts a row unless it finds one stays, because duplicates can race there", async () => {
     const { operations } = await proposalFor("postgres", {
       tables: "create table sales (reference text)",

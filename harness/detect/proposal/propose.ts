@@ -5,7 +5,7 @@ import { oneLine } from "../client.ts";
 import { placeInWords } from "../key-place.ts";
 import type { Observation } from "../promises/observation.ts";
 import { contractFrom } from "../promises/observe.ts";
-import type { Candidate } from "../sample.ts";
+import { type Candidate, ranked } from "../sample.ts";
 import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
 import type { Proposal, ProposedOperation } from "./proposal.ts";
@@ -67,7 +67,8 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     ("start" in explored.given.place && /^[\w.-]+$/.test(on)) || (groundTruth.effects && !groundTruth.effects.isOff);
   return {
     key: { value: tried[0]?.key.placement ?? candidates[0].key, seen: "where the requests had their key" },
-    operations: kept,
+    // Many scenarios use only the first operation.
+    operations: ranked(kept, ({ isKeyRead }) => Number(isKeyRead === false)),
     contract: contractFrom([...kept.flatMap(({ observations }) => observations), ...shortKeys(tried[0])]),
     ...groundTruth,
     tables: explored.database?.hasLog && !isFound ? { on } : {},
