@@ -28,6 +28,12 @@ export function seesStatements({ watched, orders = [] }: Evidence): boolean {
   return orders.some(({ played }) => played > 0) || Boolean(watched?.tables.length);
 }
 
+/** The service wrote rows to MySQL or SQLite. */
+export function usesOtherDatabase({ watched, scenarios = [] }: Evidence): boolean {
+  const hasRows = (watched?.footprints ?? []).some(({ seen }) => /\brows?\b/.test(seen));
+  return hasRows && scenarios.some(({ skipKind }) => skipKind === "no-postgres");
+}
+
 function namesIn({ watched, orders = [] }: Evidence): readonly string[] {
   const operations = (watched?.footprints ?? []).map(({ operation }) => operation);
   return [...operations, ...orders.map(({ endpoint }) => endpoint), ...(watched?.tables ?? [])];

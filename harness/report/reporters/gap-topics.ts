@@ -1,6 +1,13 @@
 /** Names what a skipped check would have tested. For a kind without a topic, the reports print the skip's sentence. */
 import type { Report } from "../report.ts";
-import { actingNameIn, callingNameIn, type Evidence, keyTableIn, seesStatements } from "./gap-evidence.ts";
+import {
+  actingNameIn,
+  callingNameIn,
+  type Evidence,
+  keyTableIn,
+  seesStatements,
+  usesOtherDatabase,
+} from "./gap-evidence.ts";
 
 export type SkipKind = NonNullable<Report["scenarios"][number]["skipKind"]>;
 
@@ -105,7 +112,8 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     fix: 'start.env: { DATABASE_URL: "${postgres}" }',
     entry: "${postgres}",
     rank: RANKS.likely,
-    seen: (evidence) => (seesStatements(evidence) ? { rank: RANKS.optional } : undefined),
+    seen: (evidence) =>
+      seesStatements(evidence) || usesOtherDatabase(evidence) ? { rank: RANKS.optional } : undefined,
   },
   "one-caller": {
     topic: "one key from two callers",

@@ -4,7 +4,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { fewNames } from "./few-names.ts";
-import type { Evidence } from "./gap-evidence.ts";
+import { type Evidence, usesOtherDatabase } from "./gap-evidence.ts";
 import { GAP_TOPICS, LEFT_OUT, RANKS, type SkipKind } from "./gap-topics.ts";
 import { receiverEntry } from "./receiver-entries.ts";
 
@@ -79,8 +79,9 @@ export function gapText({ topic, fix }: Gap): string {
 }
 
 /** Null: a receiver has no such entry. */
-function fixFor(fix: string | undefined, { watched }: Checks): string | null | undefined {
-  return fix !== undefined && watched?.isReceiver ? receiverEntry(fix) : fix;
+function fixFor(fix: string | undefined, checks: Checks): string | null | undefined {
+  const own = fix !== undefined && checks.watched?.isReceiver ? receiverEntry(fix) : fix;
+  return own && usesOtherDatabase(checks) ? own.replace("on: postgres", "on: <your database>") : own;
 }
 
 function isOther({ skipKind = "other" }: Judged): boolean {

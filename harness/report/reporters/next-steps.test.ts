@@ -49,6 +49,15 @@ test("failpoints are a step only for a service whose statements the run cannot s
   expect(topicsOf(skipping(["no-failpoints"], []))).toEqual(["faults in the middle of a request"]);
 });
 
+test("a service that wrote rows to another database gets no advice about PostgreSQL", () => {
+  const blind = skipping(["no-effects", "no-postgres"], []);
+  const footprints = [{ operation: "open", name: "accounts", role: "key record", seen: "1 row for each operation" }];
+  expect(nextSteps(blind).join()).toMatch(/on: postgres.*PostgreSQL faults/);
+  expect(nextSteps({ ...blind, watched: blind.watched && { ...blind.watched, footprints } })).toEqual([
+    expect.stringContaining("on: <your database>"),
+  ]);
+});
+
 test("a scenario that could not run is a step, with its reason", () => {
   expect(nextSteps(skipping(["no-invalid", "other"]))[0]).toBe("s1: Toxiproxy is missing");
 });
