@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { answer, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
+import { answer, effect, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import { waitsForIdle } from "../../model/run/lock-wait.ts";
 import { historyOf } from "../../recording/history-builder.ts";
@@ -146,6 +146,15 @@ test.each([
 ])("a busy machine explains a queue that ends, and no deadlock: %j", ({ isBusy, servesAgain, excuse }) => {
   const sketch = servesAgain ? queued().attempt(fresh("next"), 27_000, 27_010) : queued();
   const scenarios = scenariosOf(sketch, [{ type: "busy", at: 0, spans: isBusy ? [{ from: 0, until: 30e6 }] : [] }]);
+  expect(scenarios.flatMap((one) => [...excusesOf(one).values()])).toEqual(Array(3).fill(excuse));
+});
+
+test.each([
+  { effects: 2, excuse: "slow-machine" },
+  { effects: 1, excuse: null },
+])("on a busy machine, a queue whose operations mostly took effect is no deadlock: %j", ({ effects, excuse }) => {
+  const sketch = queued().books([0, 8_000].slice(0, effects).map((ms) => effect(fresh(ms).operation)));
+  const scenarios = scenariosOf(sketch, [{ type: "busy", at: 0, spans: [{ from: 0, until: 30e6 }] }]);
   expect(scenarios.flatMap((one) => [...excusesOf(one).values()])).toEqual(Array(3).fill(excuse));
 });
 

@@ -2,13 +2,17 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { SLOW_PERIOD_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
+import { likelyEffectCounter } from "./effect-counts.ts";
 import { isTimeout } from "./errors.ts";
 import { oncePerHistory } from "./once.ts";
 
 /** Timeouts that overlap each other without a gap. */
 export interface TimeoutQueue {
   readonly until: Micros;
-  /** It held several operations, and each of its replicas served a request soon after it. A deadlock does not end so. */
+  /**
+   * It held several operations. Most of them took effect, or each of its replicas served a request soon after it. A
+   * deadlock does not end so.
+   */
   readonly hasDrained: boolean;
 }
 
@@ -31,11 +35,23 @@ export const timeoutQueues = oncePerHistory((history): ReadonlyMap<Recorded, Tim
   );
 });
 
-function hasDrained({ environment }: History, timeouts: readonly Recorded[], until: Micros): boolean {
+function hasDrained(history: History, timeouts: readonly Recorded[], until: Micros): boolean {
+  const { environment } = history;
   if (new Set(timeouts.map(({ attempt }) => attempt.operation)).size < 2) return false;
+  if (haveTakenEffect(history, timeouts)) return true;
   const isSoonAfter = ({ invokedAt }: Recorded) => invokedAt >= until && invokedAt < until + SLOW_PERIOD_MS * 1000;
   const isServed = ({ outcome }: Recorded) => outcome.kind === "responded" && outcome.status < 500;
   const served = environment.flatMap(({ attempts }) => attempts.filter(isSoonAfter).filter(isServed));
   const replicas = new Set(served.map(({ attempt }) => attempt.replica));
   return timeouts.every(({ attempt }) => replicas.has(attempt.replica));
+}
+
+/** An operation that had a response in time shows no progress of the queue. */
+function haveTakenEffect(history: History, timeouts: readonly Recorded[]): boolean {
+  const countOf = likelyEffectCounter(history);
+  const references = new Set(timeouts.map(({ attempt }) => attempt.reference));
+  const all = references.size;
+  for (const { attempt, outcome } of history.attempts)
+    if (outcome.kind === "responded") references.delete(attempt.reference);
+  return countOf !== null && [...references].filter((one) => countOf(one) > 0).length > all / 2;
 }
