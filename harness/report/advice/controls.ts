@@ -25,6 +25,8 @@ export interface Controls {
   failsAlone(): boolean;
   /** Did a retry after a success add an effect without any fault? Then a fault is not needed to explain one. */
   repeatsWithoutFault(): boolean;
+  /** Did a job run twice for a request without a retry or a fault? Then a fault is not needed to explain a second run. */
+  repeatsJobsWithoutFault(): boolean;
   /** Was a retry of a success refused although no other request had used its key? */
   refusesPlainRetries(): boolean;
 }
@@ -34,6 +36,7 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
   const violationsOf = (id: InvariantId) => invariants.find(({ invariant }) => invariant.id === id)?.violations ?? [];
   const groupsIn = (id: string) => scenarios.find(({ scenario }) => scenario.id === id)?.groups ?? [];
   let repeatsWithoutFault: boolean | undefined;
+  let repeatsJobs: boolean | undefined;
   let refusesPlainRetries: boolean | undefined;
   let failsAlone: boolean | undefined;
   let confusesUnlikeKeys: boolean | undefined;
@@ -52,6 +55,10 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
     repeatsWithoutFault() {
       repeatsWithoutFault ??= scenarios.some(hasFaultFreeRepeat);
       return repeatsWithoutFault;
+    },
+    repeatsJobsWithoutFault() {
+      repeatsJobs ??= scenarios.some(hasFaultFreeSecondJob);
+      return repeatsJobs;
     },
     refusesPlainRetries() {
       refusesPlainRetries ??= scenarios
@@ -85,6 +92,16 @@ function hasFaultFreeRepeat(history: History): boolean {
     if (withinRetention(contract, { attempts }).length < attempts.length) return false;
     return retries.every((one) => isBefore(first, one) && (isInvalid(one) || isSameRequest(first, one)));
   });
+}
+
+function hasFaultFreeSecondJob({ faults, otherFaults, footprints, operations }: History): boolean {
+  if (faults.length + otherFaults.length > 0) return false;
+  return [...grouped(operations, ({ reference }) => reference)].some(
+    ([reference, [{ attempts }, other]]) =>
+      attempts.length === 1 &&
+      other === undefined &&
+      footprints?.tallies.get(reference)?.some(({ isLate, isProof, least }) => isLate && isProof && least > 1),
+  );
 }
 
 function harmlessRetryIn(scenarios: readonly History[], endpoint: string, isElsewhere: boolean): Recorded | undefined {

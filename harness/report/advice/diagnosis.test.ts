@@ -290,3 +290,14 @@ test("server errors are a cause of their own beside replays with another body", 
     "duplicates-cause-no-server-error",
   ]);
 });
+
+test("server errors are a cause of their own beside the replay of another payload", () => {
+  const other = { payload: { kind: "other" } } as const;
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20, created(1))
+    .attempt({}, 1, 21, answer(500))
+    .attempt(other, 30, 50, created(1));
+  expect(judged(sketch.books(rows(1))).leads.map(({ invariant }) => invariant)).toContain(
+    "duplicates-cause-no-server-error",
+  );
+});

@@ -28,6 +28,8 @@ const AVAILABILITY = [
   "conflict-only-while-in-flight",
 ];
 
+const OTHER_PAYLOAD = ["no-replay-across-mismatch", "every-outcome-field-is-fingerprinted"];
+
 /** Each of these interrupts a request, so one defect usually shows under all of them. */
 const INTERRUPTIONS: readonly Trigger[] = ["error", "crash", "stall"];
 
@@ -90,9 +92,10 @@ function byKey(findings: readonly Finding[]): Cause[] {
     .map((members) => ({ lead: members[0], members }));
 }
 
-/** A replay that only looks different does not make a service fail. */
+/** A wrong replay does not make a service fail. */
 function isApart({ invariant, violation }: Finding, other: Finding): boolean {
-  return invariant === "replay-is-identical" && violation.harm === undefined && AVAILABILITY.includes(other.invariant);
+  const onlyLooksWrong = invariant === "replay-is-identical" && violation.harm === undefined;
+  return (onlyLooksWrong || OTHER_PAYLOAD.includes(invariant)) && AVAILABILITY.includes(other.invariant);
 }
 
 function yieldingToRivals(clusters: readonly Cause[]): Cause[] {

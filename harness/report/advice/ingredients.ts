@@ -29,8 +29,11 @@ export function ingredientsIn({ attempts, first, faults, history }: Incident): r
 
 /** No fault was aimed at its operation, but a request timed out, or the harm is in the work of a job. */
 export function mayBeChance(incident: Incident): boolean {
-  const { attempts, faults } = incident;
-  if (faults.some(({ operation }) => operation !== null)) return false;
+  const { attempts, faults, violation, controls } = incident;
+  const aimed = faults.filter(({ operation }) => operation !== null);
+  // Only a held worker arranges what such a service does by itself.
+  const isUsual = violation.harm === "twice" && isOfJob(incident) && controls.repeatsJobsWithoutFault();
+  if (aimed.some(({ fault }) => !isUsual || fault === "slow-worker")) return false;
   return isOfJob(incident) || (faults.length === 0 && attempts.some(hasTimedOut));
 }
 

@@ -113,3 +113,14 @@ test("an operation that has only one of its other writes is said to have that on
   expect(lead?.advice?.id).toBe("commit-writes-together");
   expect(causesFor(crashed(), {}, 1, false)[0]?.lead.advice?.id).toBe("resume-after-failure");
 });
+
+test("a fault is not blamed for a second job if jobs run twice without one", () => {
+  const fault = { type: "fault", scenario: SCENARIO, id: "f", fault: "worker-error", operation: "op" } as const;
+  const sketch = new HistorySketch()
+    .event({ ...fault, at: 0, state: "injected", replica: null })
+    .event({ ...fault, at: 30_000, state: "healed", replica: null })
+    .attempt({ key: KEY }, 0, 20, answer(201));
+  const counts = { orders: 1, jobs: 1, parcels: 2 };
+  expect(adviceFor(sketch, counts, 2)).toEqual([expect.stringContaining("its work met an injected error")]);
+  expect(adviceFor(new HistorySketch().attempt({ key: KEY }, 0, 20, answer(201)), counts, 2)).toEqual(["no advice"]);
+});

@@ -7,6 +7,7 @@ import { bodyOf, hasUnknownOutcome, isBefore, isSameRequest, isSameResponse, ove
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
+import { isOfJob } from "../ingredients.ts";
 import { passageOf, storedTooEarly } from "../key-steps.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { lockOf, quoted } from "../statements.ts";
@@ -130,6 +131,8 @@ function repeatedAlone(incident: Incident): Evidence | null {
   const isTwice = isPart ? incident.violation.harm === "twice" : (effects?.length ?? 0) > 1;
   // Without a fault, or for a part of the operation, a replay may write too.
   const isAlone = attempts.length === 1;
+  // A job has repairs of its own.
+  if (isAlone && isOfJob(incident)) return null;
   if (able.length !== 1 || !isTwice || ((faults.length === 0 || isPart) && !isAlone)) return null;
   const others =
     attempts.length === 1

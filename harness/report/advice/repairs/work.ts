@@ -36,7 +36,9 @@ export const makeJobRepeatable: Repair = {
   text: "A queue delivers a job again if its worker fails or stalls before the acknowledgement. Commit a unique record of each step with its effect.",
   requires: "a single request succeeded, and the work after its response happened twice",
   evidence(incident) {
-    const { violation, attempts, successes, first } = incident;
+    const { violation, attempts, successes, first, recipe, controls } = incident;
+    // Then two workers may share a job, and only a trace can tell.
+    if (recipe === null && controls.repeatsJobsWithoutFault()) return null;
     const found =
       afterOwnFault("twice", ["kill-worker", "worker-error", "pause-worker"])(incident) ??
       refusedInJob(incident, "twice");
