@@ -114,7 +114,7 @@ export interface TableReading {
     /** The tables whose changes have the marker or the key in their transaction, and so need no response for their tie. */
     readonly traced: readonly string[];
   };
-  /** When setups ran. What they write belongs to no operation. */
+  /** When setups and unrecorded requests ran. What they write belongs to no operation. */
   readonly setups?: readonly Span[];
   /** Attempts whose response has an id that no row has, where the responses of the samples name a row of `tables`. */
   readonly unstored?: readonly { readonly attempt: string; readonly tables: readonly string[] }[];
