@@ -15,7 +15,7 @@ export const TRIGGERS = [
 export type Trigger = (typeof TRIGGERS)[number];
 
 export const TRIGGER_WORDS: Readonly<Record<Trigger, string>> = {
-  plain: "one request at a time, no injected fault",
+  plain: "one request at a time for this key, no injected fault",
   concurrent: "concurrent requests, no injected fault",
   error: "an error, a network fault, or a lost response",
   "other-request": "requests that differ, no injected fault",

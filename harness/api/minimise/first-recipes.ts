@@ -25,7 +25,7 @@ export interface FirstRecipes {
   readonly isLate: boolean;
   /** What follows each trial, so that the judge can tell what its responses mean. */
   readonly context: readonly Step[];
-  /** Parts of the scenario's plan, the smallest one first. */
+  /** Parts of the scenario's plan, the smallest one first, and other operations at the same time. */
   readonly slices: readonly (readonly Step[])[];
 }
 
@@ -67,13 +67,22 @@ export function firstRecipes(
   const isOfEffects = failure.violation.harm === "twice" || failure.violation.harm === "lost";
   const pauseMs =
     failure.violation.harm === "twice" ? Math.max(PAUSE_MS[isLate ? "late" : "usual"], spanMs(related)) : 0;
+  // Other scenarios had requests in flight, which no part of this plan has.
+  const mayNeedOthers = slices.length > 0 && order === null && faultsAround(history, related).length === 0;
   return {
     own,
-    slices,
+    slices: mayNeedOthers ? slices.toSpliced(1, 0, besideOthers(last, own)) : slices,
     isLate,
     context: isOfEffects ? [] : contextOf(related),
     ...plainRecipes(last, own, { replicas, hasRace, pauseMs }),
   };
+}
+
+/** Operations with different keys meet in one replica, where they may share a connection or a variable. */
+function besideOthers({ attempt: { endpoint, caller } }: Recorded, own: string): readonly Step[] {
+  const names = Array.from({ length: RACERS }, (_, index) => (index === 0 ? own : `${own}-other-${index}`));
+  const attempts = names.map((operation) => ({ operation, endpoint, caller, replica: 0 }));
+  return [{ do: "burst", barrier: "last-body-byte", mayMiss: true, attempts }];
 }
 
 /** From the first response to the last retry. A key may have expired meanwhile. */

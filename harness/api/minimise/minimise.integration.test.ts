@@ -24,9 +24,14 @@ interface Defects {
   readonly ignoresCaller?: true;
   /** It forgets the key of one retry in its whole life. */
   readonly forgetsOnce?: true;
+  /** It fails a request while one with another key runs, as two transactions on one connection do. */
+  readonly sharesConnection?: true;
 }
 
-async function serviceWith({ keepsLastKey, races, ignoresCaller, forgetsOnce }: Defects, hasBegun: () => boolean) {
+async function serviceWith(defects: Defects, hasBegun: () => boolean) {
+  const { keepsLastKey, races, ignoresCaller, forgetsOnce, sharesConnection } = defects;
+  let hasMetStranger = false;
+  let busyWith: string | null = null;
   const orders: object[] = [];
   const keys = new Map<string, { readonly body: string; readonly order: object }>();
   let hasForgotten = false;
@@ -39,7 +44,13 @@ async function serviceWith({ keepsLastKey, races, ignoresCaller, forgetsOnce }: 
     if (forgetsOnce && !hasForgotten && hasBegun()) hasForgotten = keys.delete(key);
     const known = keys.get(key);
     if (known !== undefined) return respond(201, known.order);
-    if (races) await sleep(30);
+    // The first request of a scenario meets one that its plan does not have.
+    const meetsStranger = sharesConnection && !hasMetStranger && hasBegun();
+    hasMetStranger ||= hasBegun();
+    if (meetsStranger || (busyWith !== null && busyWith !== key && hasBegun())) return respond(500, {});
+    if (sharesConnection) busyWith = key;
+    if (races || sharesConnection) await sleep(30);
+    busyWith = null;
     const order = { id: `o${orders.length + 1}`, reference: JSON.parse(body).reference };
     orders.push(order);
     if (keepsLastKey) keys.clear();
@@ -125,6 +136,11 @@ test("a violation that no trial repeats joins the recipe that has its symptom", 
   const { report } = await runAgainst({ forgetsOnce: true, races: true }, ["look-alike-keys", "duplicates-at-once"]);
   expect(report.causes).toMatchObject([{ repair: "atomic-claim", recipe: { words: ["send A twice at once"] } }]);
   expect(report.causes?.[0]?.scenarios).toEqual(expect.arrayContaining(["look-alike-keys", "duplicates-at-once"]));
+});
+
+test("a failure that needs the request of another scenario gets a recipe with two keys at once", async () => {
+  const { report } = await runAgainst({ sharesConnection: true }, ["retry-after-answer"]);
+  expect(report.causes).toMatchObject([{ recipe: { words: ["send A and B with another key at once"] } }]);
 });
 
 test("a run that passes has no trials", async () => {

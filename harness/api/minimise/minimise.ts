@@ -6,6 +6,7 @@ import type { Minimised } from "../../model/run/minimised.ts";
 import type { Found } from "../../model/run/recipe.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import { hasTimedOut } from "../../report/advice/attempts.ts";
 import type { Finding } from "../../report/advice/finding.ts";
 import { nextToMinimise } from "../../report/causes.ts";
 import type { Progress } from "../../runner/progress.ts";
@@ -17,6 +18,8 @@ import { Trials } from "./trials.ts";
 const CAUSES_MAX = 5;
 /** For each cause. A slow target gets more, as it does for every request. */
 const CAUSE_MS = 15_000;
+/** A failure whose requests time out takes as long in a trial. Its cause gets at most this much more. */
+const WAITING_MS_MAX = 45_000;
 /** With less of the budget left, not even the plain recipes could be judged. */
 const CAUSE_MS_MIN = 3_000;
 
@@ -68,7 +71,7 @@ async function experiment(
 ): Promise<readonly Result[]> {
   const began = performance.now();
   if (until - began < CAUSE_MS_MIN) return candidates.map((one) => [one, { reason: "The time of --budget was over." }]);
-  const end = Math.min(until, began + stretchedMs(CAUSE_MS, timeoutMs));
+  const end = Math.min(until, began + stretchedMs(CAUSE_MS, timeoutMs) + waitingMsOf(candidates[0]));
   const results: Result[] = [];
   const begun: { readonly finding: Finding; readonly search: Search; readonly rate: number }[] = [];
   for (const finding of candidates) {
@@ -85,6 +88,15 @@ async function experiment(
   // Beside a recipe, a violation that had no trial gets an experiment of its own later.
   const failed = others.filter(({ rate, search }) => rate === 0 && (!found?.recipe || search.whyNot().tries));
   return [...results, ...failed.map(({ finding, search }): Result => [finding, search.whyNot()])];
+}
+
+function waitingMsOf(finding: Finding | undefined): number {
+  const timeouts = finding?.attempts.filter(hasTimedOut) ?? [];
+  const micros = Math.max(
+    0,
+    ...timeouts.map(({ completedAt }) => completedAt - (finding?.attempts[0]?.invokedAt ?? 0)),
+  );
+  return Math.min(WAITING_MS_MAX, Math.round(micros / 1_000));
 }
 
 /** A text says why there can be no search. */

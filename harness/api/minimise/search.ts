@@ -109,7 +109,7 @@ export class Search {
       reason:
         slices.length === 0
           ? "Plain requests and retries did not fail in this way."
-          : "There was no time to repeat it.",
+          : "No trial of it ended within the time for one cause.",
     };
   }
 
