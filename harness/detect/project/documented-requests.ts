@@ -16,6 +16,9 @@ const PAGE = /(^|\/)(readme|api)[\w.-]*\.md$|\.(http|rest)$/i;
 const REQUEST =
   /(?:\bcurl\b(?:[^\n]|\\\n)*?|\bPOST\b[\s`*|"']*)(?:(?:https?:\/\/)?(?:localhost|127\.0\.0\.1)(?::\d+)?|\$\{?\w+\}?|\{\{\w+\}\}|(?<=POST[\s`*|]+))(\/[\w/{}:<>$.-]*)/g;
 const HEADER = /(?:^|-H +["']|--header +["'])([a-z]+(?:-[a-z]+)+|authorization): *([^"'\n]+)/gim;
+/** A paragraph about headers that a request does not need. One of them may be a switch for tests. */
+const OPTIONAL = /^\W*optional headers?\b.*\s*(?:.+\n?)+/gim;
+const REMARK = /\s+(?:\(|#|\/\/|<-).*/;
 const EXAMPLE_CHARACTERS = 1_500;
 
 export function documentedRequests(files: ProjectFiles): readonly Documented[] {
@@ -30,8 +33,8 @@ export function documentedRequests(files: ProjectFiles): readonly Documented[] {
           .slice(index, end)
           .split(whole.startsWith("curl") ? /\n\s*(?:\n|```)/ : /\n\W*(?:response|returns|GET )/i)[0] ?? "";
       const body = firstObjectIn(example.replace(path, "").replaceAll('\\"', '"'));
-      const headers = [...example.matchAll(HEADER)]
-        .map(([, name = "", value = ""]) => [name.toLowerCase(), value.trim()] as const)
+      const headers = [...example.replaceAll(OPTIONAL, "").matchAll(HEADER)]
+        .map(([, name = "", value = ""]) => [name.toLowerCase(), value.replace(REMARK, "").trim()] as const)
         .filter(([name, value]) => !/^content-/.test(name) && !/[$<{`]|\.\.\.|[^ -~]/.test(value));
       const isPost = !/-X *(PUT|PATCH|DELETE|GET)/.test(example);
       return body && isPost ? { path, headers: Object.fromEntries(headers), body } : [];

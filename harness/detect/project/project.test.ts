@@ -347,11 +347,18 @@ curl -X POST localhost:3000/orders \\
 { "amount": 5 }
 \`\`\`
 
+X-Shop: main   (any name)
+
+Optional headers:
+\`\`\`
+X-Simulate-Chaos: true
+\`\`\`
+
 ### POST /ping
 Response: { "ok": true }`;
   expect(documentedRequests(projectAt(await temporaryFiles({ "README.md": text })).files)).toEqual([
     { path: "/orders", headers: { "x-api-key": "dev" }, body: { items: [{ sku: "tea" }] } },
-    { path: "/refunds", headers: {}, body: { amount: 5 } },
+    { path: "/refunds", headers: { "x-shop": "main" }, body: { amount: 5 } },
   ]);
 });
 

@@ -17,7 +17,7 @@ export function withoutGroundTruth(seen: string, on = "postgres://user@127.0.0.1
   return {
     effects: { value: { sql: "select id, reference as operation from orders", on }, seen, isOff: true },
     records: {
-      value: { sql: "select key, state from idempotency_keys", on },
+      value: { sql: "select key, state from your_key_table", on },
       seen: "a run compares them with the effects",
       isOff: true,
     },
