@@ -190,7 +190,7 @@ function reasonOf(history: History, last: Recorded): string {
   const found = lostHolder(history, last);
   if (found === undefined) return "";
   const where = found.replica === null ? "" : ` on replica ${found.replica}`;
-  return `, after ${faultName(found.fault)}${where} at ${seconds(found.from)}`;
+  return `, after ${faultName(found.fault)}${where} (${seconds(found.from)} into the run)`;
 }
 
 /** The rate limit has ended, but the key still gets the throttling response. */

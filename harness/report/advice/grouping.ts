@@ -44,7 +44,10 @@ export function causesOf(findings: readonly Finding[]): readonly Cause[] {
   const causes = groups.filter((one) => !groups.some((other) => explains(other, one)));
   const explained = groups.filter((one) => !causes.includes(one));
   for (const cluster of [...explained, ...clusters.filter(({ lead }) => lead.repair === null)]) {
-    const cause = causes.find((one) => (cluster.lead.repair ? explains(one, cluster) : accountsFor(one, cluster.lead)));
+    const able = causes.filter((one) =>
+      cluster.lead.repair ? explains(one, cluster) : accountsFor(one, cluster.lead),
+    );
+    const cause = able.find(({ lead }) => lead.invariant === cluster.lead.invariant) ?? able[0];
     if (cause === undefined) causes.push({ lead: cluster.lead, members: [...cluster.members] });
     else cause.members.push(...cluster.members);
   }

@@ -13,6 +13,8 @@ export type KeyStatement = "first-use" | "first-write" | "last-write";
 const WRITE = /^(?:insert(?: ignore)? into|replace into|update|delete from)\s+([\w.$]+)/;
 /** The proxy takes a call of a function for a write. These take a lock, or tell an id. */
 const STORES_NOTHING = /^select (pg_(?!logical_emit)|get_lock|release_lock)/;
+/** Such as the release of a lock. */
+const REMOVES = /^(delete|del|unlink) /;
 const QUOTED_CHARACTERS = 160;
 
 const FACTS: Readonly<Record<KeyStatement, string>> = {
@@ -72,7 +74,7 @@ function keyStatementOf(incident: Incident, which: KeyStatement): string | undef
     const steps = incident.history.trace?.steps.filter((step) => step.type === "statement") ?? [];
     return steps.find(({ hasKey, text }) => hasKey && !STORES_NOTHING.test(text))?.text;
   }
-  const writes = writesOf(incident).filter(({ hasKey }) => hasKey);
+  const writes = writesOf(incident).filter(({ hasKey, text }) => hasKey && !REMOVES.test(text));
   // A log or the effect may have the key too. The record of the key comes first.
   const own = writes.filter((one) => tableOf(one) === tableOf(writes[0] ?? one));
   const start = own.at(which === "first-write" ? 0 : -1)?.text;

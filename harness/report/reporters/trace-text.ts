@@ -1,4 +1,5 @@
 /** A trace as lines of text, for the terminal, Markdown, and JUnit. */
+import { aroundErrors } from "../../core/around-errors.ts";
 import { shortStatement } from "../../core/short-statement.ts";
 import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
 import { counted } from "./counted.ts";
@@ -87,10 +88,11 @@ function rowText(row: TraceRow): string {
   return `${ARROWS[kind]}${shortText(row)}${after}`;
 }
 
-/** The ends of a long log: an error is at one of them. */
+/** Of a long log, the lines at its first and its last error. */
 export function logLines({ logs }: ReportedTrace): readonly string[] {
   return logs.flatMap(({ process, lines: all, omitted, file }) => {
-    const lines = all.filter((line, index) => line !== all[index - 1]);
+    const distinct = all.filter((line, index) => line !== all[index - 1]);
+    const lines = aroundErrors(distinct, LOG_LINES_MAX);
     const isLong = lines.length > LOG_LINES_MAX;
     const shown = isLong ? [...lines.slice(0, LOG_LINES_MAX / 2), "…", ...lines.slice(-LOG_LINES_MAX / 2)] : lines;
     return [

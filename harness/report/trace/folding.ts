@@ -29,6 +29,8 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
   const isCentral = (deed: Deed): boolean =>
     (decides(deed) && (isVital(deed) || isInvolved(deed))) || (isEarly(deed) && isNear(deed));
   const backlog = backlogIn(found.deeds, Math.min(...remarked.map(({ step }) => step.at)));
+  const isFresh = (deed: Deed): boolean => isVital(deed) || (isCentral(deed) && !backlog.has(deed));
+  const polls = pollsIn(found.deeds);
   // From the most generous to the strictest.
   const rules: readonly ((deed: Deed) => boolean)[] = [
     () => true,
@@ -37,7 +39,8 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
     (deed) => decides(deed) || (isEarly(deed) && (isNear(deed) || (isChange(deed) && deed.makers.length === 0))),
     (deed) => decides(deed) || (isEarly(deed) && isNear(deed)),
     isCentral,
-    (deed) => isVital(deed) || (isCentral(deed) && !backlog.has(deed)),
+    isFresh,
+    (deed) => subjects.has(deed.step) || (isFresh(deed) && !polls.has(deed)),
   ];
   const foldings = rules.map((isKept) => foldedBy(entries, isKept));
   return foldings.find((folded) => entries.length - folded.size <= ROWS_MAX) ?? foldings.at(-1) ?? new Set();
@@ -48,6 +51,13 @@ function backlogIn(deeds: readonly Deed[], until: number): ReadonlySet<Deed> {
   const background = deeds.filter(isStatement).filter(({ step, makers }) => makers.length === 0 && step.at < until);
   const repeated = grouped(background, ({ step }) => `${step.worker ?? step.replica} ${step.text}`);
   return new Set([...repeated.values()].flatMap((same) => same.slice(0, -1)));
+}
+
+/** A request that waits for its key asks again and again. A second look may still be the one after a lock. */
+function pollsIn(deeds: readonly Deed[]): ReadonlySet<Deed> {
+  const idle = deeds.filter(isStatement).filter((deed) => deed.makers.length > 0 && !isChange(deed));
+  const repeated = grouped(idle, ({ step, makers }) => `${makers[0]?.attempt.id} ${step.text} ${step.result}`);
+  return new Set([...repeated.values()].flatMap((same) => same.slice(2)));
 }
 
 /** A statement that stays keeps the begin and the end of its transaction. */

@@ -462,3 +462,18 @@ test("a poll that came too early gets no note if a later one finds the job", () 
   expect(linesOf(withSteps(missing(), steps))).toContain("finds nothing");
   expect(linesOf(withSteps(missing(), [...steps, poll(10, 1)]))).not.toContain("finds nothing");
 });
+
+test("a request that polls its key does not fill the trace", () => {
+  const keyed = { hasKey: true } as const;
+  const polls = Array.from({ length: 100 }, (_, index) => sql(31 + index / 10, LOOK, "SELECT 1", keyed));
+  const first = [sql(2, "insert into keys (key) values ($1)", "INSERT 0 1", keyed), sql(3, INSERT, "INSERT 0 1")];
+  const lines = linesOf(withSteps(twice(0, 30), [...first, ...polls, sql(45, INSERT, "INSERT 0 1")]));
+  expect(lines).toContain("… 98 more statements");
+});
+
+test("of two successes that differ, the one that arrives later is marked", () => {
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 30, answer(201, { id: "1", note: "recovered" }))
+    .attempt({ replica: 1 }, 1, 20, answer(201, { id: "1" }));
+  expect(linesOf(sketch.books([effect("op")]))).toMatch(/✗ 4 A1 ← 201/);
+});

@@ -100,8 +100,10 @@ export function wrongResponse({ witnesses, violation, history }: Case): readonly
     return success === undefined ? [] : [mark(success, () => "a success, but its effect is missing at the end")];
   }
   const isError = ({ outcome }: Recorded): boolean => outcome.kind !== "responded" || outcome.status >= 500;
-  const wrong =
-    violation.kind === "server-error" || violation.kind === "timeout" ? named.findLast(isError) : named.at(-1);
+  // Of two successes that differ, the first to arrive is the original.
+  const areSuccesses = named.every((one) => isSuccess(history, one));
+  const last = (areSuccesses ? named.toSorted((one, other) => one.completedAt - other.completedAt) : named).at(-1);
+  const wrong = violation.kind === "server-error" || violation.kind === "timeout" ? named.findLast(isError) : last;
   return wrong === undefined || !IN_RESPONSE.test(violation.kind ?? "")
     ? []
     : [mark(wrong, () => `expected ${violation.expected}`)];

@@ -2,6 +2,7 @@
 import { open, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { aroundErrors } from "../../core/around-errors.ts";
 import type { TracedLog } from "../../model/run/trace.ts";
 
 export type LogSource = Pick<TracedLog, "process" | "file">;
@@ -62,7 +63,7 @@ async function textBetween(path: string, start: number, end: number): Promise<st
 
 function excerptOf(text: string): Pick<TracedLog, "lines" | "omitted"> {
   const all = text.split(/\r?\n/).filter((line) => line.trim() !== "");
-  const own = withoutForeignFrames(all);
+  const own = aroundErrors(withoutForeignFrames(all), FIRST_LINES + LAST_LINES);
   const kept = own.length <= FIRST_LINES + LAST_LINES ? own : [...own.slice(0, FIRST_LINES), ...own.slice(-LAST_LINES)];
   return {
     lines: kept.map((line) => (line.length > LINE_CHARACTERS_MAX ? `${line.slice(0, LINE_CHARACTERS_MAX)}…` : line)),
