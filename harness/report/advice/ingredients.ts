@@ -1,6 +1,7 @@
 /** The ingredients of a violation: those that its scenario had, or those that its recipe needs. */
 import type { History } from "../../model/run/history.ts";
 import { INGREDIENTS, type Ingredient, type Recipe } from "../../model/run/recipe.ts";
+import type { Tally } from "../../model/run/tally.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
 import { hasOtherCredential, hasTimedOut, hasUnknownOutcome, isSameRequest, overlap } from "./attempts.ts";
 import { neededIngredients } from "./experiment.ts";
@@ -27,21 +28,32 @@ export function ingredientsIn({ attempts, first, faults, history }: Incident): r
   return INGREDIENTS.filter((one) => has[one]);
 }
 
-/** No fault was aimed at its operation, but a request timed out, or the harm is in the work of a job. */
+/** No fault of its operation is known to matter, and a request timed out, or the harm is in the work of a job. */
 export function mayBeChance(incident: Incident): boolean {
   const { attempts, faults, violation, controls } = incident;
   const aimed = faults.filter(({ operation }) => operation !== null);
   // Only a held worker arranges what such a service does by itself.
   const isUsual = violation.harm === "twice" && isOfJob(incident) && controls.repeatsJobsWithoutFault();
+  if (faults.length > 0 && aimed.length === 0 && mayBeOfAnother(incident)) return true;
   if (aimed.some(({ fault }) => !isUsual || fault === "slow-worker")) return false;
   return isOfJob(incident) || (faults.length === 0 && attempts.some(hasTimedOut));
 }
 
+/** Only time ties the harm to this operation, and others with other faults were in flight. */
+function mayBeOfAnother(incident: Incident): boolean {
+  const wrong = wrongTallies(incident);
+  return wrong.length > 0 && wrong.every(({ window = 1 }) => window > 1);
+}
+
 /** Only writes that follow the response are missing or repeated. */
-export function isOfJob({ history, last }: Incident): boolean {
-  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
-  const wrong = tallies.filter(({ isProof, least, most }) => isProof && (least > 1 || most < 1));
+export function isOfJob(incident: Incident): boolean {
+  const wrong = wrongTallies(incident);
   return wrong.length > 0 && wrong.every(({ isLate }) => isLate);
+}
+
+function wrongTallies({ history, last }: Incident): readonly Tally[] {
+  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  return tallies.filter(({ isProof, least, most }) => isProof && (least > 1 || most < 1));
 }
 
 export function triggerOfRecipe(
