@@ -92,7 +92,8 @@ export const fenceStalledWork: Repair = {
     const reconciler = faults.find(({ fault, phase }) => fault === "delay" && phase === "reconciling");
     const isReconciled =
       reconciler !== undefined &&
-      new Set(incident.successes.map(bodyOf)).size > 1 &&
+      // A recipe has lost the later replays, which show whose response was stored.
+      (incident.recipe !== null || new Set(incident.successes.map(bodyOf)).size > 1) &&
       freshSuccesses(incident).length === 1;
     const stall = isReconciled ? reconciler : stallOf(incident);
     const hasTwoVersions = incident.history.faults.some(({ fault }) => fault === "redeploy");
