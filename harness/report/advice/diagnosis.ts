@@ -15,6 +15,7 @@ import type { Evidence, Repair } from "./repair.ts";
 import { commitWritesTogether } from "./repairs/footprints.ts";
 import { repairsFor } from "./repairs/list.ts";
 import { statementFacts, statementsOf } from "./statements.ts";
+import { talliesOf } from "./tallies.ts";
 
 export interface Diagnosis extends Evidence {
   readonly repair: Repair | null;
@@ -78,7 +79,7 @@ function gapOf(incident: Incident): string | undefined {
 
 /** Only time ties a surplus to this operation. It may be the late write of another one. */
 function mayBeMisbooked({ violation, history, last }: Incident): boolean {
-  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  const tallies = talliesOf(history, last);
   const isSurplus = violation.kind === "wrong-total" && violation.harm === "twice";
   return isSurplus && tallies.some(({ window, least, isMain }) => window !== undefined && least > 1 && !isMain);
 }

@@ -6,6 +6,7 @@ import { bodyOf, hasUnknownOutcome, isBefore, overlap, statusOf } from "./attemp
 import { isDuring, triggerOfFault } from "./faults.ts";
 import { type Incident, inOrder } from "./incident.ts";
 import { writesOf } from "./statements.ts";
+import { talliesOf } from "./tallies.ts";
 
 export type Pair = readonly [Recorded, Recorded];
 
@@ -36,7 +37,7 @@ export function mayFinishLater(incident: Incident): boolean {
   const { pending, isCommitLate } = endpointOf(history, first);
   const writes = writesOf(incident);
   if (isCommitLate || writes.some(({ isEffect }) => isEffect)) return false;
-  const main = history.footprints?.tallies.get(first.attempt.reference)?.find(({ isMain }) => isMain);
+  const main = talliesOf(history, first).find(({ isMain }) => isMain);
   if (main !== undefined && !history.effects.known) return main.isLate === true;
   return writes.length > 0 || pending !== undefined || successes.some((one) => statusOf(one) === 202);
 }

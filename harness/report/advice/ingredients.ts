@@ -7,6 +7,7 @@ import { hasOtherCredential, hasTimedOut, hasUnknownOutcome, isSameRequest, over
 import { neededIngredients } from "./experiment.ts";
 import { triggerOfFault } from "./faults.ts";
 import type { Incident } from "./incident.ts";
+import { talliesOf } from "./tallies.ts";
 
 /** Further attempts of a key are not compared in pairs. */
 const COMPARED_MAX = 50;
@@ -52,7 +53,7 @@ export function isOfJob(incident: Incident): boolean {
 }
 
 function wrongTallies({ history, last }: Incident): readonly Tally[] {
-  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  const tallies = talliesOf(history, last);
   return tallies.filter(({ isProof, least, most }) => isProof && (least > 1 || most < 1));
 }
 

@@ -6,6 +6,7 @@ import type { TracedStatement } from "../../model/run/trace.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import { takesLock } from "../trace/timeline.ts";
 import type { Incident } from "./incident.ts";
+import { talliesOf } from "./tallies.ts";
 
 /** Which statement with the key a repair is about. */
 export type KeyStatement = "first-use" | "first-write" | "last-write";
@@ -25,7 +26,7 @@ const FACTS: Readonly<Record<KeyStatement, string>> = {
 
 /** The writes of a fault-free request. Without an `effects` query, the change stream says which is the effect. */
 export function writesOf({ history, last }: Incident): readonly PlainWrite[] {
-  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  const tallies = talliesOf(history, last);
   const main = history.effects.known ? [] : tallies.flatMap(({ isMain, site }) => (isMain ? site.split(".") : []));
   const isMain = (write: PlainWrite): boolean =>
     main.includes(tableOf(write)?.split(".").at(-1) ?? "") ||
@@ -84,7 +85,7 @@ function keyStatementOf(incident: Incident, which: KeyStatement): string | undef
 
 /** The statement that wrote a table too often, if a trial ran it more than once. */
 export function repeatedWriteOf({ history, last }: Incident): string | undefined {
-  const tallies = history.footprints?.tallies.get(last.attempt.reference) ?? [];
+  const tallies = talliesOf(history, last);
   const sites = tallies.flatMap(({ site, isProof, least }) => (isProof && least > 1 ? site : []));
   // A site is a table whose rows count, or a column, perhaps with a path within JSON.
   const writesTo = ({ text, writes }: TracedStatement, site: string): boolean => {

@@ -3,6 +3,7 @@ import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { Incident } from "./incident.ts";
 import { headOf, isMessage, tableOf, writesOf } from "./statements.ts";
+import { talliesOf } from "./tallies.ts";
 
 export type KeyCommit =
   /** `maybe-together`: a write in the transaction of the effect may be the key's record. */
@@ -36,7 +37,7 @@ export function keyCommitOf(incident: Incident): KeyCommit {
  * So it stayed when a request failed, lost a race, or was refused.
  */
 export function writtenTooEarly(incident: Incident): PlainWrite | undefined {
-  const tallies = incident.history.footprints?.tallies.get(incident.last.attempt.reference) ?? [];
+  const tallies = talliesOf(incident.history, incident.last);
   const main = tallies.find(({ isMain }) => isMain);
   const writes = writesOf(incident);
   if (main === undefined || main.least > 1) return undefined;

@@ -1,10 +1,10 @@
 /** The repair for an operation that left only some of its writes. */
-import { name } from "../../../judge/evidence/responses.ts";
 import { otherWritesOf } from "../../../judge/ledger/words.ts";
 import { hasUnknownOutcome } from "../attempts.ts";
 import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";
-import { failedAndSkipped } from "./interruptions.ts";
+import { talliesOf } from "../tallies.ts";
+import { failedAndSkipped, retryFact } from "./interruptions.ts";
 
 export const commitWritesTogether: Repair = {
   id: "commit-writes-together",
@@ -17,14 +17,12 @@ export const commitWritesTogether: Repair = {
     const { invariant, violation, first, successes, effects, history } = incident;
     const [retry] = successes;
     if (violation.harm !== "lost" || retry === undefined || !hasUnknownOutcome(first)) return null;
-    const isMainLost = invariant !== "totals-count-once";
+    const attempts = [first, retry] as const;
+    const [retried, missing] = [retryFact(attempts), `${violation.message}.`];
+    if (invariant === "totals-count-once")
+      return effects?.length === 1 ? { facts: [retried, effectsFact(incident), missing], attempts } : null;
     // Any of the writes can be the one that Idemproof takes for the main one.
-    const others = otherWritesOf(history.footprints?.tallies.get(first.attempt.reference) ?? []);
-    if (isMainLost ? others.length === 0 || failedAndSkipped(incident) === null : effects?.length !== 1) return null;
-    const facts = [`${name(first)} failed, and its retry ${name(retry)} reported success.`];
-    return {
-      facts: [...facts, ...(isMainLost ? [] : [effectsFact(incident)]), `${violation.message}.`],
-      attempts: [first, retry],
-    };
+    const hasOthers = otherWritesOf(talliesOf(history, first)).length > 0;
+    return hasOthers && failedAndSkipped(incident) ? { facts: [retried, missing], attempts } : null;
   },
 };

@@ -11,6 +11,7 @@ import { destroysState, faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { writesNoKey } from "../statements.ts";
+import { talliesOf } from "../tallies.ts";
 import { canonicalPayloads, comparePayloads } from "./identity.ts";
 import { commitKeyWithEffect } from "./interruptions.ts";
 import { countOnce, keepThePromise } from "./promises.ts";
@@ -200,7 +201,7 @@ function addedWithoutKey(incident: Incident): Evidence | null {
   const retry = successes.find((one) => isBefore(first, one) && !isElsewhere([first, one]));
   if (retry === undefined || !successes.includes(first)) return null;
   // A service without keys may still know a retry by its payload, and skip the main write.
-  const main = history.footprints?.tallies.get(first.attempt.reference)?.find(({ isMain }) => isMain);
+  const main = talliesOf(history, first).find(({ isMain }) => isMain);
   if (isSameResponse(first, retry) && (main?.most ?? 1) < 2) return null;
   const facts = [`${violation.message}.`, "No write of a fault-free request was seen to contain the client’s key."];
   return { facts, attempts: [first, retry] };

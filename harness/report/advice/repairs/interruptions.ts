@@ -214,6 +214,6 @@ function hasLostStore({ faults }: Incident): boolean {
   return faults.some((fault) => triggerOfFault(fault) === "store-loss");
 }
 
-function retryFact([failed, retry]: Pair): string {
+export function retryFact([failed, retry]: Pair): string {
   return `${name(failed)} failed, and its retry ${name(retry)} reported success.`;
 }

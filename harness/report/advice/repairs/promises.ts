@@ -7,6 +7,7 @@ import { isOfJob } from "../ingredients.ts";
 import { possibleExecutions, provingAttempts } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { headOf, quoted, repeatedWriteOf, writesOf } from "../statements.ts";
+import { talliesOf } from "../tallies.ts";
 import { writtenTooEarly } from "../transactions.ts";
 
 export const countOnce: Repair = {
@@ -42,7 +43,7 @@ export const countOnce: Repair = {
 function leftByFailure(incident: Incident): string | undefined {
   const { history, first, violation } = incident;
   if (violation.harm !== "twice" || !hasUnknownOutcome(first) || writesOf(incident).length > 0) return undefined;
-  const tallies = history.footprints?.tallies.get(first.attempt.reference) ?? [];
+  const tallies = talliesOf(history, first);
   if (!tallies.some(({ isMain, least }) => isMain && least === 1)) return undefined;
   const left = tallies.find(({ least, isLate, amounts }) => least > 1 && !isLate && amounts?.expected !== "0");
   return (
@@ -52,7 +53,7 @@ function leftByFailure(incident: Incident): string | undefined {
 
 /** A request was refused because another one has its key. It left a write, but not the main one. */
 function hasOnlySideWrite({ violation, history, last, successes }: Incident): boolean {
-  const main = history.footprints?.tallies.get(last.attempt.reference)?.find(({ isMain }) => isMain);
+  const main = talliesOf(history, last).find(({ isMain }) => isMain);
   return violation.kind === "effect-of-refused-request" && successes.length > 0 && main?.least === 0;
 }
 

@@ -7,6 +7,7 @@ import type { Incident } from "../incident.ts";
 import { isOfJob } from "../ingredients.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { quoted, repeatedWriteOf } from "../statements.ts";
+import { talliesOf } from "../tallies.ts";
 
 export const enqueueWithCommit: Repair = {
   id: "enqueue-with-commit",
@@ -72,7 +73,7 @@ function refusedInJob(incident: Incident, harm: "lost" | "twice"): Evidence | nu
   const { history, violation, successes, first } = incident;
   if (violation.harm !== harm || successes[0] !== first || !isOfJob(incident) || isLostByLateCommit(incident))
     return null;
-  const tallies = history.footprints?.tallies.get(first.attempt.reference) ?? [];
+  const tallies = talliesOf(history, first);
   // A second enqueue explains a second job.
   if (tallies.some(({ isLate, least }) => !isLate && least > 1)) return null;
   const isWrittenByJob = (table: string): boolean => tallies.some(({ site, isLate }) => site === table && isLate);
