@@ -15,7 +15,7 @@ import { progressOn } from "./output/progress.ts";
 
 export async function firstLook<Result>(
   target: Target,
-  options: Pick<EnvironmentOptions, "database" | "toxiproxy" | "takesAnyResponse" | "showsChanges">,
+  options: Pick<EnvironmentOptions, "database" | "toxiproxy" | "takesAnyResponse" | "showsChanges" | "beforeData">,
   look: (running: RunningTarget, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const progress = progressOn(process.stderr);

@@ -1,3 +1,4 @@
+import type { RunningTarget } from "./running-target.ts";
 import type { ServerOptions } from "./server-options.ts";
 import type { StartedStore } from "./store.ts";
 
@@ -8,4 +9,6 @@ export interface EnvironmentOptions extends ServerOptions {
   readonly startsBaseline?: boolean;
   /** Also starts a replica whose round trips to the database are counted. */
   readonly countsRoundTrips?: boolean;
+  /** Called before `start.prepare` without URLs, and before `start.seed` with them. If it throws, the start ends. */
+  readonly beforeData?: (started: Pick<RunningTarget, "databases" | "names" | "urls">) => Promise<void>;
 }

@@ -158,13 +158,15 @@ async function startTarget(
   };
   const services = await routedWorkers(stack?.workerNames ?? [], servers, storeProxies.length > 0);
   await stack?.startBeforeReplicas(names, new Map(services.map((one) => [one.name, one.names])));
-  await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases });
+  const beforeData = async (urls: readonly URL[] = []) => options.beforeData?.({ ...given, names, urls });
+  await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases }, beforeData);
   options.onStep(`starting the replicas of ${file.name}`);
   const routed = await routedWorkers(besideNamesOf(file), servers, storeProxies.length > 0);
   const beside = await startBeside(reaper, { ...shared, start }, routed);
   const replicas = await startReplicas(reaper, { ...shared, start }, options.onFirstReplica);
   await stack?.startAfterReplicas();
   const workers = new Workers(storeProxies, [...beside, ...(stack?.workersAmong(services) ?? [])]);
+  await beforeData(replicas.map(({ url }) => url));
   await runStep(reaper, { ...shared, start, names: replicas[0].names }, "seed", start.seed);
   for (const proxy of storeProxies) proxy.learnBackground();
   const paused = new Set<number>();

@@ -44,11 +44,12 @@ export class Preparation {
     );
   }
 
-  async apply(reaper: Reaper, given: MigrationOptions): Promise<void> {
+  async apply(reaper: Reaper, given: MigrationOptions, onMigrated?: () => Promise<void>): Promise<void> {
     this.#installed ??= install(reaper, given);
     await this.#installed;
     const options = { ...given, names: await withConfigFiles(reaper, given.start, given.names) };
     await this.#migration.apply(reaper, options);
+    await onMigrated?.();
     await runStep(reaper, options, "prepare", options.start.prepare);
   }
 }

@@ -14,6 +14,8 @@ export interface Store extends StartedStore {
   readonly schemes: readonly [string, ...string[]];
   /** The words of a command with which a person connects. */
   clientCommand(url: URL): readonly string[];
+  /** Does it hold a table or a key, or is another client connected? */
+  isInUse(url: string, signal: AbortSignal): Promise<boolean>;
   /** For a store that can hold the ground truth. */
   readonly sql?: SqlAccess;
   /** Does a commit survive a crash of the machine? A bench refuses a server where it does not. */

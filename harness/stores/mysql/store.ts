@@ -15,6 +15,7 @@ export const mysql: Store = {
   clientCommand({ hostname, port, username, pathname }) {
     return ["mysql", "--host", hostname, "--port", port || String(PORT), "--user", username, pathname.slice(1)];
   },
+  isInUse: async (...args) => (await import("./in-use.ts")).isInUse(...args),
   dialect: async () => (await import("./dialect.ts")).MysqlDialect,
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
   sql: {

@@ -15,6 +15,7 @@ export const postgres: Store = {
     checksCertificate: checksCertificate(url),
   }),
   clientCommand: ({ href }) => ["psql", href],
+  isInUse: async (...args) => (await import("./in-use.ts")).isInUse(...args),
   dialect: async () => (await import("./dialect.ts")).PostgresDialect,
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
   sql: {

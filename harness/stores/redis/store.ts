@@ -12,6 +12,7 @@ export const redis: Store = {
   compose: async () => (await import("./compose.ts")).redisService,
   endpointOf: (url) => tcpEndpoint(url, PORT, url.startsWith("rediss:")),
   clientCommand: ({ href }) => ["redis-cli", "-u", href],
+  isInUse: async (url) => (await import("./in-use.ts")).isInUse(url),
   dialect: async () => (await import("./dialect.ts")).RedisDialect,
   commandCounter: async (url) => (await import("./costs.ts")).RedisCounter.open(url),
   growth(url, records) {
