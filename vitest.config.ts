@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { missingNeeds, NEEDS } from "./harness/dev/ci/needs.ts";
+import { CI_SEED, NIGHTLY } from "./harness/dev/ci/part.ts";
 import { closingReporter } from "./harness/dev/ci/reporter.ts";
 
 /** These start whole environments: begun last, one of these files would keep two cores waiting for it. */
@@ -28,6 +29,7 @@ const SUITES = {
 };
 const suiteOf = (mode: string): keyof typeof SUITES => (mode === "integration" || mode === "long" ? mode : "fast");
 const missing = missingNeeds();
+const isSkipped = (tag: string): boolean => (tag === NIGHTLY ? CI_SEED !== null : missing.has(tag));
 
 /** Tests run as built: what is tested is what ships, and processes that tests start are the real ones. */
 export default defineConfig(({ mode }) => ({
@@ -36,7 +38,7 @@ export default defineConfig(({ mode }) => ({
     // Tests read the lists and the progress of the commands that they start. A test of the brief form sets "0".
     // Most failing runs are about something else than their recipes. A test of those sets "".
     env: { IDEMPROOF_TEST_SUITE: suiteOf(mode), IDEMPROOF_VERBOSE: "1", IDEMPROOF_NO_MINIMISE: "1" },
-    tags: Object.keys(NEEDS).map((name) => (missing.has(name) ? { name, skip: true } : { name })),
+    tags: [...Object.keys(NEEDS), NIGHTLY].map((name) => (isSkipped(name) ? { name, skip: true } : { name })),
     setupFiles: [join(import.meta.dirname, "dist/harness/dev/ci/retry-guard.js")],
     reporters: ["default", closingReporter(missing)],
     // Each file may bring up a database and a target; two cores carry three of them, since most of the time is waiting.

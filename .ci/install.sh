@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs the package in five ways, each with empty caches, and runs one scenario with it:
 # from the tarball and from git in a project, with npx, with a global prefix, and as an ordinary user.
+# The default run of CI has one of the three cheapest ways.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 . .ci/steps.sh
@@ -38,12 +39,20 @@ way() {
 
 run="run --quick --only retry-after-answer --report-dir reports"
 
+tarball() { way "a tarball" "npm install '$package' && npx idemproof $run"; }
+with_npx() { way "npx" "npx --yes --package '$package' idemproof $run"; }
+global() { way "a global prefix" "npm install --global --prefix '$work/a-global-prefix' '$package' && idemproof $run"; }
+
+if is_part; then
+  record left "the install: 4 of 5 ways, and the API in a TypeScript project"
+  "$(one_of tarball with_npx global)"
+  exit
+fi
+
 # The git URL compiles the project, so the other ways run beside it.
 way "a git URL" "npm install 'git+file://$PWD' && npx idemproof $run" &
 from_git=$!
-way "a tarball" "npm install '$package' && npx idemproof $run" || failed=1
-way "npx" "npx --yes --package '$package' idemproof $run" || failed=1
-way "a global prefix" "npm install --global --prefix '$work/a-global-prefix' '$package' && idemproof $run" || failed=1
+for one in tarball with_npx global; do "$one" || failed=1; done
 # Without root, every way above ran as an ordinary user.
 if [ "$(id -u)" = 0 ]; then
   id "$user" >/dev/null 2>&1 || useradd --no-create-home "$user"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests the files in deploy/: the Jobs on a real API server and job controller, and the workflow with actionlint. The
-# programs come from conda-forge. Without micromamba, the step counts as skipped.
+# Tests the files in deploy/: the Jobs on a real API server and job controller, and the workflows with actionlint.
+# The programs come from conda-forge. Without micromamba, the step counts as skipped.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 . .ci/steps.sh
@@ -25,5 +25,5 @@ for name in etcd kube-apiserver kube-controller-manager kubectl actionlint; do
 done
 export PATH=$links:$PATH
 
-actionlint -shellcheck= -pyflakes= deploy/github/shards.yml &&
-  npx vitest run --mode integration --retry=1 dist/harness/dev/kubernetes
+actionlint -shellcheck= -pyflakes= deploy/github/shards.yml .github/workflows/ci.yml &&
+  IDEMPROOF_TEST_SKIPS=fail npx vitest run --mode integration --retry=1 dist/harness/dev/kubernetes

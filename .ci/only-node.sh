@@ -17,7 +17,7 @@ done
 # No server listens on port 1, so Toxiproxy cannot be downloaded either.
 variables=("PATH=$home/bin" "HOME=$home" IDEMPROOF_TOXIPROXY_RELEASES=http://127.0.0.1:1 npm_config_offline=true
   npm_config_update_notifier=false)
-for name in CI NO_COLOR TMPDIR IDEMPROOF_CI_RESULTS IDEMPROOF_TEST_SKIPS IDEMPROOF_TEST_SEED; do
+for name in CI NO_COLOR TMPDIR IDEMPROOF_CI_RESULTS IDEMPROOF_CI_SEED IDEMPROOF_TEST_SKIPS IDEMPROOF_TEST_SEED; do
   [ -z "${!name:-}" ] || variables+=("$name=${!name}")
 done
 env -i "${variables[@]}" "$@"

@@ -1,12 +1,19 @@
 # Runs, times, and counts the steps of CI. Results are lines in the file $IDEMPROOF_CI_RESULTS: "passed", "failed",
-# "skipped", "retried", or "timed", and then a name.
+# "skipped", "retried", "left" (only `.ci/run all` runs it), "timed" (a step), or "file" (a test file), and then a name.
 
 SKIPPED=77
 INCONCLUSIVE=3
+SLOWEST_FILES=15
 
 begin() { IDEMPROOF_CI_RESULTS=$(mktemp) && export IDEMPROOF_CI_RESULTS; }
 record() { echo "$*" >>"${IDEMPROOF_CI_RESULTS:-/dev/null}"; }
 skip() { echo "skipped: $1"; exit "$SKIPPED"; }
+
+# Does this run have only a seeded part of the slow checks?
+is_part() { [ -n "${IDEMPROOF_CI_SEED:-}" ]; }
+
+# Prints the argument that the seed draws.
+one_of() { shift $((IDEMPROOF_CI_SEED % $#)); echo "$1"; }
 
 # step <name> <command…>: counts as one result, unless the command records the results of its parts.
 step() {
@@ -48,7 +55,11 @@ summary() {
   passed=$(grep -c '^passed ' "$results")
   failed=$(grep -c '^failed ' "$results")
   skipped=$(grep -c '^skipped ' "$results")
-  echo "== summary, $SECONDS s"
+  if grep -q '^file ' "$results"; then echo "== the slowest test files"; fi
+  sed -n 's/^file //p' "$results" | sort -rn | awk -v most="$SLOWEST_FILES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
+  if grep -q '^left ' "$results"; then echo "== not run: only \`.ci/run all\` runs these"; fi
+  sed -n 's/^left /  /p' "$results"
+  echo "== summary, $SECONDS s$(is_part && echo ", IDEMPROOF_CI_SEED=$IDEMPROOF_CI_SEED")"
   sed -n 's/^timed //p' "$results"
   grep -E '^(skipped|retried|failed) ' "$results" | sort -r
   rm -f "$results"

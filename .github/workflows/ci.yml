@@ -1,6 +1,13 @@
 name: ci
-on: [push, pull_request]
+on:
+  push:
+  pull_request:
+  # Each night, and when started by hand, the jobs run `.ci/run all`.
+  schedule: [{ cron: "17 2 * * *" }]
+  workflow_dispatch:
 permissions: { contents: read }
+env:
+  EXTENT: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || '' }}
 jobs:
   test:
     name: ${{ matrix.job.steps }} (${{ matrix.job.os }}, Node.js ${{ matrix.node }})
@@ -15,7 +22,8 @@ jobs:
           - { os: macos, steps: test, minutes: 15 }
           - { os: ubuntu, steps: integration, minutes: 30 }
           - { os: ubuntu, steps: long, minutes: 35 }
-          - { os: ubuntu, steps: zoo clients shapes applications, minutes: 45 }
+          - { os: ubuntu, steps: zoo clients shapes, minutes: 45 }
+          - { os: ubuntu, steps: applications, minutes: 90 }
           - { os: ubuntu, steps: install docker, minutes: 25 }
           - { os: ubuntu, steps: kubernetes, minutes: 15 }
     steps:
@@ -26,7 +34,9 @@ jobs:
           cache: npm
       - if: matrix.job.steps == 'kubernetes'
         uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run ${{ matrix.job.steps }}
+      - run: .ci/run ${{ env.EXTENT }} ${{ matrix.job.steps }}
+      - if: matrix.job.os == 'macos'
+        run: npm run test:integration -- dist/harness/environment/sandbox
   action:
     runs-on: ubuntu-latest
     timeout-minutes: 10

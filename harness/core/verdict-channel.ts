@@ -1,9 +1,10 @@
-/** Both judges announce each verdict here. The test suite listens, so that it never retries a false alarm. */
+/** Both judges announce each verdict here. The test suite listens, so that it never retries a wrong verdict. */
 import { channel } from "node:diagnostics_channel";
 
 export interface AnnouncedVerdict {
   /** The name of the target or the client. */
   readonly name: string;
+  readonly isInconclusive: boolean;
   /** The ids of the violated invariants. */
   readonly violated: readonly string[];
 }

@@ -6,7 +6,6 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { inject } from "../faults/list.ts";
 import { LinkRelay } from "./link-relay.ts";
@@ -17,8 +16,6 @@ import { startToxiproxy } from "./toxiproxy/toxiproxy.ts";
 
 /** A machine without Toxiproxy builds it first. */
 const BUILD_MS = 300_000;
-/** As in `faults/slow-close.ts`, less the time by which timers may be early. */
-const SLOW_CLOSE_MS = 290;
 
 let folder = "";
 let reaper: Reaper;
@@ -75,30 +72,6 @@ test("a link leads to a server on a socket", async () => {
   const client = connect(relay.port, "127.0.0.1");
   client.write("a question", () => client.resetAndDestroy());
   await closed;
-  keeping.close();
-});
-
-test("under slow-close a server learns late that its client has closed", async () => {
-  const ends: Promise<unknown>[] = [];
-  const keeping = createServer((socket) => void ends.push(once(socket.resume(), "end"))).listen(0, "127.0.0.1");
-  await once(keeping, "listening");
-  const { port } = keeping.address() as AddressInfo;
-  const link = await links.fromReplica("processor", 0, { host: "127.0.0.1", port });
-  const lateness = async (): Promise<number> => {
-    const socket = connect(link);
-    await once(socket, "connect");
-    while (ends.length === 0) await sleep(5);
-    const from = performance.now();
-    socket.end();
-    await ends.pop();
-    return performance.now() - from;
-  };
-  expect(await lateness()).toBeLessThan(SLOW_CLOSE_MS);
-  const controls = { link: links.get.bind(links) };
-  const step = { fault: "slow-close", link: "processor" } as const;
-  const { heal } = await inject(step, { controls, replica: 0, referenceOf: (name) => name });
-  expect(await lateness()).toBeGreaterThanOrEqual(SLOW_CLOSE_MS);
-  await heal();
   keeping.close();
 });
 

@@ -113,7 +113,7 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[]): J
   const isUnreliable = history.hasGaps || history.ending === "failed" || isClockSet;
   const verdicts = invariantsOfRun(history.run, invariants).map((invariant) => overall(invariant, scenarios));
   const violated = verdicts.filter((one) => one.result === "fail").map(({ invariant }) => invariant.id);
-  announceVerdict({ name: history.run?.target ?? "", violated });
+  announceVerdict({ name: history.run?.target ?? "", isInconclusive: result === "inconclusive", violated });
   return {
     history,
     // If the history has gaps or the test environment failed, a violation may be a false alarm.

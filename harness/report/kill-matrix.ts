@@ -29,6 +29,7 @@ export interface KillMatrix {
   readonly notRun?: readonly NotRun[];
   readonly targets: readonly {
     readonly id: string;
+    readonly verdict: Result;
     /** Every declared invariant was violated, and otherwise only possible ones. */
     readonly caught: boolean;
     readonly declared: readonly string[];
@@ -49,10 +50,10 @@ export interface KillMatrix {
 export function killMatrix(targets: readonly ZooResult[], reference: ZooResult): KillMatrix {
   return {
     targets: targets.map((result) => {
-      const { id, declared, violated } = result;
+      const { id, verdict, declared, violated } = result;
       const { caught, missed, undeclared } = differenceOf(result);
       const wrongRepair = wrongRepairOf(result);
-      return { id, caught, declared, violated, missed, undeclared, ...(wrongRepair && { wrongRepair }) };
+      return { id, verdict, caught, declared, violated, missed, undeclared, ...(wrongRepair && { wrongRepair }) };
     }),
     reference: {
       accused: reference.violated.length > 0,

@@ -7,8 +7,6 @@ import { zooTargets } from "../../api/targets.ts";
 import { idemproof } from "../../dev/testing/command.ts";
 
 const zoo = await zooTargets();
-/** One target each with a race, a lease, and a processor. CI runs all with `idemproof zoo --quick`. */
-const SOME = ["check-then-act", "takeover-without-fencing", "release-on-timeout"];
 let directory = "";
 
 beforeAll(async () => {
@@ -18,13 +16,6 @@ beforeAll(async () => {
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
 describe("the zoo", () => {
-  test("catches broken targets by the invariants that they declare, and passes the reference", async () => {
-    const args = ["zoo", "--quick", "--target", SOME.join(","), "--report-dir", directory];
-    const { code, stdout, stderr } = await idemproof(args);
-    for (const id of [...SOME, "reference"]) expect(stdout, stderr).toContain(`✓ ${id} `);
-    expect(code).toBe(0);
-  }, 900_000);
-
   test("the zoo is not empty", () => {
     expect(zoo.length).toBeGreaterThanOrEqual(23);
   });

@@ -1,6 +1,6 @@
 /**
  * `npm run test:applications`: runs the targets in `targets/applications/`, and compares each verdict and its causes
- * with `expected.json`. The arguments choose applications by their folders.
+ * with `expected.json`. The arguments choose applications by their folders, or single target files such as `restate/naive.yaml`.
  */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -22,13 +22,13 @@ const FOLDER = join("targets", "applications");
 const expected = JSON.parse(readFileSync(join(FOLDER, "expected.json"), "utf8")) as Record<string, Result>;
 const known = [...new Set(Object.keys(expected).map(dirname))];
 const chosen = process.argv.length > 2 ? process.argv.slice(2) : known;
-const unknown = chosen.find((name) => !known.includes(name));
+const unknown = chosen.find((name) => !known.includes(name) && !Object.hasOwn(expected, name));
 if (unknown !== undefined) {
   console.error(`found ${unknown}, expected applications out of: ${known.join(" ")}`);
   process.exit(2);
 }
 
-const files = Object.entries(expected).filter(([file]) => chosen.includes(dirname(file)));
+const files = Object.entries(expected).filter(([file]) => chosen.includes(file) || chosen.includes(dirname(file)));
 const passed = files.filter(([file, result]) => isRight(file, result)).length;
 process.stdout.write(`applications: ${passed} passed, ${files.length - passed} failed\n`);
 if (passed < files.length) process.exitCode = 1;

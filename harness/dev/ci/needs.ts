@@ -17,6 +17,8 @@ export interface Need {
   readonly isMet: () => boolean;
   /** CI cannot install it, so tests may be skipped there too. */
   readonly dependsOnHost?: boolean;
+  /** Only the step of `.ci/run` with its name provides it. */
+  readonly hasOwnStep?: boolean;
 }
 
 export const NEEDS: Readonly<Record<string, Need>> = {
@@ -49,12 +51,12 @@ export const NEEDS: Readonly<Record<string, Need>> = {
   kubernetes: {
     advice: "install micromamba and use `.ci/run kubernetes`",
     isMet: () => ["etcd", "kube-apiserver", "kube-controller-manager", "kubectl"].every((name) => programPath(name)),
-    dependsOnHost: true,
+    hasOwnStep: true,
   },
   docker: {
     advice: "install Docker and use `.ci/run docker`",
     isMet: () => process.env["IDEMPROOF_TEST_CONTAINERS"] === "on",
-    dependsOnHost: true,
+    hasOwnStep: true,
   },
 };
 

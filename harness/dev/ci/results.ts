@@ -1,7 +1,10 @@
 /** Adds to the summary that `.ci/steps.sh` prints. Does nothing outside of `.ci/run`. */
 import { appendFileSync } from "node:fs";
 
-export function recordResult(kind: "passed" | "failed" | "skipped" | "retried", name: string): void {
+/** `left`: only `.ci/run all` runs it. `file`: the seconds and the name of a test file. */
+type Kind = "passed" | "failed" | "skipped" | "retried" | "left" | "file";
+
+export function recordResult(kind: Kind, name: string): void {
   const path = process.env["IDEMPROOF_CI_RESULTS"];
   if (path) appendFileSync(path, `${kind} ${name.replaceAll(/[\s\p{Cc}]+/gu, " ")}\n`);
 }

@@ -1,7 +1,7 @@
 /**
- * Runs before every test file. It refuses to retry a failed test during which a judge accused a correct target, in
- * this process or in a child. Every target counts as correct, unless it is in the zoo or its name begins with `broken`.
- * Tests that run at the same time share their accusations. Vitest never retries what `beforeAll` did.
+ * Runs before every test file. A retry must hide neither a false alarm nor a missed defect. So a failed test is retried
+ * only if no judge gave a verdict during it, in this process or in a child, or if its last verdict was inconclusive.
+ * Vitest never retries what `beforeAll` did.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,48 +10,57 @@ import fc from "fast-check";
 import { beforeAll, beforeEach } from "vitest";
 import type { AnnouncedVerdict } from "../../core/verdict-channel.ts";
 import { PROJECT } from "../testing/command.ts";
-import { ACCUSATIONS } from "./accusation-log.ts";
+import { VERDICTS } from "./verdict-log.ts";
 
 declare module "vitest" {
   interface TaskMeta {
     /** Why the test was not retried. */
-    accusation?: string;
+    refusal?: string;
   }
 }
 
 // With a new seed, the retry of a property would hide its counterexample.
 fc.configureGlobal({ seed: Number(process.env["IDEMPROOF_TEST_SEED"] || 1) });
 
-const preload = `--import=${new URL("./accusation-log.js", import.meta.url).href}`;
+const preload = `--import=${new URL("./verdict-log.js", import.meta.url).href}`;
 const nodeOptions = process.env["NODE_OPTIONS"] ?? "";
 if (!nodeOptions.includes(preload)) process.env["NODE_OPTIONS"] = `${nodeOptions} ${preload}`.trim();
 
 let log = "";
 beforeAll(() => {
-  const directory = mkdtempSync(join(tmpdir(), "idemproof-accusations-"));
+  const directory = mkdtempSync(join(tmpdir(), "idemproof-verdicts-"));
   log = join(directory, "log.ndjson");
   writeFileSync(log, "");
-  process.env[ACCUSATIONS] = log;
+  process.env[VERDICTS] = log;
   return () => rmSync(directory, { recursive: true, force: true });
 });
 
 beforeEach(({ task }) => {
   const offset = statSync(log).size;
   const condition = (): boolean => {
-    const accused = accusationsFrom(offset).find(({ name }) => !isKnownBroken(name));
-    if (accused) task.meta.accusation = `${accused.name} was accused by ${accused.violated.join(", ")}`;
-    return accused === undefined;
+    const refusal = refusalAfter(verdictsFrom(offset), task.concurrent === true);
+    if (refusal !== null) task.meta.refusal = refusal;
+    return refusal === null;
   };
   // Set on each test, so that it also binds a test with its own `retry`.
   const count = typeof task.retry === "object" ? task.retry.count : task.retry;
-  Object.assign(task, { retry: { count, condition } });
+  Object.assign(task, { retry: { count: Math.min(count ?? 0, 1), condition } });
 });
 
-function accusationsFrom(offset: number): readonly AnnouncedVerdict[] {
+function verdictsFrom(offset: number): readonly AnnouncedVerdict[] {
   const lines = readFileSync(log).subarray(offset).toString().split("\n").slice(0, -1);
   return lines.map((line) => JSON.parse(line) as AnnouncedVerdict);
 }
 
+/** Tests that run at the same time share one log, so the last verdict of any of them may be the wrong one. */
+function refusalAfter(verdicts: readonly AnnouncedVerdict[], isConcurrent: boolean): string | null {
+  const accused = verdicts.find(({ name, violated }) => violated.length > 0 && !isKnownBroken(name));
+  if (accused) return `${accused.name} was accused by ${accused.violated.join(", ")}`;
+  const decided = verdicts.slice(isConcurrent ? 0 : -1).find(({ isInconclusive }) => !isInconclusive);
+  return decided ? `the verdict on ${decided.name} was not inconclusive` : null;
+}
+
+/** Every other target counts as correct. */
 function isKnownBroken(name: string): boolean {
   return name.startsWith("broken") || existsSync(join(PROJECT, "targets", "zoo", name, "violates.json"));
 }

@@ -31,7 +31,22 @@ test.each([
   expect(stdout).toMatch(exitCode === 0 ? /\d+ s {2}passed +a$/m : /\d+ s {2}failed +a$/m);
 });
 
-test("an unknown step is refused before any step runs", async () => {
-  const ran = await runProcess(join(PROJECT, ".ci/run"), ["check", "zo"], {});
-  expect(ran).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(/found zo, expected .* zoo/) });
+test("the summary names the slowest files and what was left out, and counts neither", async () => {
+  const { stdout } = await steps("f() { record file 2 fast; record file 10 slow; record left the zoo; }; step a f");
+  expect(stdout).toMatch(/ 10 s {2}slow\n +2 s {2}fast\n== not run: .*all.*\n {2}the zoo\n/);
+  expect(stdout).toMatch(/\n1 passed, 0 failed\n$/);
+});
+
+test("a seed draws each argument in turn, and the summary names it", async () => {
+  const { stdout } = await steps("for IDEMPROOF_CI_SEED in 3 4 5; do one_of a b c; done");
+  expect(stdout).toMatch(/^a\nb\nc\n== summary, .*IDEMPROOF_CI_SEED=5\n/);
+});
+
+test.each([
+  [["check", "zo"], "", /found zo, expected .* zoo/],
+  [["all", "zo"], "", /found zo, expected .* zoo/],
+  [["check"], "1e3", /found IDEMPROOF_CI_SEED=1e3, expected a whole number/],
+])("%j with the seed '%s' is refused before any step runs", async (args, IDEMPROOF_CI_SEED, message) => {
+  const ran = await runProcess(join(PROJECT, ".ci/run"), args, { env: { IDEMPROOF_CI_SEED } });
+  expect(ran).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(message) });
 });

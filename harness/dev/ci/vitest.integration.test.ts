@@ -8,15 +8,22 @@ import { temporaryFiles } from "../testing/temporary-files.ts";
 
 const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
 
-async function vitest(files: Readonly<Record<string, string>>, skips = "") {
+async function vitest(files: Readonly<Record<string, string>>, skips = "", seed = "") {
   const directory = await temporaryFiles({ "package.json": '{"type":"module"}', ...files });
   symlinkSync(join(PROJECT, "node_modules"), join(directory, "node_modules"));
-  const env = { IDEMPROOF_CI_RESULTS: join(directory, "results"), IDEMPROOF_TEST_SKIPS: skips, NODE_OPTIONS: "" };
+  const env = {
+    IDEMPROOF_CI_RESULTS: join(directory, "results"),
+    IDEMPROOF_TEST_SKIPS: skips,
+    IDEMPROOF_CI_SEED: seed,
+    NODE_OPTIONS: "",
+  };
   const options = ["--root", directory, "--config", join(PROJECT, "vitest.config.ts"), "--maxWorkers=1", "--retry=1"];
   const args = ["node", join(PROJECT, "node_modules/vitest/vitest.mjs"), "run", "--no-cache", ...options];
   const ran = await runProcess(join(PROJECT, ".ci/only-node.sh"), args, { env });
   expect(ran.stdout, ran.stderr).toContain("Tests");
-  return { ...ran, results: readFileSync(env.IDEMPROOF_CI_RESULTS, "utf8").trim().split("\n").sort() };
+  const lines = readFileSync(env.IDEMPROOF_CI_RESULTS, "utf8").trim().split("\n").sort();
+  expect(lines).toContainEqual(expect.stringMatching(/^file \d+ dist/));
+  return { ...ran, results: lines.filter((line) => !line.startsWith("file ")) };
 }
 
 /** A test that does this and fails, and would pass a second time. */
@@ -30,26 +37,29 @@ const flaky = (action: string, options = "{}"): string => `
   let tries = 0;
   test("it", ${options}, async () => { if (tries++ === 0) { ${action}; throw new Error("first try"); } });`;
 
-test("a test is retried and named, unless it accused a correct target or client in any process", async () => {
+test("a test is retried and named, unless a judge in any process accused a correct target or came to a decision", async () => {
   const history = (name: string) => readFileSync(join(FIXTURES, "9567da2", name, "history.ndjson"), "utf8");
   const { code, results } = await vitest({
     "dist/zoo": history("known"),
     "dist/correct": history("known").replaceAll("no-fingerprint", "shop"),
     "dist/client": history("client"),
+    "dist/unfinished": history("known").split("\n").slice(0, 2).join("\n"),
     "dist/child.test.js": flaky('await idemproof(["check", at("correct")])'),
     "dist/client.test.js": flaky('await idemproof(["check", at("client")])'),
     "dist/own-retry.test.js": flaky('judge(await readHistory(at("correct")), invariants)', "{ retry: 3 }"),
     "dist/stalled.test.js": flaky(""),
+    "dist/undecided.test.js": flaky('judge(await readHistory(at("unfinished")), invariants)'),
     "dist/zoo.test.js": flaky('judge(await readHistory(at("zoo")), invariants)'),
   });
   expect(results).toEqual([
     expect.stringContaining("failed dist/child.test.js > it: not retried, shop was accused by"),
     expect.stringContaining("failed dist/client.test.js > it: not retried"),
     expect.stringContaining("failed dist/own-retry.test.js > it: not retried, shop was accused by"),
+    "failed dist/zoo.test.js > it: not retried, the verdict on no-fingerprint was not inconclusive",
     "passed dist/stalled.test.js > it",
-    "passed dist/zoo.test.js > it",
+    "passed dist/undecided.test.js > it",
     "retried dist/stalled.test.js > it: first try",
-    "retried dist/zoo.test.js > it: first try",
+    "retried dist/undecided.test.js > it: first try",
   ]);
   expect(code).toBe(1);
 });
@@ -63,6 +73,7 @@ const NEEDY = {
     test("it", () => {});`,
   "dist/tests.test.js": `import { test } from "vitest";
     test("plain", () => {});
+    test("slow", { tags: "nightly" }, () => {});
     test.skip("without a need", () => {});
     for (const tags of ${JSON.stringify([...HIDDEN, "docker"])}) test(tags, { tags }, () => {});`,
 };
@@ -70,15 +81,19 @@ const NEEDY = {
 test("a test whose need is missing is skipped, and the last line says what to install", async () => {
   const { code, stdout, results } = await vitest(NEEDY);
   expect(stdout.trim().split("\n").at(-1)).toMatch(/^To run 8 skipped tests: install mariadb-server.*install Go/);
-  expect(results.filter((line) => !line.startsWith("skipped"))).toEqual(["passed dist/tests.test.js > plain"]);
+  expect(results.filter((line) => !line.startsWith("skipped"))).toEqual([
+    "passed dist/tests.test.js > plain",
+    "passed dist/tests.test.js > slow",
+  ]);
   expect(code).toBe(0);
 });
 
-test("where every test must run, a skip fails, unless CI cannot install its need", async () => {
-  const { code, results } = await vitest(NEEDY, "fail");
+test("where every test must run, a skip fails, unless another step or only `.ci/run all` runs the test", async () => {
+  const { code, results } = await vitest(NEEDY, "fail", "7");
   expect(results.filter((line) => !line.startsWith("failed"))).toEqual([
+    "left dist/tests.test.js: 1 of 10 tests",
     "passed dist/tests.test.js > plain",
-    "skipped dist/tests.test.js > docker",
   ]);
+  expect(results).toHaveLength(10);
   expect(code).toBe(1);
 });

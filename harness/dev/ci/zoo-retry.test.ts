@@ -1,57 +1,36 @@
 import { expect, test } from "vitest";
 import { rowsOf, withOneRetry, type ZooOutput, type ZooRow } from "./zoo-retry.ts";
 
-/** The outcomes of the reference and of a broken target. */
-type Outcomes = readonly ZooRow["outcome"][];
+/** The outcomes of the reference and of a broken target, separated by a space. */
+function rows(outcomes: string): ZooRow[] {
+  const ids = ["reference", "race"];
+  return outcomes.split(" ").map((outcome, index) => ({ id: ids[index], outcome, details: "" }) as ZooRow);
+}
 
-test.each<[string, Outcomes[], Outcomes, string[]]>([
-  ["a right zoo runs once", [["right", "right"]], ["right", "right"], []],
-  ["after a false alarm nothing is retried", [["accused", "wrong"]], ["accused", "wrong"], []],
-  ["an undecided reference is retried", [["wrong", "right"], ["right"]], ["right", "right"], ["reference"]],
-  [
-    "a missed race is retried",
-    [
-      ["right", "wrong"],
-      ["wrong", "right"],
-    ],
-    ["right", "right"],
-    ["race"],
-  ],
-  [
-    "a second miss counts",
-    [
-      ["right", "wrong"],
-      ["right", "wrong"],
-    ],
-    ["right", "wrong"],
-    ["race"],
-  ],
-  [
-    "a false alarm during a retry counts",
-    [
-      ["right", "wrong"],
-      ["accused", "right"],
-    ],
-    ["accused", "right"],
-    ["race"],
-  ],
-])("%s", (_, runs, expected, retried) => {
+test.each<[string, string, string, string, string[]]>([
+  ["a right zoo runs once", "right right", "wrong wrong", "right right", []],
+  ["a missed defect is not retried", "right wrong", "right right", "right wrong", []],
+  ["after a false alarm nothing is retried", "wrong inconclusive", "right right", "wrong inconclusive", []],
+  ["an inconclusive reference is retried", "inconclusive right", "right", "right right", ["reference"]],
+  ["an inconclusive target is retried", "right inconclusive", "inconclusive right", "right right", ["race"]],
+  ["there is only one retry", "right inconclusive", "right inconclusive", "right inconclusive", ["race"]],
+  ["a false alarm during a retry counts", "right inconclusive", "wrong right", "wrong right", ["race"]],
+])("%s", (_, first, second, expected, retried) => {
   const asked: string[] = [];
   const named: string[] = [];
   const run = (ids: readonly string[]): ZooRow[] => {
     asked.push(...ids);
-    const outcomes = runs[ids.length === 0 ? 0 : 1] ?? [];
-    return outcomes.map((outcome, index) => ({ id: index === 0 ? "reference" : "race", outcome, details: "" }));
+    return rows(second);
   };
-  expect(withOneRetry(run, ({ id }) => named.push(id)).map(({ outcome }) => outcome)).toEqual(expected);
+  expect(withOneRetry(rows(first), run, ({ id }) => named.push(id))).toEqual(rows(expected));
   expect({ asked, named }).toEqual({ asked: retried, named: retried });
 });
 
 test.each([
   ["pass", [], "right"],
-  ["inconclusive", [], "wrong"],
-  ["fail", ["at-most-one-effect"], "accused"],
-  ["inconclusive", ["at-most-one-effect"], "accused"],
+  ["inconclusive", [], "inconclusive"],
+  ["fail", ["at-most-one-effect"], "wrong"],
+  ["inconclusive", ["at-most-one-effect"], "wrong"],
 ] as const)(
   "a correct target or client with the verdict %s and the violations %j is %s",
   (verdict, violated, outcome) => {
@@ -63,15 +42,28 @@ test.each([
   },
 );
 
-test("a broken target is right only if it was caught and got its repair", () => {
-  const caught = { id: "race", caught: true, declared: ["a"], violated: ["a"], missed: [], undeclared: [] };
-  const targets = [caught, { ...caught, caught: false }, { ...caught, wrongRepair: "found none" }];
-  const rows = rowsOf({ targets, reference: { verdict: "pass", violated: [], accused: false, reasons: [] } });
-  expect(rows.slice(1).map(({ outcome }) => outcome)).toEqual(["right", "wrong", "wrong"]);
+const reference = { verdict: "pass", violated: [], accused: false, reasons: [] } as const;
+const caught = {
+  id: "race",
+  verdict: "fail",
+  caught: true,
+  declared: ["a"],
+  violated: ["a"],
+  missed: [],
+  undeclared: [],
+} as const;
+
+test.each([
+  [{}, "right"],
+  [{ caught: false }, "wrong"],
+  [{ wrongRepair: "found none" }, "wrong"],
+  [{ caught: false, verdict: "pass", violated: [] }, "wrong"],
+  [{ caught: false, verdict: "inconclusive", violated: [] }, "inconclusive"],
+] as const)("a broken target that differs from a caught one by %j is %s", (changes, outcome) => {
+  expect(rowsOf({ targets: [{ ...caught, ...changes }], reference })[1]).toMatchObject({ outcome });
 });
 
 test("a target that did not run is wrong", () => {
-  const reference = { verdict: "pass", violated: [], accused: false, reasons: [] } as const;
-  const rows = rowsOf({ targets: [], reference, notRun: [{ id: "job", reason: "no Python" }] });
-  expect(rows.map(({ outcome }) => outcome)).toEqual(["right", "wrong"]);
+  const found = rowsOf({ targets: [], reference, notRun: [{ id: "job", reason: "no Python" }] });
+  expect(found.map(({ outcome }) => outcome)).toEqual(["right", "wrong"]);
 });

@@ -1,12 +1,26 @@
-/** The zoo steps of `.ci/run`. The arguments go to `idemproof zoo --quick`. */
+/** The zoo steps of `.ci/run`: `idemproof zoo --quick` with the targets, or with `--clients`. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { zooTargets } from "../../api/targets.ts";
+import { zooClients } from "../../cli/zoo/zoo-clients.ts";
+import { CI_SEED } from "./part.ts";
 import { recordResult } from "./results.ts";
+import { partOf, STABLE_CLIENTS, STABLE_TARGETS } from "./zoo-part.ts";
 import { rowsOf, withOneRetry, type ZooOutput, type ZooRow } from "./zoo-retry.ts";
 
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
 
-const rows = withOneRetry(runZoo, ({ id, details }) => recordResult("retried", `zoo ${id}: ${details}`));
+const hasClients = process.argv.includes("--clients");
+const all = (hasClients ? await zooClients() : await zooTargets()).map(({ id }) => id);
+const chosen = CI_SEED === null ? all : partOf(hasClients ? STABLE_CLIENTS : STABLE_TARGETS, CI_SEED);
+if (chosen.length < all.length)
+  recordResult("left", `the zoo: ${all.length - chosen.length} of ${all.length} ${hasClients ? "clients" : "targets"}`);
+
+const rows = withOneRetry(
+  runZoo(chosen, "zoo"),
+  (ids) => runZoo(ids, "zoo-retry"),
+  ({ id, details }) => recordResult("retried", `zoo ${id}: ${details}`),
+);
 for (const { id, outcome, details } of rows) {
   const line = outcome === "right" ? `zoo ${id}` : `zoo ${id}: ${outcome} ${details}`;
   process.stdout.write(`${outcome === "right" ? "✓" : "✗"} ${line}\n`);
@@ -14,10 +28,11 @@ for (const { id, outcome, details } of rows) {
 }
 if (rows.some(({ outcome }) => outcome !== "right")) process.exitCode = 1;
 
-function runZoo(ids: readonly string[]): readonly ZooRow[] {
-  // A retry keeps the reports of the first run.
-  const retry = ids.length === 0 ? [] : ["--target", ids.join(","), "--report-dir", "reports/latest/zoo-retry"];
-  const args = [MAIN, "zoo", "--quick", "--json", ...process.argv.slice(2), ...retry];
+function runZoo(ids: readonly string[], folder: string): readonly ZooRow[] {
+  // The whole zoo gets no seed, because its targets for `fuzz` have their own.
+  const seed = CI_SEED === null ? [] : ["--seed", String(CI_SEED)];
+  const choices = [...process.argv.slice(2), ...seed, "--target", ids.join(",")];
+  const args = [MAIN, "zoo", "--quick", "--json", ...choices, "--report-dir", join("reports", "latest", folder)];
   const { status, stdout } = spawnSync(process.execPath, args, {
     stdio: ["ignore", "pipe", "inherit"],
     encoding: "utf8",

@@ -23,7 +23,7 @@ const RUN_WITHIN_MS = 110_000;
 /** More orders than the plain request and the first bursts. */
 const MID_RUN = 30;
 
-/** CI retries a test after an accusation only if the name says that the target is broken. */
+/** CI takes a violation for a false alarm, unless the name says that the target is broken. */
 const nameOf = (behaviour: string): string => (behaviour === "none" ? "correct" : "broken");
 
 /** A run on the command line. */

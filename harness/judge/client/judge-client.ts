@@ -66,7 +66,7 @@ export function judgeClient(history: ClientHistory): ClientJudgement {
     ...reasons.map(() => "inconclusive" as const),
   ]);
   const violated = findings.filter(({ verdict }) => verdict.result === "fail").map(({ invariant }) => invariant.id);
-  announceVerdict({ name: run.name, violated });
+  announceVerdict({ name: run.name, isInconclusive: result === "inconclusive", violated });
   return { conduct, result: hasGaps ? "inconclusive" : result, reasons, notes: notesOn(conduct), findings, scenarios };
 }
 

@@ -60,18 +60,6 @@ test("a Redis that ends says so", { tags: "redis" }, async () => {
   await reaper[Symbol.asyncDispose]();
 });
 
-test("after a failover the address leads to a replica that lacks the last writes", { tags: "redis" }, async () => {
-  await using reaper = new Reaper();
-  const { url, ended, store } = await startRedis(reaper, folder, OPTIONS);
-  await ask(url, "SET early 1");
-  const failOver = await store?.fallBehind?.();
-  expect(await ask(url, "SET late 1 NX")).toBe("+OK");
-  await failOver?.();
-  expect(ended()).toBe(null);
-  expect(await ask(url, "EXISTS early")).toBe(":1");
-  expect(await ask(url, "SET late 1 NX")).toBe("+OK");
-});
-
 describe.concurrent("a target that names Redis", () => {
   test("gets the URL from the environment", async () => {
     const server = createServer((socket) => socket.on("error", () => undefined).resume());

@@ -1,0 +1,27 @@
+/** Divides the faults among the test files of `faults/`. A fault without a test does not compile. */
+import { inject, prepare } from "../../faults/list.ts";
+import type { Controls, Injection } from "../../model/run/controls.ts";
+import type { DatabaseFault, FaultStep, NetworkFault } from "../../model/run/fault.ts";
+import type { Injected } from "../../model/run/injection.ts";
+
+export type StoreFault = DatabaseFault | "write-refused" | "store-evicts" | "store-restarts" | "store-fails-over";
+export type ProcessFault = Exclude<FaultStep["fault"], StoreFault | NetworkFault>;
+
+/** Prepares and injects a fault, does `meanwhile`, and heals it. Returns whether the fault says that it has fired. */
+export async function during(
+  step: FaultStep,
+  given: { readonly controls: Controls; readonly worker?: string },
+  meanwhile: (injected: Injected) => unknown,
+): Promise<Injection> {
+  const surroundings = { ...given, replica: 0, referenceOf: (operation: string) => operation };
+  const unprepare = await prepare(step, surroundings);
+  const injected = await inject(step, surroundings);
+  const heal = (): Promise<Injection> => injected.heal().finally(unprepare);
+  try {
+    await meanwhile(injected);
+  } catch (error) {
+    await heal();
+    throw error;
+  }
+  return heal();
+}
