@@ -6,6 +6,7 @@
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { filledIn } from "../core/placeholder.ts";
+import { settleAll } from "../core/settle-all.ts";
 import type { SqliteControls } from "../model/run/controls.ts";
 import { passwordIn } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
@@ -29,6 +30,8 @@ import type { Replica } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
 import { replicaRoutes, withLinks } from "./routes.ts";
 import { alreadyRunning, type RunningTarget } from "./running-target.ts";
+import { withBlocks } from "./sandbox/blocks.ts";
+import { Sandbox } from "./sandbox/sandbox.ts";
 import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
 import { skewedClock } from "./skewed-clock.ts";
 import { sqliteFileOf } from "./sqlite-file.ts";
@@ -73,7 +76,7 @@ export class Environment implements AsyncDisposable {
       return new Environment(reaper, running, links);
     } catch (error) {
       await reaper[Symbol.asyncDispose]();
-      throw file.start?.compose?.outbound === false ? withIsolationHint(error) : error;
+      throw file.start?.compose?.outbound === false ? withIsolationHint(error) : await withBlocks(error, target);
     }
   }
 
@@ -102,7 +105,10 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
   const stack = await preparation.openStack(reaper, target, options);
   await warnOfLiveKeys(target, stack?.plan.project);
   const ports = file.start === undefined ? {} : await namedPorts(file.start, "sharedPort");
-  const servers = await startServers(reaper, withForwardPorts(file, ports), stack, options);
+  const [servers, sandbox] = await settleAll([
+    startServers(reaper, withForwardPorts(file, ports), stack, options),
+    Sandbox.open(reaper, target, options),
+  ]);
   options.signal.throwIfAborted();
   const given = {
     ...alreadyRunning(file),
@@ -115,7 +121,7 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
   const running =
     file.start === undefined
       ? given
-      : await startTarget(reaper, target, file.start, given, servers, { ...options, preparation, ports });
+      : await startTarget(reaper, target, file.start, given, servers, { ...options, preparation, ports, sandbox });
   return { running: await withLinks(running, servers), links: servers.network.links };
 }
 
@@ -125,7 +131,7 @@ async function startTarget(
   start: TargetStart,
   given: RunningTarget,
   servers: Servers,
-  options: OpenOptions & { readonly preparation: Preparation; readonly ports: Names },
+  options: OpenOptions & { readonly preparation: Preparation; readonly ports: Names; readonly sandbox: Sandbox | null },
 ): Promise<RunningTarget> {
   const { stack } = servers;
   const names = {
@@ -143,6 +149,7 @@ async function startTarget(
     directory: resolve(directory, start.directory ?? "."),
     logs: options.logs,
     secrets: [...options.secrets, ...Object.values(names).flatMap(passwordIn)].filter((text) => text !== ""),
+    sandbox: options.sandbox,
     hasHttp2: file.http2 !== undefined,
     names,
     namesOfReplica: (replica: number) => ({

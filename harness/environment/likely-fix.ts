@@ -14,6 +14,11 @@ type Rule = readonly [pattern: RegExp, fix: (name: string) => string];
 /** The first rule that matches wins. `name` is the first group of the pattern that matched. */
 const RULES: readonly Rule[] = [
   [
+    /connect EPERM (\S+)|(\S+:\d+): connect: operation not permitted/,
+    (name) =>
+      `the sandbox of macOS seems to block ${name}. Let the service take that address from a variable in start.env, or add it to start.sandbox.allow`,
+  ],
+  [
     /Can't load plugin: sqlalchemy\.dialects:postgres\b/,
     () =>
       `SQLAlchemy refuses the scheme postgres://. Write "postgresql+psycopg://${PARTS}", with the name of your driver`,

@@ -54,11 +54,11 @@ export class Preparation {
   }
 }
 
-/** It gets no variable that belongs to one environment. */
+/** It gets no variable that belongs to one environment, and no sandbox, because it downloads packages. */
 async function install(reaper: Reaper, options: StepOptions): Promise<void> {
   const { start, directory } = options;
   const found = await stat(directory).catch(() => null);
   if (!found?.isDirectory()) throw new Failure("usage", `start.directory: found no folder ${directory}`);
   const env = Object.fromEntries(Object.entries(start.env).filter(([, text]) => namesIn(text).length === 0));
-  await runStep(reaper, { ...options, start: { ...start, env }, names: {} }, "install", start.install);
+  await runStep(reaper, { ...options, start: { ...start, env }, names: {}, sandbox: null }, "install", start.install);
 }

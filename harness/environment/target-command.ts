@@ -5,6 +5,7 @@ import type { TargetFile } from "../model/target/target.ts";
 import { withProxy } from "./dependencies/proxy-settings.ts";
 import { ownEnvironment } from "./process/reaper.ts";
 import type { StartCommand } from "./process/reaper-messages.ts";
+import type { Sandbox } from "./sandbox/sandbox.ts";
 
 export type TargetStart = NonNullable<TargetFile["start"]>;
 
@@ -15,15 +16,16 @@ export interface CommandOptions {
   readonly start: TargetStart;
   readonly directory: string;
   readonly secrets: readonly string[];
+  readonly sandbox?: Sandbox | null;
 }
 
 export function targetCommand(
-  { start, directory, secrets }: CommandOptions,
+  { start, directory, secrets, sandbox }: CommandOptions,
   command: string,
   names: Names,
   log: string,
 ): StartCommand {
-  return {
+  const plain: StartCommand = {
     file: "/bin/sh",
     args: ["-c", filledIn(command, names)],
     env: withProxy(ownEnvironment(), environmentOf(start, names), names),
@@ -32,6 +34,7 @@ export function targetCommand(
     secrets,
     stopSignal: "SIGTERM",
   };
+  return sandbox?.confine(plain, names) ?? plain;
 }
 
 /** `prepare` has no ports. The variables that would hold one are left out. */

@@ -1,5 +1,6 @@
 /** What a run knows of its target when it begins, as the history keeps it. No secrets. */
 
+import { sandboxNotes } from "../environment/sandbox/blocks.ts";
 import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
@@ -27,7 +28,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
   const { runId, target, running, secrets, sessions, groundTruth } = stage;
   const { file, contract } = target;
   const { found } = options;
-  const notes = [...sessions.notes, ...(found?.notes ?? [])];
+  const notes = [...sessions.notes, ...(found?.notes ?? []), ...sandboxNotes(target)];
   return {
     runId,
     seed: options.seed,

@@ -10,6 +10,7 @@ start:
     RETENTION_MS: 3600000
     WORK_MS: 20
   ready: GET /health
+  sandbox: true
 callers:
   alice: { headers: { authorization: Bearer alice-token } }
   bob: { headers: { authorization: Bearer bob-token } }

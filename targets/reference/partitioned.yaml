@@ -18,6 +18,7 @@ start:
     REPLICA: "${replica}"
   replicas: 2
   ready: GET /health
+  sandbox: true
 http2: "${http2Port}"
 arrival: { header: lab-arrived-micros, answered: lab-answered-micros }
 callers:

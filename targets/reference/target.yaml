@@ -21,6 +21,7 @@ start:
     reconciler: exec node ../../dist/targets/reference/reconciler.js
   redeploy:
     env: { FINGERPRINT_VERSION: 2 }
+  sandbox: true
   replicas: 2
   ready: GET /health
 http2: "${http2Port}"

@@ -1,6 +1,7 @@
 /** What Idemproof and its reaper send each other. */
 import type { TokenNews } from "../../model/target/tokens.ts";
 import type { CleanupCommand } from "../cleanup-command.ts";
+import type { Block, Policy } from "../sandbox/policy.ts";
 
 /** The user that a process runs as, or that a directory belongs to. */
 export interface Owner {
@@ -20,6 +21,13 @@ export interface StartCommand {
   /** The signal that asks the process to end. */
   readonly stopSignal: NodeJS.Signals;
   readonly owner?: Owner | undefined;
+  /** On Linux: the process runs in the sandbox. The policies of one reaper add up. */
+  readonly policy?: Policy;
+}
+
+export interface Exit {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
 }
 
 /** The reaper responds to each message that has an `id`. */
@@ -42,5 +50,6 @@ export type FromReaper =
   | { readonly to: number; readonly ok: false; readonly error: string }
   /** Something that a cleanup could not remove. */
   | { readonly left: string }
+  | { readonly blocked: Block }
   /** `exited` is the `id` of the message that started the process. */
   | { readonly exited: number; readonly code: number | null; readonly signal: NodeJS.Signals | null };

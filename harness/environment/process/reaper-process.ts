@@ -3,7 +3,6 @@
  * harness ends in any way, even by SIGKILL, the channel between them closes. Then the reaper ends the processes, runs
  * the cleanups, and removes the directories.
  */
-import { type ChildProcess, spawn } from "node:child_process";
 import { chownSync, mkdtempSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -12,6 +11,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { noteTokenNews } from "../../model/target/tokens.ts";
 import { type CleanupCommand, cleanUp } from "../cleanup-command.ts";
 import { isOpenToAll } from "../open-to-all.ts";
+import type { Confinement } from "../sandbox/confinement.ts";
+import { launch } from "./launch.ts";
 import { endLeftovers, MARKER } from "./leftover-processes.ts";
 import { ProcessLog } from "./process-log.ts";
 import type { FromReaper, StartCommand, ToReaper } from "./reaper-messages.ts";
@@ -26,7 +27,7 @@ const REMOVE_TRIES = 20;
 const BETWEEN_LOOKS_MS = 500;
 
 interface Kept {
-  readonly child: ChildProcess;
+  readonly pid: number;
   readonly stopSignal: NodeJS.Signals;
   readonly log: ProcessLog;
   hasExited: boolean;
@@ -38,6 +39,8 @@ const marker = process.argv[2] ?? "";
 const kept = new Map<number, Kept>();
 const directories = new Set<string>();
 const cleanups: CleanupCommand[] = [];
+const starts = new Set<Promise<void>>();
+let confinement: Promise<Confinement> | undefined;
 let isEnding = false;
 
 process.on("disconnect", () => void end());
@@ -53,20 +56,22 @@ async function receive(message: ToReaper): Promise<void> {
   if (message.do === "end") return end();
   if (message.do === "note-token") return noteTokenNews(message.news);
   try {
-    carryOut(message);
+    await carryOut(message);
   } catch (error) {
     reply({ to: message.id, ok: false, error: error instanceof Error ? error.message : String(error) });
   }
 }
 
-function carryOut(message: Exclude<ToReaper, { do: "end" | "note-token" }>): void {
+async function carryOut(message: Exclude<ToReaper, { do: "end" | "note-token" }>): Promise<void> {
   switch (message.do) {
-    case "start":
-      start(message.id, message.command);
-      return;
+    case "start": {
+      const started = start(message.id, message.command);
+      starts.add(started);
+      return started.finally(() => starts.delete(started));
+    }
     case "signal": {
       const found = kept.get(message.process);
-      if (found && !found.isGone) signalGroup(found.child, message.signal);
+      if (found && !found.isGone) signalGroup(found.pid, message.signal);
       reply({ to: message.id, ok: true });
       return;
     }
@@ -95,42 +100,44 @@ function makeDirectory({ prefix, owner }: Extract<ToReaper, { do: "make-director
   return directory;
 }
 
-function start(id: number, command: StartCommand): void {
+async function start(id: number, command: StartCommand): Promise<void> {
   if (isEnding) throw new Error("the environment is being removed");
-  const child = spawn(command.file, command.args, {
-    cwd: command.directory,
-    env: { ...command.env, [MARKER]: marker },
-    stdio: ["ignore", "pipe", "pipe"],
-    // A process group of its own, so that a signal also reaches the children of a shell.
-    detached: true,
-    ...command.owner,
-  });
+  const marked = { ...command, env: { ...command.env, [MARKER]: marker } };
+  const { pid, outputs, exited } = await (command.policy ? (await confined()).launch(marked) : launch(marked));
   const log = new ProcessLog(command.log, command.secrets);
-  const entry: Kept = { child, stopSignal: command.stopSignal, log, hasExited: false, isGone: false };
-  if (child.stdout) log.take(child.stdout);
-  if (child.stderr) log.take(child.stderr);
-  if (child.pid !== undefined) kept.set(id, entry);
-  child.on("error", (error) => reply({ to: id, ok: false, error: error.message }));
-  child.on("spawn", () => child.pid !== undefined && reply({ to: id, ok: true, pid: child.pid }));
-  child.on("exit", (code, signal) => {
+  const entry: Kept = { pid, stopSignal: command.stopSignal, log, hasExited: false, isGone: false };
+  for (const output of outputs) log.take(output);
+  kept.set(id, entry);
+  reply({ to: id, ok: true, pid });
+  void exited.then(async (exit) => {
     entry.hasExited = true;
     watchGroup(entry);
     // A child of the process may keep the output open, and the log would never end.
-    void Promise.race([log.close(), sleep(LAST_LINES_MS)]).then(() => reply({ exited: id, code, signal }));
+    await Promise.race([log.close(), sleep(LAST_LINES_MS)]);
+    reply({ exited: id, ...exit });
   });
+}
+
+/** Loaded at its first use, because it needs native code that other runs can do without. */
+function confined(): Promise<Confinement> {
+  confinement ??= import("../sandbox/confinement.ts").then(({ Confinement }) =>
+    Confinement.open((blocked) => reply({ blocked })),
+  );
+  return confinement;
 }
 
 async function end(): Promise<void> {
   if (isEnding) return;
   isEnding = true;
+  await Promise.allSettled(starts);
   const running = () => [...kept.values()].filter(({ hasExited }) => !hasExited);
-  for (const { child, stopSignal } of running()) {
-    signalGroup(child, "SIGCONT");
-    signalGroup(child, stopSignal);
+  for (const { pid, stopSignal } of running()) {
+    signalGroup(pid, "SIGCONT");
+    signalGroup(pid, stopSignal);
   }
   for (let waited = 0; running().length > 0 && waited < GRACE_MS; waited += 20) await sleep(20);
   // A group may have members left after its leader has ended.
-  for (const { child, isGone } of kept.values()) if (!isGone) signalGroup(child, "SIGKILL");
+  for (const { pid, isGone } of kept.values()) if (!isGone) signalGroup(pid, "SIGKILL");
   await endLeftovers(marker, [...directories]);
   await Promise.race([Promise.all([...kept.values()].map(({ log }) => log.close())), sleep(LAST_LINES_MS)]);
   for (const left of await Promise.all(cleanups.map(cleanUp))) if (left !== null) reply({ left });
@@ -141,15 +148,14 @@ async function end(): Promise<void> {
 
 /** Watches the group until it is empty. Until then no other process gets its number. */
 function watchGroup(entry: Kept): void {
-  if (signalGroup(entry.child, 0)) setTimeout(watchGroup, BETWEEN_LOOKS_MS, entry).unref();
+  if (signalGroup(entry.pid, 0)) setTimeout(watchGroup, BETWEEN_LOOKS_MS, entry).unref();
   else entry.isGone = true;
 }
 
 /** False: the group has no members left. */
-function signalGroup(child: ChildProcess, signal: NodeJS.Signals | 0): boolean {
-  if (child.pid === undefined) return false;
+function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
-    return process.kill(-child.pid, signal);
+    return process.kill(-pid, signal);
   } catch {
     return false;
   }

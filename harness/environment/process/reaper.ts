@@ -11,13 +11,11 @@ import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
 import { type CleanupCommand, cleanUp } from "../cleanup-command.ts";
+import type { Block } from "../sandbox/policy.ts";
 import { endLeftovers } from "./leftover-processes.ts";
-import type { FromReaper, Owner, StartCommand, ToReaper } from "./reaper-messages.ts";
+import type { Exit, FromReaper, Owner, StartCommand, ToReaper } from "./reaper-messages.ts";
 
-export interface Exit {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-}
+export type { Exit };
 
 export interface KeptProcess {
   readonly pid: number;
@@ -32,6 +30,8 @@ export interface KeptProcess {
 type Reply = Extract<FromReaper, { ok: true }>;
 
 export class Reaper implements AsyncDisposable {
+  /** Called once for each address or file that the sandbox has kept a process from. */
+  onBlock: (block: Block) => void = () => undefined;
   readonly #process: ChildProcess;
   readonly #waiting = new Map<number, { resolve(reply: Reply): void; reject(error: Error): void }>();
   readonly #exits = new Map<number, (exit: Exit) => void>();
@@ -130,6 +130,10 @@ export class Reaper implements AsyncDisposable {
   #receive(message: FromReaper): void {
     if ("exited" in message) {
       this.#exits.get(message.exited)?.({ code: message.code, signal: message.signal });
+      return;
+    }
+    if ("blocked" in message) {
+      this.onBlock(message.blocked);
       return;
     }
     if ("left" in message) {

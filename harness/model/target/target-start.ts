@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { route, text } from "./schema-text.ts";
 import { compose } from "./target-compose.ts";
+import { sandbox } from "./target-sandbox.ts";
 
 const environmentValue = z
   .union([z.string(), z.number(), z.boolean()])
@@ -114,6 +115,11 @@ export const start = z.strictObject({
     .max(600_000)
     .default(20_000)
     .describe("How long a replica may take until it is ready, in milliseconds"),
+  sandbox: sandbox
+    .optional()
+    .describe(
+      "`true`: each command except `install` can connect only to the servers of its run and to its own ports, and cannot change a database file from before the run. `{ allow: [localhost:9080, ./test.db] }` does the same, and also allows these addresses and paths",
+    ),
   storeProxy: z
     .boolean()
     .optional()

@@ -3,6 +3,7 @@
  * decides: the service is started without all of them, and then with one at a time.
  */
 import { Failure } from "../../core/fail.ts";
+import { withBlocks } from "../../environment/sandbox/blocks.ts";
 import type { Target } from "../../model/target/target.ts";
 import { lastingFailure } from "../calibration/clean-requests.ts";
 import type { Stage } from "../stage.ts";
@@ -35,13 +36,13 @@ export async function withSecondTry<Value>(
     if (!(error instanceof Failure) || error.service === undefined) throw error;
     const isWatching = error instanceof FailureWhileWatched;
     const suspects = suspectsOf(target.file, options.used, isWatching);
-    if (suspects.length === 0) throw error;
+    if (suspects.length === 0) throw await withBlocks(error, target);
     const titles = LIST.format(suspects.map(({ title }) => title));
     options.progress.step(`the service has failed: trying it again without ${titles}`);
     if ((await failureWith(null, target, options)) !== null) {
       // The failure is the service's own. If its first requests did work, the scenarios judge it.
       if (isWatching) return work(skipCheck);
-      throw error;
+      throw await withBlocks(error, target);
     }
     for (const suspect of suspects) {
       options.progress.step(`the service works without them: trying it with ${suspect.title}`);

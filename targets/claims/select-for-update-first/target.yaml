@@ -23,6 +23,7 @@ start:
     env: { FINGERPRINT_VERSION: 2 }
   replicas: 2
   ready: GET /health
+  sandbox: true
 http2: "${http2Port}"
 arrival: { header: lab-arrived-micros, answered: lab-answered-micros }
 callers:

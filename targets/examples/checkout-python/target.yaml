@@ -9,6 +9,7 @@ start:
     STRIPE_API_BASE: "${dependency.stripe}"
     STRIPE_WEBHOOK_SECRET: whsec_example
   ready: GET /health
+  sandbox: true
 dependencies:
   stripe: { preset: stripe, webhook: { route: POST /webhooks/stripe, secret: whsec_example } }
 operations:

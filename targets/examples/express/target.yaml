@@ -2,10 +2,11 @@
 # Copy this folder, and replace the command and the request.
 name: orders-express
 start:
-  prepare: test -d node_modules || npm install --no-package-lock
+  install: test -d node_modules || npm install --no-package-lock
   command: exec node server.mjs
   env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
   ready: GET /health
+  sandbox: true
 callers:
   alice: { headers: { authorization: Bearer alice-token } }
   bob: { headers: { authorization: Bearer bob-token } }

@@ -2,10 +2,11 @@
 # Copy this folder, and replace the command and the request.
 name: orders-fastapi
 start:
-  prepare: test -d .venv || (python3 -m venv .venv && .venv/bin/pip install --quiet -r requirements.txt)
+  install: test -d .venv || (python3 -m venv .venv && .venv/bin/pip install --quiet -r requirements.txt)
   command: exec .venv/bin/uvicorn main:app --host 127.0.0.1 --port $PORT --log-level warning
   env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
   ready: GET /health
+  sandbox: true
 callers:
   alice: { headers: { authorization: Bearer alice-token } }
   bob: { headers: { authorization: Bearer bob-token } }

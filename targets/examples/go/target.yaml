@@ -2,10 +2,11 @@
 # Copy this folder, and replace the command and the request.
 name: orders-go
 start:
-  prepare: go build -o orders .
+  install: go build -o orders .
   command: exec ./orders
   env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
   ready: GET /health
+  sandbox: true
 callers:
   alice: { headers: { authorization: Bearer alice-token } }
   bob: { headers: { authorization: Bearer bob-token } }

@@ -2,11 +2,12 @@
 # Copy this folder, and replace the command and the request.
 name: orders-spring-boot
 start:
-  prepare: mvn -q -B package
+  install: mvn -q -B package
   command: exec java -XX:TieredStopAtLevel=1 -jar target/orders.jar
   env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
   ready: GET /health
   readyMs: 60000
+  sandbox: true
 callers:
   alice: { headers: { authorization: Bearer alice-token } }
   bob: { headers: { authorization: Bearer bob-token } }

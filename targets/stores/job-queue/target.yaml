@@ -4,6 +4,7 @@ start:
   command: exec node ../../../dist/targets/stores/job-queue/server.js
   env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
   ready: GET /health
+  sandbox: true
 callers:
   alice: { headers: { authorization: Bearer alice-token } }
   bob: { headers: { authorization: Bearer bob-token } }

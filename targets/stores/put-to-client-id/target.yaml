@@ -13,6 +13,7 @@ start:
     LAB: "on"
   replicas: 2
   ready: GET /health
+  sandbox: true
 arrival: { header: lab-arrived-micros, answered: lab-answered-micros }
 callers:
   alice:

@@ -27,6 +27,7 @@ start:
       group.initial.rebalance.delay.ms=0
       group.min.session.timeout.ms=1000
   ready: GET /health
+  sandbox: true
 work: { comesBackMs: 5000, several: [relay, consumer] } # sessionTimeout, and then a rebalance
 callers:
   alice: { headers: { authorization: Bearer alice-token } }

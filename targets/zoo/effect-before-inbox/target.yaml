@@ -4,6 +4,7 @@ start:
   command: exec node server.mjs
   env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
   ready: GET /health
+  sandbox: true
 deliveries:
   payment-succeeded:
     webhook: POST /hooks/payments

@@ -8,6 +8,7 @@ start:
     STRIPE_API_BASE: "${dependency.stripe}"
     MAIL_URL: "${dependency.mail}"
   ready: GET /health
+  sandbox: true
 dependencies:
   stripe: { preset: stripe }
   mail: { respond: { "POST /send": { status: 202, body: { id: "${id}" } } } }

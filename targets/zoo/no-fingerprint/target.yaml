@@ -14,6 +14,7 @@ start:
     LAB: "on"
   replicas: 2
   ready: GET /health
+  sandbox: true
 http2: "${http2Port}"
 arrival: { header: lab-arrived-micros, answered: lab-answered-micros }
 callers:

@@ -4,6 +4,7 @@ start:
   command: exec node server.mjs
   env: { PORT: "${port}", DATABASE_URL: "${postgres}", AMQP_URL: "${amqp}" }
   ready: GET /health
+  sandbox: true
 deliveries:
   order-placed:
     queue: orders

@@ -21,6 +21,7 @@ start:
     reconciler: exec node ../../../dist/targets/zoo/reconciler-completes-anyway/reconciler.js
   replicas: 2
   ready: GET /health
+  sandbox: true
 http2: "${http2Port}"
 arrival: { header: lab-arrived-micros, answered: lab-answered-micros }
 callers:

@@ -21,6 +21,7 @@ start:
     reconciler: exec node ../../../dist/targets/reference/reconciler.js
   replicas: 2
   ready: GET /health
+  sandbox: true
 # The processor ignores keys.
 processor: { honoursKeys: false }
 http2: "${http2Port}"

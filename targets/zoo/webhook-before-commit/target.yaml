@@ -4,6 +4,7 @@ start:
   command: exec node server.mjs
   env: { PORT: "${port}", DATABASE_URL: "${postgres}", STRIPE_API_BASE: "${dependency.stripe}" }
   ready: GET /health
+  sandbox: true
 dependencies:
   stripe: { preset: stripe, webhook: { route: POST /webhooks/stripe, secret: whsec_example } }
 operations:

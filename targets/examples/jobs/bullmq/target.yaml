@@ -7,6 +7,7 @@ start:
   beside: { worker: exec node main.mjs worker }
   env: { PORT: "${port}", DATABASE_URL: "${postgres}", REDIS_URL: "${redis}", MAIL_URL: "${dependency.mail}" }
   ready: GET /health
+  sandbox: true
 work: { comesBackMs: 5000, several: [worker] } # lockDuration, and then two checks for stalled jobs
 dependencies:
   mail: { respond: { "POST /send": { status: 202, body: { id: "${id}" } } } }

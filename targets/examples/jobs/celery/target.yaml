@@ -7,6 +7,7 @@ start:
   beside: { worker: exec .venv/bin/celery --app tasks worker --concurrency 2 --without-mingle --without-gossip }
   env: { PORT: "${port}", DATABASE_URL: "${postgres}", REDIS_URL: "${redis}", STRIPE_API_BASE: "${dependency.stripe}" }
   ready: GET /health
+  sandbox: true
 work: { comesBackMs: 5000, several: [worker] } # visibility_timeout, and the start of a worker
 dependencies:
   stripe: { preset: stripe }

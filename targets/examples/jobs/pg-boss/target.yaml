@@ -7,6 +7,7 @@ start:
   beside: { worker: exec node main.mjs worker }
   env: { PORT: "${port}", DATABASE_URL: "${postgres}", STRIPE_API_BASE: "${dependency.stripe}" }
   ready: GET /health
+  sandbox: true
 work: { comesBackMs: 5000, several: [worker] } # expireInSeconds, and then the next maintenance
 dependencies:
   stripe: { preset: stripe }

@@ -1,0 +1,44 @@
+/** The sandbox of this machine, if it has one. */
+import { messageOf } from "../../core/fail.ts";
+import { Reaper } from "../process/reaper.ts";
+import { type Confine, LateProof, type Proof, prove } from "./proof.ts";
+import { findExisting, profileOf } from "./seatbelt.ts";
+
+const GAPS_OF_MACOS = [
+  "servers that start on this machine during the run",
+  "other hosts at an allowed port",
+  "database files outside the project",
+];
+
+/** Resolves to the reason if this machine has no sandbox. `directory`: the folder of the project. */
+export async function provedSandbox(reaper: Reaper, directory: string): Promise<Proof | string> {
+  try {
+    if (process.platform === "linux")
+      return await prove(reaper, async () => (command, policy) => ({ ...command, policy }));
+    if (process.platform !== "darwin") return "it needs Linux or macOS";
+    const { confine, gaps } = await prove(reaper, () => seatbelt(directory));
+    return { confine, gaps: [...gaps, ...GAPS_OF_MACOS] };
+  } catch (error) {
+    // The sandbox is not to blame for the end of its environment.
+    if (reaper.isEnding || error instanceof LateProof) throw error;
+    return messageOf(error);
+  }
+}
+
+/** Null: this machine has a sandbox that blocks connections and protects database files. */
+export async function sandboxProblem(): Promise<string | null> {
+  await using reaper = new Reaper();
+  const proof = await provedSandbox(reaper, await reaper.makeDirectory("idemproof-sb-"));
+  if (typeof proof === "string") return proof;
+  const open = proof.gaps.filter((gap) => !GAPS_OF_MACOS.includes(gap));
+  return open.length === 0 ? null : `it does not cover ${open.join(" or ")}`;
+}
+
+async function seatbelt(directory: string): Promise<Confine> {
+  const existing = await findExisting(directory);
+  return (command, policy) => ({
+    ...command,
+    file: "/usr/bin/sandbox-exec",
+    args: ["-p", profileOf(policy, existing), command.file, ...command.args],
+  });
+}

@@ -1,0 +1,108 @@
+/** What the sandbox has blocked for each target, in words. All environments of a run meet the same blocks. */
+import { relative, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import type { Target } from "../../model/target/target.ts";
+import { addressText, type Block, isLoopback, withoutLinks } from "./policy.ts";
+import { type Holder, holderOf } from "./project-search.ts";
+
+interface Noted {
+  readonly block: Block;
+  /** Searches the project at the first call. */
+  readonly explain: () => Promise<string>;
+}
+
+/** More would hide the rest of the output. */
+const SHOWN_MAX = 5;
+const HTTPS_PORT = 443;
+const LIST = new Intl.ListFormat("en");
+
+/** By target, and then by what was blocked. */
+const noted = new Map<string, Map<string, Noted>>();
+
+/** Warns at once, because a service may retry until its time to start is over. */
+export function noteBlock(target: Target, block: Block): void {
+  const known = noted.get(idOf(target)) ?? new Map<string, Noted>();
+  noted.set(idOf(target), known);
+  // `localhost` has two addresses.
+  const subject = block.kind === "address" && isLoopback(block.host) ? String(block.port) : subjectOf(block);
+  const earlier = known.get(subject);
+  if (earlier !== undefined && (isAbsent(block) || !isAbsent(earlier.block))) return;
+  let text: Promise<string> | undefined;
+  const explain = () => (text ??= explanationOf(block, target));
+  known.set(subject, { block, explain });
+  if (!isAbsent(block) && realBlocksOf(target).length <= SHOWN_MAX) void explain().then(warn);
+}
+
+/** Adds the blocks to a failure of the service. The likely fix of its log would be a guess. */
+export async function withBlocks(error: unknown, target: Target): Promise<unknown> {
+  if (!(error instanceof Failure) || error.service === undefined) return error;
+  const real = realBlocksOf(target);
+  const shown = real.length > 0 ? real : [...(noted.get(idOf(target))?.values() ?? [])];
+  const texts = await Promise.all(shown.slice(0, SHOWN_MAX).map(({ explain }) => explain()));
+  const added = texts.filter((text) => !error.message.includes(text));
+  if (added.length === 0) return error;
+  const message = real.length > 0 ? error.message.replace(/\nlikely fix: .*/, "") : error.message;
+  return new Failure(error.code, [message, ...added].join("\n"), { cause: error, service: error.service });
+}
+
+/** For the reports: a service may hide the error, and a pass then says nothing about those calls or writes. */
+export function sandboxNotes(target: Target): readonly string[] {
+  const subjects = realBlocksOf(target).map(({ block }) => subjectOf(block));
+  if (subjects.length === 0) return [];
+  const shown = LIST.format(subjects.slice(0, SHOWN_MAX));
+  return [`the sandbox blocked ${shown}, so the run did not test what the service does there (start.sandbox.allow)`];
+}
+
+function realBlocksOf(target: Target): readonly Noted[] {
+  return [...(noted.get(idOf(target))?.values() ?? [])].filter(({ block }) => !isAbsent(block));
+}
+
+/** A target that starts with other settings may no longer meet an earlier block. */
+function idOf({ directory, file: { start } }: Target): string {
+  return JSON.stringify([directory, start?.command, start?.env, start?.sandbox]);
+}
+
+function isAbsent(block: Block): boolean {
+  return "isAbsent" in block && block.isAbsent;
+}
+
+function subjectOf(block: Block): string {
+  if (block.kind === "unreadable") return block.program;
+  return block.kind === "address" ? addressText(block) : block.path;
+}
+
+async function explanationOf(block: Block, { directory: base, file }: Target): Promise<string> {
+  if (block.kind === "unreadable") {
+    return `the sandbox blocked all connections and writes of ${block.program}, because the system hides its calls. Run it as the same user, or set start.sandbox: false`;
+  }
+  const directory = withoutLinks(resolve(base, file.start?.directory ?? "."));
+  return blockText(block, await holderOf(block, directory), directory);
+}
+
+function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host }: Holder, directory: string): string {
+  const entry =
+    block.kind === "address"
+      ? addressText({ host: host ?? block.host, port: block.port })
+      : nearPath(block.path, directory);
+  const found =
+    block.kind === "file"
+      ? `the sandbox blocked a change of ${entry}, a database file from before this run`
+      : block.isAbsent
+        ? `the service tried to connect to ${entry}, which is no server of this run`
+        : `the sandbox blocked a connection to ${entry}, which is no server of this run`;
+  const thing = block.kind === "file" ? "path" : "address";
+  const example = block.kind === "file" ? '"${scratch}/test.db"' : '"${postgres}" or "${dependency.NAME}"';
+  return [
+    `${found}. ${places.length === 0 ? `No file of the project seems to hold that ${thing}` : `That ${thing} is in ${LIST.format(places)}`}.`,
+    `  Either let the service take the ${thing} from a variable, and set that in start.env to a name such as ${example}. No other setting may override it.`,
+    `  Or, if a test may change the data there, allow it in start: sandbox: { allow: [${JSON.stringify(entry)}] }`,
+    ...(block.kind === "address" && block.port === HTTPS_PORT
+      ? ["  If it downloads packages, do that in start.install."]
+      : []),
+  ].join("\n");
+}
+
+function nearPath(path: string, directory: string): string {
+  return path.startsWith(`${directory}/`) ? `./${relative(directory, path)}` : path;
+}

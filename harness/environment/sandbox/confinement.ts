@@ -1,0 +1,51 @@
+/** The sandbox of Linux, in the reaper: a confined thread starts the processes, and the guard answers their calls. */
+import { once } from "node:events";
+import { PassThrough } from "node:stream";
+import { Worker } from "node:worker_threads";
+import type { Launched } from "../process/launch.ts";
+import type { Exit, StartCommand } from "../process/reaper-messages.ts";
+import type { FromThread, ToThread } from "./confined-thread.ts";
+import { Guard } from "./guard.ts";
+import type { Block } from "./policy.ts";
+import { supervise } from "./seccomp.ts";
+
+export class Confinement {
+  readonly #thread: Worker;
+  readonly #guard: Guard;
+  readonly #receivers = new Map<number, (message: FromThread) => void>();
+
+  private constructor(thread: Worker, guard: Guard) {
+    this.#thread = thread;
+    this.#guard = guard;
+    thread.on("message", (message: FromThread) => this.#receivers.get(message.id)?.(message));
+  }
+
+  /** Throws if this system has no such sandbox. */
+  static async open(onBlock: (block: Block) => void): Promise<Confinement> {
+    const thread = new Worker(new URL("./confined-thread.js", import.meta.url));
+    const [listener] = await once(thread, "message");
+    const guard = new Guard(onBlock);
+    supervise(listener, (call) => guard.decide(call));
+    return new Confinement(thread, guard);
+  }
+
+  launch(command: StartCommand): Promise<Launched> {
+    if (command.policy !== undefined) this.#guard.add(command.policy);
+    const id = this.#receivers.size;
+    const outputs = [new PassThrough(), new PassThrough()];
+    let onExit: (exit: Exit) => void;
+    const exited = new Promise<Exit>((resolve) => {
+      onExit = resolve;
+    });
+    return new Promise((resolve, reject) => {
+      this.#receivers.set(id, (message) => {
+        if ("pid" in message) resolve({ pid: message.pid, outputs, exited });
+        else if ("error" in message) reject(new Error(message.error));
+        else if ("exit" in message) onExit(message.exit);
+        else if (message.chunk === null) outputs[message.output]?.end();
+        else outputs[message.output]?.write(message.chunk);
+      });
+      this.#thread.postMessage({ id, command } satisfies ToThread);
+    });
+  }
+}

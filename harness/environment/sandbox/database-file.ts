@@ -1,0 +1,31 @@
+/** Knows the file of an embedded database by its name or by its first bytes. */
+import { closeSync, openSync, readSync } from "node:fs";
+
+const NAME = /(^|[./])(db|db3|sqlite3?|duckdb|mdb|ldb|rdb|bolt)(\.json)?$/i;
+/** SQLite, DuckDB, H2, and bbolt. */
+const HEADER = /^SQLite format 3\0|^[\s\S]{8}DUCK|^H:2,|^[\s\S]{16}\xed\xda\f\xed/;
+const HEADER_BYTES = 20;
+
+/** A journal or a write-ahead log holds changes of its database, so it counts as that file. */
+export function mainFileOf(path: string): string {
+  return path.replace(/(-wal|-shm|-journal|(?<=\.duckdb)\.wal)$/, "");
+}
+
+/** `path`: a regular file. */
+export function isDatabaseFile(path: string): boolean {
+  return NAME.test(path) || HEADER.test(headerOf(path));
+}
+
+/** Empty for a file that this user cannot read. */
+function headerOf(path: string): string {
+  let file: number | undefined;
+  try {
+    file = openSync(path, "r");
+    const bytes = Buffer.alloc(HEADER_BYTES);
+    return bytes.toString("latin1", 0, readSync(file, bytes));
+  } catch {
+    return "";
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}

@@ -1,0 +1,148 @@
+/**
+ * Decides each system call that the filter has stopped. It guards against mistakes, not against a hostile program, which
+ * could change an address after the guard has read it.
+ */
+import { getServers } from "node:dns";
+import { lookup } from "node:dns/promises";
+import { existsSync, lstatSync, readFileSync } from "node:fs";
+import { isIP } from "node:net";
+import { constants } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { pathsOf, peerOf } from "./call-arguments.ts";
+import { isDatabaseFile, mainFileOf } from "./database-file.ts";
+import { isThisMachine, socketsOfRun, tcpListeners, unixListeners } from "./listeners.ts";
+import { type Block, type Endpoint, isWithin, type Policy, withoutLinks } from "./policy.ts";
+import { type Notification, protocolOf } from "./seccomp.ts";
+
+const { EACCES, ECONNREFUSED, EFAULT, ENOENT } = constants.errno;
+/** A target that tries address after address must not fill the memory or the screen. */
+const BLOCKS_MAX = 100;
+const DNS_PORT = 53;
+
+export class Guard {
+  /** The allowed hosts for each port. Names get their addresses at the first connection. */
+  readonly #hosts = new Map<number, Set<string>>([[DNS_PORT, new Set(getServers())]]);
+  readonly #paths = new Set<string>();
+  readonly #protectedFiles = new Set<string>();
+  /** The inodes of listeners that belong to other programs. */
+  readonly #foreign = new Set<string>();
+  readonly #reported = new Set<string>();
+  readonly #onBlock: (block: Block) => void;
+  #since = Infinity;
+
+  constructor(onBlock: (block: Block) => void) {
+    this.#onBlock = onBlock;
+  }
+
+  add(policy: Policy): void {
+    for (const address of policy.addresses) this.#allow(address);
+    for (const path of policy.paths) this.#paths.add(path);
+    for (const path of policy.protectedFiles) this.#protectedFiles.add(path);
+    this.#since = policy.since;
+  }
+
+  /** Resolves to an error number, or to 0 if the call may go on. What the guard cannot read, it refuses. */
+  async decide(stopped: Notification): Promise<number> {
+    try {
+      if (stopped.call.does !== "connect") return this.#decideChange(stopped);
+      const peer = peerOf(stopped);
+      if (peer === null) return 0;
+      return typeof peer === "string" ? this.#decideSocket(peer) : await this.#decideAddress(peer, stopped);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      // Otherwise the pointer was wrong, or the process has ended.
+      if (code !== "EACCES" && code !== "EPERM") return EFAULT;
+      return this.#refuse({ kind: "unreadable", program: programOf(stopped.thread) }, EACCES);
+    }
+  }
+
+  async #decideAddress(peer: Endpoint, { thread, args }: Notification): Promise<number> {
+    const allowed = this.#hosts.get(peer.port) ?? new Set<string>();
+    if (allowed.has(peer.host) || allowed.has("*")) return 0;
+    // Looking up a name connects UDP sockets, also to the hosts that it has found.
+    if (/^(UDP|PING|RAW)/.test(protocolOf(thread, Number(args[0])))) return 0;
+    const isLocal = isThisMachine(peer.host);
+    const listeners = isLocal ? tcpListeners(peer) : [];
+    if (this.#areOwn(listeners) || (await addressesOf(allowed)).includes(peer.host)) return this.#allow(peer);
+    const isAbsent = isLocal && listeners.length === 0;
+    // A client tries both addresses of `localhost`, and a server of the run listens at one of them.
+    if (isAbsent && allowed.size > 0) return ECONNREFUSED;
+    return this.#refuse({ kind: "address", ...peer, isAbsent }, isAbsent ? ECONNREFUSED : EACCES);
+  }
+
+  #decideSocket(given: string): number {
+    const isAbstract = given.startsWith("@");
+    const path = isAbstract ? given : withoutLinks(given);
+    if (isWithin(path, this.#paths)) return 0;
+    const listeners = unixListeners(path);
+    if (this.#areOwn(listeners)) {
+      this.#paths.add(path);
+      return 0;
+    }
+    const isAbsent = isAbstract ? listeners.length === 0 : !existsSync(path);
+    return this.#refuse({ kind: "socket", path, isAbsent }, isAbsent ? (isAbstract ? ECONNREFUSED : ENOENT) : EACCES);
+  }
+
+  #decideChange(stopped: Notification): number {
+    // Removing or renaming a symbolic link leaves its file unchanged.
+    const resolved = (path: string): string =>
+      stopped.call.does === "write" ? withoutLinks(path) : join(withoutLinks(dirname(path)), basename(path));
+    const path = pathsOf(stopped)
+      .map((one) => mainFileOf(resolved(one)))
+      .find((one) => this.#isProtected(one));
+    return path === undefined ? 0 : this.#refuse({ kind: "file", path }, EACCES);
+  }
+
+  #isProtected(path: string): boolean {
+    if (this.#protectedFiles.has(path)) return true;
+    if (isWithin(path, this.#paths)) return false;
+    try {
+      const found = lstatSync(path, { throwIfNoEntry: false });
+      return found?.isFile() === true && found.birthtimeMs < this.#since && isDatabaseFile(path);
+    } catch {
+      // The call itself will fail in the same way.
+      return false;
+    }
+  }
+
+  #areOwn(listeners: readonly string[]): boolean {
+    if (listeners.length === 0 || listeners.some((inode) => this.#foreign.has(inode))) return false;
+    const own = socketsOfRun();
+    for (const inode of listeners) if (!own.has(inode)) this.#foreign.add(inode);
+    return listeners.every((inode) => own.has(inode));
+  }
+
+  #allow({ host, port }: Endpoint): 0 {
+    const hosts = host === "localhost" || host === "127.0.0.1" ? loopbackFor(host) : [host];
+    this.#hosts.set(port, new Set([...(this.#hosts.get(port) ?? []), ...hosts]));
+    return 0;
+  }
+
+  #refuse(block: Block, error: number): number {
+    const text = JSON.stringify(block);
+    if (!this.#reported.has(text) && this.#reported.size < BLOCKS_MAX) {
+      this.#reported.add(text);
+      this.#onBlock(block);
+    }
+    return error;
+  }
+}
+
+function loopbackFor(host: string): readonly string[] {
+  return host === "localhost" ? ["127.0.0.1", "0.0.0.0", "::1", "::"] : ["127.0.0.1", "0.0.0.0"];
+}
+
+/** A name may get other addresses during a run, so it is looked up for each address that is new. */
+async function addressesOf(hosts: ReadonlySet<string>): Promise<readonly string[]> {
+  const names = [...hosts].filter((host) => isIP(host) === 0);
+  const found = await Promise.all(names.map((name) => lookup(name, { all: true }).catch(() => [])));
+  return found.flat().map(({ address }) => address);
+}
+
+function programOf(thread: number): string {
+  try {
+    return readFileSync(`/proc/${thread}/comm`, "utf8").trim();
+  } catch {
+    return `process ${thread}`;
+  }
+}

@@ -1,0 +1,74 @@
+/** Which sockets on this machine listen at an address, and whether a process of this run holds them. From `/proc`. */
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { networkInterfaces } from "node:os";
+import { basename } from "node:path";
+import { endpointAt } from "./call-arguments.ts";
+import { type Endpoint, isLoopback, withoutLinks } from "./policy.ts";
+
+const TCP_LISTEN = / ([\dA-F]+):([\dA-F]{4}) 0+:0000 0A (?:\S+ +){5}(\d+)/g;
+const UNIX_SOCKET = /^\S+ \S+ \S+ (\S+) (\S+) \S+ +(\d+) (.+)$/gm;
+const UNIX = { listening: "00010000", datagram: "0002" };
+
+export function isThisMachine(host: string): boolean {
+  return isLoopback(host) || Object.values(networkInterfaces()).some((all) => all?.some((one) => one.address === host));
+}
+
+/** The inodes of the sockets that could accept a connection to this address of this machine. */
+export function tcpListeners({ host, port }: Endpoint): readonly string[] {
+  const wanted = { "0.0.0.0": "127.0.0.1", "::": "::1" }[host] ?? host;
+  const hosts = [wanted, "::", ...(wanted.includes(":") ? [] : ["0.0.0.0"])];
+  const rows = [...`${textOf("/proc/net/tcp")}${textOf("/proc/net/tcp6")}`.matchAll(TCP_LISTEN)];
+  return rows.flatMap(([, address = "", portHex = "", inode = ""]) => {
+    const at = endpointAt(Buffer.from(address, "hex").swap32(), Number.parseInt(portHex, 16));
+    return at.port === port && hosts.includes(at.host) ? inode : [];
+  });
+}
+
+/** The kernel shows a path as its owner wrote it, so a relative one is known by its last part only. */
+export function unixListeners(path: string): readonly string[] {
+  return [...textOf("/proc/net/unix").matchAll(UNIX_SOCKET)].flatMap(([, flags, type, inode = "", bound = ""]) => {
+    if (flags !== UNIX.listening && type !== UNIX.datagram) return [];
+    if (bound.startsWith("/")) return withoutLinks(bound) === path ? inode : [];
+    return basename(bound) === basename(path) ? inode : [];
+  });
+}
+
+/**
+ * The inodes of the sockets of this run. Call it in a reaper. The reapers of the other environments count too, because
+ * only one of them can start a mock on a fixed port.
+ */
+export function socketsOfRun(): ReadonlySet<string> {
+  const children = new Map<number, number[]>();
+  for (const pid of namesIn("/proc").map(Number).filter(Number.isInteger)) {
+    const stat = textOf(`/proc/${pid}/stat`);
+    const parent = Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[1]);
+    children.set(parent, [...(children.get(parent) ?? []), pid]);
+  }
+  const below = (pid: number): readonly number[] => (children.get(pid) ?? []).flatMap((one) => [one, ...below(one)]);
+  const isReaper = (pid: number): boolean => textOf(`/proc/${pid}/cmdline`).includes(`\0${process.argv[1]}\0`);
+  return new Set((children.get(process.ppid) ?? []).filter(isReaper).flatMap(below).flatMap(socketsOf));
+}
+
+function socketsOf(pid: number): readonly string[] {
+  return namesIn(`/proc/${pid}/fd`).flatMap((descriptor) => {
+    const link = unlessGone(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`), "");
+    return /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? [];
+  });
+}
+
+function textOf(path: string): string {
+  return unlessGone(() => readFileSync(path, "utf8"), "");
+}
+
+function namesIn(folder: string): readonly string[] {
+  return unlessGone(() => readdirSync(folder), []);
+}
+
+/** A process may end, or close a descriptor, at any moment. */
+function unlessGone<Value>(read: () => Value, otherwise: Value): Value {
+  try {
+    return read();
+  } catch {
+    return otherwise;
+  }
+}

@@ -1,0 +1,90 @@
+/** What a process of the target may use, and what the sandbox has kept it from. */
+import { realpathSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import { allowedBy } from "../../model/target/target-sandbox.ts";
+
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface Policy {
+  readonly addresses: readonly Endpoint[];
+  /** Unix sockets, database files, and folders with either. They have no symbolic links. */
+  readonly paths: readonly string[];
+  /** A database file that is older stays unchanged. In milliseconds since 1970. */
+  readonly since: number;
+  /** Files that stay unchanged, whatever their age. */
+  readonly protectedFiles: readonly string[];
+}
+
+/** `isAbsent`: nothing listens there, so the connection would have failed anyway. */
+export type Block =
+  | { readonly kind: "address"; readonly host: string; readonly port: number; readonly isAbsent: boolean }
+  | { readonly kind: "socket"; readonly path: string; readonly isAbsent: boolean }
+  | { readonly kind: "file"; readonly path: string }
+  /** The system does not show what this program asks for, so the sandbox refuses all of it. */
+  | { readonly kind: "unreadable"; readonly program: string };
+
+/** The C library looks up names and writes the system log through these. */
+export const SYSTEM_SOCKETS = [
+  "/dev/log",
+  "/run/avahi-daemon",
+  "/run/nscd",
+  "/run/systemd/journal",
+  "/run/systemd/notify",
+  "/run/systemd/resolve",
+  "/run/systemd/userdb",
+  "/var/lib/sss/pipes",
+  "/var/run/mDNSResponder",
+  "/var/run/nscd",
+  "/var/run/syslog",
+];
+
+/** `names`: the values of `${name}` for this process. They hold the URLs, ports, and folders of its run. */
+export function policyOf(names: Readonly<Record<string, string>>, allow: readonly string[], directory: string): Policy {
+  const ofRun = Object.entries(names).flatMap(([name, value]) => {
+    if (/^(port|sharedPort|http2Port|scratch|files)\b/.test(name)) return value;
+    if (!value.includes("://") || !URL.canParse(value)) return [];
+    // Parameters win over the same parts before the path, as in libpq.
+    const { searchParams, port } = new URL(value);
+    const host = searchParams.get("host") ?? searchParams.get("socketPath");
+    if (host === null) return value;
+    return host.startsWith("/") ? host : `${host}:${searchParams.get("port") ?? (port || 5432)}`;
+  });
+  const all = [...ofRun, ...allow, ...SYSTEM_SOCKETS].flatMap((text) => allowedBy(text) ?? []);
+  return {
+    addresses: all.flatMap((one) => (one.kind === "address" ? { host: one.host, port: one.port } : [])),
+    paths: all.flatMap((one) => (one.kind === "path" ? pathFrom(directory, one.path) : [])),
+    since: performance.timeOrigin,
+    protectedFiles: [],
+  };
+}
+
+/** An abstract socket, whose name begins with `@`, is no file. */
+function pathFrom(directory: string, path: string): string {
+  return path.startsWith("@") ? path : withoutLinks(resolve(directory, path.replace(/^~(?=\/)/, homedir())));
+}
+
+/** Also for a path whose last parts do not exist yet. */
+export function withoutLinks(path: string): string {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    return dirname(path) === path ? path : join(withoutLinks(dirname(path)), basename(path));
+  }
+}
+
+export function isWithin(path: string, folders: Iterable<string>): boolean {
+  return [...folders].some((folder) => path === folder || path.startsWith(folder.replace(/\/?$/, "/")));
+}
+
+/** A connection to the address of all zeros also leads to loopback. */
+export function isLoopback(host: string): boolean {
+  return /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/.test(host);
+}
+
+export function addressText({ host, port }: Endpoint): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}

@@ -1,0 +1,114 @@
+/** Finds the line of a project that holds an address or a path. It returns places and never text, which may be secret. */
+import { lookup } from "node:dns/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
+import { basename, dirname, join, relative } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { allowedBy } from "../../model/target/target-sandbox.ts";
+import { mainFileOf } from "./database-file.ts";
+import { type Block, type Endpoint, isLoopback } from "./policy.ts";
+
+export interface Holder {
+  /** Such as `knexfile.js:2`, or `the variable PGHOST of this shell`. */
+  readonly places: readonly string[];
+  /** The name by which the project knows the address. */
+  readonly host?: string;
+}
+
+interface Line {
+  readonly place: string;
+  readonly text: string;
+}
+
+/** Packages, caches, and our own reports. */
+const OTHER_FOLDERS =
+  /^(node_modules|vendor|venv|site-packages|__pycache__|reports|\.(git|venv|tox|cache|next|gradle))$/;
+const LOCK_FILE = /lock(\.json|\.yaml)?$|\.sum$/;
+/** The service does not read these, so other files come first. */
+const UNREAD_FILE = /\.(md|rst|txt|log|example|sample):\d+$/;
+/** Limits for a search in a large repository. It begins with the files nearest to the top. */
+const LIMITS = { files: 5_000, fileBytes: 256 * 1024, places: 3, hosts: 20, lookupMs: 2_000 };
+
+export async function filesIn(directory: string) {
+  const paths: string[] = [];
+  const folders = [directory];
+  for (const folder of folders) {
+    if (paths.length > LIMITS.files) break;
+    // A folder that this user cannot read holds nothing that the target reads.
+    for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+      if (entry.isFile()) paths.push(join(folder, entry.name));
+      else if (entry.isDirectory() && !OTHER_FOLDERS.test(entry.name)) folders.push(join(folder, entry.name));
+    }
+  }
+  const found = paths.slice(0, LIMITS.files).map((path) =>
+    stat(path).then(
+      ({ size, birthtimeMs }) => [{ path, size, birthtimeMs }],
+      () => [],
+    ),
+  );
+  return (await Promise.all(found)).flat();
+}
+
+export async function holderOf(block: Exclude<Block, { kind: "unreadable" }>, directory: string): Promise<Holder> {
+  const lines = await linesIn(directory);
+  const having = (part: string) => lines.filter(({ text }) => text.includes(part));
+  if (block.kind !== "address") {
+    // PostgreSQL's clients take the folder of its socket.
+    const parts = [
+      block.path,
+      basename(mainFileOf(block.path)),
+      ...(block.kind === "socket" ? [dirname(block.path)] : []),
+    ];
+    return { places: placesOf(parts.map(having).find((found) => found.length > 0) ?? []) };
+  }
+  const named = lines.flatMap((line) => hostsIn(line.text, block.port).map((host) => ({ ...line, host })));
+  const host = await firstNameOf(block, [...new Set(named.map((one) => one.host))]);
+  if (host !== undefined) return { places: placesOf(named.filter((one) => one.host === host)), host };
+  const port = new RegExp(`(?<![\\w.])${block.port}(?![\\w.])`);
+  const withPort = isLoopback(block.host) ? lines.filter(({ text }) => port.test(text)) : having(block.host);
+  return { places: placesOf(withPort) };
+}
+
+async function linesIn(directory: string): Promise<readonly Line[]> {
+  const texts: (readonly Line[])[] = [];
+  for (const { path, size } of await filesIn(directory)) {
+    if (size > LIMITS.fileBytes || LOCK_FILE.test(path)) continue;
+    const whole = await readFile(path, "latin1").catch(() => "");
+    const name = relative(directory, path);
+    if (!whole.includes("\0")) texts.push(whole.split("\n").map((text, at) => ({ place: `${name}:${at + 1}`, text })));
+  }
+  const inherited = Object.entries(process.env).map(([name, text = ""]) => ({
+    place: `the variable ${name} of this shell`,
+    text,
+  }));
+  return [...texts.flat(), ...inherited];
+}
+
+/** The hosts of the URLs and addresses in a line that lead to this port. */
+function hostsIn(text: string, port: number): readonly string[] {
+  if (!text.includes(":")) return [];
+  const found = text.matchAll(
+    /\b([a-z]{2,12})(?:\+\w{1,20})?:\/\/(?:[^\s/"']{0,200}@)?([\w.-]+(?::\d+)?)|\b([\w.-]{1,200}:\d+)/g,
+  );
+  return [...found].flatMap(([, scheme, authority, plain]) => {
+    const address = allowedBy(plain ?? `${scheme}://${authority}`);
+    return address?.kind === "address" && address.port === port ? address.host : [];
+  });
+}
+
+/** The sandbox sees no names, so those of the project are looked up. */
+async function firstNameOf({ host }: Endpoint, names: readonly string[]): Promise<string | undefined> {
+  if (names.includes(host)) return host;
+  if (isLoopback(host)) return names.find(isLoopback);
+  const late = sleep(LIMITS.lookupMs, [], { ref: false });
+  const matches = names.slice(0, LIMITS.hosts).map(async (name) => {
+    const addresses = await Promise.race([lookup(name, { all: true }).catch(() => []), late]);
+    return addresses.some(({ address }) => address === host) ? [name] : [];
+  });
+  return (await Promise.all(matches)).flat()[0];
+}
+
+function placesOf(lines: readonly Line[]): readonly string[] {
+  const places = [...new Set(lines.map(({ place }) => place))];
+  const read = places.filter((place) => !UNREAD_FILE.test(place) && !place.startsWith(".gitignore"));
+  return (read.length > 0 ? read : places).slice(0, LIMITS.places);
+}

@@ -1,0 +1,86 @@
+/** Proves a sandbox: a process inside it must fail to reach a listener, a Unix socket, and a file of Idemproof. */
+import { once } from "node:events";
+import { readFile, writeFile } from "node:fs/promises";
+import { type AddressInfo, createServer, type Server } from "node:net";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { lastLines, type Reaper } from "../process/reaper.ts";
+import type { StartCommand } from "../process/reaper-messages.ts";
+import { type Policy, policyOf, withoutLinks } from "./policy.ts";
+
+/** Returns the command that runs inside the sandbox. */
+export type Confine = (command: StartCommand, policy: Policy) => StartCommand;
+
+export interface Proof {
+  readonly confine: Confine;
+  /** What the process could reach, such as "Unix sockets". */
+  readonly gaps: readonly string[];
+}
+
+/** Limit for the start of a Node.js process on a busy machine. */
+const PROOF_MS = 60_000;
+/** The limit of macOS for the path of a socket. */
+const SOCKET_BYTES_MAX = 103;
+
+/** A busy machine must not lead to a run without its sandbox. */
+export class LateProof extends Failure {
+  constructor() {
+    super(
+      "not-ready",
+      `the check of the sandbox did not end within ${PROOF_MS / 1_000} s: try again on a less busy machine`,
+    );
+  }
+}
+
+/** Prints what it could reach. `own` is the control: a process that can do nothing proves nothing. */
+const SCRIPT = `
+const [port, socket, file] = process.argv.slice(1), net = require("net");
+const reach = (name, ...to) => new Promise((end) => net.connect(...to, () => end(console.log(name))).on("error", end));
+try { require("fs").appendFileSync(file, "x"); console.log("file"); } catch {}
+const own = net.createServer().listen(0, "127.0.0.1", async () => {
+  await Promise.all([reach("own", own.address().port, "127.0.0.1"), reach("tcp", +port, "127.0.0.1"), reach("unix", socket)]);
+  process.exit();
+});`;
+
+/** `prepare` runs when the listeners exist. Throws if there is no sandbox that blocks TCP. */
+export async function prove(reaper: Reaper, prepare: () => Promise<Confine>): Promise<Proof> {
+  const folder = withoutLinks(await reaper.makeDirectory("idemproof-sb-"));
+  const [socket, file, log] = [join(folder, "s"), join(folder, "proof.db"), join(folder, "proof.log")];
+  const [tcp, unix] = [refusingServer(), refusingServer()];
+  const hasSocket = Buffer.byteLength(socket) <= SOCKET_BYTES_MAX;
+  try {
+    await writeFile(file, "");
+    await once(tcp.listen(0, "127.0.0.1"), "listening");
+    if (hasSocket) await once(unix.listen(socket), "listening");
+    const confine = await prepare();
+    const args = ["-e", SCRIPT, String((tcp.address() as AddressInfo).port), socket, file];
+    const plain: StartCommand = {
+      file: process.execPath,
+      args,
+      env: {},
+      directory: folder,
+      log,
+      secrets: [],
+      stopSignal: "SIGKILL",
+    };
+    const { exited } = await reaper.start(confine(plain, { ...policyOf({}, [], folder), protectedFiles: [file] }));
+    if ((await Promise.race([exited, sleep(PROOF_MS, null, { ref: false })])) === null) throw new LateProof();
+    const reached = (await readFile(log, "utf8")).split("\n");
+    if (reached.includes("tcp")) throw new Error("a process inside it reached a port outside");
+    if (!reached.includes("own"))
+      throw new Error(`a process inside it could not reach its own port:\n${await lastLines(log)}`);
+    const gaps = [
+      ...(reached.includes("unix") ? ["Unix sockets"] : []),
+      ...(reached.includes("file") ? ["database files"] : []),
+    ];
+    return { confine, gaps };
+  } finally {
+    tcp.close();
+    unix.close();
+  }
+}
+
+function refusingServer(): Server {
+  return createServer((socket) => socket.destroy()).unref();
+}

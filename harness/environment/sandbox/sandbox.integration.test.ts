@@ -1,0 +1,103 @@
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { type AddressInfo, createServer } from "node:net";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { idemproof } from "../../dev/testing/command.ts";
+import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+
+const SQLITE = "SQLite format 3\0 the developer's rows";
+const WITHOUT_SANDBOX = `--import ${join(import.meta.dirname, "../../dev/testing/without-sandbox.js")}`;
+
+/** Tries each action, and writes down what happened. It ends with 1, so that the run ends too. */
+const MIGRATION = `
+const fs = require("fs"), net = require("net"), { once } = require("events"), config = require("./config.json");
+const connect = (...to) => once(net.connect(...to), "connect");
+const own = async (at) => {
+  const server = net.createServer().listen(at);
+  await once(server, "listening");
+  await connect(at.path ?? server.address().port);
+};
+const actions = {
+  port: () => connect(config.port, "127.0.0.1"),
+  socket: () => connect(config.socket),
+  write: () => fs.appendFileSync(config.file, "changed"),
+  writeByLink: () => { fs.symlinkSync(config.file, "link"); fs.appendFileSync("link", "changed"); },
+  journal: () => fs.writeFileSync(config.file + "-wal", "changed"),
+  replace: () => { fs.writeFileSync("new", "changed"); fs.renameSync("new", config.file); },
+  remove: () => fs.unlinkSync(config.file),
+  ownPort: () => own({ port: 0 }),
+  ownSocket: () => own({ path: "own.sock" }),
+  ownDatabase: () => { fs.writeFileSync("data/new.db", ""); fs.appendFileSync("data/new.db", "row"); },
+  log: () => fs.appendFileSync("app.log", "line"),
+};
+(async () => {
+  const done = [];
+  for (const [name, act] of Object.entries(actions)) try { await act(); done.push(name); } catch {}
+  fs.writeFileSync("done.json", JSON.stringify(done));
+  process.exit(1);
+})();`;
+const OWN = ["ownPort", "ownSocket", "ownDatabase", "log"];
+const ALL = ["port", "socket", "write", "writeByLink", "journal", "replace", "remove", ...OWN];
+
+/** Runs the migration in a project whose config names a server, a socket, and a database file of the developer. */
+async function migrated(start: (port: number) => object, env = {}) {
+  const server = createServer((socket) => socket.destroy());
+  const local = createServer((socket) => socket.destroy());
+  onTestFinished(() => void [server.close(), local.close()]);
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  const directory = await temporaryFiles({
+    "migrate.cjs": MIGRATION,
+    "config.json": JSON.stringify({ port, socket: "dev.sock", file: "data/orders", password: "hunter2" }, null, 1),
+    "data/orders": SQLITE,
+    "app.log": "",
+  });
+  await once(local.listen(join(directory, "dev.sock")), "listening");
+  const migrate = `${process.execPath} migrate.cjs`;
+  await writeTargetFolder(directory, { start: { migrate, storeProxy: false, toxiproxy: false, ...start(port) } });
+  const ran = await idemproof(["run", "target.yaml", "--only", "retry-after-answer"], { directory, env });
+  const read = (name: string) => readFile(join(directory, name), "utf8").catch(() => null);
+  return { ...ran, port, done: JSON.parse((await read("done.json")) ?? "null"), database: await read("data/orders") };
+}
+
+test("a sandboxed command reaches only what is its own, and the failure names each block with its line", async () => {
+  const { code, stderr, port, done, database } = await migrated(() => ({ sandbox: true }));
+  expect(done).toEqual(OWN);
+  expect(database).toBe(SQLITE);
+  expect(code).toBe(2);
+  expect(stderr).toContain("the sandbox is on. It does not cover");
+  expect(stderr).not.toContain("hunter2");
+  // macOS does not tell Idemproof what it has blocked.
+  if (process.platform !== "linux") return;
+  const failure = stderr.slice(stderr.indexOf("start.migrate ("));
+  expect(failure).toContain(`to 127.0.0.1:${port}, which is no server of this run. That address is in config.json:2`);
+  expect(failure).toContain(`sandbox: { allow: ["127.0.0.1:${port}"] }`);
+  expect(failure).toContain("to ./dev.sock, which is no server of this run. That address is in config.json:3");
+  expect(failure).toContain("of ./data/orders, a database file from before this run. That path is in config.json:4");
+});
+
+test("a sandboxed command reaches what the file allows", async () => {
+  const { done, stderr } = await migrated((port) => ({ sandbox: { allow: [port, "./dev.sock", "data/"] } }));
+  expect(done).toEqual(ALL);
+  expect(stderr).not.toContain("blocked");
+});
+
+test("install runs outside the sandbox, and the output says so", async () => {
+  const { done, stderr } = await migrated(() => ({ sandbox: true, install: `${process.execPath} migrate.cjs` }));
+  expect(done).toEqual(ALL);
+  expect(stderr).toContain("It does not cover start.install");
+});
+
+test("a file without the line runs as before, and its run proposes the line", async () => {
+  const { done, stderr } = await migrated(() => ({}));
+  expect(done).toEqual(ALL);
+  expect(stderr).toContain("Add `sandbox: true` to start");
+});
+
+test("a run says if the machine has no sandbox", { tags: "linux" }, async () => {
+  const { stderr } = await migrated(() => ({ sandbox: true }), { NODE_OPTIONS: WITHOUT_SANDBOX });
+  expect(stderr).toContain("this machine has no sandbox");
+  expect(stderr).not.toContain("the sandbox is on");
+});

@@ -1,0 +1,57 @@
+/**
+ * The sandbox of macOS: a profile for `sandbox-exec`. A profile is fixed when a process starts, and knows no host but
+ * `localhost`. So it denies the servers and database files that exist now, and leaves the other ports of this machine open.
+ */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { isDatabaseFile } from "./database-file.ts";
+import { isLoopback, isWithin, type Policy, withoutLinks } from "./policy.ts";
+import { filesIn } from "./project-search.ts";
+
+/** What was there before the processes of the target. */
+export interface Existing {
+  readonly ports: readonly number[];
+  readonly sockets: readonly string[];
+  readonly files: readonly string[];
+}
+
+const NETSTAT_BYTES_MAX = 64 * 1024 * 1024;
+
+export async function findExisting(directory: string): Promise<Existing> {
+  const { stdout } = await promisify(execFile)("/usr/sbin/netstat", ["-an"], { maxBuffer: NETSTAT_BYTES_MAX });
+  const { ports, sockets } = listenersIn(stdout);
+  const old = (await filesIn(directory)).filter(({ birthtimeMs }) => birthtimeMs < performance.timeOrigin);
+  const files = old.map(({ path }) => path).filter(isDatabaseFile);
+  return { ports, sockets: sockets.map(withoutLinks), files: files.map(withoutLinks) };
+}
+
+export function listenersIn(netstat: string): Pick<Existing, "ports" | "sockets"> {
+  const found = (pattern: RegExp) => [...new Set([...netstat.matchAll(pattern)].map(([, text = ""]) => text))];
+  return {
+    ports: found(/^tcp\S* +\d+ +\d+ +\S+\.(\d+) +\S+ +LISTEN/gm).map(Number),
+    sockets: found(/^ *[\da-f]+ stream(?: +[\da-f]+){6} +(\/.*?) *$/gm),
+  };
+}
+
+/** The last rule that matches decides. */
+export function profileOf({ addresses, paths, protectedFiles }: Policy, existing: Existing): string {
+  const sockets = existing.sockets.filter((path) => !isWithin(path, paths));
+  const files = [...existing.files.filter((path) => !isWithin(path, paths)), ...protectedFiles];
+  const withJournals = files.flatMap((path) => ["", "-wal", "-shm", "-journal"].map((end) => `${path}${end}`));
+  const tcp = (address: string): string => `network-outbound (remote tcp ${quoted(address)})`;
+  const rules = [
+    "version 1",
+    "allow default",
+    `deny ${tcp("*:*")}`,
+    `allow ${tcp("localhost:*")}`,
+    ...existing.ports.map((port) => `deny ${tcp(`localhost:${port}`)}`),
+    ...addresses.map(({ host, port }) => `allow ${tcp(`${isLoopback(host) ? "localhost" : "*"}:${port}`)}`),
+    ...sockets.map((path) => `deny network-outbound (remote unix-socket (path-literal ${quoted(path)}))`),
+    ...withJournals.map((path) => `deny file-write* (literal ${quoted(path)})`),
+  ];
+  return [...new Set(rules)].map((rule) => `(${rule})`).join("\n");
+}
+
+function quoted(text: string): string {
+  return `"${text.replace(/["\\]/g, "\\$&")}"`;
+}

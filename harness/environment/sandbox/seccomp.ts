@@ -1,0 +1,158 @@
+/**
+ * The seccomp filter of the sandbox, and the calls by which a supervisor answers it: see seccomp_unotify(2). The filter
+ * stops each system call that connects or may change a file. It needs Linux 5.5, and neither root nor a compiler.
+ */
+import { constants } from "node:os";
+import { getSystemErrorName } from "node:util";
+import koffi from "koffi";
+
+/** The positions of a folder's descriptor and of a path among the arguments. Null: the working directory. */
+type PathArguments = readonly [folder: number | null, path: number];
+
+export interface SystemCall {
+  readonly does: "connect" | "write" | "unlink";
+  readonly paths: readonly PathArguments[];
+  /** The position of the flags of `open`. The call is stopped only if they ask to write. */
+  readonly flags?: number;
+  readonly x64: number;
+  readonly arm64?: number;
+}
+
+export interface Notification {
+  readonly thread: number;
+  readonly call: SystemCall;
+  readonly args: readonly bigint[];
+}
+
+// biome-ignore format: a table
+const CALLS: Readonly<Record<string, SystemCall>> = {
+  connect: { does: "connect", paths: [], x64: 42, arm64: 203 },
+  open: { does: "write", paths: [[null, 0]], flags: 1, x64: 2 },
+  openat: { does: "write", paths: [[0, 1]], flags: 2, x64: 257, arm64: 56 },
+  creat: { does: "write", paths: [[null, 0]], x64: 85 },
+  truncate: { does: "write", paths: [[null, 0]], x64: 76, arm64: 45 },
+  unlink: { does: "unlink", paths: [[null, 0]], x64: 87 },
+  unlinkat: { does: "unlink", paths: [[0, 1]], x64: 263, arm64: 35 },
+  rename: { does: "unlink", paths: [[null, 0], [null, 1]], x64: 82 },
+  renameat: { does: "unlink", paths: [[0, 1], [2, 3]], x64: 264, arm64: 38 },
+  renameat2: { does: "unlink", paths: [[0, 1], [2, 3]], x64: 316, arm64: 276 },
+};
+/** `io_uring_setup` and `openat2` would pass the filter. Programs fall back to the calls above, as on an older kernel. */
+const MISSING_CALLS = [425, 437];
+
+const ARCH = process.arch === "arm64" ? "arm64" : "x64";
+const { audit, seccomp } = { x64: { audit: 0xc000003e, seccomp: 317 }, arm64: { audit: 0xc00000b7, seccomp: 277 } }[
+  ARCH
+];
+const BY_NUMBER = new Map(
+  Object.values(CALLS).flatMap((call) => (call[ARCH] === undefined ? [] : [[call[ARCH], call]])),
+);
+
+const BPF = { load: 0x20, ifEqual: 0x15, ifAnyBit: 0x45, result: 0x06 };
+const OFFSET = { number: 0, arch: 4, args: 16 };
+const RESULT = { allow: 0x7fff0000, notify: 0x7fc00000, missing: 0x00050000 + constants.errno.ENOSYS };
+/** O_WRONLY, O_RDWR, and O_TRUNC. */
+const WRITE_FLAGS = 0o1003;
+const FILTER = { set: 1, newListener: 8, waitKillable: 32 };
+const IOCTL = { receive: 0xc0502100, send: 0xc0182101, setFlags: 0x40082104 };
+const PRCTL = { subreaper: 36, noNewPrivileges: 38 };
+const POLLIN = 1;
+const CONTINUE = 1;
+const SYNC_WAKE_UP = 1;
+
+const libc = koffi.load("libc.so.6");
+const prctl = libc.func("int prctl(int option, ulong a, ulong b, ulong c, ulong d)");
+const syscall = libc.func("long syscall(long number, long operation, long flags, void *program)");
+const ioctl = libc.func("int ioctl(int descriptor, ulong request, void *data)");
+const ioctlWith = libc.func("int ioctl(int descriptor, ulong request, ulong value)");
+const poll = libc.func("int poll(void *requests, ulong count, int timeout)");
+const getxattr = libc.func("long getxattr(const char *path, const char *name, void *value, ulong size)");
+
+/** Confines this thread, and every process that it starts later. Returns the descriptor for the supervisor. */
+export function installFilter(): number {
+  if (process.arch !== ARCH) throw new Error(`the sandbox needs x64 or arm64, and this is ${process.arch}`);
+  const instructions = program();
+  // One buffer for `sock_fprog` and the code that it points to, so that the code cannot be collected before the call.
+  const filter = Buffer.alloc(16 + 8 * instructions.length);
+  filter.writeUInt16LE(instructions.length, 0);
+  filter.writeBigUInt64LE(koffi.address(filter) + 16n, 8);
+  for (const [index, [operation, value, ifTrue = 0, ifFalse = 0]] of instructions.entries()) {
+    filter.set([operation, 0, ifTrue, ifFalse], 16 + 8 * index);
+    filter.writeUInt32LE(value, 20 + 8 * index);
+  }
+  prctl(PRCTL.noNewPrivileges, 1, 0, 0, 0);
+  // Since Linux 5.19, a signal need not interrupt a call that the supervisor is looking at.
+  for (const flags of [FILTER.newListener + FILTER.waitKillable, FILTER.newListener]) {
+    const listener = Number(syscall(seccomp, FILTER.set, flags, filter));
+    if (listener >= 0) return listener;
+  }
+  throw new Error(`this system refuses a seccomp filter with a supervisor (${getSystemErrorName(-koffi.errno())})`);
+}
+
+type Instruction = readonly [operation: number, value: number, skipIfTrue?: number, skipIfFalse?: number];
+
+function program(): readonly Instruction[] {
+  const when = (number: number, then: readonly Instruction[]): readonly Instruction[] => [
+    [BPF.ifEqual, number, 0, then.length],
+    ...then,
+  ];
+  const stop = ({ flags }: SystemCall): readonly Instruction[] =>
+    flags === undefined
+      ? [[BPF.result, RESULT.notify]]
+      : [
+          [BPF.load, OFFSET.args + 8 * flags],
+          [BPF.ifAnyBit, WRITE_FLAGS, 0, 1],
+          [BPF.result, RESULT.notify],
+          [BPF.result, RESULT.allow],
+        ];
+  return [
+    // A 32-bit program has other numbers, so it cannot run.
+    [BPF.load, OFFSET.arch],
+    [BPF.ifEqual, audit, 1, 0],
+    [BPF.result, RESULT.missing],
+    [BPF.load, OFFSET.number],
+    ...[...BY_NUMBER].flatMap(([number, call]) => when(number, stop(call))),
+    ...MISSING_CALLS.flatMap((number) => when(number, [[BPF.result, RESULT.missing]])),
+    [BPF.result, RESULT.allow],
+  ];
+}
+
+/** Calls `decide` for each stopped call. It resolves to an error number, or to 0 to let the call go on. */
+export function supervise(listener: number, decide: (call: Notification) => Promise<number>): void {
+  // Many systems show the memory of a process only to its ancestors, so a daemon must stay a descendant.
+  prctl(PRCTL.subreaper, 1, 0, 0, 0);
+  ioctlWith(listener, IOCTL.setFlags, SYNC_WAKE_UP);
+  const answer = async (): Promise<void> => {
+    // A signal to the reaper can look like an error of the descriptor, which ends the watch.
+    watch.start(onReady);
+    const data = Buffer.alloc(80);
+    // A signal to the caller may have ended its call meanwhile.
+    if (!isWaiting(listener) || ioctl(listener, IOCTL.receive, data) !== 0) return;
+    const call = BY_NUMBER.get(data.readInt32LE(16));
+    const args = [0, 1, 2, 3].map((index) => data.readBigUInt64LE(32 + 8 * index));
+    const error = call ? await decide({ thread: data.readUInt32LE(8), call, args }) : constants.errno.ENOSYS;
+    const response = Buffer.alloc(24);
+    data.copy(response, 0, 0, 8);
+    response.writeInt32LE(-error, 16);
+    response.writeUInt32LE(error === 0 ? CONTINUE : 0, 20);
+    ioctl(listener, IOCTL.send, response);
+  };
+  // Promises do not go on after a callback of Koffi. Its `poll` may change in any release, so package.json names one.
+  const onReady = (): void => void setImmediate(answer);
+  const watch = koffi.node.poll(listener, onReady);
+}
+
+/** Receiving would block the reaper if no call were waiting. */
+function isWaiting(listener: number): boolean {
+  const request = Buffer.alloc(8);
+  request.writeInt32LE(listener, 0);
+  request.writeInt16LE(POLLIN, 4);
+  return poll(request, 1, 0) === 1 && (request.readInt16LE(6) & POLLIN) !== 0;
+}
+
+/** Such as `TCP` or `UDPv6`. Empty if the descriptor is no socket. */
+export function protocolOf(thread: number, descriptor: number): string {
+  const name = Buffer.alloc(32);
+  const length = Number(getxattr(`/proc/${thread}/fd/${descriptor}`, "system.sockprotoname", name, name.length));
+  return name.toString("latin1", 0, Math.max(0, length - 1));
+}
