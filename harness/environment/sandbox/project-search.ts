@@ -26,7 +26,7 @@ const LOCK_FILE = /lock(\.json|\.yaml)?$|\.sum$/;
 /** The service does not read these, so other files come first. */
 const UNREAD_FILE = /\.(md|rst|txt|log|example|sample):\d+$/;
 /** Limits for a search in a large repository. It begins with the files nearest to the top. */
-const LIMITS = { files: 5_000, fileBytes: 256 * 1024, places: 3, hosts: 20, lookupMs: 2_000 };
+const LIMITS = { files: 5_000, bytes: 16 * 1024 * 1024, fileBytes: 256 * 1024, places: 3, hosts: 20, lookupMs: 2_000 };
 
 export async function filesIn(directory: string) {
   const paths: string[] = [];
@@ -70,8 +70,10 @@ export async function holderOf(block: Exclude<Block, { kind: "unreadable" }>, di
 
 async function linesIn(directory: string): Promise<readonly Line[]> {
   const texts: (readonly Line[])[] = [];
+  let bytes = 0;
   for (const { path, size } of await filesIn(directory)) {
-    if (size > LIMITS.fileBytes || LOCK_FILE.test(path)) continue;
+    if (size > LIMITS.fileBytes || bytes > LIMITS.bytes || LOCK_FILE.test(path)) continue;
+    bytes += size;
     const whole = await readFile(path, "latin1").catch(() => "");
     const name = relative(directory, path);
     if (!whole.includes("\0")) texts.push(whole.split("\n").map((text, at) => ({ place: `${name}:${at + 1}`, text })));
