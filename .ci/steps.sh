@@ -58,7 +58,7 @@ summary() {
   if grep -q '^file ' "$results"; then echo "== the slowest test files"; fi
   sed -n 's/^file //p' "$results" | sort -rn | awk -v most="$SLOWEST_FILES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
   if grep -q '^left ' "$results"; then echo "== not run: only \`.ci/run all\` runs these"; fi
-  sed -n 's/^left /  /p' "$results"
+  sed -n 's/^left /  /p' "$results" | sort -u
   echo "== summary, $SECONDS s$(is_part && echo ", IDEMPROOF_CI_SEED=$IDEMPROOF_CI_SEED")"
   sed -n 's/^timed //p' "$results"
   grep -E '^(skipped|retried|failed) ' "$results" | sort -r

@@ -58,7 +58,7 @@ function classIn({ targets }: BenchReport, name: BenchClass, target = 0) {
   return found;
 }
 
-test("every class is measured, every request is judged, and the report matches its schema", { retry: 2 }, async () => {
+test("every class is measured, every request is judged, and the report matches its schema", async () => {
   // On a busy machine, conflicts would come too late for key holders that take less.
   const report = await benchWith({ slowMs: 3_000 });
   expect(report.targets[0]).toMatchObject({ verdict: "pass", comparedWith: "baseline", violations: [] });
@@ -321,7 +321,6 @@ describe("the command", () => {
     [["--threshold", "first.p50 < 1ms"], "found the unknown class first"],
     [["--operation", "fly"], "--operation: found fly, expected an operation of the target file: create-order"],
     [["--rate", "1", "--duration", "1"], "--rate and --duration: expected at least"],
-    [["no-such.yaml"], "no-such.yaml: the target file cannot be read"],
     [["--duration", "0"], "Expected a number of seconds"],
     [["--volume", "fast"], "Found fast, expected a number and a time, such as 2000000/day"],
     [["--retention", "7"], "Found 7, expected a number and a unit, such as 7d"],

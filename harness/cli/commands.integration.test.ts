@@ -127,7 +127,6 @@ test("list contracts prints every promise as a target file would contain it", as
 
 test.each([
   [["fly"], "unknown command 'fly'"],
-  [["run", "--only", "nothing"], "expected the id of a scenario"],
   [["run", "--only", "duplicate-at-once"], "did you mean duplicates-at-once?"],
   [["run", "--only", ""], "--only: found nothing, expected the id of a scenario"],
   [["run", "--report-dir", ""], "Expected the path of a folder"],

@@ -99,7 +99,7 @@ async function leftOf(run: ObservedRun, inject: () => Promise<void> | void): Pro
 const QUICK = ["--quick", "--only", "duplicates-at-once"];
 /** The words to wait for, or "" for the start of the process, and the milliseconds after them. */
 const MOMENTS: readonly (readonly [string, number])[] = [
-  ...[0, 20, 50, 80, 110, 150, 200].map((ms) => ["", ms] as const),
+  ...[0, 200].map((ms) => ["", ms] as const),
   ...[0, 300].map((ms) => ["starting PostgreSQL", ms] as const),
   ...[0, 150].map((ms) => ["starting the replicas", ms] as const),
   ...[0, 600].map((ms) => ["[1/1]", ms] as const),

@@ -1,23 +1,42 @@
 /** Draws the part of the slow checks that the default run of CI has. `.ci/run` takes the seed from the commit. */
 import { randomOf } from "../../core/random.ts";
+import { NIGHTLY_FILES, NIGHTLY_TESTS } from "./nightly-tests.ts";
 
 const given = process.env["IDEMPROOF_CI_SEED"];
 
 /** Null: everything runs, as in `.ci/run all` and outside of CI. */
 export const CI_SEED = given ? Number(given) : null;
 
-/** Tests with this tag run only if there is no seed. */
-export const NIGHTLY = "nightly";
+/** What a run of one suite leaves out. Paths are those of the built files. */
+export interface LeftOut {
+  readonly files: readonly string[];
+  /** Texts in the names of tests, by path. */
+  readonly texts: ReadonlyMap<string, readonly string[]>;
+}
 
 /** So many of the members, in their order. */
-export function drawn<Member>(members: readonly Member[], count: number, seed: number): readonly Member[] {
-  const random = randomOf(seed).fork(JSON.stringify(members));
+export function drawn(members: readonly string[], count: number, seed: number): readonly string[] {
+  const random = randomOf(seed).fork(members.join());
   const left = [...members];
   while (left.length > count) left.splice(random.below(left.length), 1);
   return left;
 }
 
-/** The tags for the test of one name. The default run has one of the `candidates`, and no other name. */
-export function nightlyUnlessDrawn(name: string, candidates: readonly string[]): string[] {
-  return CI_SEED === null || drawn(candidates, 1, CI_SEED).includes(name) ? [] : [NIGHTLY];
+export function leftOutOf(suite: string, seed: number | null): LeftOut {
+  if (seed === null) return { files: [], texts: new Map() };
+  const isInSuite = (path: string): boolean => path.endsWith(`.${suite}`);
+  const built = (path: string): string => `dist/${path}.test.js`;
+  const undrawn = (entry: string | readonly string[]): readonly string[] =>
+    typeof entry === "string" ? [entry] : drawn(entry, entry.length - 1, seed);
+  const listed = Object.entries(NIGHTLY_TESTS).filter(([path]) => isInSuite(path));
+  return {
+    files: NIGHTLY_FILES.filter(isInSuite).map(built),
+    texts: new Map(listed.map(([path, entries]) => [built(path), entries.flatMap(undrawn)])),
+  };
+}
+
+/** Matches the names of the tests that run. */
+export function namesThatRun({ texts }: LeftOut): RegExp {
+  const literals = [...texts.values()].flat().map((text) => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
+  return new RegExp(`^${literals.map((literal) => `(?!.*${literal})`).join("")}`, "s");
 }

@@ -2,18 +2,33 @@
 import type { Reporter, TestCase, TestModule } from "vitest/node";
 import { counted } from "../../core/counted.ts";
 import type { Need } from "./needs.ts";
-import { CI_SEED, NIGHTLY } from "./part.ts";
+import type { LeftOut } from "./part.ts";
 import { recordResult } from "./results.ts";
 
-export function closingReporter(missing: ReadonlyMap<string, Need>): Reporter {
+export function closingReporter(missing: ReadonlyMap<string, Need>, leftOut: LeftOut): Reporter {
   const lackedBy = (test: TestCase): readonly Need[] => test.tags.flatMap((tag) => missing.get(tag) ?? []);
+  // That step runs the test, or the summary names the step as skipped or left out.
+  const hasOtherStep = (test: TestCase): boolean => lackedBy(test).some(({ hasOwnStep }) => hasOwnStep);
+
+  function recordFile(file: TestModule): void {
+    const path = file.relativeModuleId;
+    const texts = leftOut.texts.get(path) ?? [];
+    const all = [...file.children.allTests()];
+    const tests = all.filter((test) => !hasOtherStep(test));
+    const left = tests.filter((test) => test.result().state === "skipped" && texts.some((text) => has(test, text)));
+    for (const test of tests) if (!left.includes(test)) recordTest(test, lackedBy(test));
+    if (left.length > 0) recordResult("left", `${path}: ${left.length} of ${counted(tests.length, "test")}`);
+    if (file.errors().length > 0) recordResult("failed", path);
+    recordResult("file", `${Math.round(file.diagnostic().duration / 1000)} ${path}`);
+    for (const text of texts.filter((one) => !all.some((test) => has(test, one))))
+      process.stdout.write(`nightly-tests.ts lists "${text}", but ${path} has no such test.\n`);
+  }
+
   return {
     onTestRunEnd(modules: readonly TestModule[]) {
+      for (const file of modules) recordFile(file);
+      for (const path of leftOut.files) recordResult("left", path);
       const tests = modules.flatMap(({ children }) => [...children.allTests()]);
-      for (const test of tests.filter((one) => !isLeft(one))) recordTest(test, lackedBy(test));
-      for (const file of modules) recordFile(file, (test) => isLeft(test) && !lackedBy(test).some(hasOwnStep));
-      const left = tests.filter(isLeft).length;
-      if (left > 0) process.stdout.write(`To run ${counted(left, "nightly test")}: unset IDEMPROOF_CI_SEED.\n`);
       const lacking = tests.filter((test) => lackedBy(test).length > 0);
       if (lacking.length === 0) return;
       const advice = new Set(lacking.flatMap(lackedBy).map((need) => need.advice));
@@ -22,26 +37,11 @@ export function closingReporter(missing: ReadonlyMap<string, Need>): Reporter {
   };
 }
 
-function isLeft({ tags }: TestCase): boolean {
-  return CI_SEED !== null && tags.includes(NIGHTLY);
-}
-
-function hasOwnStep(need: Need): boolean {
-  return need.hasOwnStep === true;
-}
-
-function recordFile(file: TestModule, isNamed: (left: TestCase) => boolean): void {
-  const name = file.relativeModuleId;
-  const tests = [...file.children.allTests()];
-  const left = tests.filter(isNamed).length;
-  if (left > 0) recordResult("left", `${name}: ${left} of ${counted(tests.length, "test")}`);
-  if (file.errors().length > 0) recordResult("failed", name);
-  recordResult("file", `${Math.round(file.diagnostic().duration / 1000)} ${name}`);
+function has({ fullName }: TestCase, text: string): boolean {
+  return fullName.includes(text);
 }
 
 function recordTest(test: TestCase, lacked: readonly Need[]): void {
-  // That step runs the test, or the summary names the step as skipped or left out.
-  if (lacked.some(hasOwnStep)) return;
   const name = `${test.module.relativeModuleId} > ${test.fullName}`;
   const { state, errors } = test.result();
   const { refusal } = test.meta();

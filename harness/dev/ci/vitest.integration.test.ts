@@ -17,8 +17,9 @@ async function vitest(files: Readonly<Record<string, string>>, skips = "", seed 
     IDEMPROOF_CI_SEED: seed,
     NODE_OPTIONS: "",
   };
+  const mode = seed === "" ? [] : ["--mode", "long"];
   const options = ["--root", directory, "--config", join(PROJECT, "vitest.config.ts"), "--maxWorkers=1", "--retry=1"];
-  const args = ["node", join(PROJECT, "node_modules/vitest/vitest.mjs"), "run", "--no-cache", ...options];
+  const args = ["node", join(PROJECT, "node_modules/vitest/vitest.mjs"), "run", "--no-cache", ...options, ...mode];
   const ran = await runProcess(join(PROJECT, ".ci/only-node.sh"), args, { env });
   expect(ran.stdout, ran.stderr).toContain("Tests");
   const lines = readFileSync(env.IDEMPROOF_CI_RESULTS, "utf8").trim().split("\n").sort();
@@ -73,7 +74,6 @@ const NEEDY = {
     test("it", () => {});`,
   "dist/tests.test.js": `import { test } from "vitest";
     test("plain", () => {});
-    test("slow", { tags: "nightly" }, () => {});
     test.skip("without a need", () => {});
     for (const tags of ${JSON.stringify([...HIDDEN, "docker"])}) test(tags, { tags }, () => {});`,
 };
@@ -81,19 +81,31 @@ const NEEDY = {
 test("a test whose need is missing is skipped, and the last line says what to install", async () => {
   const { code, stdout, results } = await vitest(NEEDY);
   expect(stdout.trim().split("\n").at(-1)).toMatch(/^To run 8 skipped tests: install mariadb-server.*install Go/);
-  expect(results.filter((line) => !line.startsWith("skipped"))).toEqual([
-    "passed dist/tests.test.js > plain",
-    "passed dist/tests.test.js > slow",
-  ]);
+  expect(results.filter((line) => !line.startsWith("skipped"))).toEqual(["passed dist/tests.test.js > plain"]);
   expect(code).toBe(0);
 });
 
-test("where every test must run, a skip fails, unless another step or only `.ci/run all` runs the test", async () => {
-  const { code, results } = await vitest(NEEDY, "fail", "7");
-  expect(results.filter((line) => !line.startsWith("failed"))).toEqual([
-    "left dist/tests.test.js: 1 of 10 tests",
-    "passed dist/tests.test.js > plain",
+test("where every test must run, a skip fails, unless another step runs the test", async () => {
+  const { code, results } = await vitest(NEEDY, "fail");
+  expect(results.filter((line) => !line.startsWith("failed"))).toEqual(["passed dist/tests.test.js > plain"]);
+  expect(results).toHaveLength(9);
+  expect(code).toBe(1);
+});
+
+test("with a seed, nightly tests are named as left out, and a test of another file is never left out unseen", async () => {
+  const file = (...names: string[]) =>
+    `import { test } from "vitest"; for (const name of ${JSON.stringify(names)}) test(name, () => {});`;
+  const files = {
+    "dist/harness/cli/tutorial.long.test.js": file("whole"),
+    "dist/harness/cli/late-calls.long.test.js": file("names: 'yes'", "names: 'no'"),
+    "dist/other.long.test.js": file("--resume keeps"),
+  };
+  const { code, results } = await vitest(files, "fail", "7");
+  expect(results.filter((line) => /tutorial|late-calls|other/.test(line))).toEqual([
+    "failed dist/other.long.test.js > --resume keeps: did not run",
+    "left dist/harness/cli/late-calls.long.test.js: 1 of 2 tests",
+    "left dist/harness/cli/tutorial.long.test.js",
+    expect.stringMatching(/^passed .*late-calls.* > names/),
   ]);
-  expect(results).toHaveLength(10);
   expect(code).toBe(1);
 });

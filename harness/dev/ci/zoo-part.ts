@@ -1,6 +1,7 @@
 /**
  * The members of the zoo that the default run of CI may draw. A missed defect gets no retry, so list a member only if
- * it is caught with every seed, also on a busy machine. The members of one group cost about the same.
+ * its scenario arranges the defect without a lucky race, and a busy machine catches it. The members of one group cost
+ * about the same.
  */
 import { drawn } from "./part.ts";
 
@@ -10,8 +11,36 @@ interface Group {
   readonly ids: readonly string[];
 }
 
+/** The seed of their runs. The seed of CI only draws the members. */
+export const STABLE_SEED = 1;
+
 export const STABLE_TARGETS: readonly Group[] = [
-  { count: 4, ids: ["acknowledged-before-commit", "amount-rounded", "blind-takeover", "cache-decides"] },
+  // Without a fault in a request.
+  {
+    count: 2,
+    ids: [
+      "amount-rounded",
+      "collation-folds-keys",
+      "inbox-forgets-early",
+      "inbox-shared-by-endpoints",
+      "insert-ignore-truncates",
+      "internal-header-obeyed",
+    ],
+  },
+  // With faults in processes and stores.
+  {
+    count: 2,
+    ids: [
+      "acknowledged-before-commit",
+      "cache-decides",
+      "claim-not-durable",
+      "claim-without-lease",
+      "complete-without-condition",
+      "expiry-in-second-step",
+    ],
+  },
+  // With a processor.
+  { count: 1, ids: ["blind-takeover", "decline-retried", "disconnect-releases-key", "fresh-downstream-key"] },
 ];
 
 export const STABLE_CLIENTS: readonly Group[] = [

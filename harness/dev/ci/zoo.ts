@@ -5,7 +5,7 @@ import { zooTargets } from "../../api/targets.ts";
 import { zooClients } from "../../cli/zoo/zoo-clients.ts";
 import { CI_SEED } from "./part.ts";
 import { recordResult } from "./results.ts";
-import { partOf, STABLE_CLIENTS, STABLE_TARGETS } from "./zoo-part.ts";
+import { partOf, STABLE_CLIENTS, STABLE_SEED, STABLE_TARGETS } from "./zoo-part.ts";
 import { rowsOf, withOneRetry, type ZooOutput, type ZooRow } from "./zoo-retry.ts";
 
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
@@ -29,8 +29,8 @@ for (const { id, outcome, details } of rows) {
 if (rows.some(({ outcome }) => outcome !== "right")) process.exitCode = 1;
 
 function runZoo(ids: readonly string[], folder: string): readonly ZooRow[] {
-  // The whole zoo gets no seed, because its targets for `fuzz` have their own.
-  const seed = CI_SEED === null ? [] : ["--seed", String(CI_SEED)];
+  // The whole zoo gets new seeds each night, and its targets for `fuzz` have their own.
+  const seed = CI_SEED === null ? [] : ["--seed", String(STABLE_SEED)];
   const choices = [...process.argv.slice(2), ...seed, "--target", ids.join(",")];
   const args = [MAIN, "zoo", "--quick", "--json", ...choices, "--report-dir", join("reports", "latest", folder)];
   const { status, stdout } = spawnSync(process.execPath, args, {

@@ -1,0 +1,121 @@
+/**
+ * The tests that the default run of CI leaves to `.ci/run all`. Paths have no `.test.ts`. List a test only if the default
+ * run has another one that fails when the same fault, invariant, or report format breaks.
+ */
+
+export const NIGHTLY_FILES: readonly string[] = [
+  "harness/bench/storage.long",
+  "harness/cli/job-examples.long",
+  "harness/cli/tutorial.long",
+  "harness/dev/benchmarks/burst.long",
+  "harness/dev/benchmarks/check.long",
+  "harness/dev/benchmarks/explore.long",
+  "harness/dev/benchmarks/load.long",
+  "harness/dev/shapes/sqlite-balance.integration",
+];
+
+/**
+ * A text leaves out the tests that have it in their names, so no other file of the suite may have it. Of a list, the seed
+ * draws one that runs: its tests must be stable, and cost about the same.
+ */
+export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly string[])[]>> = {
+  "harness/api/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
+  "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
+  "harness/cli/action.integration": [['repository "ann/tool"', 'repository ""']],
+  "harness/cli/crash.integration": [
+    ["an uncaught error exits with 5", "an unhandled rejection exits with 5"],
+    ["an uncaught error in a call", "a full heap in a call"],
+  ],
+  "harness/cli/merge.integration": [
+    ["a later pass never hides", "a killed shard of an API", "operations and deliveries are merged apart"],
+    "the shards of a load add up",
+  ],
+  "harness/cli/released-runs.integration": [
+    ["a failure that 9567da2 kept", "an interleaving from a report of 9567da2", "the first release is replayed"],
+    ["of 9567da2 in known", "of 9567da2 in interleavings"],
+  ],
+  "harness/cli/replay.integration": ["a replay against a repaired target", "an interrupted replay"],
+  "harness/cli/zoo/zoo.integration": ["with --seeds"],
+  "harness/dev/kubernetes/jobs.integration": [
+    ["one pod for each shard", "a failed shard is not started again", "a killed pod is started again"],
+    "the pods of a load",
+  ],
+  "harness/dev/shapes/service/service.integration": [
+    ["on PostgreSQL, the tally", "on MySQL, the tally", "on SQLite, the tally"],
+  ],
+  "harness/dev/testing/misbehaving.integration": ["stops responding during a run"],
+  "harness/judge/invariants/refusal-is-true.integration": [
+    ["the defect payment-first", "the defect payment-before-key", "the defect items-kept"],
+  ],
+  "harness/runner/faults/recovery-check.integration": [
+    ["dead-connections passes", "slow-reconnect passes", "retries a refused statement"],
+    ["the lock of a frozen replica", "the same lock violates"],
+    ["so lease gets the verdict", "so lease-without-fence gets the verdict"],
+  ],
+  "harness/runner/related/related.integration": [
+    ["correct receivers of one fact", "receivers that skip stale events"],
+    ["each way to take effect twice", "an old event that wins"],
+    "late work that names no object",
+  ],
+  "harness/runner/second-try/second-try.integration": [
+    ["only while its tables are watched", "does not start behind the store proxy", "also fails without the watching"],
+  ],
+  "harness/runner/sending/operation-setups.integration": [
+    ["a correct capture", "a correct cancel", "a correct transfer"],
+    ["a capture with the defect", "the defect route-only", "a transfer with the defect", "the defect never-recovers"],
+  ],
+  "harness/runner/tables/watch-tables.integration": [["with tables.undecided", "tables.count turns a warning"]],
+  "harness/runner/work/work.integration": [
+    ["the defect done-first", "the defect pays-first", "the defect no-claim"],
+    ["without a limit, the job of a killed worker", "a job that names no operation"],
+  ],
+
+  "harness/cli/any-api.long": [
+    ['["form"] passes', '["jobs"] passes', '["jobs","xml"] passes'],
+    ["keys-of-tokens", "amount-rounded", "key-ends-with-job", "unnamed-second-job"],
+    ["endless-jobs", "failed-with-effect", "done-without-effect", "vanishing-jobs"],
+  ],
+  "harness/cli/client/client.long": [
+    [
+      "that never ends",
+      "sends 10,000 requests",
+      "that sends nothing",
+      "a client that does not start",
+      "fails without a fault",
+    ],
+  ],
+  "harness/cli/client/stutter.long": [
+    ["'no retries'", "'runs once'", "'hidden effect'", "'fails in flight'", "'new keys'"],
+  ],
+  "harness/cli/examples.long": ["for fastapi", "for django", "example for go", "for spring-boot"],
+  "harness/cli/explore.long": ["explore passes a correct service", "ends before the minimum of interleavings"],
+  "harness/cli/first-run.long": [
+    ["before Toxiproxy is available", "if Toxiproxy is not available", "wait for Toxiproxy"],
+  ],
+  "harness/cli/fuzz.long": ["fuzz does not accuse the reference"],
+  "harness/cli/keep.long": ["--keep ends everything"],
+  "harness/cli/late-calls.long": [["names: 'yes'", "names: 'no'"]],
+  "harness/cli/matrix/matrix.long": ["--resume keeps"],
+  "harness/cli/run-choices.long": [
+    ["names orders-of-equal-requests", "names fault-before-commit", "names store-evicts", "names client-network"],
+  ],
+  "harness/cli/without-failpoints.long": [["a commit that failed is found", "a record completed outside"]],
+  "harness/environment/killed.long": [
+    ['behind: "starting PostgreSQL"', 'behind: "starting the replicas"', 'behind: "[1/1]"'],
+    ["by SIGINT during a run", "by SIGTERM during a run", "attempts wait for it", "after the second signal"],
+    ["while initdb runs", "while prepare hangs", "while the target is not ready", "the plain request has no answer"],
+    ["PostgreSQL killed for good", "a PostgreSQL server of the user"],
+  ],
+  "harness/runner/stripe/flows.long": ["with the Python SDK", "acts on none of the events", "a wrong secret makes"],
+  "targets/stores/stores.long": [
+    [
+      "the target mysql",
+      "the target redis-before-postgres",
+      "the target sharded",
+      "the target inbox-webhook",
+      "the target inbox-broker",
+      "the target put-to-client-id",
+      "the target redis-expiry",
+    ],
+  ],
+};
