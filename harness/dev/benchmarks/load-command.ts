@@ -1,7 +1,11 @@
 /**
- * `idemproof load` at the reference, beside tools that record and judge nothing: its open loop against wrk, and its closed
- * loop against plain autocannon. They take turns within one run. Then its memory with tables and Stripe watched, for one
- * duration and for ten times that. `npm run bench:load-command`. The soak alone: `-- --rounds 0 --memory-seconds 180`.
+ * `idemproof load` beside tools that record and judge nothing. They take turns within one run:
+ *
+ * - `trivial`: its closed loop against autocannon, at a server that does no work. This shows what Idemproof itself costs.
+ * - `reference`: its open loop against wrk, and its closed loop against autocannon, at a service with a database.
+ * - `memory`: with tables and Stripe watched, for one duration and for ten times that.
+ *
+ * `npm run bench:load-command` takes about five minutes. A soak alone: `-- --only memory --memory-seconds 180`.
  */
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -11,58 +15,75 @@ import { parseArgs } from "node:util";
 import autocannon from "autocannon";
 import { median } from "../../core/median.ts";
 import type { LoadReport } from "../../report/load-report.ts";
-import { idemproof } from "../testing/command.ts";
-import { startReference } from "./load-servers.ts";
+import { runProcess } from "../testing/command.ts";
+import { startReference, startTrivialServer } from "./load-servers.ts";
 import { soakMemory } from "./soak-memory.ts";
 import { checkWrk, wrk } from "./wrk.ts";
 
 const { values } = parseArgs({
   options: {
+    /** trivial, reference, or memory. */
+    only: { type: "string" },
     /** 0: do not compare the rates. */
-    rounds: { type: "string", default: "5" },
-    seconds: { type: "string", default: "10" },
+    rounds: { type: "string", default: "3" },
+    /** Of each turn. */
+    seconds: { type: "string" },
     connections: { type: "string", default: "50" },
     /** 0: do not measure the memory. */
-    "memory-seconds": { type: "string", default: "30" },
+    "memory-seconds": { type: "string", default: "6" },
     "memory-rate": { type: "string", default: "300" },
     /** Of the soak: postgres, mysql, or sqlite. */
     store: { type: "string", default: "postgres" },
   },
 });
-const [rounds = 0, seconds = 0, connections = 0, memorySeconds = 0] = [
+const [rounds = 0, connections = 0, memorySeconds = 0] = [
   values.rounds,
-  values.seconds,
   values.connections,
   values["memory-seconds"],
 ].map(Number);
+/** The judge begins after ten seconds. At the trivial server, its work must fall into the turn. */
+const SECONDS = { trivial: Number(values.seconds ?? 12), reference: Number(values.seconds ?? 3) };
+const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
+const PARTS = { trivial: compareAtTrivialServer, reference: compareAtReference, memory: compareMemory };
 const HEADERS = { authorization: "Bearer alice-token", "content-type": "application/json" };
 const BODY = { amount: 1999, currency: "usd", item: "book" };
 /** wrk finds the limit of the server. An open loop that offers all of it measures a retry storm. */
 const OFFERED_SHARE = 0.92;
 
+interface Turn {
+  readonly rate: number;
+  /** Of the whole tool, for each request. For Idemproof, this includes its start and the judging. */
+  readonly cpuMicros?: number;
+}
+
+if (values.only !== undefined && !Object.hasOwn(PARTS, values.only))
+  throw new Error(`--only: found ${values.only}, expected one of ${Object.keys(PARTS).join(", ")}`);
 const directory = mkdtempSync(join(tmpdir(), "idemproof-load-"));
 try {
-  if (rounds > 0) await compareRates();
-  if (memorySeconds > 0) await compareMemory();
+  for (const [name, part] of Object.entries(PARTS))
+    if (name === (values.only ?? name) && (name === "memory" ? memorySeconds : rounds) > 0) await part();
 } finally {
   rmSync(directory, { recursive: true });
 }
 
-async function compareRates(): Promise<void> {
+/** autocannon sends the same bytes each time, which is the least that a tool can do. */
+async function compareAtTrivialServer(): Promise<void> {
+  await using server = await startTrivialServer();
+  const target = writeTarget(server.url, { name: "trivial", contract: "neutral" });
+  await compare(
+    "trivial server, closed loop / autocannon",
+    () => autocannonAt(server.url, SECONDS.trivial, false),
+    () => loadAt(target, SECONDS.trivial, ["--connections", String(connections), "--no-watch"]),
+  );
+}
+
+async function compareAtReference(): Promise<void> {
   checkWrk();
   await using server = await startReference(directory);
-  const target = join(directory, "target.yaml");
-  const request = { method: "POST", path: "/orders", body: { ...BODY, reference: "${operation}" } };
-  const file = {
-    name: "reference",
-    urls: [server.url.href],
-    callers: { alice: { headers: HEADERS } },
-    operations: { order: { request, success: [201], outcome: ["/amount"] } },
-    contract: "strict",
-    effects: { sql: "select reference as operation, amount from ledger", on: server.database },
-  };
-  writeFileSync(target, JSON.stringify(file));
-  let wrkRate = await wrkAt(server.url);
+  const effects = { sql: "select reference as operation, amount from ledger", on: server.database };
+  const target = writeTarget(server.url, { name: "reference", contract: "strict", effects });
+  const seconds = SECONDS.reference;
+  let wrkRate = await wrkAt(server.url, seconds);
   const watching = [
     ["watching off", ["--no-watch"]],
     ["watching on", []],
@@ -71,16 +92,16 @@ async function compareRates(): Promise<void> {
     await compare(
       `open loop / wrk, ${name}`,
       async () => {
-        wrkRate = await wrkAt(server.url);
-        return wrkRate;
+        wrkRate = await wrkAt(server.url, seconds);
+        return { rate: wrkRate };
       },
-      () => rateOf(target, ["--rate", String(Math.round(wrkRate * OFFERED_SHARE)), ...flags]),
+      () => loadAt(target, seconds, ["--rate", String(Math.round(wrkRate * OFFERED_SHARE)), ...flags]),
     );
   }
   await compare(
     "closed loop / autocannon, watching off",
-    () => autocannonAt(server.url),
-    () => rateOf(target, ["--connections", String(connections), "--no-watch"]),
+    () => autocannonAt(server.url, seconds, true),
+    () => loadAt(target, seconds, ["--connections", String(connections), "--no-watch"]),
   );
 }
 
@@ -97,19 +118,32 @@ async function compareMemory(): Promise<void> {
 }
 
 /** The tables grow with each turn, so each of ours is compared with the turns before and after it. */
-async function compare(name: string, theirs: () => Promise<number>, ours: () => Promise<number>): Promise<void> {
+async function compare(name: string, theirs: () => Promise<Turn>, ours: () => Promise<Turn>): Promise<void> {
+  const text = ({ rate, cpuMicros }: Turn): string =>
+    `${Math.round(rate)}/s${cpuMicros === undefined ? "" : ` (${Math.round(cpuMicros)} µs of CPU)`}`;
   const ratios: number[] = [];
   for (let round = 1, before = await theirs(); round <= rounds; round += 1) {
     const own = await ours();
     const after = await theirs();
-    ratios.push((2 * own) / (before + after));
-    print(`${name}, round ${round}: ${Math.round(own)}/s between ${Math.round(before)}/s and ${Math.round(after)}/s`);
+    ratios.push((2 * own.rate) / (before.rate + after.rate));
+    print(`${name}, round ${round}: ${text(own)} between ${text(before)} and ${text(after)}`);
     before = after;
   }
   print(`${name}: ratio ${median(ratios).toFixed(3)}`);
 }
 
-function wrkAt(url: URL): Promise<number> {
+function writeTarget(url: URL, parts: object): string {
+  const target = join(directory, "target.yaml");
+  const request = { method: "POST", path: "/orders", body: { ...BODY, reference: "${operation}" } };
+  const operations = { order: { request, success: [201], outcome: ["/amount"] } };
+  writeFileSync(
+    target,
+    JSON.stringify({ urls: [url.href], callers: { alice: { headers: HEADERS } }, operations, ...parts }),
+  );
+  return target;
+}
+
+function wrkAt(url: URL, seconds: number): Promise<number> {
   const [key, reference] = [randomUUID(), randomUUID()];
   const request = {
     method: "POST",
@@ -120,7 +154,8 @@ function wrkAt(url: URL): Promise<number> {
   return wrk(url, { request, key, reference }, { connections, seconds, script: join(directory, "wrk.lua") });
 }
 
-async function autocannonAt(url: URL): Promise<number> {
+async function autocannonAt(url: URL, seconds: number, hasNewKeys: boolean): Promise<Turn> {
+  const before = process.cpuUsage();
   const result = await autocannon({
     url: new URL("/orders", url).href,
     connections,
@@ -128,39 +163,30 @@ async function autocannonAt(url: URL): Promise<number> {
     method: "POST",
     headers: { ...HEADERS, "idempotency-key": "key-[<id>]" },
     body: JSON.stringify({ ...BODY, reference: "autocannon" }),
-    idReplacement: true,
+    idReplacement: hasNewKeys,
   });
   if (result.non2xx + result.errors > 0) throw new Error("autocannon got responses that are not successes");
-  return result["2xx"] / result.duration;
+  const { user, system } = process.cpuUsage(before);
+  return { rate: result["2xx"] / result.duration, cpuMicros: (user + system) / result["2xx"] };
 }
 
 /** New operations only, as the other tools send. */
-async function rateOf(target: string, shape: readonly string[]): Promise<number> {
-  const report = await load(target, [
-    ...shape,
-    "--duration",
-    String(seconds),
-    "--mix",
-    "duplicates=0,retries=0,mismatches=0",
-  ]);
-  return report.figures.achievedRate;
-}
-
-async function load(target: string, args: readonly string[]): Promise<LoadReport> {
-  const { stdout, stderr } = await idemproof([
-    "load",
-    target,
-    ...args,
-    "--json",
-    "--report-dir",
-    join(directory, "reports"),
-  ]);
+async function loadAt(target: string, seconds: number, shape: readonly string[]): Promise<Turn> {
+  const size = ["--duration", String(seconds), "--mix", "duplicates=0,retries=0,mismatches=0"];
+  const args = ["load", target, ...shape, ...size, "--json", "--report-dir", join(directory, "reports")];
+  const { stdout, stderr } = await runProcess(
+    "sh",
+    ["-c", '"$@"; times >&2', "sh", process.execPath, MAIN, ...args],
+    {},
+  );
   if (stdout === "") throw new Error(stderr);
-  const report = JSON.parse(stdout) as LoadReport;
-  const { judged, total, violations, reasons } = report;
-  if (judged.operations < total.operations || judged.gaps.length + violations.length > 0)
-    throw new Error(reasons.join("\n"));
-  return report;
+  const { judged, total, figures, violations, reasons } = JSON.parse(stdout) as LoadReport;
+  // The trivial server has no effects, so a load cannot pass there. It must still judge every operation.
+  const hasGaps = judged.hasGroundTruth && judged.gaps.length > 0;
+  if (judged.operations < total.operations || hasGaps || violations.length > 0) throw new Error(reasons.join("\n"));
+  const times = [...stderr.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);
+  const cpuSeconds = times.reduce((sum, [, minutes, rest]) => sum + 60 * Number(minutes) + Number(rest), 0);
+  return { rate: figures.achievedRate, cpuMicros: (cpuSeconds * 1e6) / total.requests };
 }
 
 function print(line: string): void {
