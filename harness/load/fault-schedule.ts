@@ -6,7 +6,7 @@ import { inject } from "../faults/list.ts";
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Disruption } from "../report/load-report.ts";
-import { type LoadFault, waysOf } from "./fault-list.ts";
+import { type FaultId, type LoadFault, waysOf } from "./fault-list.ts";
 import { RecoveryWatch } from "./figures/recovery-watch.ts";
 import { sleepUntil } from "./shapes/open-step.ts";
 import type { RunningLoad } from "./shapes/running-load.ts";
@@ -29,6 +29,16 @@ interface Span {
 /** Runs `traffic`, and the faults beside it. Every fault is healed when this settles. */
 export async function injectFaults(load: RunningLoad, span: Span, traffic: () => Promise<unknown>): Promise<void> {
   await settleAll([traffic(), load.faults.length > 0 ? followSchedule(load, span) : undefined]);
+}
+
+/** Names the faults whose turn never came. Null: each had its turn. */
+export function untriedFaultsNote({ faults, triedFaults, plan }: RunningLoad): string | null {
+  const untried = faults.filter((id) => !triedFaults.has(id));
+  if (untried.length === 0) return null;
+  const lastsMs = Math.min(plan.timeoutMs * FAULT.timeouts, FAULT.msMax);
+  const neededMs = FIRST_AFTER_MS + (faults.length - 1) * (lastsMs + PAUSE_MS) + 2 * lastsMs;
+  const advice = `All need ${Math.ceil(neededMs / 1000)} s, and more if the service recovers slowly. --fault chooses among them`;
+  return `the load had no time for the fault${untried.length === 1 ? "" : "s"} ${untried.join(", ")}. ${advice}`;
 }
 
 async function followSchedule(load: RunningLoad, { from, durationMs }: Span): Promise<void> {
@@ -54,7 +64,9 @@ async function followSchedule(load: RunningLoad, { from, durationMs }: Span): Pr
     if (signal.aborted) break;
     const wasHealthy = look();
     if (open !== null || stage.now() > from + (atMs + lastsMs) * 1000) continue;
-    const disruption = await injectOne(load, faults.next().value, lastsMs, (at) => {
+    const fault = faults.next().value;
+    load.triedFaults.add(fault.id);
+    const disruption = await injectOne(load, fault, lastsMs, (at) => {
       meter.recovery = watchFrom(at);
     });
     if (disruption === null) continue;
@@ -65,16 +77,18 @@ async function followSchedule(load: RunningLoad, { from, durationMs }: Span): Pr
   look();
 }
 
-/** Every kind once, in a seeded order, and then again. All shards get the same. */
-function* faultsOf({ plan, faults, stage, replicas }: RunningLoad): Generator<LoadFault, never> {
+/**
+ * Every kind once, in a seeded order, and then again. All shards get the same. A short load has time for few, so the
+ * first is a kill: it does the most harm.
+ */
+function* faultsOf({ plan, faults, stage, replicas }: RunningLoad): Generator<LoadFault & { id: FaultId }, never> {
   const random = randomOf(plan.seed).fork("faults");
-  for (;;) {
-    const left = [...faults];
-    while (left.length > 0) {
-      const [id] = left.splice(random.below(left.length), 1);
+  for (let kill = faults.indexOf("kill-replica"); ; ) {
+    for (const left = [...faults]; left.length > 0; kill = -1) {
+      const [id] = left.splice(kill >= 0 ? kill : random.below(left.length), 1);
       const ways = id === undefined ? [] : waysOf(id, stage.running, random.below(replicas.length));
       const way = ways[random.below(ways.length)];
-      if (way !== undefined) yield way;
+      if (id !== undefined && way !== undefined) yield { ...way, id };
     }
   }
 }

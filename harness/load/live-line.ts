@@ -2,7 +2,9 @@
 import { endedProcessOf } from "../environment/running-target.ts";
 import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
 import type { Progress } from "../runner/progress.ts";
+import type { Deadline, Phase } from "./deadline.ts";
 import type { JudgeThread } from "./judging/judge-thread.ts";
+import { closedSteps } from "./shapes/closed-steps.ts";
 import type { RunningLoad } from "./shapes/running-load.ts";
 
 const EVERY_MS = 1_000;
@@ -15,6 +17,7 @@ export function showLiveLine(
   onLost: (what: string) => void,
 ): Disposable {
   const { stage, meter } = load;
+  const plannedMs = plannedMsOf(load);
   let from = stage.now();
   const timer = setInterval(() => {
     const lost = endedProcessOf(stage.running);
@@ -24,15 +27,32 @@ export function showLiveLine(
     const perSecond = (count: number): string => rateText((count * 1_000_000) / (now - from));
     const step = meter.steps.at(-1);
     const { duplicated, hasViolations } = judge.progress;
+    const seconds = Math.round((now - meter.began) / 1_000_000);
     const parts = [
-      `${Math.round((now - meter.began) / 1_000_000)} s${step?.kind === "rate" ? "" : ` ${step?.kind}`}`,
+      `${seconds} s${step?.kind === "rate" ? "" : ` ${step?.kind}`}`,
       `${perSecond(live.completed)} of ${perSecond(live.operations)} operations/s`,
       `p99 ${live.requests === 0 ? "–" : timeText(live.latencyAt(99))}`,
       `errors ${percentText(live.errors / Math.max(1, live.requests))}`,
+      ...(plannedMs === null ? [] : [`${Math.max(0, Math.round(plannedMs / 1000) - seconds)} s left`]),
       ...(duplicated > 0 ? [`DUPLICATES ${countText(duplicated)}`] : hasViolations ? ["VIOLATIONS"] : []),
     ];
     from = now;
     if (step !== undefined && now >= step.from) progress.step(parts.join("  "));
   }, EVERY_MS);
   return { [Symbol.dispose]: () => clearInterval(timer) };
+}
+
+/** After the traffic: shows what the load waits for, and how long it will at most. */
+export function showTimeLeft(progress: Progress, deadline: Deadline, phase: Phase, textOf: () => string): Disposable {
+  const show = (): void => progress.step(`${textOf()} (at most ${Math.ceil(deadline.leftMs(phase) / 1000)} s more)`);
+  const timer = setInterval(show, EVERY_MS);
+  show();
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}
+
+/** Null: a search does not know its length. */
+function plannedMsOf({ plan: { shape }, measured }: RunningLoad): number | null {
+  if (shape.mode === "search") return null;
+  const steps = shape.mode === "connections" ? closedSteps(shape.durationMs, measured.baseline !== null) : shape.stages;
+  return steps.reduce((sum, { durationMs }) => sum + durationMs, 0);
 }

@@ -1,164 +1,134 @@
 /**
  * A load, from its target to its report:
  *
- * 1. start the target, and and learn from plain requests what an operation writes and calls
+ * 1. start the target, and learn from plain requests what an operation writes and calls
  * 2. send the traffic and inject the faults, while another thread watches tables and calls, and judges the finished windows
  * 3. wait until the service is idle, and retry a sample of the keys that got no final response
  * 4. judge the last windows, and conclude
+ *
+ * The steps after the traffic share one deadline. What it cuts off is a gap in the report.
  */
 
 import { Sender } from "../bench/sender/sender.ts";
 import { Failure, messageOf } from "../core/fail.ts";
-import { randomOf } from "../core/random.ts";
 import { endedProcessOf } from "../environment/running-target.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { LoadReport } from "../report/load-report.ts";
-import { conclude } from "./conclusion.ts";
-import { usesToxiproxy } from "./fault-list.ts";
+import { countText } from "../report/reporters/load-words.ts";
+import type { Progress } from "../runner/progress.ts";
+import { conclude, type MeasuredLoad } from "./conclusion.ts";
+import { type Deadline, TIME_IS_OVER } from "./deadline.ts";
 import { injectFaults } from "./fault-schedule.ts";
-import { Meter } from "./figures/meter.ts";
-import { JudgeThread } from "./judging/judge-thread.ts";
-import { showLiveLine } from "./live-line.ts";
-import { type LoadEnd, measuredLoad, mixFor } from "./measured-load.ts";
+import { type Findings, withoutOpenLosses } from "./judging/findings.ts";
+import type { JudgeThread } from "./judging/judge-thread.ts";
+import { showLiveLine, showTimeLeft } from "./live-line.ts";
+import { runningLoad, startJudge, supervise } from "./load-parts.ts";
+import { type LoadEnd, measuredLoad } from "./measured-load.ts";
 import { type LoadOptions, type ReadyTarget, readyTarget } from "./ready-target.ts";
+import { waitForService } from "./service-end.ts";
 import { untilIdle } from "./shapes/idle-service.ts";
 import type { RunningLoad } from "./shapes/running-load.ts";
 import { runSearch } from "./shapes/search.ts";
 import { runStages } from "./shapes/stages.ts";
-import { Clients } from "./traffic/clients.ts";
 import type { OperationMix } from "./traffic/operation-mix.ts";
-import { Requests } from "./traffic/requests.ts";
-import { directTransport } from "./traffic/transport.ts";
 import { Windows } from "./traffic/windows.ts";
+import { interruptedBeforeTraffic } from "./unmeasured-load.ts";
 
-/** Throws a `Failure` if the load cannot begin. Whatever happens later is in the report. */
+/** Throws a `Failure` if the load cannot begin. Whatever happens later is in the report, and so is Ctrl-C. */
 export async function runLoad(mix: OperationMix, options: LoadOptions): Promise<LoadReport> {
-  const { plan, directory, signal, progress } = options;
-  await using ready = await readyTarget(mix, options);
+  const measured = await measure(mix, options).catch((error: unknown) => {
+    if (!options.signal.aborted || !isCausedByInterruption(error)) throw error;
+    return interruptedBeforeTraffic(mix, options);
+  });
+  return conclude(measured, options.plan.thresholds);
+}
+
+async function measure(mix: OperationMix, options: LoadOptions): Promise<MeasuredLoad> {
+  const { plan, directory, signal, deadline, progress } = options;
+  await using ready = await unlessInterrupted(deadline, readyTarget(mix, options));
   using sender = new Sender(plan.timeoutMs);
   using patientSender = new Sender(ready.stage.timeoutMs);
   const stop = new AbortController();
-  const interrupt = (): void => stop.abort(INTERRUPTED);
-  signal.addEventListener("abort", interrupt);
-  await using judge = startJudge(ready, options, stop);
-  await judge.watching;
-  const windows = new Windows(ready.stage, ready.facts, directory, (window) => judge.add(window));
-  const load = runningLoad(ready, options, { windows, sender, patientSender, stop });
-
-  const before = await untilIdle(load, signal);
   signal.throwIfAborted();
-  if (before.down !== null) throw new Failure("not-ready", `${ready.facts.target}: ${before.down}, expected a success`);
-  const operations = load.measured.operations.map(({ name }) => name);
-  if (options.metrics !== undefined) options.metrics.measures = { meter: load.meter, operations, judge };
-  await judge.begin(before.marker);
+  signal.addEventListener("abort", () => stop.abort(INTERRUPTED));
+  await using judge = startJudge(ready, options, stop);
+  const windows = new Windows(ready.stage, ready.facts, directory, (window, span) => judge.add(window, span));
+  const load = runningLoad(ready, options, { windows, sender, patientSender, stop });
+  const usualMs = await unlessInterrupted(deadline, prepare(load, judge, ready, options));
 
+  using supervisor = supervise(load);
+  stop.signal.addEventListener("abort", load.endTraffic);
+  const traffic = sendTraffic(load, usualMs, options)
+    .catch((error: unknown) => stop.abort(error))
+    .finally(load.endTraffic);
   {
     using _ = showLiveLine(load, judge, progress, (lost) => stop.abort(new Failure("target-lost", lost)));
-    using __ = supervise(load);
-    await sendTraffic(load, before.latencyMs, options).catch((error: unknown) => stop.abort(error));
-    await load.clients.settled();
-    await ready.stage.running.supervision?.settled();
+    await deadline.begun;
   }
+  const announceEnd = (): void =>
+    judge.announceEnd({ at: load.stage.now() + deadline.leftMs("judge") * 1000, isHurried: signal.aborted });
+  announceEnd();
+  signal.addEventListener("abort", announceEnd);
 
-  progress.step("waiting until the service is idle");
-  const after = stop.signal.aborted ? null : await untilIdle(load, signal, before.latencyMs);
-  if (after?.down === null) await load.clients.finish(load.patientTransport, signal);
-  await windows.closeAll();
-  progress.step("judging");
-  const findings = await judge.finish(after?.marker ?? null, signal.aborted);
-  const end = endOf(ready, stop.signal);
-  const stillDown = end.ending === "done" ? (after?.down ?? null) : null;
-  return conclude(measuredLoad(load, ready, options, { ...end, findings, stillDown }), plan.thresholds);
+  const { lastMarker, stillDown, gap } = await waitForService(load, { traffic, supervisor, usualMs, progress });
+  stop.abort(DONE);
+  const found = await lastFindings(load, judge, lastMarker, progress);
+  const findings = gap === null ? found : withoutOpenLosses(found, gap);
+  const end = endOf(ready, stop.signal.reason, signal);
+  progress.step("stopping");
+  return measuredLoad(load, ready, options, { ...end, findings, stillDown: end.ending === "done" ? stillDown : null });
 }
 
+/** Reasons why the clients stop, beside errors. */
 const INTERRUPTED = Symbol("interrupted");
+const DONE = Symbol("done");
 
-interface Parts {
-  readonly windows: Windows;
-  readonly sender: Sender;
-  readonly patientSender: Sender;
-  readonly stop: AbortController;
+/** Before the traffic, only Ctrl-C starts the deadline. */
+async function unlessInterrupted<Value>(deadline: Deadline, work: Promise<Value>): Promise<Value> {
+  const result = await deadline.within("judge", work);
+  if (result === TIME_IS_OVER) throw new DOMException("the load was interrupted", "AbortError");
+  return result;
 }
 
-function runningLoad(
+/** A start that is aborted fails in many ways. Only a bug must still show. */
+function isCausedByInterruption(error: unknown): boolean {
+  return error instanceof Failure || (error instanceof Error && error.name === "AbortError");
+}
+
+/** Resolves to the latency of the idle service. */
+async function prepare(
+  load: RunningLoad,
+  judge: JudgeThread,
   ready: ReadyTarget,
   options: LoadOptions,
-  { windows, sender, patientSender, stop }: Parts,
-): RunningLoad {
-  const { measured, stage, faults } = ready;
-  const plan = { ...options.plan, mix: mixFor(measured, options.plan.mix) };
-  const all = stage.running.urls.map((url, number) => ({ number, url }));
-  const direct = all.slice(0, ready.replicas);
-  const links = faults.some(usesToxiproxy) ? stage.running.clientLinks : [];
-  const replicas = direct.map(({ number, url }) => ({ number, url: links[number] ?? url }));
-  const random = randomOf(plan.seed).fork(`shard ${plan.shard.index}`);
-  const parts = {
-    measured,
-    stage,
-    windows,
-    requests: new Requests(measured, stage, plan.shard),
-    meter: new Meter(measured.operations.length > 1),
-  };
-  return {
-    ...parts,
-    plan,
-    clients: new Clients(parts, plan, random, stop),
-    random: random.fork("gaps"),
-    replicas,
-    baselineReplicas: all.length > direct.length ? all.slice(direct.length) : replicas,
-    sender,
-    transport: directTransport(sender, replicas),
-    patientTransport: directTransport(patientSender, direct),
-    faults,
-    disruptions: [],
-    signal: stop.signal,
-  };
+): Promise<number> {
+  const { signal, metrics } = options;
+  await judge.watching;
+  const before = await untilIdle(load);
+  signal.throwIfAborted();
+  if (before.down !== null) {
+    const found = load.signal.aborted ? messageOf(load.signal.reason) : `${before.down}, expected a success`;
+    throw new Failure("not-ready", `${ready.facts.target}: ${redacted(found, load.stage.secrets)}`);
+  }
+  const operations = load.measured.operations.map(({ name }) => name);
+  if (metrics !== undefined) metrics.measures = { meter: load.meter, operations, judge };
+  await judge.begin(before.marker);
+  signal.throwIfAborted();
+  return before.latencyMs;
 }
 
-function startJudge(
-  { stage, facts, origin, watch }: ReadyTarget,
-  { plan, directory }: LoadOptions,
-  stop: AbortController,
-): JudgeThread {
-  const { runId, target, running, secrets } = stage;
-  const sources = {
-    runId,
-    file: { effects: target.file.effects, totals: target.file.totals },
-    urls: running.urls.map(({ href }) => href),
-    directory: target.directory,
-    databases: running.databases,
-    names: running.names,
-    processorUrl: facts.books.downstream ? (running.processor?.url ?? null) : null,
-    secrets,
-    setups: { rules: stage.setupRows.rules, directory },
-  };
-  const settings = {
-    sources,
-    directory,
-    stage: stage.name,
-    keepsAll: plan.keepsAll,
-    shard: plan.shard,
-    run: facts,
-    watch,
-    origin,
-  };
-  return new JudgeThread(settings, (reason) => stop.abort(new Error(reason)));
-}
-
-/** Starts a replica again that a fault has ended, as a supervisor does. */
-function supervise({ stage, faults }: RunningLoad): Disposable {
-  let isOn = faults.length > 0;
-  const end = stage.running.supervision?.follow({
-    isDisturbed: () => isOn,
-    ended: () => undefined,
-    returned: () => undefined,
+async function lastFindings(
+  { windows, deadline, meter }: RunningLoad,
+  judge: JudgeThread,
+  lastMarker: string | null,
+  progress: Progress,
+): Promise<Findings> {
+  await windows.closeAll();
+  using _ = showTimeLeft(progress, deadline, "judge", () => {
+    const [left, all] = [judge.progress.unjudged, windows.all].map(({ operations }) => countText(operations));
+    return left === "0" ? "judging: looking for late effects" : `judging: ${left} of ${all} operations left`;
   });
-  return {
-    [Symbol.dispose]: () => {
-      isOn = false;
-      end?.();
-    },
-  };
+  return await judge.finish(lastMarker, meter.began);
 }
 
 async function sendTraffic(load: RunningLoad, usualMs: number, { progress }: LoadOptions): Promise<void> {
@@ -170,13 +140,14 @@ async function sendTraffic(load: RunningLoad, usualMs: number, { progress }: Loa
   const from = load.stage.now() + (startAt === null ? 0 : (startAt - Date.now()) * 1000);
   if (shape.mode === "connections") return closed?.runClosedLoop(load, shape, from);
   const durationMs = shape.stages.reduce((sum, stage) => sum + stage.durationMs, 0);
-  return injectFaults(load, { from, durationMs }, () => runStages(load, shape.stages, from));
+  return injectFaults(load, { from, durationMs }, () => runStages(load, shape.stages, from).finally(load.endTraffic));
 }
 
-function endOf({ stage }: ReadyTarget, { aborted, reason }: AbortSignal): LoadEnd {
-  if (reason === INTERRUPTED) return { ending: "interrupted", endingMessage: null };
+function endOf({ stage }: ReadyTarget, reason: unknown, interruption: AbortSignal): LoadEnd {
+  if (reason === INTERRUPTED || (reason === DONE && interruption.aborted))
+    return { ending: "interrupted", endingMessage: null };
   const lost = endedProcessOf(stage.running);
   if (lost !== null) return { ending: "target-lost", endingMessage: redacted(lost, stage.secrets) };
-  if (!aborted) return { ending: "done", endingMessage: null };
+  if (reason === DONE) return { ending: "done", endingMessage: null };
   return { ending: "failed", endingMessage: redacted(messageOf(reason), stage.secrets) };
 }

@@ -1,11 +1,13 @@
 /** Collects what a load has measured and found. */
 import { machineFacts } from "../bench/machine-facts.ts";
+import { counted } from "../core/counted.ts";
 import type { LoadReport, LoadViolation } from "../report/load-report.ts";
 import { joinedWatched, NOTHING_WATCHED, type Watched } from "../report/load-watched.ts";
 import { countText } from "../report/reporters/load-words.ts";
 import { isQuestion } from "../report/reporters/questions.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
 import { FAULT_IDS, usesToxiproxy } from "./fault-list.ts";
+import { untriedFaultsNote } from "./fault-schedule.ts";
 import type { Findings } from "./judging/findings.ts";
 import type { Mix } from "./load-plan.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
@@ -145,12 +147,15 @@ function sinceStart(violation: LoadViolation, beganMs: number): LoadViolation {
 }
 
 function notesOf(
-  { measured, faults, meter }: RunningLoad,
+  load: RunningLoad,
   { facts }: ReadyTarget,
   { plan }: LoadOptions,
   { findings, hasGroundTruth }: { readonly findings: Findings; readonly hasGroundTruth: boolean },
 ): string[] {
+  const { measured, faults, meter } = load;
   const { operations } = measured;
+  const { rows, file } = measured.target;
+  const dataFile = typeof file.data === "object" ? file.data.file : file.data;
   const mismatch = operations.every(({ changedField }) => changedField === null) ? operations[0].whyNoMismatch : null;
   const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id)) : [];
   const notes = [
@@ -161,10 +166,12 @@ function notesOf(
       operations.length === 1 &&
       "add `baseline` to the operation, to see the throughput without keys too",
     meter.setupFailure !== null && `some operations were not sent, because their setup failed: ${meter.setupFailure}`,
+    rows !== undefined && `the requests took their values from ${counted(rows.count, "row")} of ${dataFile}`,
+    untriedFaultsNote(load),
     impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
     faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",
     findings.limited > 0 &&
       `harm that the target file documents in \`limits\` was seen ${countText(findings.limited)} times`,
   ];
-  return [...(facts.notes ?? []), ...notes.filter((note) => note !== false)];
+  return [...(facts.notes ?? []), ...notes.filter((note) => typeof note === "string")];
 }

@@ -20,12 +20,14 @@ import { type CheckUndisturbed, withSecondTry } from "../runner/second-try/secon
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { STORES } from "../stores/list.ts";
+import type { Deadline } from "./deadline.ts";
 import { FAULT_IDS, type FaultId, usesToxiproxy, waysOf } from "./fault-list.ts";
 import { foundEffects } from "./found-effects.ts";
 import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.ts";
 import type { LoadPlan } from "./load-plan.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
 import { isInMix, type OperationMix } from "./traffic/operation-mix.ts";
+import { withoutCustomer } from "./unpaid-setup.ts";
 import { type WatchSettings, watchSettingsOf } from "./watching/watch-settings.ts";
 
 /** For requests before and after the load. */
@@ -39,6 +41,7 @@ export interface LoadOptions {
   readonly command: string;
   readonly shard: ShardStart | undefined;
   readonly signal: AbortSignal;
+  readonly deadline: Deadline;
   readonly progress: Progress;
   readonly metrics?: MetricsServer | undefined;
 }
@@ -69,7 +72,7 @@ function withOnlyMix(target: Target, mix: OperationMix): Target {
 }
 
 async function startTarget(given: OperationMix, options: LoadOptions, check: CheckUndisturbed): Promise<ReadyTarget> {
-  const { plan, backends, directory, signal, progress } = options;
+  const { plan, backends, directory, signal, deadline, progress } = options;
   const logs = join(directory, "logs");
   await makeLogs(logs);
   const secrets = secretsOf(given.target.file, Object.values(backends).flatMap(urlOf));
@@ -95,7 +98,8 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
   });
   const journal = new Journal(devNull);
   const end = async (): Promise<void> => {
-    await environment[Symbol.asyncDispose]();
+    // The reaper goes on after the deadline.
+    await deadline.within("shutdown", environment[Symbol.asyncDispose]());
     await journal[Symbol.asyncDispose]();
   };
   try {
@@ -120,7 +124,7 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
     return { ...checked, faults, replicas: running.urls.length, origin, [Symbol.asyncDispose]: end };
   } catch (error) {
     await end();
-    throw error;
+    throw withoutCustomer(given, error) ?? error;
   }
 }
 

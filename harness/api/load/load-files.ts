@@ -19,8 +19,13 @@ export function loadJson(report: LoadReport): string {
 export async function saveLoad(report: LoadReport, directory: string): Promise<void> {
   await writeReportFiles(directory, { "load.json": loadJson(report), "load.md": loadMarkdown(report) });
   // The figures are saved first, whatever happens to the page.
-  const { loadPage } = await import("../../report/reporters/html/load-page.tsx");
+  const { loadPage } = await pageCode();
   await writeReportFiles(directory, { "load.html": loadPage(report) });
+}
+
+/** A load imports it while its target starts, because little time is left after Ctrl-C. */
+export function pageCode(): Promise<typeof import("../../report/reporters/html/load-page.tsx")> {
+  return import("../../report/reporters/html/load-page.tsx");
 }
 
 /** The folder may be a project that has a folder "windows" of its own. */

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { withComparison } from "../../load/baseline/comparison.ts";
+import { Deadline } from "../../load/deadline.ts";
 import { runLoad } from "../../load/load.ts";
 import type { LoadPlan } from "../../load/load-plan.ts";
 import type { MetricsServer } from "../../load/metrics/metrics-server.ts";
@@ -23,13 +24,15 @@ import type { TargetPart } from "../target-parts.ts";
 import { warnOfUnfaultedWork } from "../work-warning.ts";
 import { readBaseline } from "./baseline-file.ts";
 import { argumentsOf, flagsOf, type LoadChoices, planOf } from "./load-choices.ts";
-import { checkWindowsAreOurs, LOAD_FILES, saveLoad, withEvidencePage } from "./load-files.ts";
+import { checkWindowsAreOurs, LOAD_FILES, pageCode, saveLoad, withEvidencePage } from "./load-files.ts";
 
 type Part = Pick<TargetPart, "target">;
 
 export interface LoadObserver extends Pick<Observer, "signal" | "progress"> {
   /** Called before the reports are saved, so that a full disk does not hide the result. */
   readonly onConcluded?: (report: LoadReport, directory: string) => void;
+  /** For tests: replaces the two minutes of the deadline. */
+  readonly endsWithinMs?: number;
 }
 
 /** `parts`: the operations of a target file, and its deliveries if it has both. `words`: what names the target on a command line. */
@@ -37,16 +40,16 @@ export async function loadTarget(
   parts: readonly [Part, ...Part[]],
   words: readonly string[],
   given: LoadChoices,
-  { signal, progress, onConcluded }: LoadObserver,
+  { signal, progress, onConcluded, endsWithinMs }: LoadObserver,
 ): Promise<LoadReport> {
   const [{ target }, ...others] = withoutGroups(parts, "load");
-  warnOfUnfaultedWork(target, "load");
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);
   const weights = choices.operation === undefined ? undefined : weightsOf(choices.operation);
   const mix = operationMixOf([startedForLoad(target), ...others.map((part) => startedForLoad(part.target))], weights);
   checkTarget(mix, plan);
+  if (plan.faults.length > 0) warnOfUnfaultedWork(mix.target, "load");
   const directory = resolve(choices.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await checkWindowsAreOurs(directory);
@@ -68,6 +71,9 @@ export async function loadTarget(
   await emptyOf(directory, LOAD_FILES);
   const again = argumentsOf({ ...choices, ...(baseline && { baseline: baseline.file }) }, plan.seed);
   const command = [ownCommand("load"), ...[...words, ...again].map(shellWord)].join(" ");
+  // Its error shows when the page is written.
+  pageCode().catch(() => undefined);
+  using deadline = new Deadline(signal, endsWithinMs);
   const found = await runLoad(mix, {
     plan,
     backends: backendsOf(choices),
@@ -76,10 +82,13 @@ export async function loadTarget(
     command,
     shard,
     signal,
+    deadline,
     progress,
     metrics,
   });
-  const report = await withEvidencePage(withComparison(found, baseline, plan.changeLimits), directory);
+  const compared = withComparison(found, baseline, plan.changeLimits);
+  // The reports of the load come first. `idemproof check` can write this page later.
+  const report = deadline.leftMs("shutdown") > 0 ? await withEvidencePage(compared, directory) : compared;
   onConcluded?.(report, directory);
   await saveLoad(report, directory);
   return report;

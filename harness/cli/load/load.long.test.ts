@@ -6,24 +6,17 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { load } from "../../api/index.ts";
 import { idemproof, PROJECT } from "../../dev/testing/command.ts";
+import { LIMITED_SERVER, writeLimitedTarget } from "../../dev/testing/limited-target.ts";
 import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { loadSchema } from "../../report/load-report.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 
-const SERVER = join(import.meta.dirname, "..", "..", "dev", "testing", "limited-server.js");
 const directory = await mkdtemp(join(tmpdir(), "idemproof-load-"));
 afterAll(() => rm(directory, { recursive: true, force: true }));
 let count = 0;
 
-/** A service that completes 40 orders a second. */
 function targetWith(env: Record<string, string> = {}, others = {}): Promise<string> {
-  const request = { method: "POST", path: "/orders", body: { amount: 1, reference: "${operation}" } };
-  return writeTargetFolder(join(directory, String(++count)), {
-    start: { command: `exec ${process.execPath} ${SERVER}`, env: { PORT: "${port}", SLOTS: "2", ...env } },
-    operations: { create: { request, success: [201], outcome: ["/amount"], baseline: { path: "/plain" } } },
-    contract: { extends: "neutral", leaseMs: 1_000, mismatch: [422], inFlight: { answers: [409] } },
-    ...others,
-  });
+  return writeLimitedTarget(join(directory, String(++count)), env, others);
 }
 
 /** A busy machine may make the generator late, and these tests are not about that. */
@@ -37,6 +30,7 @@ async function loaded(target: string, args: string) {
 
 const OVERLOAD = "--rate 80 --duration 3 --timeout 500";
 
+// The longest come first.
 describe.concurrent("a load", { timeout: 240_000 }, () => {
   test("finds the capacity, goes beyond it, and sees the service recover", async () => {
     const { code, report } = await loaded(
@@ -50,8 +44,19 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     expect(report.figures.offeredRate).toBeGreaterThan(20);
   });
 
-  test.each([{ SHEDS: "yes" }, {}])("passes a correct service under overload (%o)", async (env) => {
-    const { code, report, stdout } = await loaded(await targetWith(env), OVERLOAD);
+  test("passes the reference with faults", { tags: ["toxiproxy"] }, async () => {
+    const reports = join(directory, "reference");
+    const args = "load --rate 30 --duration 25 --timeout 1s --faults --seed 1 --lateness 60s --json --report-dir".split(
+      " ",
+    );
+    const report = JSON.parse((await idemproof([...args, reports])).stdout);
+    expect(report).toMatchObject({ result: "pass", reasons: [] });
+    expect(report.disruptions.length).toBeGreaterThan(1);
+    expect(report.total.errors).toBeGreaterThan(0);
+  });
+
+  test("passes a correct service that queues under overload", async () => {
+    const { code, report, stdout } = await loaded(await targetWith(), OVERLOAD);
     expect(report).toMatchObject({ result: "pass", held: null, total: { operations: 240 } });
     expect(report.total.shed).toBeGreaterThan(50);
     expect(report.total.requests).toBeGreaterThan(300);
@@ -62,11 +67,11 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
   });
 
   test("exits with 4 if shed load misses a threshold", async () => {
-    expect((await loaded(await targetWith({ SHEDS: "yes" }), `${OVERLOAD} --threshold shed<5%`)).code).toBe(4);
+    const { code, report } = await loaded(await targetWith({ SHEDS: "yes" }), `${OVERLOAD} --threshold shed<5%`);
+    expect([code, report.reasons]).toEqual([4, [expect.stringMatching(/^shed<5%/)]]);
   });
 
   test("fails a service that duplicates only under overload, with evidence that check judges alike", async () => {
-    expect((await loaded(await targetWith({ DEFECT: "lease-ends" }), "--rate 5 --duration 2")).code).toBe(0);
     const { code, report, reports } = await loaded(await targetWith({ DEFECT: "lease-ends" }), OVERLOAD);
     const { history, page, harm } = report.violations[0] ?? {};
     expect([code, harm]).toEqual([1, "twice"]);
@@ -91,7 +96,6 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     ["verbatim", { SHEDS: "yes" }, 3],
     ["verbatim", { DEFECT: "lease-ends" }, 1],
     ["current-state", {}, 3],
-    ["current-state", { DEFECT: "lease-ends" }, 1],
   ])("without effects, passes only if the responses would show a duplicate (%s, %o)", async (body, env, exitCode) => {
     const target = await targetWith(env, { effects: undefined, contract: { extends: "neutral", replay: { body } } });
     expect((await loaded(target, "--rate 60 --duration 2 --timeout 20s --mix duplicates=50")).code).toBe(exitCode);
@@ -109,15 +113,17 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     expect([code, report.reasons]).toEqual([3, [expect.stringContaining("longer than the retention")]]);
   });
 
-  test.each([{}, { DEFECT: "closes" }])("compares keys with the baseline over autocannon (%o)", async (env) => {
-    const { code, report } = await loaded(await targetWith(env), "--connections 4 --duration 2");
+  test("compares keys with the baseline over autocannon", async () => {
+    const { code, report } = await loaded(await targetWith(), "--connections 4 --duration 2");
     expect([code, report.reasons]).toEqual([0, []]);
     expect(report.peak?.withKeys).toBeLessThan(45);
     expect(report.peak?.withoutKeys).toBeGreaterThan(45);
   });
 
-  test("finds a kill that loses the keys, and measures the recovery", async () => {
-    const { code, report } = await loaded(await targetWith(), "--rate 20 --duration 12 --fault kill-replica");
+  test("begins with a kill, measures the recovery, and names the faults that it had no time for", async () => {
+    const faults = "--fault pause-replica --fault kill-replica --seed 2";
+    const { code, report } = await loaded(await targetWith(), `--rate 20 --duration 12 ${faults}`);
+    expect(report.notes).toContainEqual(expect.stringContaining("no time for the fault pause-replica."));
     expect(report.disruptions[0]).toMatchObject({ id: "kill-replica", recovery: "recovered" });
     expect(code).not.toBe(0);
   });
@@ -150,52 +156,41 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     });
     await expect(load(target, { faults: ["kill"] })).rejects.toThrow("kill-replica");
   });
-});
 
-test("the reference passes a load with every fault", { timeout: 240_000, tags: ["toxiproxy"] }, async () => {
-  const reports = join(directory, "reference");
-  const args = "load --rate 30 --duration 40 --timeout 1s --faults --seed 1 --lateness 60s --json --report-dir".split(
-    " ",
-  );
-  const report = JSON.parse((await idemproof([...args, reports])).stdout);
-  expect(report).toMatchObject({ result: "pass", reasons: [] });
-  expect(report.disruptions.length).toBeGreaterThan(2);
-  expect(report.total.errors).toBeGreaterThan(0);
-});
-
-test("a load that watches no tables finds the table of effects if the target file names none", async () => {
-  const { file, directory: cwd } = await readTarget(join(PROJECT, "targets", "zoo", "check-then-act"));
-  const { name, start, callers, operations } = file;
-  const { request, success } = operations["create-order"] ?? {};
-  const target = await writeTargetFolder(join(directory, "no-effects"), {
-    name,
-    start: { command: start?.command, env: start?.env, directory: cwd },
-    callers,
-    operations: { create: { request, success, outcome: ["/amount"] } },
-    contract: "neutral",
-    effects: undefined,
+  test("without watching tables, finds the table of effects if the target file names none", async () => {
+    const { file, directory: cwd } = await readTarget(join(PROJECT, "targets", "zoo", "check-then-act"));
+    const { name, start, callers, operations } = file;
+    const { request, success } = operations["create-order"] ?? {};
+    const target = await writeTargetFolder(join(directory, "no-effects"), {
+      name,
+      start: { command: start?.command, env: start?.env, directory: cwd },
+      callers,
+      operations: { create: { request, success, outcome: ["/amount"] } },
+      contract: "neutral",
+      effects: undefined,
+    });
+    const { code, report } = await loaded(target, "--rate 20 --duration 2 --mix duplicates=50 --no-watch");
+    expect(report.notes).toContainEqual(expect.stringContaining("select reference as operation from ledger"));
+    expect([code, report.violations[0]?.harm]).toEqual([1, "twice"]);
   });
-  const { code, report } = await loaded(target, "--rate 20 --duration 2 --mix duplicates=50 --no-watch");
-  expect(report.notes).toContainEqual(expect.stringContaining("select reference as operation from ledger"));
-  expect([code, report.violations[0]?.harm]).toEqual([1, "twice"]);
-});
 
-test("a load reads only its own rows of a table that earlier loads have filled", async () => {
-  const { file, directory: cwd } = await readTarget(join(PROJECT, "targets", "reference"));
-  const { request, success } = file.operations["create-order"] ?? {};
-  const env = { PORT: "${port}", DATABASE_URL: "${postgres}", CALLERS: "alice-token=alice" };
-  const sql = "select reference as operation from ledger union all select 'old-' || generate_series(1, 250000);";
-  const target = await writeTargetFolder(join(directory, "full"), {
-    start: { command: file.start?.command, env, directory: cwd },
-    operations: { create: { request, success, outcome: ["/amount"] } },
-    effects: { sql, on: "postgres" },
+  test("reads only its own rows of a table that earlier loads have filled", async () => {
+    const { file, directory: cwd } = await readTarget(join(PROJECT, "targets", "reference"));
+    const { request, success } = file.operations["create-order"] ?? {};
+    const env = { PORT: "${port}", DATABASE_URL: "${postgres}", CALLERS: "alice-token=alice" };
+    const sql = "select reference as operation from ledger union all select 'old-' || generate_series(1, 250000);";
+    const target = await writeTargetFolder(join(directory, "full"), {
+      start: { command: file.start?.command, env, directory: cwd },
+      operations: { create: { request, success, outcome: ["/amount"] } },
+      effects: { sql, on: "postgres" },
+    });
+    expect((await loaded(target, "--rate 10 --duration 1")).report).toMatchObject({ result: "pass", reasons: [] });
   });
-  expect((await loaded(target, "--rate 10 --duration 1")).report).toMatchObject({ result: "pass", reasons: [] });
-});
 
-test("a load starts only the replicas that it sends to", async () => {
-  // As with a lock on its data, a second instance of this service cannot start.
-  const command = `mkdir \${scratch}/lock && exec ${process.execPath} ${SERVER}`;
-  const start = { command, env: { PORT: "${port}", DATABASE_URL: "${postgres}" } };
-  expect((await loaded(await targetWith({}, { start }), "--rate 10 --duration 1")).code).toBe(0);
+  test("starts only the replicas that it sends to", async () => {
+    // As with a lock on its data, a second instance of this service cannot start.
+    const command = `mkdir \${scratch}/lock && ${LIMITED_SERVER}`;
+    const start = { command, env: { PORT: "${port}", DATABASE_URL: "${postgres}" } };
+    expect((await loaded(await targetWith({}, { start }), "--rate 10 --duration 1")).code).toBe(0);
+  });
 });

@@ -31,6 +31,9 @@ interface Options extends LoadChoices {
 /** A log gets a line at least every ten seconds, also on a busy machine. */
 const PROGRESS_MS = 5_000;
 
+/** Work that the deadline has cut off must not keep the process alive. The reaper ends the servers without it. */
+const LEFTOVERS_MS = 2_000;
+
 export function loadCommand(): Command {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   const command = new Command("load")
@@ -108,5 +111,6 @@ async function load(path: string | undefined, options: Options): Promise<number>
     },
   }).finally(progress.end);
   await writeJobSummary(loadMarkdown(report));
+  setTimeout(() => process.exit(), LEFTOVERS_MS).unref();
   return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.result);
 }

@@ -60,6 +60,7 @@ describe.concurrent("a load with real traffic", { timeout: 240_000 }, () => {
   test("passes a correct shop, with figures for each operation and without its tokens", async () => {
     const { report, reports, stdout } = await loaded(await shopWith("none", QUERIES), MIX);
     expect(report).toMatchObject({ result: "pass", reasons: [], total: { errors: 0 } });
+    expect(report.notes).toContain("the requests took their values from 7 rows of rows.csv");
     expect(report.weakEvidence).toBeUndefined();
     const { order, capture, refund } = report.total.byOperation ?? {};
     expect([order, capture, refund].map((one) => one?.operations)).toEqual([60, 20, 20]);

@@ -10,5 +10,7 @@ import { withNotice } from "./notice.ts";
 
 export function printLoad(report: LoadReport, directory: string, asJson: boolean): void {
   const pathOf = (file: string): string => escaped(shownPath(join(directory, file)));
-  process.stdout.write(asJson ? loadJson(report) : withNotice(loadTerminal(report, hasColor(), pathOf)));
+  process.stdout.write(
+    asJson ? loadJson(report) : withNotice(loadTerminal(report, hasColor(), pathOf, performance.now())),
+  );
 }

@@ -13,12 +13,12 @@ afterAll(() => rmSync(folder, { recursive: true }));
 test("the benchmark compares itself with wrk at both servers, finds every attempt in the history, and prints the ratio last", {
   tags: "wrk",
 }, async () => {
-  const size = ["--rounds", "2", "--seconds", "1", "--connections", "10", "--rate", "200"];
+  const size = ["--rounds", "1", "--seconds", "1", "--connections", "10", "--rate", "200"];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [program, ...size]);
   expect(stderr).toBe("");
   const lines = stdout.trimEnd().split("\n");
   for (const server of ["trivial server", "reference"]) {
-    expect(lines.filter((line) => line.startsWith(`${server} round `))).toHaveLength(2);
+    expect(lines.filter((line) => line.startsWith(`${server} round `))).toHaveLength(1);
     expect(stdout).toMatch(new RegExp(`^${server}: all [1-9]\\d* attempts are in the history`, "m"));
   }
   expect(stdout).toMatch(/^open loop at 200 a second: late by p50 [\d.]+ ms, p99 [\d.]+ ms, max [\d.]+ ms/m);

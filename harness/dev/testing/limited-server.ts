@@ -19,8 +19,10 @@ type Defect =
   | "one-page"
   /** It fails every request once it has shed one. */
   | "never-recovers"
-  /** It closes the connection after each response. That is no defect. */
-  | "closes";
+  /** It acknowledges an order before it has a slot. That is no defect. */
+  | "responds-early"
+  /** A ledger with more than 15 rows takes 9 s to read. That is no defect. */
+  | "slow-ledger";
 
 interface KeyRecord {
   readonly body: string;
@@ -59,7 +61,7 @@ async function writeLate(operation: string): Promise<void> {
 }
 
 function send(response: ServerResponse, status: number, body = "{}"): void {
-  response.writeHead(status, { "content-type": "application/json", ...(has("closes") && { connection: "close" }) });
+  response.writeHead(status, { "content-type": "application/json" });
   response.end(body);
 }
 
@@ -79,6 +81,11 @@ async function order(key: string, body: string, response: ServerResponse): Promi
     if (!has("keeps-claim")) records.delete(key);
     return send(response, 503);
   }
+  if (has("responds-early")) {
+    record.response = JSON.stringify({ id: key });
+    void work?.then(() => execute(body));
+    return send(response, 201, record.response);
+  }
   await work;
   record.response = work === null ? '{"id":0}' : execute(body);
   send(response, 201, record.response);
@@ -89,5 +96,6 @@ createServer(async (request, response) => {
   if (body === null) return;
   if (request.url === "/orders") return order(String(request.headers["idempotency-key"]), body, response);
   if (request.url === "/plain") return send(response, 201, execute(body));
+  if (has("slow-ledger") && ledger.length > 15) await sleep(9_000);
   send(response, 200, JSON.stringify({ rows: has("one-page") ? ledger.slice(0, 100) : ledger }));
 }).listen({ port: Number(PORT), host: "127.0.0.1", backlog: 4096 });

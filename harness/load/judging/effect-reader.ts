@@ -27,23 +27,28 @@ export interface EffectSources {
   readonly setups: { readonly rules: RowRules; readonly directory: string };
 }
 
-/** So many windows are read at once, if the database selects them. */
-const WINDOWS_AT_ONCE = 4;
+/** So many windows are read at once, if the database selects them. More take more memory. */
+const WINDOWS_AT_ONCE = { least: 4, most: 32 };
+/** A slower query probably scans the whole table, which takes as long for many windows as for a few. */
+const SLOW_READING_MS = 500;
 
 export class EffectReader {
   readonly #sources: EffectSources;
+  readonly #signal: AbortSignal;
   #canSelect = false;
+  #windowsAtOnce = WINDOWS_AT_ONCE.least;
   /** Those of the first window, which has the first plain operation. They outlive its file. */
   #firstSetups: readonly FinishedSetup[] = [];
 
-  constructor(sources: EffectSources) {
+  constructor(sources: EffectSources, signal: AbortSignal) {
     this.#sources = sources;
+    this.#signal = signal;
   }
 
   get windowsAtOnce(): number {
     const { file, processorUrl } = this.#sources;
     const hasQuery = (file.effects ?? file.totals) !== undefined;
-    return processorUrl === null && (this.#canSelect || !hasQuery) ? WINDOWS_AT_ONCE : Infinity;
+    return processorUrl === null && (this.#canSelect || !hasQuery) ? this.#windowsAtOnce : Infinity;
   }
 
   /** Tries whether the queries work inside another one. `marker`: of an operation that the service has acknowledged. */
@@ -70,7 +75,12 @@ export class EffectReader {
     const wanted = new Set(windows);
     const setups = await this.#setupsOf(windows);
     if (wanted.has(1)) this.#firstSetups = setups.filter(({ reference }) => windowOf(runId, reference) === 1);
+    const from = performance.now();
     const whole = await this.#read(startsWithAny(prefixes), setups, (marker) => wanted.has(windowOf(runId, marker)));
+    // The values of setups make the query longer with each window.
+    if (whole.failure !== null || setups.length > 0) this.#windowsAtOnce = WINDOWS_AT_ONCE.least;
+    else if (performance.now() - from > SLOW_READING_MS)
+      this.#windowsAtOnce = Math.min(WINDOWS_AT_ONCE.most, 2 * this.#windowsAtOnce);
     const split = <Row>(rows: readonly Row[], markerOf: (row: Row) => string | null) => {
       const parts = new Map(windows.map((window): [number, Row[]] => [window, []]));
       for (const row of rows) parts.get(windowOf(runId, markerOf(row) ?? ""))?.push(row);
@@ -140,7 +150,7 @@ export class EffectReader {
       urls: urls.map((url) => new URL(url)),
       sqlAt: (url) => sqlAt(url, { directory, names }),
       processor: hasAccount && processorUrl !== null ? { account: () => accountAt(processorUrl) } : null,
-      signal: new AbortController().signal,
+      signal: this.#signal,
       isOurs: (marker) => marker.startsWith(prefix) && isWanted(marker),
       isOurKey: () => false,
     }).read();

@@ -1,4 +1,5 @@
 /** What the judge has found in one window, or in many. Times are in milliseconds on the clock of the histories. */
+import { counted } from "../../core/counted.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import type { JudgedLoad, LoadReport, LoadViolation } from "../../report/load-report.ts";
 import {
@@ -113,4 +114,12 @@ export function withoutLosses(findings: Findings, gap: string): Findings {
     violatedAtMs: violations.length > 0 ? findings.violatedAtMs : [],
     gaps: [gap, ...findings.gaps],
   };
+}
+
+/** For a load that ended before a missing effect was proved lost. `gap` says why. */
+export function withoutOpenLosses(findings: Findings, gap: string): Findings {
+  const counts = findings.violations.flatMap(({ harm, count }) => (harm === "lost" ? count : []));
+  if (counts.length === 0) return { ...findings, gaps: [gap, ...findings.gaps] };
+  const missing = `${counted(Math.max(...counts), "acknowledged operation")} had no effect at the last look, which may be late or lost`;
+  return withoutLosses({ ...findings, gaps: [missing, ...findings.gaps] }, gap);
 }

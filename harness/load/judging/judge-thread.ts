@@ -1,92 +1,102 @@
-/** Starts the thread that judges a load, and talks to it. */
+/** Starts the thread that judges a load, and talks to it. It keeps the latest findings, so it can end without the thread. */
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../core/fail.ts";
+import type { Micros } from "../../model/target/operation.ts";
 import { knownTokens, listenForTokens } from "../../model/target/tokens.ts";
-import { type Findings, gapOf } from "./findings.ts";
+import { type Deadline, TIME_IS_OVER } from "../deadline.ts";
+import type { OperationSpan } from "../operation-span.ts";
+import type { Findings } from "./findings.ts";
+import type { FromJudge, JudgeEnding, ToJudge } from "./judge-messages.ts";
+import { JudgeProgress } from "./judge-progress.ts";
 import type { JudgeSettings } from "./window-judge.ts";
-
-export type ToJudge =
-  | { readonly type: "begin"; readonly firstMarker: string }
-  | { readonly type: "closed"; readonly window: number }
-  | { readonly type: "token"; readonly token: string }
-  | { readonly type: "finish"; readonly lastMarker: string | null; readonly isHurried: boolean };
-
-export type FromJudge =
-  | { readonly type: "watching" | "ready" }
-  | {
-      readonly type: "progress";
-      readonly duplicated: number;
-      readonly hasViolations: boolean;
-      readonly reasonToStop: string | null;
-    }
-  | { readonly type: "finished"; readonly findings: Findings };
 
 /** A small young generation keeps the memory of a short load and of a soak alike. */
 const YOUNG_GENERATION_MIB = 8;
 
 export class JudgeThread implements AsyncDisposable {
-  /** What it has found so far. */
-  progress = { duplicated: 0, hasViolations: false };
+  readonly progress = new JudgeProgress();
   /** Resolves when the thread has opened its change streams, or has failed. */
   readonly watching: Promise<unknown>;
   readonly #worker: Worker;
-  readonly #findings: Promise<Findings>;
+  readonly #deadline: Deadline;
+  readonly #exited: Promise<unknown>;
+  /** A text says why the judge has failed. */
+  readonly #result: Promise<Findings | string>;
 
   /** `onStop`: the load must end, for this reason. */
-  constructor(settings: JudgeSettings, onStop: (reason: string) => void) {
+  constructor(settings: JudgeSettings, deadline: Deadline, onStop: (reason: string) => void) {
     const worker = new Worker(new URL("./judge-worker.js", import.meta.url), {
       workerData: settings,
       transferList: settings.watch?.calls ? [settings.watch.calls.port] : [],
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
     });
     this.#worker = worker;
+    this.#deadline = deadline;
+    this.#exited = new Promise((resolve) => worker.once("exit", resolve));
     // The ground truth may repeat a token, and the thread writes it into the histories.
-    const tell = (token: string): void => worker.postMessage({ type: "token", token } satisfies ToJudge);
-    knownTokens().forEach(tell);
+    for (const token of knownTokens()) this.#tell({ type: "token", token });
     worker.once(
       "exit",
-      listenForTokens((news) => "token" in news && tell(news.token)),
+      listenForTokens((news) => "token" in news && this.#tell({ type: "token", token: news.token })),
     );
-    this.#findings = new Promise((resolve, reject) => {
+    this.#result = new Promise((resolve, reject) => {
       worker.on("message", (message: FromJudge) => {
         if (message.type === "finished") resolve(message.findings);
-        if (message.type !== "progress") return;
-        this.progress = message;
-        if (message.reasonToStop !== null) onStop(message.reasonToStop);
+        else if (message.type === "overwhelmed") onStop(message.reason);
+        else this.progress.note(message);
       });
       worker.on("error", (error) => {
-        // An error from another thread keeps its name, but not its class. A full disk is no bug either.
-        if (error.name !== "Failure" && !("syscall" in error)) return reject(error);
         const reason = `the judge failed: ${messageOf(error)}`;
         onStop(reason);
-        resolve(gapOf(reason));
+        // An error from another thread keeps its name, but not its class. A full disk is no bug either.
+        if (error.name === "Failure" || "syscall" in error) resolve(reason);
+        else reject(error);
       });
     });
-    this.#findings.catch((error: unknown) => onStop(`the judge failed: ${messageOf(error)}`));
-    this.watching = this.#nextMessage();
+    this.watching = this.#message("watching");
   }
 
   /** Resolves when the thread has tried its queries. `firstMarker`: of a plain operation that the service has acknowledged. */
   begin(firstMarker: string): Promise<unknown> {
-    this.#worker.postMessage({ type: "begin", firstMarker } satisfies ToJudge);
-    return this.#nextMessage();
+    this.#tell({ type: "begin", firstMarker });
+    return this.#message("ready");
   }
 
-  #nextMessage(): Promise<unknown> {
-    return Promise.race([new Promise((resolve) => this.#worker.once("message", resolve)), this.#findings]);
+  add(window: number, span: OperationSpan): void {
+    this.progress.expect(window, span);
+    this.#tell({ type: "closed", window });
   }
 
-  add(window: number): void {
-    this.#worker.postMessage({ type: "closed", window } satisfies ToJudge);
+  /** The traffic has ended, so the judge need not spare the machine. Call it again if the deadline moves. */
+  announceEnd(ending: JudgeEnding): void {
+    this.progress.measureFromNow();
+    this.#tell({ type: "ending", ...ending });
   }
 
-  /** Call it after the last `add`. `isHurried`: do not wait for late effects. Rejects after a bug. */
-  finish(lastMarker: string | null, isHurried: boolean): Promise<Findings> {
-    this.#worker.postMessage({ type: "finish", lastMarker, isHurried } satisfies ToJudge);
-    return this.#findings;
+  /** Call it after the last `add`. `began`: the start of the load. Rejects after a bug. */
+  async finish(lastMarker: string | null, began: Micros): Promise<Findings> {
+    this.#tell({ type: "finish", lastMarker });
+    const result = await this.#deadline.within("judge", this.#result);
+    this.#tell({ type: "stop" });
+    if (result === TIME_IS_OVER) return this.progress.cutShort(this.progress.delayAt(this.#deadline.when), began);
+    return typeof result === "string" ? this.progress.cutShort(result, began) : this.progress.completed(result, began);
   }
 
+  #tell(message: ToJudge): void {
+    this.#worker.postMessage(message);
+  }
+
+  #message(type: FromJudge["type"]): Promise<unknown> {
+    const arrival = new Promise<void>((resolve) => {
+      this.#worker.on("message", (message: FromJudge) => message.type === type && resolve());
+    });
+    return Promise.race([arrival, this.#result]);
+  }
+
+  /** The thread closes its change streams first, so that it leaves nothing in the database. */
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#worker.terminate();
+    this.#tell({ type: "stop" });
+    await this.#deadline.within("shutdown", this.#exited);
+    void this.#worker.terminate();
   }
 }

@@ -4,55 +4,81 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Micros } from "../../model/target/operation.ts";
 import { noteTokenNews } from "../../model/target/tokens.ts";
-import type { FromJudge, ToJudge } from "./judge-thread.ts";
+import type { FromJudge, ToJudge } from "./judge-messages.ts";
 import { type JudgeSettings, WindowJudge } from "./window-judge.ts";
 
-/** The judge pauses this many times as long as it has worked, to leave the machine and the database to the target. */
+/** During the traffic the judge pauses this many times as long as it has worked, to leave the machine to the target. */
 const PAUSE_FACTOR = 4;
-const PAUSE_MS = { least: 10_000, most: 30_000 };
+const PAUSE_MS = { least: 10_000, most: 30_000, afterTraffic: 1_000 };
 const NICENESS = 5;
 
 // On Linux a priority belongs to one thread. Elsewhere it would slow the generator down too.
-if (process.platform === "linux" && getPriority() < NICENESS) setPriority(NICENESS);
+const usualPriority = getPriority();
+const isNice = process.platform === "linux" && usualPriority < NICENESS;
+if (isNice) setPriority(NICENESS);
 
-const judge = new WindowJudge(workerData as JudgeSettings);
-const closed: (readonly [window: number, at: Micros])[] = [];
-let begin = (_firstMarker: string): void => undefined;
-const firstMarker = new Promise<string>((resolve) => {
-  begin = resolve;
-});
-const wake = new AbortController();
 const tell = (message: FromJudge): void => parentPort?.postMessage(message);
-const end = new Promise<Extract<ToJudge, { type: "finish" }>>((resolve) => {
-  parentPort?.on("message", (message: ToJudge) => {
-    if (message.type === "closed") closed.push([message.window, judge.now()]);
-    else if (message.type === "begin") begin(message.firstMarker);
-    else if (message.type === "token") noteTokenNews(message);
-    else {
-      wake.abort();
-      resolve(message);
-    }
-  });
-});
+const stop = new AbortController();
+const judge = new WindowJudge(workerData as JudgeSettings, tell, stop.signal);
+const closed: (readonly [window: number, at: Micros])[] = [];
+const received: { firstMarker?: string; lastMarker?: string | null } = {};
+let wake = new AbortController();
 
-await judge.open();
-tell({ type: "watching" });
-await judge.begin(await firstMarker);
-tell({ type: "ready" });
-for (let pauseMs = PAUSE_MS.least; ; ) {
-  await sleep(pauseMs, undefined, { signal: wake.signal }).catch(() => undefined);
-  const isLast = wake.signal.aborted;
-  for (const [window, at] of closed.splice(0)) await judge.add(window, at);
-  if (isLast) break;
-  const from = performance.now();
-  await judge.catchUp();
-  const { duplicated, violations } = judge.findings;
-  // A missing effect may still come.
-  const hasViolations = violations.some(({ harm }) => harm !== "lost");
-  tell({ type: "progress", duplicated, hasViolations, reasonToStop: judge.reasonToStop });
-  pauseMs = Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, PAUSE_FACTOR * (performance.now() - from)));
+parentPort?.on("message", receive);
+try {
+  await judge.open();
+  tell({ type: "watching" });
+  await Promise.race([work(), new Promise((resolve) => stop.signal.addEventListener("abort", resolve))]);
+} catch (error) {
+  if (!stop.signal.aborted) throw error;
+} finally {
+  await judge[Symbol.asyncDispose]();
 }
-const { lastMarker, isHurried } = await end;
-const findings = await judge.finish(lastMarker, isHurried);
-await judge[Symbol.asyncDispose]();
-tell({ type: "finished", findings });
+// A query that was given up may still be open.
+process.exit();
+
+function receive(message: ToJudge): void {
+  if (message.type === "closed") return void closed.push([message.window, judge.now()]);
+  if (message.type === "token") return void noteTokenNews(message);
+  if (message.type === "begin") received.firstMarker = message.firstMarker;
+  else if (message.type === "finish") received.lastMarker = message.lastMarker;
+  else if (message.type === "stop") stop.abort();
+  else {
+    judge.ending = message;
+    regainPriority();
+  }
+  wake.abort();
+}
+
+async function work(): Promise<void> {
+  while (received.firstMarker === undefined) await pause(PAUSE_MS.most);
+  await judge.begin(received.firstMarker);
+  tell({ type: "ready" });
+  for (let pauseMs = PAUSE_MS.least; ; ) {
+    if (received.lastMarker === undefined) await pause(judge.ending === null ? pauseMs : PAUSE_MS.afterTraffic);
+    const { lastMarker } = received;
+    for (const [window, at] of closed.splice(0)) judge.add(window, at);
+    if (lastMarker !== undefined) return tell({ type: "finished", findings: await judge.finish(lastMarker) });
+    const from = performance.now();
+    await judge.catchUp();
+    const reason = judge.reasonToStop;
+    if (reason !== null) tell({ type: "overwhelmed", reason });
+    pauseMs = Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, PAUSE_FACTOR * (performance.now() - from)));
+  }
+}
+
+/** A message ends it early. */
+async function pause(ms: number): Promise<void> {
+  stop.signal.throwIfAborted();
+  tell({ type: "doing", activity: "waiting" });
+  wake = new AbortController();
+  await sleep(ms, undefined, { signal: wake.signal }).catch(() => undefined);
+}
+
+function regainPriority(): void {
+  try {
+    if (isNice) setPriority(usualPriority);
+  } catch {
+    // Only a privileged user may raise a priority again.
+  }
+}

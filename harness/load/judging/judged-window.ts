@@ -1,6 +1,7 @@
 /** The file of one window, with the verdict on its latest reading of the ground truth. */
 
-import { appendFile, readFile, rm, stat, truncate } from "node:fs/promises";
+import { appendFileSync, statSync, truncateSync } from "node:fs";
+import { readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { hashOf } from "../../core/random.ts";
 import type { Event, GroundTruthReading, StageName } from "../../model/run/event.ts";
@@ -34,16 +35,11 @@ export class JudgedWindow {
   /** The first reading with duplicates, cut down to them. Its time shows that they came within the retention. */
   #duplicates: readonly Event[] = [];
 
-  private constructor(number: number, path: string, bytes: number, closedAt: Micros) {
+  constructor(directory: string, number: number, closedAt: Micros) {
     this.number = number;
-    this.#path = path;
-    this.bytes = bytes;
+    this.#path = join(directory, historyOfWindow(number));
+    this.bytes = statSync(this.#path).size;
     this.closedAt = closedAt;
-  }
-
-  static async open(directory: string, number: number, closedAt: Micros): Promise<JudgedWindow> {
-    const path = join(directory, historyOfWindow(number));
-    return new JudgedWindow(number, path, (await stat(path)).size, closedAt);
   }
 
   get isClean(): boolean {
@@ -61,8 +57,9 @@ export class JudgedWindow {
     const end = observed === null ? await this.#storedEnd() : linesOf(this.#endBy(observed));
     const middle = linesOf(watched ?? []);
     if (watched !== null) this.#watchedBytes = Buffer.byteLength(middle);
-    await truncate(this.#path, this.bytes + (watched === null ? this.#watchedBytes : 0));
-    await appendFile(this.#path, middle + end);
+    // The thread may be ended at any `await`, and the file must not lose its reading.
+    truncateSync(this.#path, this.bytes + (watched === null ? this.#watchedBytes : 0));
+    appendFileSync(this.#path, middle + end);
     this.verdict = await verdictOfWindow(this.#path, historyOfWindow(this.number));
     if (observed === null) return false;
     const { reading, at } = observed;

@@ -13,20 +13,14 @@ import { LoadWatch } from "../watching/load-watch.ts";
 import { type LoadOutcome, withWatchFindings } from "../watching/watch-findings.ts";
 import type { WatchSettings } from "../watching/watch-settings.ts";
 import { EffectReader, type EffectSources } from "./effect-reader.ts";
-import { type Findings, gapOf, lateDuplicates, NO_FINDINGS, together, withoutLosses } from "./findings.ts";
+import { type Findings, gapOf, lateDuplicates, together, withoutLosses, withoutOpenLosses } from "./findings.ts";
 import { collectGarbage } from "./garbage.ts";
+import type { Activity, FromJudge, JudgeEnding } from "./judge-messages.ts";
 import { JudgedWindow, type Observed, rowsIn } from "./judged-window.ts";
+import { KeptWindows } from "./kept-windows.ts";
 
-const MIB = 1024 * 1024;
-/** The latest windows stay on disk up to this size, also if they passed. */
-const KEPT_BYTES = 64 * MIB;
 /** During the load, a window stays at least this long for its late effects. */
 const KEPT_MICROS = 30_000_000;
-/** The load ends when windows that did not pass take this much, or windows that wait for the judge. */
-const EVIDENCE_BYTES_MAX = 256 * MIB;
-const UNJUDGED_BYTES_MAX = 2_048 * MIB;
-/** At the end, the ground truth must not change for `EFFECT_WITHIN_MS`, within this time. */
-const QUIET_WITHIN_MS = 60_000;
 const BETWEEN_READINGS_MS = 1_000;
 const FAILURES_MAX = 3;
 /** The watch keeps a window for this long: longer if the service may still work on it, or if it lacks a write. */
@@ -36,6 +30,8 @@ const RESTLESS_MS = 15_000;
 /** The calls and changes that wait for the watch take memory and disk. */
 const BEHIND_MICROS_MAX = 300_000_000;
 const LATE_QUIET_MS_MAX = 6_000;
+/** The wait for a missing call ends this long before the deadline, and two looks. */
+const CONCLUDE_MS = 3_000;
 
 const PARTIAL_EFFECTS =
   "effects are missing, even for the first or the last sample request. `effects` seems to return only a part of the rows, such as one page: make it return all";
@@ -55,28 +51,34 @@ export interface JudgeSettings {
   readonly origin: number;
 }
 
+interface Quiet {
+  /** The pause in the service's work that ended the load. Null: the ground truth cannot be read. */
+  readonly quietMs: number | null;
+  /** Why a missing effect may still come, or null. */
+  readonly doubt: string | null;
+}
+
 export class WindowJudge implements AsyncDisposable {
+  /** Null while the traffic goes on. */
+  ending: JudgeEnding | null = null;
   readonly #settings: JudgeSettings;
+  readonly #tell: (message: FromJudge) => void;
+  readonly #signal: AbortSignal;
   readonly #reader: EffectReader;
   readonly #clockSetMs = watchWallClock();
-  /** Those whose verdict can still change, in the order in which they were closed. */
-  readonly #windows = new Map<number, JudgedWindow>();
-  /** Those that stay on disk, because they did not pass. */
-  readonly #evidence: JudgedWindow[] = [];
-  /** Those that passed, with harm that the target file documents. */
-  readonly #limited = new Set<number>();
-  /** Of the windows that passed and are retired. */
-  #settled = NO_FINDINGS;
+  readonly #windows: KeptWindows;
   #failure: string | null = null;
   #watch: LoadWatch | null = null;
   /** The marker of a plain operation before the load. */
   #firstMarker = "";
-  /** The pause in the service's work that ends the load. */
-  #quietMs = 0;
 
-  constructor(settings: JudgeSettings) {
+  /** It tells each new finding at once, because the load may end without it. After `signal` it changes no file. */
+  constructor(settings: JudgeSettings, tell: (message: FromJudge) => void, signal: AbortSignal) {
     this.#settings = settings;
-    this.#reader = new EffectReader(settings.sources);
+    this.#tell = tell;
+    this.#signal = signal;
+    this.#reader = new EffectReader(settings.sources, signal);
+    this.#windows = new KeptWindows(settings.keepsAll);
   }
 
   /** Call it before the first request. */
@@ -91,37 +93,30 @@ export class WindowJudge implements AsyncDisposable {
     return this.#reader.learn(firstMarker);
   }
 
-  async add(number: number, closedAt: Micros): Promise<void> {
-    this.#windows.set(number, await JudgedWindow.open(this.#settings.directory, number, closedAt));
+  add(number: number, closedAt: Micros): void {
+    this.#windows.add(new JudgedWindow(this.#settings.directory, number, closedAt));
   }
 
-  get findings(): Findings {
-    const verdicts = [...this.#evidence, ...this.#windows.values()].flatMap(({ verdict }) => verdict ?? []);
-    return verdicts.reduce<Findings>(together, this.#settled);
-  }
-
-  /** Why the load must end, or null. */
+  /** Why the traffic must end, or null. */
   get reasonToStop(): string | null {
+    if (this.ending !== null) return null;
+    const because = this.#failure === null ? "" : ` (${this.#failure})`;
     const isOverdue = ({ verdict, closedAt }: JudgedWindow): boolean =>
       !verdict && this.now() - closedAt > BEHIND_MICROS_MAX;
-    if (this.#watch !== null && [...this.#windows.values()].some(isOverdue))
-      return `the reading of table changes fell ${BEHIND_MICROS_MAX / 1e6} s behind${this.#failure === null ? "" : ` (${this.#failure})`}. Lower the rate, or add --no-watch`;
-    if (this.#settings.keepsAll) return null;
-    if (bytesOf(this.#evidence) > EVIDENCE_BYTES_MAX)
-      return `the histories that did not pass fill ${EVIDENCE_BYTES_MAX / MIB} MiB`;
-    const unjudged = [...this.#windows.values()].filter(({ verdict }) => verdict === null);
-    if (bytesOf(unjudged) <= UNJUDGED_BYTES_MAX) return null;
-    return `${UNJUDGED_BYTES_MAX / MIB} MiB of recorded requests are still not checked${this.#failure === null ? "" : ` (${this.#failure})`}`;
+    if (this.#watch !== null && this.#windows.live.some(isOverdue))
+      return `the reading of table changes fell ${BEHIND_MICROS_MAX / 1e6} s behind${because}. Lower the rate, or add --no-watch`;
+    const { excess } = this.#windows;
+    return excess && excess + because;
   }
 
   /** Judges the new windows, and retires the old ones. */
   async catchUp(): Promise<void> {
     if (!(await this.#follow(false))) return;
-    const old = this.#beyondBudget().filter(
+    const old = this.#windows.beyondBudget.filter(
       ({ closedAt, isFinal }) => this.now() - closedAt > KEPT_MICROS && (isFinal || this.#watch === null),
     );
     const due = this.#booked().filter((one) => one.verdict === null || old.includes(one));
-    if ((await this.#judge(due)) !== "unreadable") await this.#retire(old);
+    if ((await this.#judge(due)) !== "unreadable") await this.#windows.retire(old);
   }
 
   /** Books the changes and calls up to now, in steps, and frees the windows that are final. False: it must wait. */
@@ -131,8 +126,9 @@ export class WindowJudge implements AsyncDisposable {
     // Windows that cannot be judged would stay in memory.
     if (!isOver && this.#failure !== null) await this.#judge(this.#booked().filter(({ verdict }) => verdict === null));
     if (!isOver && this.#failure !== null && this.#booked().some(({ verdict }) => verdict === null)) return false;
-    while (await watch?.advance(time, isOver)) {
-      if (watch === null || (isOver && watch.bookedUntil === time)) break;
+    while (watch !== null) {
+      this.#turnTo("changes");
+      if (!(await watch.advance(time, isOver)) || (isOver && watch.bookedUntil === time)) break;
       const live = this.#booked().filter(({ isFinal }) => !isFinal);
       const isChanged = ({ number }: JudgedWindow): boolean => watch.parts.changed.has(number);
       if ((await this.#judge(live.filter((one) => one.verdict === null || isChanged(one)))) === "unreadable")
@@ -149,26 +145,27 @@ export class WindowJudge implements AsyncDisposable {
 
   /** The windows whose changes and calls are booked, apart from late ones. */
   #booked(): readonly JudgedWindow[] {
-    return [...this.#windows.values()].filter(({ closedAt }) => closedAt <= (this.#watch?.bookedUntil ?? Infinity));
+    return this.#windows.live.filter(({ closedAt }) => closedAt <= (this.#watch?.bookedUntil ?? Infinity));
   }
 
   /** Call it when the service is idle. `lastMarker`: of a plain operation after the load. */
-  async finish(lastMarker: string | null, isHurried: boolean): Promise<Findings> {
-    // An effect that was missing may have come since.
-    for (const window of this.#evidence.splice(0)) this.#windows.set(window.number, window);
-    const gaps = await this.#judgeUntilQuiet(isHurried ? 0 : EFFECT_WITHIN_MS);
-    const isRetired = (window: number): boolean => !this.#windows.has(window) && !this.#limited.has(window);
-    const late = this.#settled.operations > 0 ? await this.#reader.duplicatesIn(isRetired) : [];
+  async finish(lastMarker: string | null): Promise<Findings> {
+    const windows = this.#windows;
+    windows.reopenEvidence();
+    const { quietMs, doubt } = await this.#judgeUntilQuiet();
+    this.#turnTo("effects");
+    const late = windows.hasRetired ? await this.#reader.duplicatesIn((one) => windows.isRetired(one)) : [];
     const ofLate =
       typeof late === "string"
         ? gapOf(unreadable(late))
         : lateDuplicates(late, atMostOneEffect.statement, this.now() / 1000);
-    const ofWindows = [ofLate, ...gaps.map(gapOf)].reduce(together, this.findings);
-    const outcome = { run: this.#settings.run, quietMs: gaps.length === 0 ? this.#quietMs : null };
-    const findings = this.#watch === null ? ofWindows : withWatchFindings(ofWindows, this.#watch, outcome);
-    await this.#retire(this.#beyondBudget());
-    if (!findings.violations.some(({ harm }) => harm === "lost")) return findings;
-    if (gaps[0] !== undefined && this.#settings.watch?.calls?.patienceMs) return withoutLosses(findings, gaps[0]);
+    const ofReading = quietMs === null ? [gapOf(unreadable(this.#failure ?? ""))] : [];
+    const findings = this.#withWatch([ofLate, ...ofReading].reduce(together, windows.findings), quietMs);
+    this.#tell({ type: "judged", findings, windows: [] });
+    this.#turnTo("judging");
+    await windows.retire(windows.beyondBudget);
+    if (!hasLosses(findings)) return findings;
+    if (doubt !== null) return withoutOpenLosses(findings, doubt);
     const conservation = this.#watch?.parts.conservation;
     if (conservation?.total("late", conservation.places)) return withoutLosses(findings, LATE_EFFECTS);
     const markers = [this.#firstMarker, ...(lastMarker === null ? [] : [lastMarker])];
@@ -176,8 +173,13 @@ export class WindowJudge implements AsyncDisposable {
     return shown.includes(false) ? withoutLosses(findings, PARTIAL_EFFECTS) : findings;
   }
 
-  /** Resolves to the reasons why the verdicts are not final. A missing effect is waited for also in a hurry. */
-  async #judgeUntilQuiet(usualMs: number): Promise<readonly string[]> {
+  #withWatch(findings: Findings, quietMs: number | null): Findings {
+    const watch = this.#watch;
+    return watch === null ? findings : withWatchFindings(findings, watch, { run: this.#settings.run, quietMs });
+  }
+
+  /** Only the deadline ends it while the service works on. A missing effect is waited for also in a hurry. */
+  async #judgeUntilQuiet(): Promise<Quiet> {
     // A watch that is behind takes its time, which is not the service's delay.
     await this.#follow(true);
     const began = performance.now();
@@ -187,29 +189,36 @@ export class WindowJudge implements AsyncDisposable {
     for (let changedAt = began, failures = 0; ; await sleep(BETWEEN_READINGS_MS)) {
       const from = performance.now();
       await this.#follow(true);
-      const result = await this.#judge([...this.#windows.values()]);
+      // A first verdict tells more than a second one, if the time is not enough for both.
+      const result = await this.#judge(
+        this.#windows.live.toSorted((a, b) => Number(!!a.verdict) - Number(!!b.verdict)),
+      );
       failures = result === "unreadable" ? failures + 1 : 0;
-      if (failures === FAILURES_MAX) return [unreadable(this.#failure ?? "")];
+      if (failures === FAILURES_MAX)
+        return { quietMs: null, doubt: patienceMs > 0 ? "the wait for late calls ended early" : null };
       if (result === "changed") changedAt = performance.now();
-      const mayLack = countsCalls || this.findings.violations.some(({ harm }) => harm === "lost");
-      const quietMs = mayLack ? Math.max(EFFECT_WITHIN_MS, patienceMs) : usualMs;
-      this.#quietMs = quietMs && Math.max(quietMs, Math.min(1.5 * lateMs, LATE_QUIET_MS_MAX));
-      const isQuiet =
-        from - changedAt >= quietMs &&
-        (this.#watch?.idleMs(countsCalls || from - began < RESTLESS_MS) ?? Infinity) >= this.#quietMs;
-      if (result !== "unreadable" && (quietMs === 0 || isQuiet)) return [];
-      if (from - began > QUIET_WITHIN_MS + patienceMs)
-        return [`effects were still changing ${QUIET_WITHIN_MS / 1000} s after the load`];
+      const { at = Infinity, isHurried = false } = this.ending ?? {};
+      const hasTime = (at - this.now()) / 1000 > 2 * (performance.now() - from + BETWEEN_READINGS_MS) + CONCLUDE_MS;
+      const mayLack = countsCalls || hasLosses(this.#windows.findings);
+      const stableMs = mayLack || !isHurried ? Math.max(EFFECT_WITHIN_MS, mayLack && hasTime ? patienceMs : 0) : 0;
+      const quietMs = stableMs && Math.max(stableMs, Math.min(1.5 * lateMs, LATE_QUIET_MS_MAX));
+      const idleMs = this.#watch?.idleMs(countsCalls || from - began < RESTLESS_MS) ?? Infinity;
+      if (result !== "unreadable" && (stableMs === 0 || (from - changedAt >= stableMs && idleMs >= quietMs))) {
+        const doubt = `a late call may take ${Math.round(patienceMs / 1000)} s, and the load had to end before that`;
+        return { quietMs, doubt: mayLack && stableMs < patienceMs ? doubt : null };
+      }
+      this.#tell({ type: "looked", isChanging: result === "changed" || idleMs < EFFECT_WITHIN_MS });
+      this.#turnTo("waiting");
     }
   }
 
   /** `changed`: a window that had a verdict got a new one. */
   async #judge(windows: readonly JudgedWindow[]): Promise<"same" | "changed" | "unreadable"> {
     let result: "same" | "changed" = "same";
-    const size = Math.min(windows.length, this.#reader.windowsAtOnce);
-    for (let from = 0; from < windows.length; from += size) {
+    for (const left = [...windows]; left.length > 0; ) {
       collectGarbage();
-      const batch = windows.slice(from, from + size);
+      const batch = left.splice(0, this.#reader.windowsAtOnce);
+      this.#turnTo("effects");
       const readings = await this.#reader.readWindows(batch.map(({ number }) => number));
       const observed = { at: this.now(), stage: this.#settings.stage, clockSetMs: this.#clockSetMs() };
       let isSliding: boolean | undefined;
@@ -229,37 +238,23 @@ export class WindowJudge implements AsyncDisposable {
   }
 
   async #judgeOne(window: JudgedWindow, observed: Observed | null): Promise<boolean> {
+    this.#turnTo("judging");
     const watch = window.isFinal ? null : this.#watch;
     const { number, verdict: before } = window;
     const events =
       watch !== null && (before === null || watch.parts.changed.has(number)) ? watch.eventsOf(number) : null;
     const isNew = await window.judgeBy(observed, events);
-    if (window.verdict !== before) watch?.noteShares(number, window.verdict?.shares ?? []);
+    if (window.verdict === before) return isNew;
+    watch?.noteShares(number, window.verdict?.shares ?? []);
+    const findings = this.#withWatch(this.#windows.findings, null);
+    this.#tell({ type: "judged", findings, windows: before === null ? [number] : [] });
     return isNew;
   }
 
-  /** The oldest windows, beyond what stays on disk. */
-  #beyondBudget(): readonly JudgedWindow[] {
-    let bytes = bytesOf(this.#windows.values());
-    return [...this.#windows.values()].filter((window) => {
-      const isBeyond = bytes > KEPT_BYTES;
-      bytes -= window.bytes;
-      return isBeyond;
-    });
-  }
-
-  async #retire(windows: readonly JudgedWindow[]): Promise<void> {
-    for (const window of windows) {
-      if (window.verdict === null) continue;
-      this.#windows.delete(window.number);
-      if (!window.isClean) {
-        this.#evidence.push(window);
-        continue;
-      }
-      this.#settled = together(this.#settled, window.verdict);
-      if (window.verdict.limited > 0) this.#limited.add(window.number);
-      if (!this.#settings.keepsAll) await window.remove();
-    }
+  /** Throws if the load has ended without the judge. */
+  #turnTo(activity: Activity): void {
+    this.#signal.throwIfAborted();
+    this.#tell({ type: "doing", activity });
   }
 
   now(): Micros {
@@ -276,8 +271,8 @@ function lacksWrites(verdict: Findings | null): boolean {
   return violations.some(({ harm }) => harm === "lost") || weakEvidence.some(({ harms }) => harms?.includes("lost"));
 }
 
-function bytesOf(windows: Iterable<JudgedWindow>): number {
-  return [...windows].reduce((sum, { bytes }) => sum + bytes, 0);
+function hasLosses({ violations }: Findings): boolean {
+  return violations.some(({ harm }) => harm === "lost");
 }
 
 function unreadable(failure: string): string {

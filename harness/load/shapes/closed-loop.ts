@@ -1,13 +1,16 @@
 /** `--connections`: each connection sends its next request when it has a response. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadStep } from "../../report/load-report.ts";
 import { injectFaults } from "../fault-schedule.ts";
 import { runAutocannon } from "../traffic/autocannon-transport.ts";
 import { directTransport } from "../traffic/transport.ts";
+import { closedSteps } from "./closed-steps.ts";
 import { sleepUntil } from "./open-step.ts";
 import type { RunningLoad } from "./running-load.ts";
 
-const WARM_UP_MS = 1_000;
+/** Enough for three tries with the default timeout. A queue of jobs can take much longer. */
+const BETWEEN_STEPS_MS_MAX = 10_000;
 
 interface ClosedLoop {
   /** Of all shards together. */
@@ -15,7 +18,6 @@ interface ClosedLoop {
   readonly durationMs: number;
 }
 
-/** The baseline runs before and after the keys, so that a machine that gets faster or slower favours neither. */
 export async function runClosedLoop(
   load: RunningLoad,
   { connections, durationMs }: ClosedLoop,
@@ -23,17 +25,18 @@ export async function runClosedLoop(
 ): Promise<void> {
   const { index, count } = load.plan.shard;
   const own = Math.floor(connections / count) + Number(index <= connections % count);
-  const baseline: readonly [LoadStep["kind"], number][] =
-    load.measured.baseline === null ? [] : [["without-keys", durationMs / 2]];
-  const steps = [["warm-up", WARM_UP_MS] as const, ...baseline, ["with-keys", durationMs] as const, ...baseline];
+  const steps = closedSteps(durationMs, load.measured.baseline !== null);
   let at = from;
-  for (const [kind, ms] of steps) {
+  for (const [position, { kind, durationMs: ms }] of steps.entries()) {
+    // Requests of the last step must not take time from this one. Shards cannot wait, since they must stay in step.
+    if (count === 1) await Promise.race([load.clients.settled(), sleep(BETWEEN_STEPS_MS_MAX, null, { ref: false })]);
     await sleepUntil(load, at);
     if (load.signal.aborted) return;
-    const run = (): Promise<void> => runClosedStep(load, kind, own, ms);
+    const run = async (): Promise<void> => {
+      await runClosedStep(load, kind, own, ms);
+      if (position === steps.length - 1) load.endTraffic();
+    };
     await (kind === "with-keys" ? injectFaults(load, { from: load.stage.now(), durationMs: ms }, run) : run());
-    // Requests of this step must not take time from the next. Shards cannot wait, since they must stay in step.
-    if (count === 1) await load.clients.settled();
     at += ms * 1000;
   }
 }

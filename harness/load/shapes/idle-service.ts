@@ -18,15 +18,19 @@ export type Idle =
   | { readonly marker: string; readonly latencyMs: number; readonly down: null }
   | { readonly marker: null; readonly latencyMs: number; readonly down: string };
 
-/** Resolves when each replica has served a new operation in time. `usualMs`: how long one took before the load. */
-export async function untilIdle(load: RunningLoad, signal: AbortSignal, usualMs = Infinity): Promise<Idle> {
-  const { clients, stage, plan } = load;
+/**
+ * Resolves when each replica has served a new operation in time. `usualMs`: how long one took before the load.
+ * `onDown` gets each result that was not good enough.
+ */
+export async function untilIdle(load: RunningLoad, usualMs = Infinity, onDown?: (down: string) => void): Promise<Idle> {
+  const { clients, stage, plan, signal } = load;
   await clients.settled();
   const endAt = performance.now() + IDLE_WITHIN_MS;
   const limitMs = Math.max(latencyLimitOf(plan.thresholds) / 1000, 3 * usualMs);
   let idle: Idle = { marker: null, latencyMs: 0, down: "the target has no replica" };
   for (const { number } of load.replicas) {
     for (;;) {
+      if (signal.aborted) return { marker: null, latencyMs: 0, down: "the load has ended" };
       const from = performance.now();
       const { outcome, result, marker } = await clients.sendPlain(load.patientTransport, number);
       const latencyMs = performance.now() - from;
@@ -34,11 +38,10 @@ export async function untilIdle(load: RunningLoad, signal: AbortSignal, usualMs 
         idle = { marker, latencyMs, down: null };
         break;
       }
-      const isLost = endedProcessOf(stage.running) !== null;
-      if (result === "refused" || isLost || signal.aborted || performance.now() > endAt) {
-        const got = `${describe(outcome)} after ${Math.round(latencyMs)} ms`;
-        return { marker: null, latencyMs, down: `a plain request to replica ${number} got ${got}` };
-      }
+      const down = `a plain request to replica ${number} got ${describe(outcome)} after ${Math.round(latencyMs)} ms`;
+      if (result === "refused" || endedProcessOf(stage.running) !== null || performance.now() > endAt)
+        return { marker: null, latencyMs, down };
+      onDown?.(down);
       await sleep(PAUSE_MS);
     }
   }

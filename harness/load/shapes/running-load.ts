@@ -2,6 +2,7 @@
 import type { Sender } from "../../bench/sender/sender.ts";
 import type { Random } from "../../core/random.ts";
 import type { Disruption } from "../../report/load-report.ts";
+import type { Deadline } from "../deadline.ts";
 import type { FaultId } from "../fault-list.ts";
 import type { LoadPlan } from "../load-plan.ts";
 import type { Clients } from "../traffic/clients.ts";
@@ -22,6 +23,11 @@ export interface RunningLoad extends TrafficParts {
   readonly patientTransport: Transport;
   readonly faults: readonly FaultId[];
   readonly disruptions: Disruption[];
+  /** The faults whose turn has come, also those that had no effect. */
+  readonly triedFaults: Set<FaultId>;
+  readonly deadline: Deadline;
+  /** Starts the deadline. Call it when the last operation has begun, before any wait. */
+  endTraffic(): void;
   /** The load is to end. */
   readonly signal: AbortSignal;
 }

@@ -32,14 +32,14 @@ export async function runSearch(load: RunningLoad, confirmMs: number, usualMs: n
     await clients.settled();
     if (signal.aborted) return "unknown";
     if (isHeld(step.measured(meter.began), plan.thresholds)) return "held";
-    return (await untilIdle(load, signal, usualMs)).down === null ? "failed" : "unknown";
+    return (await untilIdle(load, usualMs)).down === null ? "failed" : "unknown";
   };
   const rate = await highestRate(trial);
   if (rate === null || signal.aborted) return;
   if (load.faults.length > 0) {
     const step = flat("faults", rate * FAULTS.share, FAULTS.durationMs);
     await injectFaults(load, step, () => runOpenStep(load, step));
-    await untilIdle(load, signal, usualMs);
+    await untilIdle(load, usualMs);
   }
   if (signal.aborted) return;
   const overloadMs = Math.max(OVERLOAD.msMin, OVERLOAD.timeouts * plan.timeoutMs);

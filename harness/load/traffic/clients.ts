@@ -7,6 +7,7 @@ import type { Micros } from "../../model/target/operation.ts";
 import { contractOf } from "../../model/target/target.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { LoadPlan } from "../load-plan.ts";
+import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import { AcceptedJobs } from "./accepted-jobs.ts";
 import { Operation, type OperationParts, type Sent, type TrafficParts } from "./operation.ts";
 import type { Transport } from "./transport.ts";
@@ -25,7 +26,7 @@ const RETRY_AFTER_MS_MAX = 5_000;
 export class Clients {
   readonly #unresolved: UnresolvedKeys;
   /** Operations whose clients are still at work. */
-  #active = 0;
+  readonly #active = new Set<Operation>();
   readonly #parts: OperationParts;
   readonly #turns: Turns;
   readonly #plan: Pick<LoadPlan, "mix" | "timeoutMs">;
@@ -47,7 +48,7 @@ export class Clients {
 
   /** Starts one operation. Without a setup or a queue, its first request reaches the transport before this returns. */
   start(step: StepTally, transport: Transport, dueAt?: Micros): void {
-    this.#watch(this.#run(step, transport, dueAt));
+    this.#run(step, transport, dueAt).catch(this.#fail);
   }
 
   /** One request of a new operation, outside of the figures. */
@@ -60,41 +61,50 @@ export class Clients {
       failure === null
         ? await operation.send(transport, "plain")
         : { outcome: { kind: "refused", reason: failure }, result: "failed" };
-    this.#watch(operation.end());
+    this.#end(operation).catch(this.#fail);
     return { ...sent, marker: operation.names.reference };
   }
 
   /** Call it when the service is idle. It retries some keys that got no final response, and waits for the last jobs. */
-  async finish(transport: Transport, signal: AbortSignal): Promise<void> {
-    await this.#unresolved.retry(transport, signal);
+  async finish(transport: Transport): Promise<void> {
+    await this.#unresolved.retry(transport, this.#stop.signal);
     await this.settled();
     await this.#parts.jobs.untilUnnamedEnded();
   }
 
   /** Resolves when every client is done. */
   async settled(): Promise<void> {
-    while (this.#active > 0) await sleep(20);
+    while (this.#active.size > 0) await sleep(20);
   }
 
-  #watch(work: Promise<void>): void {
-    this.#active += 1;
-    work
-      // For example, the history cannot be written any more.
-      .catch((error: unknown) => this.#stop.abort(error))
-      .finally(() => {
-        this.#active -= 1;
-      });
+  /** The operations that wait for a response, for a job, or for their retry after the load. */
+  get unfinished(): OperationSpan {
+    return [...new Set([...this.#active, ...this.#unresolved.operations])]
+      .map(({ begunAt }) => ({ operations: 1, from: begunAt, until: begunAt }))
+      .reduce(joinedSpan, NO_OPERATIONS);
   }
 
   async #run(step: StepTally, transport: Transport, dueAt: Micros | undefined): Promise<void> {
-    const { meter } = this.#parts;
     const operation = new Operation(this.#parts, ++this.#count, this.#turns.next(), step);
-    meter.countStart(step, operation.mixed.name, operation.begunAt);
-    if (operation.hasSetup) await this.#sendAfterSetup(operation, step, transport);
-    else if (step.kind === "without-keys") await operation.send(transport, "baseline");
-    else await this.#sendMix(operation, transport, dueAt);
-    await operation.end();
+    this.#active.add(operation);
+    this.#parts.meter.countStart(step, operation.mixed.name, operation.begunAt);
+    try {
+      if (operation.hasSetup) await this.#sendAfterSetup(operation, step, transport);
+      else if (step.kind === "without-keys") await operation.send(transport, "baseline");
+      else await this.#sendMix(operation, transport, dueAt);
+      await operation.end();
+    } finally {
+      this.#active.delete(operation);
+    }
   }
+
+  async #end(operation: Operation): Promise<void> {
+    this.#active.add(operation);
+    await operation.end().finally(() => this.#active.delete(operation));
+  }
+
+  /** For example, the history cannot be written any more. */
+  readonly #fail = (error: unknown): void => this.#stop.abort(error);
 
   async #sendAfterSetup(operation: Operation, step: StepTally, transport: Transport): Promise<void> {
     const { meter } = this.#parts;

@@ -39,12 +39,19 @@ export class UnresolvedKeys {
     this.#parts.windows.release(oldest.window);
   }
 
+  /** Those whose retry has not ended. */
+  get operations(): ReadonlySet<Operation> {
+    return new Set([...this.#samples.values()].flatMap((sample) => [...sample]));
+  }
+
   /** Call it when the service is idle. */
   async retry(transport: Transport, signal: AbortSignal): Promise<void> {
-    const operations = new Set([...this.#samples.values()].flatMap((sample) => [...sample]));
-    await Promise.all(
-      [...operations].map((operation) => this.#retryOne(operation, transport, signal).then(() => operation.end())),
-    );
+    const retries = [...this.operations].map(async (operation) => {
+      await this.#retryOne(operation, transport, signal);
+      await operation.end();
+      for (const sample of this.#samples.values()) sample.delete(operation);
+    });
+    await Promise.all(retries);
   }
 
   #retryOne(operation: Operation, transport: Transport, signal: AbortSignal): Promise<void> {

@@ -9,6 +9,7 @@ import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { Journal } from "../../recording/journal.ts";
 import type { Stage } from "../../runner/stage.ts";
+import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import { windowPrefix } from "./markers.ts";
 
 /** The judge holds one window in memory. */
@@ -25,6 +26,8 @@ export interface Window {
   readonly prefix: string;
   readonly journal: Journal;
   readonly openedAt: Micros;
+  /** When its last operation began. */
+  enteredAt: Micros;
   operations: number;
   /** How many clients may still write to it. */
   holders: number;
@@ -35,19 +38,22 @@ export function historyOfWindow(number: number): string {
   return join(WINDOWS_FOLDER, String(number).padStart(6, "0"), "history.ndjson");
 }
 
+type OnClosed = (number: number, span: OperationSpan) => void;
+
 export class Windows {
   readonly #stage: Stage;
   readonly #facts: RunFacts;
   readonly #directory: string;
-  readonly #onClosed: (number: number) => void;
+  readonly #onClosed: OnClosed;
   readonly #open = new Set<Window>();
   readonly #closing = new Set<Promise<void>>();
   #faults: readonly Event[] = [];
   #current: Window | null = null;
   #count = 0;
+  #closed = NO_OPERATIONS;
 
   /** `onClosed` is called when the file of a window is complete. */
-  constructor(stage: Stage, facts: RunFacts, directory: string, onClosed: (number: number) => void) {
+  constructor(stage: Stage, facts: RunFacts, directory: string, onClosed: OnClosed) {
     this.#stage = stage;
     this.#facts = facts;
     this.#directory = directory;
@@ -62,6 +68,7 @@ export class Windows {
       window = this.#begin(now);
       this.#current = window;
     }
+    window.enteredAt = now;
     window.operations += 1;
     window.holders += 1;
     return window;
@@ -70,6 +77,11 @@ export class Windows {
   release(window: Window): void {
     window.holders -= 1;
     if (window.holders === 0) this.#close(window);
+  }
+
+  /** The operations of all windows. */
+  get all(): OperationSpan {
+    return [...this.#open].map(spanOf).reduce(joinedSpan, this.#closed);
   }
 
   recordFault(event: Event): void {
@@ -102,17 +114,22 @@ export class Windows {
     });
     for (const event of this.#faults) journal.record(event);
     const prefix = windowPrefix(this.#stage.runId, number);
-    const window = { number, prefix, journal, openedAt: now, operations: 0, holders: 1 };
+    const window = { number, prefix, journal, openedAt: now, enteredAt: now, operations: 0, holders: 1 };
     this.#open.add(window);
     return window;
   }
 
   #close(window: Window): void {
     if (!this.#open.delete(window)) return;
+    this.#closed = joinedSpan(this.#closed, spanOf(window));
     const closing = window.journal[Symbol.asyncDispose]().then(() => {
       this.#closing.delete(closing);
-      this.#onClosed(window.number);
+      this.#onClosed(window.number, spanOf(window));
     });
     this.#closing.add(closing);
   }
+}
+
+function spanOf({ operations, openedAt, enteredAt }: Window): OperationSpan {
+  return { operations, from: openedAt, until: enteredAt };
 }

@@ -8,7 +8,8 @@ import { countText, percentText, rateText, timeText } from "./load-words.ts";
 const STEPS_MAX = 12;
 const FIGURES_HEAD = ["offered/s", "achieved/s", "requests/s", "p50", "p99", "errors", "shed"];
 
-export function stepTable({ steps, held, load, total, violations }: LoadReport): readonly (readonly string[])[] {
+export function stepTable(report: LoadReport): readonly (readonly string[])[] {
+  const { steps, held, load, total, violations, thresholds } = report;
   const every = Math.ceil(steps.length / STEPS_MAX);
   const broke = steps
     .filter((step) => step.kind === "search" && !step.isHeld)
@@ -23,11 +24,11 @@ export function stepTable({ steps, held, load, total, violations }: LoadReport):
   const heldText = (step: LoadStep): string => {
     if (load.mode === "connections" || step.kind === "faults") return "";
     if (step.isHeld) return "held";
-    return step.keepsUp && step.missed !== undefined
-      ? `missed ${step.missed}`
-      : step.keepsUp
-        ? "not held"
-        : "did not keep up";
+    if (!step.keepsUp) return "did not keep up";
+    if (step.missed === undefined) return "not held";
+    // Only a threshold can be missed.
+    const isThreshold = thresholds.some(({ text }) => text === step.missed);
+    return isThreshold ? `missed ${step.missed}` : `not held (default limit: ${step.missed})`;
   };
   return [
     ["", ...FIGURES_HEAD, ""],
@@ -80,12 +81,18 @@ export function disruptionText({ label, atMs, recovery, recoveryMs }: Disruption
   return `at ${Math.round(atMs / 1000)} s, ${label}: ${after[recovery]}`;
 }
 
-export function summaryText({ total, judged }: LoadReport): string {
+/** `waitedMs`: how long the command took. Default: the length of the traffic. */
+export function summaryText({ total, judged }: LoadReport, waitedMs?: number): string {
   const parts = [
     `${countText(judged.operations)} operations checked`,
     `${countText(judged.duplicated)} duplicated`,
     `${countText(total.requests)} requests`,
-    `${Math.round(total.durationMs / 1000)} s`,
+    waitedMs === undefined ? `${Math.round(total.durationMs / 1000)} s of traffic` : `${Math.round(waitedMs / 1000)} s`,
   ];
   return parts.join(", ");
+}
+
+/** The shard, such as `1/2`, of a report that would pass if it were the whole load. Otherwise null. */
+export function passingShard({ result, shard }: LoadReport): string | null {
+  return result === "pass" && shard !== undefined ? `${shard.index}/${shard.count}` : null;
 }

@@ -3,7 +3,7 @@
 import type { LoadReport } from "../load-report.ts";
 import { doubtLines, watchedLines } from "../load-watched.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
-import { disruptionText, operationTable, stepTable, summaryText } from "./load-lines.ts";
+import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import { countText } from "./load-words.ts";
 import { cell } from "./markdown-cell.ts";
 import { printable } from "./printable.ts";
@@ -11,9 +11,10 @@ import { printable } from "./printable.ts";
 export function loadMarkdown(given: LoadReport): string {
   const report = printable(given);
   const { baseline } = report;
+  const shard = passingShard(report);
   const list = (lines: readonly string[]): string[] => lines.map((line) => `- ${cell(line)}`);
   const blocks = [
-    [`## Load on ${cell(report.target)}: ${report.result}`],
+    [`## Load on ${cell(report.target)}: ${shard === null ? report.result : `shard ${shard} found no violation`}`],
     [`**${cell(report.headline.join(" "))}**`],
     list(watchedLines(report)),
     list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),

@@ -4,7 +4,7 @@ import pc from "picocolors";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
 import { doubtLines, watchedLines } from "../load-watched.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
-import { disruptionText, operationTable, stepTable, summaryText } from "./load-lines.ts";
+import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import { countText, thresholdText } from "./load-words.ts";
 import { printable } from "./printable.ts";
 import { type Colors, mark, paint } from "./terminal-style.ts";
@@ -19,11 +19,17 @@ const STATES = {
   inconclusive: "inconclusive",
   unknown: "inconclusive",
 } as const;
+const MERGE_DECIDES = "`idemproof merge` gives the verdict";
 /** The page lists all. */
 const DISRUPTIONS_MAX = 12;
 
-/** `pathOf`: how to show a file of the report's folder. */
-export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: string) => string): string {
+/** `pathOf`: how to show a file of the report's folder. `waitedMs`: how long the command took. */
+export function loadTerminal(
+  given: LoadReport,
+  color: boolean,
+  pathOf: (file: string) => string,
+  waitedMs?: number,
+): string {
   const report = printable(given);
   const colors = pc.createColors(color);
   const { result, violations, thresholds, disruptions, notes } = report;
@@ -48,17 +54,24 @@ export function loadTerminal(given: LoadReport, color: boolean, pathOf: (file: s
     notes.map((note) => colors.dim(`note: ${note}`)),
     [
       ...(result === "pass" ? [] : [`again: ${report.command}`]),
-      ...(report.shard
-        ? [`shard ${report.shard.index}/${report.shard.count}: \`idemproof merge\` gives the result of the whole load`]
+      ...(report.shard && result !== "pass"
+        ? [`shard ${report.shard.index}/${report.shard.count}: ${MERGE_DECIDES}`]
         : []),
       `report: ${pathOf("load.html")}`,
-      `${colors.bold(paint(STATES[result], colors)(result.toUpperCase()))}  ${summaryText(report)}`,
+      lastLine(report, colors, waitedMs),
     ],
   ];
   return `${blocks
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join("\n"))
     .join("\n\n")}\n`;
+}
+
+function lastLine(report: LoadReport, colors: Colors, waitedMs: number | undefined): string {
+  const { result } = report;
+  const [shard, figures] = [passingShard(report), summaryText(report, waitedMs)];
+  if (shard !== null) return `${colors.bold("SHARD")} ${shard} found no violation: ${figures}; ${MERGE_DECIDES}`;
+  return `${colors.bold(paint(STATES[result], colors)(result.toUpperCase()))}  ${figures}`;
 }
 
 function baselineLines({ baseline }: LoadReport, colors: Colors): string[] {

@@ -1,6 +1,6 @@
 /** What the pages of `bench` and `load` add to the style of report.html. Red still means harm and nothing else. */
 export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
-.verdict.missed svg, .verdict.interrupted svg { fill: var(--fault); }
+.verdict.missed svg, .verdict.interrupted svg, .verdict.shard svg { fill: var(--fault); }
 .next.charts { grid-template-columns: minmax(0, 760fr) minmax(0, 400fr); margin-top: 20px; }
 .next.half { grid-template-columns: repeat(2, minmax(0, 1fr)); }
 .next .pic { margin-block: 6px 4px; }

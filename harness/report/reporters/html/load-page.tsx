@@ -5,6 +5,7 @@ import type { LoadReport } from "../../load-report.ts";
 import { doubtLines, watchedLines } from "../../load-watched.ts";
 import { machineText } from "../bench-words.ts";
 import { counted } from "../counted.ts";
+import { passingShard } from "../load-lines.ts";
 import { LOAD_INTERRUPTED } from "../load-words.ts";
 import { clockText } from "./chart-axis.ts";
 import { CHART_STYLE } from "./chart-style.ts";
@@ -26,6 +27,8 @@ const TEXT_CHARACTERS_MAX = 4_000;
 export function loadPage(given: LoadReport): string {
   const report = readable(given, TEXT_CHARACTERS_MAX);
   const { result, ending, target, violations, thresholds, disruptions, steps, shards = [] } = report;
+  // Beside harm, only what was not judged belongs on the first screen.
+  const reasons = violations.length === 0 ? report.reasons : report.judged.gaps;
   const links = {
     violations: violations.length > 0 && "Violations",
     operations: report.figures.byOperation !== undefined && "Operations",
@@ -39,7 +42,7 @@ export function loadPage(given: LoadReport): string {
   const content = (
     <>
       <ResultTop
-        result={ending === "interrupted" && result !== "fail" ? "interrupted" : result}
+        result={ending === "interrupted" && result !== "fail" ? "interrupted" : passingShard(report) ? "shard" : result}
         name={target}
         kind={report.shard ? `load, shard ${report.shard.index} of ${report.shard.count}` : "load"}
         links={links}
@@ -47,9 +50,7 @@ export function loadPage(given: LoadReport): string {
       <main>
         <section class="first">
           <Summary report={report} />
-          {violations.length === 0 && (
-            <Reasons reasons={report.reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)} />
-          )}
+          <Reasons reasons={reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)} />
           <Charts report={report} />
           <Notes
             notes={[...watchedLines(report).map(asSentence), ...doubtLines(report), ...report.notes.map(asSentence)]}

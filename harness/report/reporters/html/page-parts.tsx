@@ -10,6 +10,7 @@ const RESULTS = {
   missed: { words: "Limit missed", shape: SHAPES.fail },
   inconclusive: { words: "Inconclusive", shape: SHAPES.inconclusive },
   interrupted: { words: "Interrupted", shape: SHAPES.skip },
+  shard: { words: "No violation in this shard", shape: SHAPES.skip },
 };
 
 interface TopProps {

@@ -1,0 +1,27 @@
+/** Some operations of a load, for a sentence that says what was not checked. */
+import type { Micros } from "../model/target/operation.ts";
+import { countText } from "../report/reporters/load-words.ts";
+
+export interface OperationSpan {
+  readonly operations: number;
+  /** When the first and the last of them began, on the clock of the histories. */
+  readonly from: Micros;
+  readonly until: Micros;
+}
+
+export const NO_OPERATIONS: OperationSpan = { operations: 0, from: Infinity, until: -Infinity };
+
+export function joinedSpan(one: OperationSpan, other: OperationSpan): OperationSpan {
+  return {
+    operations: one.operations + other.operations,
+    from: Math.min(one.from, other.from),
+    until: Math.max(one.until, other.until),
+  };
+}
+
+/** Such as "1,200 operations from 20 s to 30 s were". `began`: the start of the load. */
+export function spanSubject({ operations, from, until }: OperationSpan, began: Micros): string {
+  const [first, last] = [from, until].map((at) => Math.max(0, Math.round((at - began) / 1_000_000)));
+  const when = first === last ? `at ${first} s` : `from ${first} s to ${last} s`;
+  return operations === 1 ? `1 operation ${when} was` : `${countText(operations)} operations ${when} were`;
+}

@@ -1,0 +1,87 @@
+/** After the traffic: waits for the clients and their jobs, then for the service to be idle, and retries open keys. */
+
+import { countText } from "../report/reporters/load-words.ts";
+import type { Progress } from "../runner/progress.ts";
+import { TIME_IS_OVER } from "./deadline.ts";
+import { showTimeLeft } from "./live-line.ts";
+import { spanSubject } from "./operation-span.ts";
+import { untilIdle } from "./shapes/idle-service.ts";
+import type { RunningLoad } from "./shapes/running-load.ts";
+
+/** A shorter wait does not show that the service stays down: a rate limit often counts by the minute. */
+const DOWN_MS_MIN = 60_000;
+
+const WAITS = {
+  clients: "responses and jobs",
+  replicas: "a replica to start again",
+  idle: "the service to be idle",
+  keys: "open keys and late jobs",
+} as const;
+
+export interface ServiceEnd {
+  /** Of a plain operation after the load. */
+  readonly lastMarker: string | null;
+  readonly stillDown: string | null;
+  /** What the deadline left open, in a sentence. Null: nothing. */
+  readonly gap: string | null;
+}
+
+export interface EndingTraffic {
+  /** Resolves when every fault is healed too. */
+  readonly traffic: Promise<void>;
+  readonly supervisor: Disposable;
+  /** The latency of the idle service. */
+  readonly usualMs: number;
+  readonly progress: Progress;
+}
+
+export async function waitForService(load: RunningLoad, ending: EndingTraffic): Promise<ServiceEnd> {
+  const { clients, deadline, meter, windows } = load;
+  const state: State = { waitsFor: "replicas", since: 0, lastMarker: null, stillDown: null };
+  using _ = showTimeLeft(ending.progress, deadline, "service", () => {
+    const { operations } = clients.unfinished;
+    return `waiting for ${WAITS[state.waitsFor]}${operations === 0 ? "" : `: ${countText(operations)} operations left`}`;
+  });
+  const isCut = (await deadline.within("service", wait(load, ending, state))) === TIME_IS_OVER;
+  const { waitsFor, since, lastMarker, stillDown } = state;
+  if (!isCut || (stillDown !== null && performance.now() - since >= DOWN_MS_MIN))
+    return { lastMarker, stillDown, gap: null };
+  const { unfinished } = clients;
+  const what =
+    unfinished.operations > 0
+      ? `${spanSubject(unfinished, meter.began)} not followed to the end`
+      : `${spanSubject(windows.all, meter.began)} not checked for late work`;
+  return {
+    lastMarker,
+    stillDown: null,
+    gap: `${what}: Idemproof was still waiting for ${WAITS[waitsFor]} ${deadline.when}`,
+  };
+}
+
+interface State {
+  waitsFor: keyof typeof WAITS;
+  /** When the wait for the idle service began. */
+  since: number;
+  lastMarker: string | null;
+  stillDown: string | null;
+}
+
+async function wait(load: RunningLoad, { traffic, supervisor, usualMs }: EndingTraffic, state: State): Promise<void> {
+  const { clients, stage, signal } = load;
+  state.waitsFor = "clients";
+  await clients.settled();
+  state.waitsFor = "replicas";
+  await traffic;
+  await stage.running.supervision?.settled();
+  supervisor[Symbol.dispose]();
+  if (signal.aborted) return;
+  state.waitsFor = "idle";
+  state.since = performance.now();
+  const idle = await untilIdle(load, usualMs, (down) => {
+    state.stillDown = down;
+  });
+  state.lastMarker = idle.marker;
+  state.stillDown = idle.down;
+  state.waitsFor = "keys";
+  if (idle.down === null) await clients.finish(load.patientTransport);
+}

@@ -1,0 +1,12 @@
+/** The steps of `--connections`. */
+import type { LoadStep } from "../../report/load-report.ts";
+
+const WARM_UP_MS = 1_000;
+
+type ClosedStep = Pick<LoadStep, "kind" | "durationMs">;
+
+/** The baseline runs before and after the keys, so that a machine that gets faster or slower favours neither. */
+export function closedSteps(durationMs: number, hasBaseline: boolean): readonly ClosedStep[] {
+  const baseline = hasBaseline ? [{ kind: "without-keys", durationMs: durationMs / 2 } as const] : [];
+  return [{ kind: "warm-up", durationMs: WARM_UP_MS }, ...baseline, { kind: "with-keys", durationMs }, ...baseline];
+}
