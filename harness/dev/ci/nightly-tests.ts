@@ -84,9 +84,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
       "fails without a fault",
     ],
   ],
-  "harness/cli/client/stutter.long": [
-    ["'no retries'", "'runs once'", "'hidden effect'", "'fails in flight'", "'new keys'"],
-  ],
+  "harness/cli/client/stutter.long": [["'no retries'", "'runs once'", "'hidden effect'", "'new keys'"]],
   "harness/cli/examples.long": ["for fastapi", "for django", "example for go", "for spring-boot"],
   "harness/cli/explore.long": ["explore passes a correct service", "ends before the minimum of interleavings"],
   "harness/cli/first-run.long": [
