@@ -156,12 +156,14 @@ async function recordToTheEnd(
   await Promise.all(stages.map((stage) => readGroundTruth(stage)));
   const end = await endingOf(stages, played);
   const lostAt = lostSince();
+  const notes = first.running.sandboxNotes?.() ?? [];
   first.journal.record({
     type: "ended",
     at: first.now(),
     ...(options.signal.aborted ? { ...played, ending: "interrupted" } : end),
     clockSetMs: clockSetMs(),
     ...(lostAt === null ? {} : { lostAt }),
+    ...(notes.length > 0 && { notes }),
   });
 }
 

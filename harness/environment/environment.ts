@@ -30,7 +30,7 @@ import type { Replica } from "./replica.ts";
 import { startReplicas } from "./replicas.ts";
 import { replicaRoutes, withLinks } from "./routes.ts";
 import { alreadyRunning, type RunningTarget } from "./running-target.ts";
-import { withBlocks } from "./sandbox/blocks.ts";
+import { sandboxNotes, withBlocks } from "./sandbox/blocks.ts";
 import { Sandbox } from "./sandbox/sandbox.ts";
 import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
 import { skewedClock } from "./skewed-clock.ts";
@@ -117,6 +117,7 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     ...(stack && { unknownStores: unknownStoresIn(stack.plan) }),
     lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),
     environmentEnded: servers.ended,
+    ...(sandbox && { sandboxNotes: () => sandboxNotes(target) }),
   };
   const running =
     file.start === undefined

@@ -51,6 +51,8 @@ export interface RunningTarget {
   readonly controls: Controls;
   /** Pauses the replicas while Idemproof locks a file in their scratch folder. */
   readonly pauses?: Disposable;
+  /** For the reports: what the sandbox has blocked so far, in any environment. Left out without a sandbox. */
+  readonly sandboxNotes?: () => readonly string[];
   /** Null: Idemproof did not start the target. */
   readonly supervision: Supervision | null;
   /** The CPU time that the first replica has used. Absent or null: it is not known. */

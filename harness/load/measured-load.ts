@@ -167,6 +167,7 @@ function notesOf(
       "add `baseline` to the operation, to see the throughput without keys too",
     meter.setupFailure !== null && `some operations were not sent, because their setup failed: ${meter.setupFailure}`,
     rows !== undefined && `the requests took their values from ${counted(rows.count, "row")} of ${dataFile}`,
+    ...(load.stage.running.sandboxNotes?.() ?? []),
     untriedFaultsNote(load),
     impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
     faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",

@@ -147,9 +147,12 @@ export class HistoryBuilder {
       lostAt: this.#end?.lostAt ?? null,
       damage: [...damage, ...orphans],
       hasGaps: hasGaps || this.#orphans > 0,
-      notes: [...this.#unknown].map(
-        ([type, count]) => `ignored events of the unknown type ${JSON.stringify(type)}: ${count}`,
-      ),
+      notes: [
+        ...(this.#end?.notes ?? []),
+        ...[...this.#unknown].map(
+          ([type, count]) => `ignored events of the unknown type ${JSON.stringify(type)}: ${count}`,
+        ),
+      ],
     };
   }
 

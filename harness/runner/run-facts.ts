@@ -1,6 +1,5 @@
 /** What a run knows of its target when it begins, as the history keeps it. No secrets. */
 
-import { sandboxNotes } from "../environment/sandbox/blocks.ts";
 import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
@@ -28,7 +27,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
   const { runId, target, running, secrets, sessions, groundTruth } = stage;
   const { file, contract } = target;
   const { found } = options;
-  const notes = [...sessions.notes, ...(found?.notes ?? []), ...sandboxNotes(target)];
+  const notes = [...sessions.notes, ...(found?.notes ?? [])];
   return {
     runId,
     seed: options.seed,

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
-import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
+import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 
 const SQLITE = "SQLite format 3\0 the developer's rows";
@@ -76,6 +76,18 @@ test("a sandboxed command reaches only what is its own, and the failure names ea
   expect(failure).toContain(`sandbox: { allow: ["127.0.0.1:${port}"] }`);
   expect(failure).toContain("to ./dev.sock, which is no server of this run. That address is in config.json:3");
   expect(failure).toContain("of ./data/orders, a database file from before this run. That path is in config.json:4");
+});
+
+test("a run goes on if the service hides a block, and its report names the block", { tags: "linux" }, async () => {
+  const directory = await temporaryFiles({ "dev.sqlite": SQLITE });
+  const command = `echo changed >>dev.sqlite; ${misbehaving("none")}`;
+  await writeTargetFolder(directory, { start: { command, sandbox: true } });
+  const args = ["run", "target.yaml", "--quick", "--only", "retry-after-answer", "--json"];
+  const { code, stdout, stderr } = await idemproof(args, { directory });
+  expect(code, stderr).toBe(0);
+  expect(JSON.parse(stdout).notes).toContainEqual(
+    expect.stringContaining(`the sandbox blocked ${directory}/dev.sqlite`),
+  );
 });
 
 test("a sandboxed command reaches what the file allows", async () => {

@@ -369,4 +369,6 @@ export type Event =
        * Since when a part of the environment was missing, such as its database. Left out: none was, or this is unknown.
        */
       readonly lostAt?: Micros;
+      /** What the sandbox blocked during the run. Left out if it blocked nothing. */
+      readonly notes?: readonly string[];
     };

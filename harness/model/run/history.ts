@@ -225,6 +225,6 @@ export interface RunHistory {
   readonly damage: readonly string[];
   /** Something is missing before the end, and it could have explained a violation. */
   readonly hasGaps: boolean;
-  /** What was ignored without loss, such as events of a type that this version does not know. */
+  /** What the sandbox blocked, and what was ignored without loss, such as events of an unknown type. */
   readonly notes: readonly string[];
 }
