@@ -10,7 +10,7 @@ import { urlOf } from "../environment/backend.ts";
 import type { Environment } from "../environment/environment.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import { watchWallClock } from "../environment/wall-clock.ts";
-import { type Judgement, judge } from "../judge/judge.ts";
+import type { Judgement } from "../judge/judge.ts";
 import type { Event, StageName } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import type { Scenario } from "../model/run/scenario.ts";
@@ -18,7 +18,6 @@ import type { ShardStart } from "../model/run/shard.ts";
 import { redacted, secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { Journal } from "../recording/journal.ts";
-import { readHistory } from "../recording/read-history.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
 import { calibrate } from "../runner/calibration/calibrate.ts";
 import { type End, endingOf, watchLosses } from "../runner/ending.ts";
@@ -29,8 +28,10 @@ import { runFactsOf } from "../runner/run-facts.ts";
 import { runAll, type Stages } from "../runner/running-order.ts";
 import { type CheckUndisturbed, withSecondTry } from "../runner/second-try/second-try.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
+import { stoppedBesideReports, unlessOverdue } from "../runner/wind-down.ts";
 import { comesBackInMs } from "../runner/work/settle.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
+import { judgedFile } from "./judged-file.ts";
 import { minimise } from "./minimise/minimise.ts";
 import { withOverheardTraces } from "./overheard-traces.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
@@ -40,6 +41,7 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   /** The command line that repeats the run. */
   readonly command: string;
   readonly shard?: ShardStart | undefined;
+  readonly explores?: true;
   /** Runs instead of the scenarios, which then only say what to start. */
   readonly play?: typeof runAll;
   readonly onEvent?: (event: Event) => void;
@@ -75,7 +77,8 @@ async function runOnce(
   await emptyOf(options.directory, RUN_FILES);
   await makeLogs(join(options.directory, "logs"));
   const secrets = secretsOf(target.file, Object.values(options.backends ?? {}).flatMap(urlOf));
-  await using environments = await openEnvironments(target, scenarios, secrets, options);
+  const environments = await openEnvironments(target, scenarios, secrets, options);
+  await using _ = stoppedBesideReports(environments, options.signal);
   const judgement = await record(path, { target, scenarios, invariants, environments, secrets, check }, options);
   if (options.whileUp === undefined) options.progress.step("stopping the servers");
   await options.whileUp?.(
@@ -123,7 +126,7 @@ async function record(
     await recordToTheEnd(stages, work, clockSetMs, options);
     options.progress.step("judging");
     await journal.written();
-    const judgement = judge(await readHistory(path), invariants);
+    const judgement = await judgedFile(path, invariants, options.progress);
     const next = repeats.after(judgement);
     if (next === null) {
       const isDue =
@@ -146,14 +149,11 @@ async function recordToTheEnd(
   const lostSince = watchLosses(stages);
   const endMachineWatch = watchMachine(first);
   const played = await runToTheEnd(stages, work, options);
-  await endBackground(stages, options).finally(endMachineWatch);
-  const backS = Math.ceil(Math.max(...stages.map(comesBackInMs)) / 1000);
-  options.progress.step(
-    backS > 1
-      ? `waiting ${backS} s for jobs to come back (work.comesBackMs)`
-      : "waiting until the service stops writing",
-  );
-  await Promise.all(stages.map((stage) => readGroundTruth(stage)));
+  await unlessOverdue(endBackground(stages, options), options.signal).finally(endMachineWatch);
+  const backMs = Math.max(...stages.map(comesBackInMs));
+  if (backMs > 1_000) options.progress.step("waiting for jobs to come back (work.comesBackMs)", backMs);
+  else options.progress.step("waiting until the service stops writing");
+  await unlessOverdue(Promise.all(stages.map((stage) => readGroundTruth(stage))), options.signal);
   const end = await endingOf(stages, played);
   const lostAt = lostSince();
   const notes = first.running.sandboxNotes?.() ?? [];
@@ -169,7 +169,8 @@ async function recordToTheEnd(
 
 async function endBackground(stages: Stages, { signal, progress }: RunOptions): Promise<void> {
   const count = stages.reduce((sum, { background }) => sum + background.count, 0);
-  if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients keep retrying`);
+  const leftMs = Math.max(...stages.map(({ background }) => background.leftMs));
+  if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients keep retrying`, leftMs);
   await Promise.all(stages.map(({ background }) => background.end(signal.aborted)));
 }
 
@@ -195,7 +196,7 @@ function setStages(
 /** Also after an error, the run reads the ground truth and judges what was recorded. */
 async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }: RunOptions): Promise<End> {
   try {
-    await work();
+    await unlessOverdue(work(), signal);
     return { ending: "done", message: null };
   } catch (error) {
     if (signal.aborted) return { ending: "interrupted", message: null };

@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
+import { contextFor, richTarget } from "../dev/testing/plan-contexts.ts";
+import { ViolationWatch } from "./early-stop.ts";
 import { ExploreBudget } from "./explore-budget.ts";
+import { loadScenarios } from "./scenarios.ts";
 
 function readyAfter(startMs: number, budgetMs: number, isChosen: boolean) {
   const clock = { now: 500 };
@@ -29,4 +32,16 @@ test("a budget that the user chose holds, and the note names one that is enough"
 
 test("the target is not started again for repeats if that would exceed the budget", () => {
   expect(readyAfter(30_000, 60_000, true)).toMatchObject({ searchMs: 27_500, hasTimeForRepeats: false });
+});
+
+test("without time, the floor is lacking and names its budget, and other interleavings are only left out", async () => {
+  const clock = { now: 500 };
+  const budget = new ExploreBudget(20_000, true, () => clock.now);
+  clock.now = 30_000;
+  const scenarios = await loadScenarios(["orders-of-equal-requests", "orders-of-two-callers"]);
+  const watch = new ViolationWatch(() => Infinity);
+  expect(scenarios.map((one) => budget.limit(one, watch).plan(contextFor(richTarget, one)))).toEqual([
+    { lacking: expect.stringContaining("--budget 80s") },
+    { skip: expect.any(String), kind: "no-time" },
+  ]);
 });

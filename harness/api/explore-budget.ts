@@ -1,6 +1,6 @@
-/** Divides the time of `explore` between the target's start, the interleavings, the repeats of a failing one, and the end. */
+/** Divides the time of `explore` between the target's start, the interleavings, the faults in jobs, the repeats, and the end. */
 import { FLOOR_MS_MAX } from "../model/run/interleaving.ts";
-import type { Scenario } from "../model/run/scenario.ts";
+import type { Scenario, Step } from "../model/run/scenario.ts";
 import type { ViolationWatch } from "./early-stop.ts";
 
 /** Stopping the target and judging take this time, and longer on a machine that took long to load this program. */
@@ -15,6 +15,10 @@ const FIRST_LOOK_MS = { least: 3_000, most: 10_000, beforeRepeats: 2_000 };
 const SCENARIO_MS_MIN = 300;
 /** If the start leaves less than `least` of a budget that the user did not choose, the interleavings get `granted`. */
 const SEARCH_MS = { least: 4_000, granted: 10_000 };
+/** To find the jobs of a service takes about this long. */
+const JOBS_MS_MIN = 5_000;
+
+const NO_TIME = { skip: "no time was left (--budget)", kind: "no-time" } as const;
 
 export class ExploreBudget {
   readonly #ms: number;
@@ -48,14 +52,23 @@ export class ExploreBudget {
         if (watch.hasSeenViolation) return { skip: "left out, because a violation was found", kind: "left-out" };
         const endsAt = this.searchEndsAt();
         const ms = endsAt - this.#now();
-        if (ms < SCENARIO_MS_MIN) return { skip: "no time was left (--budget)", kind: "no-time" };
         const floor = this.#isChosen ? { floorMs: ms, floorEndsAt: endsAt } : { floorMs: FLOOR_MS_MAX };
-        return scenario.plan({
+        const plan = scenario.plan({
           ...context,
           interleavings: { ...interleavings, ...floor, ms, endsAt, earlyStop: watch },
         });
+        if (ms >= SCENARIO_MS_MIN || !("length" in plan)) return plan;
+        return plan.some(hasFloor)
+          ? { lacking: `the time ran out before the first interleaving; they need about ${this.#advice}` }
+          : NO_TIME;
       },
     };
+  }
+
+  /** For a fault in a job. Without time, the run does not even look for jobs. */
+  ifTimeIsLeft(scenario: Scenario): Scenario {
+    const hasTime = this.searchEndsAt() - this.#now() >= JOBS_MS_MIN;
+    return hasTime ? scenario : { ...scenario, usesWork: false, needs: [], plan: () => NO_TIME };
   }
 
   /** Without `--budget`, the floor may take longer. The first call marks the end of the target's start. */
@@ -79,12 +92,15 @@ export class ExploreBudget {
   get notes(): readonly string[] {
     if (this.#readyAt === null || !this.#isShort) return [];
     const start = `the target was ready after ${seconds(this.#readyAt)} s`;
-    const advice = `--budget ${seconds(2 * (this.#readyAt + SEARCH_MS.granted))}s`;
     return this.#isChosen
-      ? [`${start}, and the budget of ${seconds(this.#ms)} s includes its start; ${advice} runs more`]
+      ? [`${start}, and the budget of ${seconds(this.#ms)} s includes its start; ${this.#advice} runs more`]
       : [
           `${start}, so the interleavings got ${seconds(SEARCH_MS.granted)} s from then on, or more to finish those with one switch`,
         ];
+  }
+
+  get #advice(): string {
+    return `--budget ${seconds(2 * ((this.#readyAt ?? 0) + SEARCH_MS.granted))}s`;
   }
 
   get #endsAt(): number {
@@ -98,6 +114,10 @@ export class ExploreBudget {
   get #repeatsMs(): number {
     return (this.#readyAt ?? Infinity) + REPEATS_MS;
   }
+}
+
+function hasFloor(step: Step): boolean {
+  return step.do === "interleavings" && step.cases.some(({ isSymmetric }) => isSymmetric);
 }
 
 function seconds(ms: number): number {

@@ -1,4 +1,5 @@
 /** What `idemproof explore` and `explore()` do: run every interleaving of two requests, and repeat the first that fails. */
+
 import { join, resolve } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { invariants } from "../judge/invariants/list.ts";
@@ -9,6 +10,7 @@ import { reportOf } from "../report/make-report.ts";
 import { countOf } from "../report/replay.ts";
 import type { Report } from "../report/report.ts";
 import { divideInterleavings } from "../runner/division.ts";
+import { runAll } from "../runner/running-order.ts";
 import type { EnvironmentChoices } from "./backends.ts";
 import { ViolationWatch } from "./early-stop.ts";
 import { type RunOptions, run } from "./engine.ts";
@@ -82,7 +84,19 @@ export async function exploreTarget(
   const judgement = await run(forInterleavings(target), scenarios, invariants, {
     ...options,
     shard,
+    explores: true,
     onEvent: watch.onEvent,
+    // Faults in jobs get only the time that the interleavings leave.
+    play: async (stages, chosen, fitted) => {
+      await runAll(
+        stages,
+        chosen.filter(({ usesWork }) => !usesWork),
+        fitted,
+        progress,
+      );
+      const jobs = chosen.filter(({ usesWork }) => usesWork).map((one) => budget.ifTimeIsLeft(one));
+      await runAll(stages, jobs, { ...fitted, scenariosUntil: budget.searchEndsAt() }, progress);
+    },
   });
   const found = reportOf(judgement);
   const noted = {

@@ -1,12 +1,15 @@
 /** The end of a run: its result for the caller, and the files that it leaves. */
+
 import type { Judgement } from "../judge/judge.ts";
 import type { Result } from "../model/run/invariant.ts";
 import { storiesOf } from "../report/make-story.ts";
 import type { Report } from "../report/report.ts";
 import { resultOf } from "../report/reporters/known-text.ts";
+import { withoutPass } from "../report/without-pass.ts";
 import type { Progress } from "../runner/progress.ts";
 import { keepFailures } from "./open-failures.ts";
 import { saveReports } from "./save-reports.ts";
+import { saveThenShow } from "./save-then-show.ts";
 
 export interface FinishedRun {
   readonly report: Report;
@@ -20,18 +23,27 @@ export interface FinishedRun {
 export interface Observer {
   readonly signal: AbortSignal;
   readonly progress: Progress;
-  /** Called before the reports are saved, so that a full disk does not hide the result. */
+  /** Called when the reports are saved. Also called if they cannot be, so that a full disk does not hide the result. */
   readonly onJudged?: (finished: FinishedRun) => void;
   readonly onSaved?: (finished: FinishedRun) => Promise<void>;
 }
 
-export async function finish(finished: FinishedRun, { onJudged, onSaved }: Observer): Promise<FinishedRun> {
-  const { report, judgement, directory } = finished;
-  onJudged?.(finished);
-  await saveReports(report, judgement, directory);
-  await keepFailures(report, directory, storiesOf(judgement, report));
+export async function finish(found: FinishedRun, observer: Observer): Promise<FinishedRun> {
+  const { signal, progress, onJudged = () => undefined, onSaved } = observer;
+  progress.step("writing the reports");
+  const finished = await saveThenShow(found, { signal, withoutPass: asInterrupted, save, show: onJudged });
   await onSaved?.(finished);
   return finished;
+}
+
+function asInterrupted(finished: FinishedRun): FinishedRun {
+  const report = withoutPass(finished.report);
+  return report === finished.report ? finished : { ...finished, report, result: resultOf(report) };
+}
+
+async function save({ report, judgement, directory }: FinishedRun): Promise<void> {
+  await saveReports(report, judgement, directory);
+  await keepFailures(report, directory, storiesOf(judgement, report));
 }
 
 /** The report and the result after `--fail-on-limits`. */

@@ -8,6 +8,7 @@ import { readAnyHistory } from "../recording/read-history.ts";
 import { clientReportOf } from "../report/make-client-report.ts";
 import { reportOf } from "../report/make-report.ts";
 import type { Report } from "../report/report.ts";
+import type { Progress } from "../runner/progress.ts";
 
 export interface StoredRun {
   readonly report: Report;
@@ -16,11 +17,11 @@ export interface StoredRun {
 }
 
 /** The lines are not checked against a schema. There are millions of them, and Idemproof wrote them. */
-export async function storedRun(path: string): Promise<StoredRun> {
+export async function storedRun(path: string, { computing }: Pick<Progress, "computing"> = {}): Promise<StoredRun> {
   try {
-    const history = await readAnyHistory(path);
+    const history = await readAnyHistory(path, (share) => computing?.("reading the history", share));
     if ("rounds" in history) return { report: clientReportOf(judgeClient(history)), judgement: null };
-    const judgement = judge(history, invariants);
+    const judgement = judge(history, invariants, (share) => computing?.("judging", share));
     return { report: reportOf(judgement), judgement };
   } catch (error) {
     if (error instanceof Failure) throw error;

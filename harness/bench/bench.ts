@@ -21,6 +21,7 @@ import type { Target } from "../model/target/target.ts";
 import { readHistory } from "../recording/read-history.ts";
 import type { BenchReport } from "../report/bench-report.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
+import { unlessOverdue } from "../runner/wind-down.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { finishedReport, type MeasuredTarget } from "./finished-report.ts";
 import { type Generated, generate } from "./generator.ts";
@@ -38,6 +39,7 @@ export async function bench(
   invariants: readonly Invariant[],
   options: BenchOptions,
 ): Promise<BenchReport> {
+  const { signal } = options;
   const operations = targets.map((target) => measuredOperationOf(target, options.choices));
   checkNames(operations);
   const schedule = scheduleOf(
@@ -53,18 +55,21 @@ export async function bench(
     for (const operation of operations) {
       benches.push(await TargetBench.open(operation, operations.length > 1, now, options));
     }
-    for (const one of benches) await one.prepare(options);
+    for (const one of benches) {
+      await unlessOverdue(one.prepare(options), signal);
+      signal.throwIfAborted();
+    }
     loaded = await underLoad(benches, schedule, options);
     // One after another, because a cleanup slows down every database on this machine.
-    if (loaded.lost === null) for (const one of benches) await one.measureCleanup(options);
+    if (loaded.lost === null) for (const one of benches) await unlessOverdue(one.measureCleanup(options), signal);
     options.progress.step("waiting until the service stops writing");
-    for (const { stage } of benches) await readGroundTruth(stage);
+    for (const { stage } of benches) await unlessOverdue(readGroundTruth(stage), signal);
     const lost = loaded.lost ?? lossIn(benches);
     const ending: Ending = lost === null ? "done" : "target-lost";
-    for (const one of benches) one.end(options.signal.aborted ? "interrupted" : ending, lost);
+    for (const one of benches) one.end(signal.aborted ? "interrupted" : ending, lost);
   } catch (error) {
     if (loaded === null) throw error;
-    const ending = options.signal.aborted ? "interrupted" : "failed";
+    const ending = signal.aborted ? "interrupted" : "failed";
     for (const one of benches) one.end(ending, redacted(messageOf(error), one.stage.secrets));
   } finally {
     options.progress.step("stopping the environment");
@@ -73,7 +78,10 @@ export async function bench(
   options.progress.step("judging");
   const measured: MeasuredTarget[] = [];
   for (const [index, { operation, loadTarget, exactCosts, storage, cleanup, history }] of benches.entries()) {
-    const judgement = judge(await readHistory(join(options.directory, history)), invariants);
+    const shown = (doing: string) => (share: number) =>
+      options.progress.computing?.(`${doing} the history of ${operation.target.file.name}`, share);
+    const recorded = await readHistory(join(options.directory, history), shown("reading"));
+    const judgement = judge(recorded, invariants, shown("judging"));
     const { measurements } = loadTarget;
     const planned = loaded.planned[index] ?? [];
     measured.push({ operation, planned, measurements, exactCosts, storage, cleanup, history, judgement });

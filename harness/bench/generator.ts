@@ -5,6 +5,7 @@
 
 import { isShed } from "../model/run/shed-load.ts";
 import type { Micros, Outcome } from "../model/target/operation.ts";
+import { unlessOverdue } from "../runner/wind-down.ts";
 import type { Start } from "./key-holders.ts";
 import { type LoadTarget, sendAndRecord } from "./load-target.ts";
 import { type ClassMeasurement, measure, newHistogram } from "./measurements.ts";
@@ -83,7 +84,7 @@ export async function generate(
       return true;
     },
   );
-  await Promise.all(pending);
+  await unlessOverdue(Promise.all(pending), first.stage.signal);
   // For example, the history cannot be written any more.
   if (failure !== null) throw (failure as { error: unknown }).error;
   return {

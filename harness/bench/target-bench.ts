@@ -1,4 +1,5 @@
 /** The bench of one target: its environment, its history, and everything that is measured of it. */
+
 import { join } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { settleAll } from "../core/settle-all.ts";
@@ -14,6 +15,7 @@ import { emptyOf, makeLogs } from "../recording/report-directory.ts";
 import { checkPlainRequest, checkSlowness } from "../runner/calibration/readiness.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
+import { stoppedBesideReports } from "../runner/wind-down.ts";
 import { mainDatabases, STORES } from "../stores/list.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
 import { type MeasuredCleanup, measureCleanup } from "./cleanup.ts";
@@ -191,7 +193,7 @@ export class TargetBench implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#environment[Symbol.asyncDispose]();
+    await stoppedBesideReports(this.#environment, this.stage.signal)[Symbol.asyncDispose]();
     await this.stage.journal[Symbol.asyncDispose]();
   }
 }

@@ -1,6 +1,6 @@
 /** `again --keep`: starts the service, sets up the recipe of one failure, and leaves its last requests to a person. */
 
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type Session, sessionOf } from "../api/debug-session.ts";
@@ -11,6 +11,7 @@ import { messageOf } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { redacted } from "../model/target/secrets.ts";
+import { removedAtEnd } from "../recording/removed-at-end.ts";
 import { runRecipe } from "../runner/run-recipe.ts";
 import { runAll } from "../runner/running-order.ts";
 import type { Stage } from "../runner/stage.ts";
@@ -48,25 +49,22 @@ async function handOver(stage: Stage, session: Session, directory: string): Prom
   const playAgain = playerOf(stage, session, print);
   // Only this user can read the folder.
   const folder = await mkdtemp(join(tmpdir(), "idemproof-keep-"));
-  try {
-    const file = join(folder, "secrets.sh");
-    await writeFile(file, secrets, { mode: 0o600 });
-    const script = [...(secrets === "" ? [] : [`. ${shellWord(file)}`]), ...lines];
-    process.on("SIGUSR2", playAgain);
-    const places = placeLines(stage.name, stage.running, directory);
-    print(
-      ["The service is running:", ...places, "", ...[...session.before, ...session.words].map(escaped), ""].join("\n"),
-    );
-    // A secret that is also a common word must not be replaced in a line that has to work.
-    if (script.length > 0) process.stdout.write(`${script.join("\n")}\n\n`);
-    const all = session.recipe === undefined ? "the scenario" : "the whole recipe";
-    print(`To let Idemproof play ${all} with new keys, run: kill -USR2 ${process.pid}`);
-    print(`To stop it, press Ctrl-C or run: kill ${process.pid}`);
-    showNews(stage, print, session.recipe !== undefined);
-    await untilStopped(stage.signal);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  using _ = removedAtEnd(folder);
+  const file = join(folder, "secrets.sh");
+  await writeFile(file, secrets, { mode: 0o600 });
+  const script = [...(secrets === "" ? [] : [`. ${shellWord(file)}`]), ...lines];
+  process.on("SIGUSR2", playAgain);
+  const places = placeLines(stage.name, stage.running, directory);
+  print(
+    ["The service is running:", ...places, "", ...[...session.before, ...session.words].map(escaped), ""].join("\n"),
+  );
+  // A secret that is also a common word must not be replaced in a line that has to work.
+  if (script.length > 0) process.stdout.write(`${script.join("\n")}\n\n`);
+  const all = session.recipe === undefined ? "the scenario" : "the whole recipe";
+  print(`To let Idemproof play ${all} with new keys, run: kill -USR2 ${process.pid}`);
+  print(`To stop it, press Ctrl-C or run: kill ${process.pid}`);
+  showNews(stage, print, session.recipe !== undefined);
+  await untilStopped(stage.signal);
 }
 
 /** A person can attach a debugger first. The terminal's input would not do, because the command may run in the background. */

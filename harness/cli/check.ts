@@ -1,11 +1,14 @@
 /** `idemproof check <history.ndjson>`: judges a stored history again, with the invariants of this version. */
+
 import { resolve } from "node:path";
 import { Command } from "commander";
 import { knownReports } from "../api/known-reports.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { resultOf } from "../report/reporters/known-text.ts";
 import { exitCodeOf } from "./exit.ts";
+import { seeSignals } from "./interruption.ts";
 import { collect, folderPath } from "./options/options.ts";
+import { progressOn } from "./output/progress.ts";
 import { printReport, writeReports } from "./output/run-reports.ts";
 
 interface Options {
@@ -22,11 +25,16 @@ export function checkCommand(): Command {
     .option("--report-dir <path>", "also write the reports to this folder", folderPath)
     .action(async (path: string, options: Options) => {
       const compared = await knownReports(options.known);
-      const { report: found, judgement } = await storedRun(path);
+      const progress = progressOn(process.stderr);
+      const { report: found, judgement } = await storedRun(path, progress).finally(progress.end);
       const report = compared(found);
       const directory = options.reportDir === undefined ? null : resolve(options.reportDir);
-      printReport(report, judgement, { json: options.json, directory });
-      if (directory !== null) await writeReports(report, judgement, directory, path);
+      try {
+        await (directory === null ? seeSignals() : writeReports(report, judgement, directory, path));
+      } finally {
+        // A full disk must not hide the result.
+        printReport(report, judgement, { json: options.json, directory });
+      }
       process.exitCode = exitCodeOf(resultOf(report));
     });
 }

@@ -7,7 +7,7 @@ import { type ExploreChoices, exploreTarget } from "../api/explore-target.ts";
 import { partsAt } from "../api/target-parts.ts";
 import { exploredReport } from "../report/reporters/explored.ts";
 import { isIdleShard } from "../report/shard-report.ts";
-import { exitCodeOf, exitCodes } from "./exit.ts";
+import { exitCodeOf } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { durationMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
@@ -54,5 +54,5 @@ async function explore(path: string | undefined, options: Options): Promise<numb
     },
     onSaved: ({ report }) => showOnGitHub(report),
   }).finally(progress.end);
-  return signal.aborted ? exitCodes.interrupted : exitCodeOf(result);
+  return exitCodeOf(result);
 }

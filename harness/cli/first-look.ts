@@ -1,5 +1,6 @@
 /** Starts a target for a few requests that show how it treats keys. Its logs are not kept. */
-import { mkdtemp, rm } from "node:fs/promises";
+
+import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
@@ -9,6 +10,7 @@ import { lastLines } from "../environment/process/reaper.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import { redacted, secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
+import { removedAtEnd } from "../recording/removed-at-end.ts";
 import { STORES } from "../stores/list.ts";
 import { interruption } from "./interruption.ts";
 import { progressOn } from "./output/progress.ts";
@@ -21,6 +23,7 @@ export async function firstLook<Result>(
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const logs = await mkdtemp(join(tmpdir(), "idemproof-look-"));
+  using _ = removedAtEnd(logs);
   try {
     await using environment = await Environment.open(target, {
       ...options,
@@ -44,6 +47,5 @@ export async function firstLook<Result>(
     });
   } finally {
     progress.end();
-    await rm(logs, { recursive: true, force: true });
   }
 }

@@ -4,7 +4,7 @@ import { worstOf } from "../api/finished-run.ts";
 import { type FuzzChoices, fuzzTarget } from "../api/fuzz/fuzz-target.ts";
 import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run-size.ts";
 import { partsAt } from "../api/target-parts.ts";
-import { exitCodeOf, exitCodes } from "./exit.ts";
+import { exitCodeOf } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { durationMs, upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
@@ -63,5 +63,5 @@ async function fuzz(path: string | undefined, { budget, timeout, json, ...option
     },
     onSaved: ({ report }) => showOnGitHub(report),
   }).finally(progress.end);
-  return signal.aborted ? exitCodes.interrupted : exitCodeOf(worstOf(finished.map(({ result }) => result)));
+  return exitCodeOf(worstOf(finished.map(({ result }) => result)));
 }

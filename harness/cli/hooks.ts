@@ -1,7 +1,10 @@
 /** What every command does around its own work. */
+
 import type { Command } from "commander";
 import { rememberReportFolder } from "../api/last-page.ts";
+import { adviseAtDeadline } from "./interruption.ts";
 import { noticeOwnTarget } from "./output/notice.ts";
+import { unjudgedLines } from "./unjudged-histories.ts";
 
 /** Without a target, these test the reference service. */
 const WITH_DEFAULT_TARGET = ["run", "explore", "fuzz", "load", "bench"] as const;
@@ -9,6 +12,8 @@ const WITH_DEFAULT_TARGET = ["run", "explore", "fuzz", "load", "bench"] as const
 export function beforeCommand(command: Command): void {
   const name = WITH_DEFAULT_TARGET.find((one) => one === command.name());
   if (name !== undefined && command.args.length === 0 && command.opts()["url"] === undefined) noticeOwnTarget(name);
+  const { reportDir } = command.opts<{ reportDir?: string }>();
+  if (reportDir !== undefined) adviseAtDeadline(() => unjudgedLines(reportDir));
 }
 
 export async function afterCommand(command: Command): Promise<void> {

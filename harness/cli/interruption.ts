@@ -1,16 +1,104 @@
-/** Ctrl-C and `kill` end a run cleanly: it stops what it started, and judges what it recorded. */
+/**
+ * Ctrl-C and `kill` end every command within ten seconds. A command that has asked for `interruption()` first gets time
+ * to stop what it started, and to judge what it recorded. Any other command ends at once.
+ *
+ * This file is loaded before all packages, so it imports none.
+ */
 import { setMaxListeners } from "node:events";
+import { closeSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
+import { Worker } from "node:worker_threads";
+import { allStopped } from "../runner/wind-down.ts";
+import { exitCodes } from "./exit.ts";
+import { OVERDUE, SAME_SIGNAL_MS, SIGNALS, type ToWatchdog, WIND_DOWN_MS } from "./interruption-rules.ts";
+
+const controller = new AbortController();
+// Every server of every environment listens to this signal. Node would warn about a leak with so many listeners.
+setMaxListeners(0, controller.signal);
+
+let watchdog: Worker | undefined;
+let windsDown = false;
+let isUsualEnd = false;
+let isExiting = false;
+let firstSignalAt: number | undefined;
+let advice = (): readonly string[] => [];
+
+/** Call it once, before anything else. */
+export function watchSignals(): void {
+  for (const signal of SIGNALS) process.on(signal, onSignal);
+  process.on(OVERDUE, leaveComputation);
+  // An empty `env` keeps the programs in NODE_OPTIONS out of the thread.
+  const options = { execArgv: ["--expose-internals"], env: {} };
+  try {
+    watchdog = new Worker(new URL("./watchdog.js", import.meta.url), options);
+    // Without the thread, a signal still ends every command that is not computing.
+    watchdog.on("error", () => undefined);
+    watchdog.unref();
+  } catch {
+    // The same holds if Node.js permits no threads.
+  }
+}
 
 /** Aborted by the first SIGINT or SIGTERM. A second one ends the process at once, and the reaper cleans up. */
 export function interruption(): AbortSignal {
-  const controller = new AbortController();
-  // Every server of every environment listens to this signal. Node would warn about a leak with so many listeners.
-  setMaxListeners(0, controller.signal);
-  const signals = ["SIGINT", "SIGTERM"] as const;
-  const stop = (): void => {
-    for (const signal of signals) process.off(signal, stop);
-    controller.abort();
-  };
-  for (const signal of signals) process.on(signal, stop);
+  windsDown = true;
+  tell("winds-down");
   return controller.signal;
+}
+
+/** For a command that from now on only waits to be stopped. The signal then does not change its exit code. */
+export function expectSignal(): void {
+  isUsualEnd = !controller.signal.aborted;
+}
+
+/** Call it between computing a verdict and printing it. Only a whole turn of the event loop delivers a signal. */
+export async function seeSignals(): Promise<void> {
+  await setImmediate();
+  await setImmediate();
+}
+
+/** `lines` says what the user can do if the command has to end before its reports. */
+export function adviseAtDeadline(lines: () => readonly string[]): void {
+  advice = lines;
+}
+
+/** Call it when the command is over. After a signal, work that still hangs must not keep the process alive. */
+export async function exitIfInterrupted(): Promise<void> {
+  if (!controller.signal.aborted) return;
+  await allStopped();
+  const streams = [process.stdout, process.stderr];
+  await Promise.all(streams.map((stream) => new Promise((resolve) => stream.write("", resolve))));
+  exit();
+}
+
+function onSignal(): void {
+  firstSignalAt ??= performance.now();
+  if (!windsDown || performance.now() - firstSignalAt > SAME_SIGNAL_MS) leave();
+  tell("signal");
+  setTimeout(leave, WIND_DOWN_MS).unref();
+  controller.abort();
+}
+
+/** The journals write their last events at the exit, and the reaper ends what the run has started. */
+function leave(): never {
+  isExiting = true;
+  const overProgress = process.stderr.isTTY ? "\r\u001b[2K" : "";
+  console.error([`${overProgress}idemproof: interrupted`, ...(windsDown ? advice() : [])].join("\n"));
+  exit();
+}
+
+function leaveComputation(): void {
+  if (isExiting) return;
+  // Node.js would print that it waits for a debugger, although it does not.
+  process.once("exit", () => closeSync(process.stderr.fd));
+  leave();
+}
+
+function exit(): never {
+  isExiting = true;
+  process.exit(isUsualEnd ? process.exitCode : exitCodes.interrupted);
+}
+
+function tell(message: ToWatchdog): void {
+  watchdog?.postMessage(message);
 }

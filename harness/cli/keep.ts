@@ -12,6 +12,7 @@ import type { StageName } from "../model/run/event.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import { STORES } from "../stores/list.ts";
 import type { Store } from "../stores/store.ts";
+import { expectSignal } from "./interruption.ts";
 
 /** Prints how to connect, and resolves when the user stops the command. The run then ends everything as always. */
 export async function keepUntilStopped(
@@ -33,6 +34,7 @@ export async function keepUntilStopped(
 }
 
 export async function untilStopped(signal: AbortSignal): Promise<void> {
+  expectSignal();
   // A signal alone does not keep the process alive.
   const alive = setInterval(() => undefined, 60_000);
   if (!signal.aborted) await once(signal, "abort");

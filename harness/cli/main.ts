@@ -6,6 +6,7 @@
 import { bugText, onUncaught } from "../core/bug.ts";
 import { escapedLines } from "../core/escaped.ts";
 import { exitCodes } from "./exit.ts";
+import { exitIfInterrupted, watchSignals } from "./interruption.ts";
 
 /** The journals write their last events at the exit, and the reaper ends what the run has started. */
 function crash(error: unknown): never {
@@ -16,6 +17,8 @@ function crash(error: unknown): never {
 const stalled = (): never => crash("the command waited for something that can no longer happen");
 
 onUncaught(crash);
+watchSignals();
 process.once("beforeExit", stalled);
 await import("./program.ts").catch(crash);
 process.off("beforeExit", stalled);
+await exitIfInterrupted();

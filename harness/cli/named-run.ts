@@ -35,7 +35,7 @@ function withProgress(
 ): Promise<Judgement> {
   const { step, end } = progressOn(process.stderr);
   const progress: RunOptions["progress"] = {
-    step: (text) => step(`${name}: ${text}`),
+    step: (text, withinMs) => step(`${name}: ${text}`, withinMs),
     scenario: (number, of, title) => step(`${name}: [${number}/${of}] ${title}`),
   };
   const runOptions = engineOptionsOf({ target, source: { kind: "file", path } }, options, { ...options, progress });

@@ -116,7 +116,7 @@ export function runOptionsOf(
 
 function prefixed(words: string, { step, scenario }: Progress): Progress {
   return {
-    step: (text) => step(words + text),
+    step: (text, withinMs) => step(words + text, withinMs),
     scenario: (number, of, title) => scenario(number, of, words + title),
   };
 }

@@ -10,7 +10,7 @@ import { escaped } from "../core/escaped.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { interleavingTitle } from "../report/reporters/interleaving-text.ts";
-import { exitCodeOf, exitCodes } from "./exit.ts";
+import { exitCodeOf } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { collect, folderPath, several, upTo } from "./options/options.ts";
@@ -53,8 +53,8 @@ async function replayViolation(path: string, id: string, options: Options): Prom
   const repeats = await repeatsOf(replay, options, signal, (repeat, number) => {
     if (!options.json) process.stdout.write(`  ${number}/${options.times}  ${escaped(inWords(repeat))}\n`);
   });
-  process.stdout.write(options.json ? asJson(replay, repeats) : tailOf(repeats, options));
-  return signal.aborted ? exitCodes.interrupted : exitCodeOf(replayVerdict(repeats));
+  process.stdout.write(options.json ? asJson(replay, repeats, signal.aborted) : tailOf(repeats, options));
+  return exitCodeOf(replayVerdict(repeats));
 }
 
 function headOf({ report, recipe, violation, scenario, notes }: RecordedViolation): string {
@@ -93,7 +93,12 @@ function tailOf(repeats: readonly Repeat[], { times, reportDir }: Options): stri
   return `${lines.map(escaped).join("\n")}\n`;
 }
 
-function asJson({ report, recipe, violation, notes }: RecordedViolation, repeats: readonly Repeat[]): string {
+function asJson(
+  { report, recipe, violation, notes }: RecordedViolation,
+  repeats: readonly Repeat[],
+  isInterrupted: boolean,
+): string {
+  const verdict = replayVerdict(repeats);
   const { id, invariant, scenario } = violation;
   const result = {
     violation: id,
@@ -103,7 +108,7 @@ function asJson({ report, recipe, violation, notes }: RecordedViolation, repeats
     target: report.target,
     seed: recipe.size.seed,
     notes,
-    verdict: replayVerdict(repeats),
+    verdict: isInterrupted && verdict === "pass" ? "inconclusive" : verdict,
     times: repeats.length,
     failed: countOf(repeats, "failed"),
     held: countOf(repeats, "held"),

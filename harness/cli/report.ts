@@ -11,6 +11,7 @@ import { shownPath } from "../api/shown-path.ts";
 import { Failure } from "../core/fail.ts";
 import { folderPath } from "./options/options.ts";
 import { openPage } from "./output/open-page.ts";
+import { progressOn } from "./output/progress.ts";
 
 interface Options {
   readonly reportDir?: string;
@@ -41,7 +42,8 @@ async function existingPage(reportDir: string | undefined): Promise<string> {
 async function writtenPage(given: string, reportDir: string | undefined): Promise<string> {
   const [{ pageOf }, { storedRun }] = await Promise.all([import("../api/page.ts"), import("../api/stored-run.ts")]);
   const path = existsSync(join(given, "history.ndjson")) ? join(given, "history.ndjson") : given;
-  const { report, judgement } = await storedRun(path);
+  const progress = progressOn(process.stderr);
+  const { report, judgement } = await storedRun(path, progress).finally(progress.end);
   const directory = resolve(reportDir ?? (await folderOf(path)));
   await writeReportFiles(directory, { [PAGE]: await pageOf(report, judgement, path) });
   return join(directory, PAGE);

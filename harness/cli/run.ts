@@ -96,7 +96,6 @@ async function runAndPrint(path: string | undefined, options: Options): Promise<
   }
   const progress = progressOn(process.stderr);
   const signal = interruption();
-  let wasKept = false;
   const finished = await runTarget(parts, choices, {
     signal,
     progress,
@@ -113,12 +112,8 @@ async function runAndPrint(path: string | undefined, options: Options): Promise<
       if (options.open) await openPage(join(directory, PAGE));
     },
     ...(options.keep && {
-      inspect: ({ judgement, directory }, copies) => {
-        wasKept = true;
-        return keepUntilStopped(judgement, copies, directory, signal);
-      },
+      inspect: ({ judgement, directory }, copies) => keepUntilStopped(judgement, copies, directory, signal),
     }),
   }).finally(progress.end);
-  // Ctrl-C is the usual end of --keep.
-  return signal.aborted && !wasKept ? exitCodes.interrupted : exitCodeOf(worstOf(finished.map(({ result }) => result)));
+  return exitCodeOf(worstOf(finished.map(({ result }) => result)));
 }

@@ -157,7 +157,8 @@ describe.concurrent("a harness that is interrupted", () => {
     await run.until('"type":"released"');
     const left = await leftOf(run, async () => {
       run.kill("SIGINT");
-      await sleep(30);
+      // Signals within half a second count as one.
+      await sleep(600);
       run.kill("SIGINT");
     });
     expect(left).toEqual([]);

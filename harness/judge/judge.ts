@@ -98,9 +98,12 @@ export interface Judgement {
   readonly invariants: readonly InvariantVerdict[];
 }
 
-export function judge(recorded: RunHistory, invariants: readonly Invariant[]): Judgement {
+type OnShare = (share: number) => void;
+
+/** `onShare` hears how much is done, from 0 to 1. */
+export function judge(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
   const tallied = withFootprints(withTrials(recorded));
-  const { scenarios, reasons: ofSearch } = concludeSearch(judgeScenarios(tallied, invariants));
+  const { scenarios, reasons: ofSearch } = concludeSearch(judgeScenarios(tallied, invariants, new Set(), onShare));
   const history = withQuestions(
     tallied,
     scenarios.flatMap(({ doubts }) => doubts),
@@ -129,10 +132,12 @@ export function judgeScenarios(
   { scenarios, lostAt }: RunHistory,
   invariants: readonly Invariant[],
   exhaustion = new Set<string>(),
+  onShare?: OnShare,
 ): readonly ScenarioVerdict[] {
-  const judgeOne = (history: History): ScenarioVerdict => {
+  const judgeOne = (history: History, index: number): ScenarioVerdict => {
+    const shareAt = (part: number): void => onShare?.((index + part) / scenarios.length);
     for (const refusal of refusalsOfNewOperations(history)) exhaustion.add(refusal);
-    const verdict = judgeScenario(history, invariants, lostAt, exhaustion);
+    const verdict = judgeScenario(history, invariants, lostAt, exhaustion, shareAt);
     history.putAway();
     return verdict;
   };
@@ -153,21 +158,25 @@ function judgeScenario(
   invariants: readonly Invariant[],
   lostAt: Micros | null,
   exhaustion: Exhaustion,
+  onShare: OnShare,
 ): ScenarioVerdict {
   const { scenario } = history;
   if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
   const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
-  const checked = invariantsFor(history, invariantsOfRun(history.run, invariants)).map((invariant): Finding => {
-    const level = history.contract.levels[invariant.id] ?? invariant.level;
-    const found = withoutExhaustion(
-      history,
-      exhaustion,
-      withoutLateExecutions(history, checkSafely(invariant, history)),
-    );
-    if (isOutlived && found.result === "fail")
-      return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
-    return { invariant, history, level, ...withoutLimits(history, unlessUnmodelled(history, found)) };
-  });
+  const checked = invariantsFor(history, invariantsOfRun(history.run, invariants)).map(
+    (invariant, index, all): Finding => {
+      onShare(index / all.length);
+      const level = history.contract.levels[invariant.id] ?? invariant.level;
+      const found = withoutExhaustion(
+        history,
+        exhaustion,
+        withoutLateExecutions(history, checkSafely(invariant, history)),
+      );
+      if (isOutlived && found.result === "fail")
+        return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
+      return { invariant, history, level, ...withoutLimits(history, unlessUnmodelled(history, found)) };
+    },
+  );
   const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
   if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail"))
     return skipped(history, scenario.skipped ?? "");

@@ -20,6 +20,7 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   if (scenarios.length > 0 && scenarios.every(({ result }) => result === "skip")) {
     reasons.push("every scenario was skipped");
   }
+  reasons.push(...unexploredReasons(history));
   const bailed = history.scenarios.filter(({ scenario }) => scenario.skipKind === "bail").length;
   if (bailed > 0) reasons.push(`a scenario failed, and then --bail left out ${counted(bailed, "scenario")}`);
   reasons.push(...undeclaredCallReasons(history), ...undecidedReasons(history));
@@ -31,6 +32,18 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
     );
   }
   return reasons;
+}
+
+/** Older histories show only by this reason that they come from `explore`. */
+const NO_TIME_TO_EXPLORE = "no time was left (--budget)";
+
+/** Faults in jobs do not replace the interleavings. A shard may have got only those faults, so its merge decides. */
+function unexploredReasons({ run, scenarios }: RunHistory): readonly string[] {
+  const explores = run?.explores ?? scenarios.some(({ scenario }) => scenario.skipped === NO_TIME_TO_EXPLORE);
+  if (!explores || run?.shard !== undefined || scenarios.some(({ interleavings }) => interleavings.length > 0))
+    return [];
+  const why = scenarios.find(({ scenario }) => scenario.skipped !== null)?.scenario.skipped;
+  return [`no interleaving was run${why ? `: ${why}` : ""}`];
 }
 
 export function clockReason({ clockSetMs }: RunHistory): string {

@@ -1,11 +1,10 @@
 /** Reads the target's ground truth with a command of the target file, for databases that Idemproof does not know. */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { parseJson } from "../core/json.ts";
 import { filledIn } from "../core/placeholder.ts";
 import { excerpt } from "../model/target/operation.ts";
+import { outputOf } from "./command-output.ts";
 import { csvRecords } from "./csv.ts";
-import { GROUND_TRUTH_CHARACTERS_MAX, GROUND_TRUTH_ROWS_MAX, type Reading, type Row, tooManyRows } from "./reading.ts";
+import { GROUND_TRUTH_ROWS_MAX, type Reading, type Row, tooManyRows } from "./reading.ts";
 
 /** The names of the columns, and one row too many. */
 const LINES_MAX = GROUND_TRUTH_ROWS_MAX + 2;
@@ -23,18 +22,7 @@ export async function readCommand(
   signal: AbortSignal,
   timeoutMs: number,
 ): Promise<Reading> {
-  const options = { cwd: directory, timeout: timeoutMs, maxBuffer: GROUND_TRUTH_CHARACTERS_MAX, signal };
-  const { stdout } = await promisify(execFile)("/bin/sh", ["-c", filledIn(command, names)], options).catch((error) => {
-    signal.throwIfAborted();
-    if ((error as NodeJS.ErrnoException).code === "ERR_CHILD_PROCESS_STDIO_MAXBUFFER") throw tooManyRows();
-    const { stderr = "", killed } = error as { readonly stderr?: string; readonly killed?: boolean };
-    const how = killed
-      ? `did not finish within ${timeoutMs} ms`
-      : `failed: ${excerpt(stderr.trim()) || "it wrote nothing"}`;
-    // The error itself would repeat the command with its passwords.
-    throw new Error(`the command ${how}`);
-  });
-  const reading = rowsIn(stdout);
+  const reading = rowsIn(await outputOf(filledIn(command, names), directory, signal, timeoutMs));
   if (reading.rows.length > GROUND_TRUTH_ROWS_MAX) throw tooManyRows();
   return reading;
 }

@@ -14,10 +14,14 @@ import { readClientHistory } from "./read-client-history.ts";
 const HISTORY_BYTES_MAX = 4 * 1024 ** 3;
 /** Further damaged lines are only counted. */
 const DAMAGE_LISTED_MAX = 20;
+const LINES_PER_NEWS = 4_096;
+
+/** Hears how much of the file has been read, from 0 to 1. */
+type OnShare = (share: number) => void;
 
 /** The history of a target. See `readAnyHistory`. */
-export async function readHistory(path: string): Promise<RunHistory> {
-  const history = await readAnyHistory(path);
+export async function readHistory(path: string, onShare?: OnShare): Promise<RunHistory> {
+  const history = await readAnyHistory(path, onShare);
   if ("rounds" in history)
     throw new Failure("usage", `${path}: found the history of a client, expected that of a target`);
   return history;
@@ -27,18 +31,21 @@ export async function readHistory(path: string): Promise<RunHistory> {
  * Lines that cannot be read are left out, and the history says so. Throws a `usage` failure if the file is not the history
  * of one run.
  */
-export async function readAnyHistory(path: string): Promise<RunHistory | ClientHistory> {
-  await checkReadable(path);
+export async function readAnyHistory(path: string, onShare?: OnShare): Promise<RunHistory | ClientHistory> {
+  const size = await readableSize(path);
   const guard = new HistoryGuard(path);
   const builder = new HistoryBuilder();
   const firstRelease = new FirstReleaseEvents();
   const damage: string[] = [];
   let lines = 0;
+  let bytes = 0;
   let damagedLines = 0;
   let lastDamaged = 0;
   const unread = linesOf(path, guard.checkLength);
   for (const line of unread) {
     lines += 1;
+    bytes += line.until - line.from + 1;
+    if (lines % LINES_PER_NEWS === 0 && bytes <= size) onShare?.(bytes / size);
     if (builder.addLine(line)) continue;
     const event = guard.eventIn(textOf(line), lines);
     if (event === null) continue;
@@ -82,12 +89,12 @@ function* clientEvents(
 }
 
 /** A pipe is read like a file, as in `zcat history.ndjson.gz | idemproof check /dev/stdin`. */
-async function checkReadable(path: string): Promise<void> {
+async function readableSize(path: string): Promise<number> {
   const found = await stat(path).catch((error: unknown) => {
     throw new Failure("usage", `${path}: the history cannot be read (${messageOf(error)})`, { cause: error });
   });
   if (found.isDirectory()) throw new Failure("usage", `${path}: found a directory, expected a history.ndjson`);
-  if (found.size <= HISTORY_BYTES_MAX) return;
+  if (found.size <= HISTORY_BYTES_MAX) return found.size;
   throw new Failure(
     "usage",
     `${path}: found ${(found.size / 1024 ** 3).toFixed(1)} GiB, expected a history of at most ${HISTORY_BYTES_MAX / 1024 ** 3} GiB: choose fewer scenarios for a run (--only)`,

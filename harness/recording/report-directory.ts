@@ -6,10 +6,12 @@
  * process is alive. The line of a killed process stays in the file: while two later processes removed it, they could
  * both get the directory.
  */
+
 import { randomUUID } from "node:crypto";
 import { type FileHandle, mkdir, open, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
+import { removedAtEnd } from "./removed-at-end.ts";
 
 const CLAIM_FILE = "writing";
 /** Another try is needed only if an owner releases the directory at the same moment. */
@@ -17,9 +19,11 @@ const TRIES_MAX = 20;
 
 export class ReportDirectory implements AsyncDisposable {
   readonly path: string;
+  readonly #claim: Disposable;
 
   private constructor(path: string) {
     this.path = path;
+    this.#claim = removedAtEnd(join(path, CLAIM_FILE));
   }
 
   /** Throws a `usage` failure if another running process has the directory, or if it is not writable. */
@@ -39,7 +43,7 @@ export class ReportDirectory implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await rm(join(this.path, CLAIM_FILE), { force: true });
+    this.#claim[Symbol.dispose]();
   }
 }
 

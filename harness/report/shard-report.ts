@@ -30,6 +30,13 @@ interface Judged {
   readonly shard?: Shard | undefined;
 }
 
+export const MERGE_DECIDES = "`idemproof merge` gives the verdict";
+
+/** What follows the word "shard" where a whole run would pass. Its verdict is `fail` if all its failures are known. */
+export function shardFinding(shard: Shard, { verdict }: Judged): string {
+  return `${shardText(shard)} found no ${verdict === "fail" ? "new " : ""}violation`;
+}
+
 export function isIdleShard(report: Judged): report is Judged & { readonly shard: Shard } {
   return report.shard !== undefined && report.verdict === "skip";
 }

@@ -1,7 +1,10 @@
 /** Receives the progress of a run, to show it to the user. */
 export interface Progress {
-  step(text: string): void;
+  /** `withinMs`: the longest time that it can take, if that is known. */
+  step(text: string, withinMs?: number): void;
   scenario(number: number, of: number, title: string): void;
+  /** Called often during a long computation. `share`: how much of it is done, from 0 to 1. */
+  computing?(text: string, share: number): void;
   /** A scenario has failed, and the report will say so. */
   failure?(text: string): void;
 }

@@ -19,6 +19,7 @@ export interface FactsOptions {
   readonly command: string;
   readonly recipe?: ReplaySettings;
   readonly shard?: ShardStart | undefined;
+  readonly explores?: true;
   /** What the calibration showed. */
   readonly found?: Pick<Calibration, "notes" | "foreignColumns" | "totals" | "statements">;
 }
@@ -37,6 +38,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     command: options.command,
     ...(options.recipe && { recipe: options.recipe }),
     ...(options.shard && { shard: options.shard }),
+    ...(options.explores && { explores: true }),
     urls: running.urls.map((url) => redacted(withoutPassword(url), secrets)),
     ...(file.start === undefined && { outlivesRun: true }),
     callers: Object.keys(file.callers),

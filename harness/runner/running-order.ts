@@ -84,7 +84,9 @@ async function runWaiting(
         await work?.learnIn(on).catch((error: unknown) => budget.signal.aborted || Promise.reject(error));
       else if (on.running.workers) on.running.workers.mayHaveBacklog = true;
       const planned = planFor({ stage: on, scenario });
-      const plan = budget.signal.aborted && !("skip" in planned) ? budget.skip : planned;
+      // If the search for jobs was cut short, a skip would wrongly say that there are none.
+      const isSkipped = "skip" in planned && !(scenario.usesWork && on.running.workers?.patterns === null);
+      const plan = budget.signal.aborted && !isSkipped ? budget.skip : planned;
       if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
       await runOne(budget.timingRestarts(on), { ...scenario, exercises: exercisesOf(scenario, size) }, plan, budget);
       if (scenarios.length > 1) await watch?.after(on);

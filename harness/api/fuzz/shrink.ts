@@ -48,7 +48,9 @@ async function shrink(start: Sequence, hunt: Hunt): Promise<Sequence> {
     const cheap = untried.filter(({ steps }) => !steps.some(isShared));
     const sequences = firstBatch(cheap.length > 0 ? cheap : untried, hunt.batchSize);
     if (sequences.length === 0) break;
-    hunt.progress.step(`${hunt.invariant} failed: shrinking ${counted(best.steps.length, "step")}`);
+    const text = `${hunt.invariant} failed: shrinking ${counted(best.steps.length, "step")}`;
+    // Only the first round names the limit, or a log would get a line for each.
+    hunt.progress.step(text, tried.size === 0 ? hunt.until - performance.now() : undefined);
     const { failures } = await hunt.runBatch({ purpose: "shrink", sequences });
     for (const one of sequences) tried.add(JSON.stringify(one));
     best = failing(failures, hunt)[0] ?? best;

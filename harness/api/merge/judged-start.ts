@@ -1,12 +1,14 @@
 /** Judges what one start of a shard has recorded for one part of the target. */
+
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { reasonsOfShard } from "../../judge/joined.ts";
-import { type Judgement, judge } from "../../judge/judge.ts";
+import type { Judgement } from "../../judge/judge.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
-import { readHistory } from "../../recording/read-history.ts";
 import type { Report } from "../../report/report.ts";
+import type { Progress } from "../../runner/progress.ts";
+import { judgedFile } from "../judged-file.ts";
 import { readReport } from "../report-file.ts";
 import { type FoundShard, notAShard } from "./find-shards.ts";
 
@@ -25,10 +27,15 @@ export interface JudgedStart {
 }
 
 /** `isIdle`: the shard has no task in this part, so it has no history. */
-export async function judgedStart(found: FoundShard, folder: string, isIdle: boolean): Promise<JudgedStart> {
+export async function judgedStart(
+  found: FoundShard,
+  folder: string,
+  isIdle: boolean,
+  progress: Pick<Progress, "computing">,
+): Promise<JudgedStart> {
   const { shard } = found.mark;
   const directory = join(found.directory, folder);
-  const judgement = await judgementOf(join(directory, "history.ndjson"));
+  const judgement = await judgementOf(join(directory, "history.ndjson"), progress);
   const saved = await readReport(join(directory, "report.json")).catch(() => null);
   if ([judgement?.history.run, saved].some((one) => one && one.shard?.id !== shard.id)) throw notAShard(directory);
   const hasLostFailure =
@@ -42,9 +49,9 @@ export async function judgedStart(found: FoundShard, folder: string, isIdle: boo
   return { ...start, isComplete: ending === "done" && damage.length === 0, reasons: reasonsOfShard(judgement) };
 }
 
-async function judgementOf(path: string): Promise<Judgement | null> {
+async function judgementOf(path: string, progress: Pick<Progress, "computing">): Promise<Judgement | null> {
   try {
-    const judgement = judge(await readHistory(path), invariants);
+    const judgement = await judgedFile(path, invariants, progress);
     return judgement.history.run === null ? null : judgement;
   } catch (error) {
     // A shard that was killed while its target started leaves no file, or one without a run.

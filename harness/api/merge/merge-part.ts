@@ -1,4 +1,5 @@
 /** Merges what the shards of `run`, `explore`, or `fuzz` have found about one part of the target. */
+
 import { join } from "node:path";
 import { invariants } from "../../judge/invariants/list.ts";
 import { joined } from "../../judge/joined.ts";
@@ -9,6 +10,7 @@ import { storiesOf } from "../../report/make-story.ts";
 import type { Report } from "../../report/report.ts";
 import type { MergedShards } from "../../report/shard-report.ts";
 import type { Story } from "../../report/story.ts";
+import type { Progress } from "../../runner/progress.ts";
 import { concluded, type FinishedRun } from "../finished-run.ts";
 import { withKnown } from "../known-reports.ts";
 import { withPlaces } from "../page.ts";
@@ -32,11 +34,14 @@ export async function mergePart(
   found: FoundShards,
   part: Part,
   plan: ShardPlan,
-  directory: string,
+  { directory, progress }: { readonly directory: string; readonly progress: Progress },
 ): Promise<MergedRun> {
   const starts: JudgedStart[] = [];
   for (const one of found) {
-    starts.push(await judgedStart(one, part.folder, part.division?.[one.mark.shard.index - 1]?.length === 0));
+    const isIdle = part.division?.[one.mark.shard.index - 1]?.length === 0;
+    const computing = (text: string, share: number): void =>
+      progress.computing?.(`folder ${starts.length + 1} of ${found.length}, ${text}`, share);
+    starts.push(await judgedStart(one, part.folder, isIdle, { computing }));
   }
   const { shard, settings, startedAt } = found[0].mark;
   const shards = shardsOf(starts, shard.count);

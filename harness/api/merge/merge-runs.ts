@@ -36,9 +36,12 @@ export async function mergeRuns(
     const directory = join(output.path, part.folder);
     await emptyOf(directory, RUN_FILES);
     progress.step("judging");
-    const one = await mergePart(shards, part, plan, directory);
-    onJudged?.(one);
-    await saveReportsWith(one.report, directory, htmlReport(one.report, one.stories));
+    const one = await mergePart(shards, part, plan, { directory, progress });
+    try {
+      await saveReportsWith(one.report, directory, htmlReport(one.report, one.stories));
+    } finally {
+      onJudged?.(one);
+    }
     await onSaved?.(one);
     merged.push(one);
   }

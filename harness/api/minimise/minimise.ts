@@ -46,7 +46,7 @@ export async function minimise(judgement: Judgement, minimising: Minimising): Pr
     if (lead === undefined) break;
     const failure = `scenario ${lead.scenario} violated ${lead.invariant}: ${excerpt(redacted(lead.violation.message, secrets))}`;
     progress.failure?.(`${failure}. Minimising it; --no-minimise skips this`);
-    progress.step(`minimising failure ${count}`);
+    progress.step(`minimising failure ${count}`, causeMsOf(lead, minimising));
     const found = await experiment(candidates, judgement, trials, minimising).catch((error: unknown): Result[] => {
       const why = signal.aborted ? "It was interrupted" : `A trial could not run: ${messageOf(error)}`;
       return [[lead, { reason: `${redacted(why, secrets)}.` }]];
@@ -67,11 +67,12 @@ async function experiment(
   candidates: readonly Finding[],
   judgement: Judgement,
   trials: Trials,
-  { stages, timeoutMs, until = Infinity }: Minimising,
+  minimising: Minimising,
 ): Promise<readonly Result[]> {
+  const { stages, until = Infinity } = minimising;
   const began = performance.now();
   if (until - began < CAUSE_MS_MIN) return candidates.map((one) => [one, { reason: "The time of --budget was over." }]);
-  const end = Math.min(until, began + stretchedMs(CAUSE_MS, timeoutMs) + waitingMsOf(candidates[0]));
+  const end = began + causeMsOf(candidates[0], minimising);
   const results: Result[] = [];
   const begun: { readonly finding: Finding; readonly search: Search; readonly rate: number }[] = [];
   for (const finding of candidates) {
@@ -88,6 +89,11 @@ async function experiment(
   // Beside a recipe, a violation that had no trial gets an experiment of its own later.
   const failed = others.filter(({ rate, search }) => rate === 0 && (!found?.recipe || search.whyNot().tries));
   return [...results, ...failed.map(({ finding, search }): Result => [finding, search.whyNot()])];
+}
+
+/** No trial of this cause begins after this time. */
+function causeMsOf(lead: Finding | undefined, { timeoutMs, until = Infinity }: Minimising): number {
+  return Math.min(until - performance.now(), stretchedMs(CAUSE_MS, timeoutMs) + waitingMsOf(lead));
 }
 
 function waitingMsOf(finding: Finding | undefined): number {

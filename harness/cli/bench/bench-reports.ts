@@ -8,23 +8,20 @@ import { benchTerminal } from "../../report/reporters/bench-terminal.ts";
 import { benchPage } from "../../report/reporters/html/bench-page.tsx";
 import { storagePlot } from "../../report/reporters/storage-plot.ts";
 import { hasColor } from "../output/color.ts";
-import { writeJobSummary } from "../output/job-summary.ts";
 
 export function printBench(report: BenchReport, asJson: boolean): void {
-  process.stdout.write(asJson ? jsonOf(report) : benchTerminal(report, hasColor()));
+  process.stdout.write(asJson ? jsonOf(report) : benchTerminal(report, hasColor(), { waitedMs: performance.now() }));
 }
 
 export async function writeBench(report: BenchReport, directory: string): Promise<void> {
-  const markdown = benchMarkdown(report);
   await writeReportFiles(directory, {
     "bench.json": jsonOf(report),
     "bench.html": benchPage(report),
-    "bench.md": markdown,
+    "bench.md": benchMarkdown(report),
     "percentiles.svg": percentilesPlot(report),
     "differences.svg": differencesPlot(report),
     "storage.svg": storagePlot(report),
   });
-  await writeJobSummary(markdown);
 }
 
 function jsonOf(report: BenchReport): string {

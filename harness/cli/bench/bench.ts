@@ -1,4 +1,5 @@
 /** `idemproof bench [target.yaml …]`: measures under load what the key layer costs. */
+
 import { randomInt } from "node:crypto";
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
@@ -8,6 +9,7 @@ import { checkHosts } from "../../api/hosts.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { version } from "../../api/package.ts";
 import { SEED_MAX } from "../../api/run-size.ts";
+import { saveThenShow } from "../../api/save-then-show.ts";
 import { bench } from "../../bench/bench.ts";
 import { thresholdOf } from "../../bench/threshold.ts";
 import { Failure } from "../../core/fail.ts";
@@ -15,8 +17,11 @@ import { shellWord } from "../../core/shell-word.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Target } from "../../model/target/target.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
-import { exitCodeOf, exitCodes } from "../exit.ts";
+import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
+import { benchWithoutPass } from "../../report/without-pass.ts";
+import { exitCodeOf } from "../exit.ts";
 import { interruption } from "../interruption.ts";
+import { writeJobSummary } from "../output/job-summary.ts";
 import { progressOn } from "../output/progress.ts";
 import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
 import { printBench, writeBench } from "./bench-reports.ts";
@@ -41,7 +46,7 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   const seed = options.seed ?? randomInt(SEED_MAX);
-  const report = await bench(targets, invariants, {
+  const measured = await bench(targets, invariants, {
     load: { rate: options.rate, durationMs: options.duration * 1000, pace: options.pace, seed },
     volume: volumeIn(options),
     expired: options.expired ?? null,
@@ -57,11 +62,15 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     signal,
     progress,
   }).finally(progress.end);
-  // Printed before it is written: a full disk must not hide the results.
-  printBench(report, options.json === true);
-  await writeBench(report, directory);
+  const report = await saveThenShow(measured, {
+    signal,
+    withoutPass: benchWithoutPass,
+    save: (found) => writeBench(found, directory),
+    show: (found) => printBench(found, options.json === true),
+  });
+  await writeJobSummary(benchMarkdown(report));
   if (!options.json) process.stdout.write(`reports in ${relative(process.cwd(), directory) || "."}\n`);
-  return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.result);
+  return exitCodeOf(report.result);
 }
 
 function checkFill(targets: readonly Target[]): void {

@@ -1,20 +1,24 @@
 /**
  * A whole run of `client` or `stutter`: runs the scenarios, reads the history back, judges it, and writes the reports.
  */
+
 import { join, resolve } from "node:path";
 import { knownReports } from "../../api/known-reports.ts";
 import { version } from "../../api/package.ts";
+import { saveReports } from "../../api/save-reports.ts";
+import { saveThenShow } from "../../api/save-then-show.ts";
 import { storedRun } from "../../api/stored-run.ts";
 import { Failure } from "../../core/fail.ts";
 import { suggestions } from "../../core/nearest-name.ts";
 import { UNDISTURBED } from "../../model/client/client-history.ts";
 import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../recording/report-directory.ts";
 import type { Report } from "../../report/report.ts";
+import { withoutPass } from "../../report/without-pass.ts";
 import { type ClientRunner, type ClientRunOptions, runClientScenarios } from "../../runner/client/run-client.ts";
-import { exitCodeOf, exitCodes } from "../exit.ts";
+import { exitCodeOf } from "../exit.ts";
 import { interruption } from "../interruption.ts";
 import { progressOn } from "../output/progress.ts";
-import { printFolder, printReport, writeReports } from "../output/run-reports.ts";
+import { printFolder, printReport, showOnGitHub } from "../output/run-reports.ts";
 import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 
 /** Returns the exit code. */
@@ -32,11 +36,15 @@ export async function runProgram(whole: ClientRunner, chosen: ChosenProgram, opt
     signal,
     onScenario: progress.scenario,
   });
-  const report = compared(await running.finally(progress.end));
-  printReport(report, null, { json: options.json, directory });
-  await writeReports(report, null, directory);
+  const report = await saveThenShow(compared(await running.finally(progress.end)), {
+    signal,
+    withoutPass,
+    save: (found) => saveReports(found, null, directory),
+    show: (found) => printReport(found, null, { json: options.json, directory }),
+  });
+  await showOnGitHub(report);
   printFolder({ json: options.json, directory });
-  return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.known?.result ?? report.verdict);
+  return exitCodeOf(report.known?.result ?? report.verdict);
 }
 
 export async function scenarioRunReport(

@@ -8,7 +8,7 @@ import { listen } from "../../environment/processor/addresses.ts";
 import { mockApi } from "../../environment/processor/mock-api.ts";
 import { isResponseFault, RESPONSE_FAULTS, type ResponseFault } from "../../model/client/response-fault.ts";
 import { readClient } from "../../target-file/client-file.ts";
-import { interruption } from "../interruption.ts";
+import { expectSignal, interruption } from "../interruption.ts";
 import { upToMs } from "../options/duration.ts";
 import { several } from "../options/options.ts";
 import { addServerOptions, type ServerOptions } from "./client-options.ts";
@@ -44,6 +44,7 @@ async function serve(path: string | undefined, options: Options): Promise<void> 
   using addresses = await listen(api, client.file, reaper, options.port);
   const { url, ...others } = addresses.names;
   const more = Object.entries(others).flatMap(([name, value]) => (/^(url|ca)/.test(name) ? `${name} ${value}` : []));
+  expectSignal();
   process.stdout.write(`${options.json ? JSON.stringify(addresses.names) : [url, ...more].join("\n")}\n`);
   console.error(
     `This mock API follows the contract ${client.contract.id} on any path. GET /lab/account shows what took effect. Ctrl-C stops it.`,

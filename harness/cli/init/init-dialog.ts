@@ -1,4 +1,5 @@
 /** What `init` asks on a terminal. With `--yes`, or without a terminal, its proposals stand. */
+
 import { createInterface, type Interface } from "node:readline";
 import { headerOf } from "../../api/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
@@ -7,6 +8,7 @@ import { withBody, withoutKey } from "../../detect/given-request.ts";
 import type { ProposedOperation, ProposedTables, Question } from "../../detect/proposal/proposal.ts";
 import { questionText } from "../../detect/proposal/table-lines.ts";
 import type { Candidate, Written } from "../../detect/sample.ts";
+import { interruption } from "../interruption.ts";
 
 const ANSWERS = ["count", "ignore", "open"] as const;
 
@@ -20,7 +22,9 @@ export class Dialog implements Disposable {
     this.#isAccepted = isAccepted;
     // The terminal edits the line itself, so that Ctrl-C stays a signal between two questions.
     this.#terminal =
-      !isAccepted && process.stdin.isTTY ? createInterface({ input: process.stdin, terminal: false }) : null;
+      !isAccepted && process.stdin.isTTY
+        ? createInterface({ input: process.stdin, terminal: false, signal: interruption() })
+        : null;
     this.#lines = this.#terminal?.[Symbol.asyncIterator]();
   }
 
@@ -131,9 +135,7 @@ export class Dialog implements Disposable {
   async #ask<Value>(question: string, proposed: Value, read: (response: string) => Value): Promise<Value> {
     while (this.#lines !== undefined) {
       process.stderr.write(`${oneLine(question)} `);
-      const stop = (): void => this.#terminal?.close();
-      process.once("SIGINT", stop);
-      const { done, value } = await this.#lines.next().finally(() => process.off("SIGINT", stop));
+      const { done, value } = await this.#lines.next();
       if (done) throw new DOMException("the question got no answer", "AbortError");
       try {
         return value.trim() === "" ? proposed : read(value.trim());

@@ -1,6 +1,7 @@
 /** Runs the proposed file with one scenario and no fault, so that the judge of `run` says what a retry writes. */
+
 import { setMaxListeners } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "../../api/engine.ts";
@@ -13,6 +14,7 @@ import { TIMEOUT_MS } from "../../detect/traffic.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { removedAtEnd } from "../../recording/removed-at-end.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/yaml-source.ts";
@@ -65,6 +67,7 @@ export async function shortRun(text: string, setting: Setting): Promise<ShortRun
 async function judged(target: DescribedTarget, choices: EngineChoices, signal: AbortSignal): Promise<Judgement> {
   const progress = progressOn(process.stderr);
   const directory = await mkdtemp(join(tmpdir(), "idemproof-init-"));
+  using _ = removedAtEnd(directory);
   try {
     progress.step("checking what a retry writes");
     const setting = { size: sizeOf({ quick: true }, false), directory, signal, progress };
@@ -72,7 +75,6 @@ async function judged(target: DescribedTarget, choices: EngineChoices, signal: A
     return await run(target, await loadScenarios(["retry-after-answer"]), invariants, { ...options, isPlain: true });
   } finally {
     progress.end();
-    await rm(directory, { recursive: true, force: true });
   }
 }
 

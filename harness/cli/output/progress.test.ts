@@ -62,3 +62,27 @@ test("a failure keeps its line, in a log and above the bar, and cannot control t
   expect(printed(true)).toMatch(/^\|starting\|failed: it broke.*\n\|starting\|$/);
   expect(printed(true) + printed(false)).not.toContain("\u001b");
 });
+
+test("a log says how much is left of a long wait and of a long computation, and nothing about short ones", () => {
+  vi.useFakeTimers();
+  vi.stubEnv("IDEMPROOF_VERBOSE", "0");
+  const lines: string[] = [];
+  const progress = progressOn({ columns: 80, write: (text) => lines.push(text.trim()) });
+  progress.step("starting");
+  progress.step("a short wait", 3_000);
+  progress.step("waiting", 45_000);
+  vi.advanceTimersByTime(31_000);
+  progress.step("judging");
+  for (let second = 0; second < 25; second += 1) {
+    progress.computing("judging", second / 25);
+    vi.setSystemTime(Date.now() + 1_000);
+  }
+  progress.end();
+  expect(lines).toEqual([
+    "starting",
+    "waiting: at most 45 s left",
+    "still running: waiting: at most 15 s left",
+    "judging: 40 % done",
+    "judging: 80 % done",
+  ]);
+});

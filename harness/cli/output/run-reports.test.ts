@@ -20,7 +20,12 @@ test("a pass shows each harm and its report, and --verbose has the lists and the
   expect(stdout).not.toContain("\nInvariants\n");
   const verbose = await check("pass", "--verbose");
   expect(verbose.stdout).toContain("\nInvariants\n");
-  expect(verbose.stdout.split("\n").at(-2)).toBe(stdout.split("\n").at(-2));
+  const withoutTime = (text: string) =>
+    text
+      .split("\n")
+      .at(-2)
+      ?.replace(/[\d.]+ s$/, "");
+  expect(withoutTime(verbose.stdout)).toBe(withoutTime(stdout));
 });
 
 test("a failure starts with the headline of report.html, and passes in every format once it is known", async () => {

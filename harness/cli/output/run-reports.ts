@@ -35,10 +35,8 @@ function readable(report: Report, judgement: Judgement | null, printing: Printin
   if (isIdleShard(report)) return idleShardLine(report.shard);
   return (isVerbose() ? terminalReport : briefReport)(report, {
     ...printing,
+    ...(judgement && { stories: printing.stories ?? storiesOf(judgement, report) }),
     ...terminalOptions(judgement, printing.directory),
-    ...(judgement && {
-      stories: printing.stories ?? storiesOf(judgement, report),
-    }),
   });
 }
 
@@ -50,6 +48,8 @@ export function printFolder({ json, directory }: Printing & { readonly directory
 export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {
   return {
     color: hasColor(),
+    // This clock begins with the process.
+    waitedMs: performance.now(),
     callerHeaders: judgement?.history.run?.callerHeaders ?? {},
     ...(directory === null ? {} : { page: shownPath(join(directory, PAGE)) }),
   };

@@ -46,7 +46,7 @@ export interface ClientJudgement {
 
 export function judgeClient(history: ClientHistory): ClientJudgement {
   const conduct = conductOf(history);
-  const { run, rounds, reasons, hasGaps } = history;
+  const { run, rounds, hasGaps } = history;
   const levels: Readonly<Record<string, Level | undefined>> = run.levels;
   const scenarioOf = new Map(
     rounds.flatMap(({ scenario, requests }) => requests.map(({ id }) => [id, scenario] as const)),
@@ -60,6 +60,7 @@ export function judgeClient(history: ClientHistory): ClientJudgement {
     return { invariant, level: levels[invariant.id] ?? invariant.level, verdict, violations };
   });
   const scenarios = run.scenarios.map((scenario) => judgeScenario(scenario, history, findings));
+  const reasons = history.reasons.length > 0 ? history.reasons : allSkippedReasons(scenarios);
   const result = combine([
     ...findings.filter(({ level }) => level === "must").map(({ verdict }) => verdict.result),
     ...scenarios.map((scenario) => scenario.result),
@@ -68,6 +69,13 @@ export function judgeClient(history: ClientHistory): ClientJudgement {
   const violated = findings.filter(({ verdict }) => verdict.result === "fail").map(({ invariant }) => invariant.id);
   announceVerdict({ name: run.name, isInconclusive: result === "inconclusive", violated });
   return { conduct, result: hasGaps ? "inconclusive" : result, reasons, notes: notesOn(conduct), findings, scenarios };
+}
+
+/** The fault-free scenario always runs, so it does not count as work beside others that were chosen. */
+function allSkippedReasons(scenarios: readonly ClientScenarioVerdict[]): readonly string[] {
+  const others = scenarios.filter(({ scenario }) => scenario.id !== UNDISTURBED);
+  const isIdle = others.length > 0 && others.every(({ result }) => result === "skip");
+  return isIdle ? [`every scenario with a fault was skipped: ${others[0]?.reasons[0]}`] : [];
 }
 
 function judgeScenario(

@@ -36,6 +36,8 @@ export interface RunFacts {
   readonly recipe?: ReplaySettings;
   /** Only with `--shard`. */
   readonly shard?: ShardStart;
+  /** The run is that of `explore`, which passes only with interleavings. Left out by older releases. */
+  readonly explores?: true;
   readonly urls: readonly string[];
   /** Idemproof did not start the target, so `urls` still lead to it after the run. Left out by older releases. */
   readonly outlivesRun?: true;

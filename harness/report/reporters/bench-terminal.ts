@@ -1,4 +1,5 @@
 /** The bench for the terminal: the classes of each target, then all targets side by side, and the result last. */
+
 import pc from "picocolors";
 import type { BenchReport, BenchTarget, ClassReport } from "../bench-report.ts";
 import {
@@ -22,6 +23,7 @@ import {
 } from "./bench-words.ts";
 import { CLEANUP_HEAD, cleanupRows, cleanupText } from "./cleanup-words.ts";
 import { counted } from "./counted.ts";
+import { timeText, type Waited } from "./last-line.ts";
 import { printable } from "./printable.ts";
 import {
   PROJECTION_HEAD,
@@ -35,7 +37,7 @@ import {
 
 type Colors = ReturnType<typeof pc.createColors>;
 
-export function benchTerminal(given: BenchReport, color: boolean): string {
+export function benchTerminal(given: BenchReport, color: boolean, waited: Waited = {}): string {
   const report = printable(given);
   const colors = pc.createColors(color);
   const lines = [
@@ -46,7 +48,7 @@ export function benchTerminal(given: BenchReport, color: boolean): string {
     ...cleanupLines(report.targets, colors),
     ...(report.targets.length > 1 ? sideBySide(report.targets, colors) : []),
     ...thresholdLines(report, colors),
-    ...summary(report, colors),
+    ...summary(report, waited, colors),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -171,13 +173,14 @@ function thresholdLines({ thresholds }: BenchReport, colors: Colors): string[] {
   return lines.length === 0 ? [] : [colors.bold("Thresholds"), ...lines, ""];
 }
 
-function summary({ result, reasons, targets, durationMs }: BenchReport, colors: Colors): string[] {
+function summary(report: BenchReport, waited: Waited, colors: Colors): string[] {
+  const { result, reasons, targets } = report;
   const paint = { pass: colors.green, fail: colors.red, inconclusive: colors.yellow, missed: colors.red }[result];
   const attempts = targets.reduce((sum, target) => sum + target.attempts, 0);
   return [
     ...reasons.map((reason) => colors.yellow(`because ${reason}`)),
     ...targets.flatMap(unseenIn).map((unseen) => colors.yellow(`but ${unseen}`)),
-    `${paint(colors.bold(result.toUpperCase()))}  ${countOf(attempts)} attempts recorded and judged in ${(durationMs / 1000).toFixed(1)} s`,
+    `${paint(colors.bold(result.toUpperCase()))}  ${countOf(attempts)} attempts recorded and judged in ${timeText(report, waited)}`,
   ];
 }
 

@@ -4,10 +4,11 @@ import pc from "picocolors";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { caseText, scenariosRunText } from "./interleaving-text.ts";
+import { lastLine, timeText, type Waited } from "./last-line.ts";
 import { printable } from "./printable.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { failures, type TerminalOptions } from "./terminal.ts";
-import { reasonLine } from "./terminal-summary.ts";
+import { inconclusiveReason, reasonLine } from "./terminal-summary.ts";
 
 export function exploredReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
@@ -38,8 +39,10 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
     ...remarksOf(report)
       .filter(({ kind }) => kind !== "detail")
       .map(remarkText),
-    ...report.reasons.map((reason) => colors.yellow(reasonLine(reason, report.verdict))),
-    summary(report),
+    ...[...report.reasons, ...inconclusiveReason(report, report.verdict)].map((reason) =>
+      colors.yellow(reasonLine(reason, report.verdict)),
+    ),
+    lastLine(report, report.verdict, figuresOf(report, options), colors),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -55,8 +58,9 @@ function leftOut(orders: readonly Explored[]): string[] {
   return cases.length === 0 ? [] : [`  not started: ${cases.join("; ")}`];
 }
 
-function summary({ verdict, orders = [], durationMs }: Report): string {
+function figuresOf(report: Report, waited: Waited): string {
+  const { orders = [] } = report;
   const ran = orders.reduce((sum, one) => sum + one.played, 0);
   const left = orders.reduce((sum, one) => sum + one.left, 0);
-  return `${verdict.toUpperCase()}  ${counted(ran, "interleaving")} run${left === 0 ? "" : `, ${left.toLocaleString("en-US")} left`} in ${(durationMs / 1000).toFixed(1)} s`;
+  return `${counted(ran, "interleaving")} run${left === 0 ? "" : `, ${left.toLocaleString("en-US")} left`} in ${timeText(report, waited)}`;
 }

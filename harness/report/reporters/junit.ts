@@ -4,6 +4,7 @@
  */
 
 import type { Report, ReportedViolation } from "../report.ts";
+import { shardNote } from "../shard-report.ts";
 import { adviceLines, triggerLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { storyLines } from "./failure-text.ts";
@@ -48,6 +49,10 @@ export function junitReport(given: Report): string {
       text: "",
     };
     addCase(scenarios, `${report.target}.run`, { ...run, seconds: report.durationMs / 1000 });
+  } else if (report.shard !== undefined && resultOf(report) !== "fail") {
+    const reasons = [shardNote(report.shard)];
+    const run: Case = { name: "the whole run", verdict: "skip", message: "", reasons, text: "", seconds: 0 };
+    addCase(scenarios, `${report.target}.run`, run);
   }
   const invariants: Suite = { name: "invariants", cases: [] };
   for (const { id, statement, verdict, level, reasons, violations, violationCount } of report.invariants) {

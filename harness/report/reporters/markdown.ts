@@ -1,6 +1,7 @@
 /** The report for pull requests and job summaries. */
 
 import type { Report } from "../report.ts";
+import { MERGE_DECIDES, shardFinding } from "../shard-report.ts";
 import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
@@ -23,7 +24,7 @@ const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", 
 export function markdownReport(given: Report): string {
   const report = printable(given);
   const lines = [
-    `# ${MARKS[resultOf(report)]} ${cell(report.target)}: ${resultOf(report)}`,
+    titleOf(report),
     "",
     `Contract ${contractText(report.contract)}. ${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
@@ -59,6 +60,13 @@ export function markdownReport(given: Report): string {
     ...failures(report),
   ];
   return `${lines.join("\n")}\n`;
+}
+
+function titleOf(report: Report): string {
+  const [target, result] = [cell(report.target), resultOf(report)];
+  return result === "pass" && report.shard
+    ? `# ${target}: shard ${shardFinding(report.shard, report)}; ${MERGE_DECIDES}`
+    : `# ${MARKS[result]} ${target}: ${result}`;
 }
 
 function summary(report: Report): string[] {

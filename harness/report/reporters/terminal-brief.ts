@@ -52,7 +52,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ...(result === "fail" ? [] : skipCountLines(report).map((line) => colors.dim(`${line} (--verbose names them)`))),
     ...(result === "fail" ? [] : nextStepLines(report, options, colors)),
     ...(options.page === undefined ? [] : [`report: ${options.page}`]),
-    ...summaryLines(report, result, colors),
+    ...summaryLines(report, result, options, colors),
   ];
   const tolerated = toldCauses(report).filter(({ isAdvice, isKnown }) => isAdvice || isKnown);
   // The summary prints the first reason itself.

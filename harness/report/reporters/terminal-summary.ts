@@ -1,14 +1,16 @@
 /** The lines that both forms of the terminal report share: the title, the harms, the keys, and the verdict. */
+
 import type { Report } from "../report.ts";
 import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
 import { stateOf } from "./known-text.ts";
+import { lastLine, timeText, type Waited } from "./last-line.ts";
 import { nextSteps } from "./next-steps.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { summaryRows } from "./summary-rows.ts";
-import { type Colors, MARKS, mark, paint } from "./terminal-style.ts";
+import { type Colors, MARKS, mark } from "./terminal-style.ts";
 import { isResponsesOnly } from "./watched-text.ts";
 
 type Verdict = Report["verdict"];
@@ -68,8 +70,7 @@ export function reasonLine(reason: string, result: Verdict | null): string {
 
 const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
-/** Scripts read the last line, so its start and its end keep their form. */
-export function summaryLines(report: Report, result: Verdict, colors: Colors): string[] {
+export function summaryLines(report: Report, result: Verdict, waited: Waited, colors: Colors): string[] {
   const count = (verdict: Verdict): number =>
     report.invariants.filter((invariant) => invariant.verdict === verdict).length;
   const broken = report.invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
@@ -86,6 +87,7 @@ export function summaryLines(report: Report, result: Verdict, colors: Colors): s
   });
   const known = broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
   const scope = isResponsesOnly(report) ? "; judged responses only" : "";
+  const figures = `${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, waited)}`;
   const byLimit: readonly string[] =
     result === (report.known?.result ?? report.verdict)
       ? []
@@ -94,6 +96,6 @@ export function summaryLines(report: Report, result: Verdict, colors: Colors): s
     ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
       colors.yellow(reasonLine(reason, byLimit.includes(reason) ? null : result)),
     ),
-    `${paint(result, colors)(colors.bold(result.toUpperCase()))}  ${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s`,
+    lastLine(report, result, figures, colors),
   ];
 }

@@ -1,10 +1,12 @@
 /** The report for the terminal with `--verbose`: every scenario, invariant, and failure. The summary comes last. */
+
 import pc from "picocolors";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { foldedSkips } from "./folded-skips.ts";
 import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf, stateOf } from "./known-text.ts";
+import type { Waited } from "./last-line.ts";
 import { printable } from "./printable.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
@@ -16,7 +18,7 @@ import { watchedText } from "./watched-text.ts";
 /** A longer reason is shown once, and later lines refer to the first scenario that has it. */
 const REPEATED_CHARACTERS_MAX = 80;
 
-export interface TerminalOptions extends CauseOptions {
+export interface TerminalOptions extends CauseOptions, Waited {
   readonly color: boolean;
   /** What decides the exit code. Default: the verdict after `--known`. */
   readonly result?: Report["verdict"] | undefined;
@@ -38,7 +40,7 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
     ...openQuestionLines(report, colors),
     ...knownLines(report).map((line) => colors.bold(line)),
     ...(report.verdict === "fail" ? [] : nextStepLines(report, options, colors)),
-    ...summaryLines(report, options.result ?? resultOf(report), colors),
+    ...summaryLines(report, options.result ?? resultOf(report), options, colors),
   ];
   return `${lines.join("\n")}\n`;
 }

@@ -76,6 +76,8 @@ export class BackgroundClients {
   readonly #stop = new AbortController();
   #limitMs = LIMIT_MS.usual;
   #firstResponseMs = SCENARIO_WAITS_MS;
+  /** When the last client gives up, on the clock of `performance.now`. */
+  #endsAt = 0;
   isQuick = false;
 
   /** Gives later clients the time that suits the run and its target. */
@@ -92,10 +94,11 @@ export class BackgroundClients {
     const from = client.now();
     const elapsedMs = (): number => (client.now() - from) / 1000;
     let firstRetryMs: number | undefined;
+    const limitMs = Math.max(this.#limitMs, client.patienceMs ?? 0);
     const asking = askUntilFinal({
       ...client,
       signal,
-      limitMs: Math.max(this.#limitMs, client.patienceMs ?? 0),
+      limitMs,
       pauseMs: () => (elapsedMs() < SCENARIO_WAITS_MS ? 0 : elapsedMs() * PAUSE_SHARE),
       send: async () => {
         const tried = await client.send();
@@ -108,6 +111,7 @@ export class BackgroundClients {
       if (await endsWithin(asking, RETRY_MS)) return;
     }
     if (await endsWithin(asking, (firstRetryMs ?? 0) - elapsedMs())) return;
+    this.#endsAt = Math.max(this.#endsAt, performance.now() + limitMs - elapsedMs());
     const work = Promise.all([this.#asking.get(operation), asking]).then(() => {
       if (this.#asking.get(operation) === work) this.#asking.delete(operation);
     });
@@ -122,6 +126,10 @@ export class BackgroundClients {
 
   get count(): number {
     return this.#asking.size;
+  }
+
+  get leftMs(): number {
+    return this.#endsAt - performance.now();
   }
 
   /** Waits until all of them are done, or stops them at once. */

@@ -37,7 +37,9 @@ function pageOf({ report, stories }: PageProps): string {
     const story = stories.find(({ violation }) => violation === cause.lead.id) ?? null;
     return { cause, story, headline: headlineOf(shownFailure(cause), story) };
   });
-  const title = causes[0]?.headline ?? report.verdict;
+  const { verdict, shard } = report;
+  const title =
+    causes[0]?.headline ?? (verdict === "pass" && shard ? `shard ${shard.index} of ${shard.count}` : verdict);
   return documentOf(
     `${title} · ${report.target}`,
     <>

@@ -1,4 +1,5 @@
 /** The line at the top: the verdict, the target, and links to what follows. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
@@ -15,7 +16,10 @@ export const SHAPES = {
 
 export function Top({ report }: { report: Report }): VNode {
   const { target, invariants } = report;
-  const verdict = resultOf(report);
+  const result = resultOf(report);
+  // A shard cannot pass for the whole run, so it gets the neutral mark.
+  const shard = result === "pass" ? report.shard : undefined;
+  const verdict = shard ? "skip" : result;
   const causes = toldCauses(report);
   const [first] = causes;
   const count = (wanted: Report["verdict"]): number => invariants.filter((one) => one.verdict === wanted).length;
@@ -27,7 +31,7 @@ export function Top({ report }: { report: Report }): VNode {
             <rect width={14} height={14} rx={2} />
             <path d={SHAPES[verdict]} />
           </svg>
-          {VERDICTS[verdict]}
+          {shard ? `Shard ${shard.index} of ${shard.count}` : VERDICTS[verdict]}
         </span>
         <span class="name">{target}</span>
         <nav aria-label="In this report">

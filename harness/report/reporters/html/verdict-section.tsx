@@ -1,6 +1,8 @@
 /** The first screen of a run without a failure: what the run proves, and what it leaves open. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
+import { shardFinding } from "../../shard-report.ts";
 import { counted } from "../counted.ts";
 import { scenariosRunText } from "../interleaving-text.ts";
 import { questionsOf } from "../questions.ts";
@@ -48,6 +50,7 @@ function headlineOf(report: Report): string {
   if (ending === "interrupted") return "The run was interrupted, so a part was not checked";
   if (verdict === "inconclusive") return "This run cannot tell whether every promise is kept";
   if (verdict === "skip") return "Nothing was checked";
+  if (report.shard) return `Shard ${shardFinding(report.shard, report)}. Only the merge gives the verdict`;
   if (questionsOf(report).length > 0) return "No violation was found, but a question is open";
   if (limits.length > 0) return "The only harm that was found is a documented limit";
   const isCounted = summary?.twice.state === "held" && summary.lost.state === "held" && reason === null;

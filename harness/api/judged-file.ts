@@ -1,0 +1,14 @@
+/** Reads and judges the history of a target, and shows how far it is. */
+import { type Judgement, judge } from "../judge/judge.ts";
+import type { Invariant } from "../model/run/invariant.ts";
+import { readHistory } from "../recording/read-history.ts";
+import type { Progress } from "../runner/progress.ts";
+
+export async function judgedFile(
+  path: string,
+  invariants: readonly Invariant[],
+  { computing }: Pick<Progress, "computing">,
+): Promise<Judgement> {
+  const history = await readHistory(path, (share) => computing?.("reading the history", share));
+  return judge(history, invariants, (share) => computing?.("judging", share));
+}

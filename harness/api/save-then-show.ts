@@ -1,0 +1,27 @@
+/** The last step of a command that records: it saves its reports, and only then prints its verdict. */
+
+interface Ending<Found> {
+  readonly signal: AbortSignal;
+  /** What an interrupted command reports instead of a pass. It returns any other result as it is. */
+  readonly withoutPass: (found: Found) => Found;
+  readonly save: (found: Found) => Promise<unknown>;
+  /** Also called if the reports cannot be saved, so that a full disk does not hide the result. */
+  readonly show: (found: Found) => void;
+}
+
+/** The signal can come at any time before the verdict is shown. The files and the output then still agree. */
+export async function saveThenShow<Found>(found: Found, ending: Ending<Found>): Promise<Found> {
+  const { signal, withoutPass, save, show } = ending;
+  let saved = signal.aborted ? withoutPass(found) : found;
+  try {
+    await save(saved);
+    const latest = signal.aborted ? withoutPass(saved) : saved;
+    if (latest !== saved) {
+      saved = latest;
+      await save(saved);
+    }
+  } finally {
+    show(saved);
+  }
+  return saved;
+}

@@ -1,0 +1,52 @@
+/** Tells the user how to judge what a command has recorded, if it must end before its reports. */
+import { readdirSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { ownCommand } from "../api/own-command.ts";
+import { shownPath } from "../api/shown-path.ts";
+import { escaped } from "../core/escaped.ts";
+import { shellWord } from "../core/shell-word.ts";
+
+/** `zoo --seeds` and `load` keep their histories this deep in the report folder. */
+const DEPTH_MAX = 2;
+const LISTED_MAX = 3;
+
+/** It is synchronous, because the process is about to exit. */
+export function unjudgedLines(reportDir: string): readonly string[] {
+  const histories = unjudgedIn(reportDir, 0);
+  if (histories.length === 0) return [];
+  const commands = histories.slice(-LISTED_MAX).map((path) => {
+    const [file, folder] = [path, dirname(path)].map((one) => shellWord(shownPath(one)));
+    return escaped(`  ${ownCommand("check")} ${file} --report-dir ${folder}`);
+  });
+  const more = histories.length - commands.length;
+  return [
+    "There was no time to write the reports. To judge what was recorded, run:",
+    ...commands,
+    ...(more > 0 ? [escaped(`  and the same for ${more} more in ${shownPath(reportDir)}`)] : []),
+  ];
+}
+
+function unjudgedIn(folder: string, depth: number): readonly string[] {
+  const isNew = (name: string): boolean => wasWritten(join(folder, name));
+  if (depth > DEPTH_MAX || isNew("load.html") || isNew("bench.html")) return [];
+  const own = isNew("history.ndjson") && !isNew("report.html") ? [join(folder, "history.ndjson")] : [];
+  return [...own, ...foldersIn(folder).flatMap((name) => unjudgedIn(join(folder, name), depth + 1))];
+}
+
+/** By this command, and not by an earlier one. */
+function wasWritten(path: string): boolean {
+  try {
+    const { size, mtimeMs } = statSync(path);
+    return size > 0 && mtimeMs >= performance.timeOrigin;
+  } catch {
+    return false;
+  }
+}
+
+function foldersIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? entry.name : []));
+  } catch {
+    return [];
+  }
+}

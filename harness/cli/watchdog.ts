@@ -1,0 +1,56 @@
+/**
+ * The thread that keeps the deadline of `interruption.ts` while the main thread computes, such as when it judges a long
+ * history. Node.js calls no listener of a signal and no timer during that time.
+ */
+import { createRequire } from "node:module";
+import { parentPort } from "node:worker_threads";
+import { OVERDUE, SAME_SIGNAL_MS, SIGNALS, type ToWatchdog, WIND_DOWN_MS } from "./interruption-rules.ts";
+
+/** A main thread that has not reacted after this time is computing. */
+const REACTION_MS = 200;
+/** Nothing can stop a main thread that waits in a system call, such as a read from a silent pipe. */
+const KILL_AFTER_MS = 2_400;
+
+let windsDown = false;
+let firstSignalAt: number | undefined;
+
+parentPort?.on("message", (message: ToWatchdog) => {
+  if (message === "winds-down") windsDown = true;
+  else if (firstSignalAt === undefined) onSignal();
+});
+listenForSignals();
+
+/**
+ * Node.js has no public way to give a signal to a thread. If this one stops working, the deadline begins when the main
+ * thread has seen the signal.
+ */
+function listenForSignals(): void {
+  try {
+    const { startListeningIfSignal } = createRequire(import.meta.url)("internal/process/signal");
+    for (const signal of SIGNALS) {
+      process.on(signal, onSignal);
+      startListeningIfSignal(signal);
+    }
+  } catch {
+    // The main thread still reports each signal that it sees.
+  }
+}
+
+function onSignal(): void {
+  firstSignalAt ??= performance.now();
+  const hasTime = windsDown && performance.now() - firstSignalAt <= SAME_SIGNAL_MS;
+  const deadlineMs = hasTime ? WIND_DOWN_MS : 0;
+  setTimeout(endMainThread, deadlineMs + REACTION_MS);
+  setTimeout(() => process.kill(process.pid, "SIGKILL"), deadlineMs + KILL_AFTER_MS);
+}
+
+/** The inspector runs code in the main thread even in the middle of a loop. It opens no port for this. */
+async function endMainThread(): Promise<void> {
+  // A build of Node.js may lack it.
+  const inspector = await import("node:inspector").catch(() => null);
+  if (inspector === null) return;
+  const session = new inspector.Session();
+  session.connectToMainThread();
+  session.post("Runtime.evaluate", { expression: `process.emit("${OVERDUE}")` });
+  session.disconnect();
+}

@@ -1,0 +1,18 @@
+/** Cleanups that must also run if the process exits in the middle of its work, as after Ctrl-C or a crash. */
+
+const pending = new Set<() => void>();
+process.on("exit", () => {
+  for (const cleanup of pending) {
+    try {
+      cleanup();
+    } catch {
+      // The other cleanups must still run, and the process has reported why it exits.
+    }
+  }
+});
+
+/** Runs `cleanup` once: when the result is disposed of, or else at the exit. */
+export function atEnd(cleanup: () => void): Disposable {
+  pending.add(cleanup);
+  return { [Symbol.dispose]: () => void (pending.delete(cleanup) && cleanup()) };
+}

@@ -1,0 +1,22 @@
+/** An interrupted command never passes, even if the signal came after its last request. */
+import type { BenchReport } from "./bench-report.ts";
+import type { Report } from "./report.ts";
+import { resultOf } from "./reporters/known-text.ts";
+
+const INTERRUPTED = "the command was interrupted before its end";
+
+export function withoutPass(report: Report): Report {
+  if (resultOf(report) !== "pass") return report;
+  const { verdict, known, reasons } = report;
+  return {
+    ...report,
+    verdict: verdict === "pass" ? "inconclusive" : verdict,
+    reasons: [...reasons, INTERRUPTED],
+    ...(known && { known: { ...known, result: "inconclusive" } }),
+  };
+}
+
+export function benchWithoutPass(report: BenchReport): BenchReport {
+  if (report.result !== "pass") return report;
+  return { ...report, result: "inconclusive", reasons: [...report.reasons, INTERRUPTED] };
+}
