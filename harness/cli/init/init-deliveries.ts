@@ -11,10 +11,12 @@ import { trafficTo } from "../../detect/traffic.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
+import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import type { Output } from "./init-output.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE, shortRun } from "./init-run.ts";
+import { blockNotes } from "./init-sandbox.ts";
 import { NOTHING_SEEN, type Summary } from "./init-summary.ts";
 import { checkedHosts, withStart } from "./init-trial.ts";
 import { deliveryLines, payloadAt, webhookPath } from "./init-webhook.ts";
@@ -25,6 +27,7 @@ interface Session {
   readonly files: ProjectFiles;
   readonly output: Output;
   readonly dialog: Dialog;
+  readonly check: DatabaseCheck;
   readonly isTried: boolean;
 }
 
@@ -36,28 +39,31 @@ export async function initDeliveries(
   given: Given,
   paths: readonly string[],
   route: string | undefined,
-  { options, files, output, dialog, isTried }: Session,
+  { options, files, output, dialog, check, isTried }: Session,
 ): Promise<Summary> {
   const payloads = paths.map(payloadAt);
   const path = await webhookPath(route, payloads, files, dialog);
   const lines = deliveryLines(payloads, path, given, files);
   const requestsMax = RUN_REQUESTS * payloads.length + RUN_REQUESTS_SPARE;
   const isStarted = "start" in given.place;
+  const ready = valueIn(given.place, ["start", "ready"]);
   const target = draftTarget(
-    withStart({ ...given, caller: {} }, { ready: "GET /" }),
+    withStart({ ...given, caller: {} }, { ready: ready ?? "GET /" }),
     { method: "POST", path, headers: {}, body: "" },
     { placement: USUAL_PLACE },
   );
   if (isTried) await checkedHosts(target.file, options, requestsMax, dialog);
   const setting = isStarted ? { database: databaseOf(options, true) } : {};
   const findReady = () =>
-    firstLook(target, { ...setting, takesAnyResponse: true }, ({ urls }, signal) =>
-      readyRequest(trafficTo(urls, signal), path),
+    firstLook(
+      target,
+      { ...setting, takesAnyResponse: ready === undefined, beforeData: check },
+      async ({ urls }, signal) => (ready === undefined ? readyRequest(trafficTo(urls, signal), path) : {}),
     ).catch(async (error: unknown) => {
       throw error instanceof Failure ? await output.failure(error, given, { candidates: [], notes: [] }) : error;
     });
-  const isReadyKnown = !isStarted || valueIn(given.place, ["start", "ready"]) !== undefined;
-  const known = isReadyKnown ? given : withStart(given, { ...(await findReady()) });
+  // This start also checks which database the service uses.
+  const known = isStarted ? withStart(given, { ...(await findReady()) }) : given;
   const ran = isTried
     ? await shortRun(deliveriesText(known, lines, [], output.ownText), {
         ...setting,
@@ -65,6 +71,7 @@ export async function initDeliveries(
         requestsMax,
         allowHost: options.allowHost ?? [],
         part: "deliveries",
+        sandbox: valueIn(given.place, ["start", "sandbox"]),
       })
     : null;
   const judgement = ran?.judgement ?? "there is no service: give --start or --url";
@@ -76,6 +83,7 @@ export async function initDeliveries(
   const notes = [
     ...findings.map((one) => `FOUND ${one}`),
     ...failure,
+    ...blockNotes(known),
     ...(seen?.notes ?? []),
     ...(isIdle
       ? ["the webhook wrote nothing: if it is about an object that must exist, add a `setup` that makes it"]

@@ -97,6 +97,12 @@ export class Dialog implements Disposable {
     return this.#ask(`${question} [y/N]`, false, (response) => /^y(es)?$/i.test(response));
   }
 
+  /** `init` has a reason to stop. Only a person can overrule it. */
+  async insists(reason: string, question: string): Promise<boolean> {
+    if (this.#lines !== undefined) process.stderr.write(`\n${reason}\n`);
+    return this.confirm(question);
+  }
+
   text(question: string, proposed: string): Promise<string> {
     return this.#ask(`${question} [${proposed}]`, proposed, (response) => response);
   }

@@ -12,7 +12,7 @@ import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { documentOf, postWith, readsKeyHeader, routesIn } from "../../detect/project/routes.ts";
 import { hasLimits } from "../../detect/project/seed.ts";
-import { draftTarget } from "../../detect/proposal/draft.ts";
+import { ANY_REQUEST, draftTarget } from "../../detect/proposal/draft.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
 import { servedRoutes } from "../../detect/served-routes.ts";
@@ -22,6 +22,7 @@ import type { Headers } from "../../model/target/operation.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
+import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { servedDocument } from "./init-download.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
@@ -38,7 +39,6 @@ export interface Discovered extends ApiDocument {
 }
 
 const DOCUMENT_FILE = /(^|\/)(openapi|swagger)[\w.-]*\.(json|ya?ml)$/;
-const ANY_REQUEST = { method: "POST", path: "/", headers: {}, body: "" };
 
 /** Starts one replica, and tries the requests there. A service that runs already gets only GET requests. */
 export async function discovered(
@@ -46,6 +46,7 @@ export async function discovered(
   files: ProjectFiles,
   options: InitOptions & { readonly headers: Headers },
   dialog: Dialog,
+  beforeData: DatabaseCheck,
 ): Promise<Discovered> {
   const isStarted = "start" in given.place;
   const ready = valueIn(given.place, ["start", "ready"]);
@@ -56,6 +57,7 @@ export async function discovered(
   const environment = {
     ...(isStarted && { database: databaseOf(options, true) }),
     takesAnyResponse: ready === undefined,
+    beforeData,
   };
   const hasCallers = Object.keys(mapOf(given.own?.["callers"])).length > 0 || options.header !== undefined;
   return firstLook(target, environment, async ({ urls }, signal) => {

@@ -15,6 +15,7 @@ import { databaseOf } from "./init-options.ts";
 import type { Output } from "./init-output.ts";
 import { ASSUMED_LINE } from "./init-place.ts";
 import { shortRun } from "./init-run.ts";
+import { blockNotes } from "./init-sandbox.ts";
 import { SeededFailure, tryWithSeed } from "./init-seed.ts";
 import { NOTHING_SEEN, type Summary } from "./init-summary.ts";
 import { askPermission, type Findings, type Trial } from "./init-trial.ts";
@@ -35,7 +36,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const { options } = trial;
   const requestsMax = isTried ? await askPermission(trial, dialog) : 0;
   const found = isTried ? await withCredentials(trial, source, session) : untried(trial);
-  const proposal = { ...found.proposal, notes: [...source.notes, ...found.proposal.notes] };
+  const proposal = { ...found.proposal, notes: [...source.notes, ...found.proposal.notes, ...blockNotes(trial.given)] };
   if (proposal.operations.length === 0) {
     const notes = proposal.notes.map(withoutEnvironment);
     await output.leaveDraft(found.given, source, notes);
@@ -52,6 +53,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
         directory: dirname(resolve(output.path)),
         requestsMax: requestsMax - found.requests,
         allowHost: options.allowHost ?? [],
+        sandbox: valueIn(found.given.place, ["start", "sandbox"]),
         ...("start" in found.given.place && { database: databaseOf(options, true) }),
       })
     : null;

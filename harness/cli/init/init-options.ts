@@ -28,6 +28,9 @@ export interface InitOptions {
   readonly database?: string;
   readonly output?: string;
   readonly allowHost?: readonly string[];
+  readonly allow?: readonly string[];
+  readonly skipDatabaseCheck?: boolean;
+  readonly skipAddressCheck?: boolean;
   readonly yes?: boolean;
   readonly json?: boolean;
 }
@@ -49,7 +52,7 @@ export function addInitOptions(command: Command): Command {
     .option("--prepare <command>", "what to run in each environment, after the migration")
     .option("--ready <line>", "a request that gets a 2xx when the service is ready (default: usual ones are tried)")
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
-    .option("--env-file <file>", "take variables from this file, but no address and no secret (repeatable)", collect)
+    .option("--env-file <file>", "take numbers, booleans, and plain words from this file (repeatable)", collect)
     .option(
       "--dependency <name>",
       "a service that yours calls: stripe, smtp, another name, or name=<URL of a mock> (repeatable)",
@@ -62,6 +65,16 @@ export function addInitOptions(command: Command): Command {
     )
     .option("--output <file>", "the file to write (default: the partial target file, or target.yaml)")
     .option("--allow-host <host>", "send requests to a host that is not this machine (repeatable)", several)
+    .option(
+      "--allow <address>",
+      "let the service in the sandbox use this too, such as localhost:9080 or ./test.db (repeatable)",
+      collect,
+    )
+    .option("--skip-database-check", "the service has no database, or connects only at its first request")
+    .option(
+      "--skip-address-check",
+      "where no sandbox protects the servers and files that the project names, start anyway",
+    )
     .option("--ci", "also add the lines to .gitignore, and write a workflow for GitHub Actions")
     .option("--yes", "accept the proposals, start the service, and send the requests without asking")
     .option("--json", "print JSON");
@@ -71,7 +84,7 @@ export function addInitOptions(command: Command): Command {
 export function checkInitOptions(options: InitOptions): void {
   if (options.start !== undefined && options.url !== undefined)
     throw new Failure("usage", "found both --start and --url, expected one of them");
-  const rival = (["start", "url", "database"] as const).find((name) => options[name] !== undefined);
+  const rival = (["start", "url", "database", "allow"] as const).find((name) => options[name] !== undefined);
   if (options.compose !== undefined && rival !== undefined)
     throw new Failure("usage", `found both --compose and --${rival}, expected one of them`);
   if (options.compose === undefined && options.service !== undefined)

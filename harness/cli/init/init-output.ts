@@ -9,6 +9,10 @@ import { draftText, isUneditedDraft } from "../../detect/proposal/target-text.ts
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { InitSource } from "./init-choices.ts";
 import type { PartialFile } from "./init-partial.ts";
+import { withInitBlocks } from "./init-sandbox.ts";
+
+/** The lines of a message that explain a block of the sandbox, or a check of `init`. */
+const WAY_ON = /^(the sandbox blocked|the service tried to connect| {2}(Either|Or, if|If|Let it|Stop that) )/;
 
 export class Output {
   readonly path: string;
@@ -67,12 +71,13 @@ export class Output {
 
   /** Leaves a draft. Resolves to the failure, which then also says how to go on. */
   async failure(error: Failure, given: Given, source: Pick<InitSource, "candidates" | "notes">): Promise<Failure> {
-    const [cause = ""] = error.message.split("\n");
-    await this.leaveDraft(given, source, [
-      `FIX: ${cause.replace(/; its last lines:$/, ". The terminal shows its last lines")}`,
-      ...source.notes,
-    ]);
+    const message = withoutEnvironment(await withInitBlocks(error, given));
+    const [first = ""] = message.split("\n");
+    // Without the last lines of the service, which may hold anything.
+    const cause = first.replace(/; its last lines:$/, ". The terminal shows its last lines");
+    const ways = message.split("\n").filter((line, index) => index > 0 && WAY_ON.test(line));
+    await this.leaveDraft(given, source, [`FIX: ${cause}`, ...ways.map((line) => line.trim()), ...source.notes]);
     const next = `wrote a draft to ${this.path}. Fix this one thing there, then: ${ownCommand("init")} ${shellWord(this.path)}`;
-    return new Failure(error.code, [error.message, ...source.notes, next].join("\n  "), { cause: error });
+    return new Failure(error.code, [message, ...source.notes, next].join("\n  "), { cause: error });
   }
 }

@@ -10,12 +10,16 @@ import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "./init-options.ts";
 import type { PartialFile } from "./init-partial.ts";
 import type { Service } from "./init-project.ts";
+import { sandboxOf } from "./init-sandbox.ts";
 
 /** Real applications on a busy machine need more than the default. A replica that ends is noticed at once. */
 const READY_MS = 120_000;
+const NPM_NOTIFIER = "npm_config_update_notifier";
 const REASONS = {
+  [`start/env/${NPM_NOTIFIER}`]: "or the sandbox would block npm's search for updates",
   "start/readyMs": "for a slow start",
-  "start/env/DATABASE_URL": "an empty database for each run",
+  "start/sandbox": "keeps each command except install from your own servers and database files",
+  "start/env/DATABASE_URL": "the address of a new database in each run",
   "start/files/idemproof_settings.py": "your settings, with a database of the run",
   "start/env/LISTEN_ADDRESS": "instead of the fixed port",
   "start/files/redis.cjs": "replaces the fixed address of Redis",
@@ -50,7 +54,9 @@ export function placeOf(
   if (options.url !== undefined && urls !== undefined)
     throw new Failure("usage", `found --url, and \`urls\` in ${partial?.path}, expected one of them`);
   if (service !== null) return started(options, partial, service, output);
-  const idle = (["migrate", "prepare", "ready", "env", "envFile", "dependency"] as const).find((name) => options[name]);
+  const idle = (["migrate", "prepare", "ready", "env", "envFile", "dependency", "allow"] as const).find(
+    (name) => options[name],
+  );
   if (idle !== undefined)
     throw new Failure("usage", `found --${idle.replace("F", "-f")} without --start, expected --start too`);
   const given = options.url ?? urls ?? (origin === null ? null : [origin]);
@@ -76,9 +82,15 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
   const env = {
     ...(needsPort && { PORT: "${port}" }),
     ...(isPostgresAssumed && { DATABASE_URL: service.databaseUrl ?? "${postgres}" }),
+    ...(isProcess && /\bnp[mx] /.test(JSON.stringify({ ...steps, install: "" })) && { [NPM_NOTIFIER]: "false" }),
     ...known,
   };
-  const start = { ...steps, ...(Object.keys(env).length > 0 && { env }), readyMs: own["readyMs"] ?? READY_MS };
+  const start = {
+    ...steps,
+    ...(isProcess && { sandbox: sandboxOf(options, own["sandbox"]) }),
+    ...(Object.keys(env).length > 0 && { env }),
+    readyMs: own["readyMs"] ?? READY_MS,
+  };
   const dependencies = { ...dependenciesOf(options, service, start), ...mapIn(partial?.value, ["dependencies"]) };
   const invented = Object.keys(dependencies).filter((name) => "respond" in mapIn(dependencies, [name]));
   return {

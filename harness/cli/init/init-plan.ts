@@ -1,15 +1,23 @@
 /** What `init` shows before it starts a service. */
 
 import { escaped } from "../../core/escaped.ts";
+import { scriptsRunBy, withoutSecrets } from "../../detect/project/package-scripts.ts";
+import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { placeLines } from "../../detect/proposal/place-lines.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
+import type { Written } from "../../detect/sample.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { mapIn } from "../../target-file/file-value.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "./init-options.ts";
-import type { Service } from "./init-project.ts";
+import { type Service, textsIn } from "./init-project.ts";
 
 /** The user's own variables and files are left out, because they may hold secrets. */
-export function planText(given: Given, { title, notes }: Service, options: InitOptions): string {
+export function planText(
+  given: Given,
+  { title, notes, project }: Service,
+  options: InitOptions,
+  noSandbox: string | null,
+): string {
   const { readyMs: _, files: __, env: ___, ...steps } = mapIn(given.place, ["start"]);
   const own = [
     ...Object.keys(mapIn(given.own, ["start", "env"])),
@@ -23,7 +31,20 @@ export function planText(given: Given, { title, notes }: Service, options: InitO
   const lines = [
     ...(title === undefined ? [] : [`found ${title}`]),
     ...placeLines({ ...given, place, workers: [] }).map((line) => `  ${line}`),
+    ...scriptLines(project.files, steps),
     ...notes,
+    ...(noSandbox === null
+      ? []
+      : [`this machine has no sandbox, so start.sandbox protects nothing here: ${noSandbox}`]),
+    ...(valueIn(given.own, ["start", "sandbox"]) === false
+      ? ["init uses the sandbox. Your file keeps `sandbox: false`"]
+      : []),
   ];
   return withoutEnvironment(`${lines.map((line) => escaped(line)).join("\n")}\n`);
+}
+
+function scriptLines(files: ProjectFiles, steps: Written): readonly string[] {
+  const scripts = scriptsRunBy(files, textsIn(steps).join("\n"));
+  const lines = scripts.map(({ name, text }) => `  ${name}: ${withoutSecrets(text)}`);
+  return lines.length === 0 ? [] : ["these commands run scripts of package.json:", ...lines];
 }

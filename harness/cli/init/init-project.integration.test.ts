@@ -10,6 +10,7 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 
 vi.setConfig({ testTimeout: 240_000 });
 
+const SKIP = "--skip-database-check";
 const bodyOf = (example: object) => ({ requestBody: { content: { "application/json": { example } } } });
 const keyed = { parameters: [{ name: "Idempotency-Key", in: "header" }] };
 const DOCUMENT = {
@@ -136,7 +137,7 @@ test("without a document, init learns the path and the request from the service,
     "server.js": BANK,
     "target.yaml": "start: { command: exec node server.js, replicas: 1, env: { DATA: '${scratch}/app.db' } }",
   });
-  const { code, stderr } = await idemproof(["init", "target.yaml", "--yes"], { directory });
+  const { code, stderr } = await idemproof(["init", "target.yaml", "--yes", SKIP], { directory });
   expect(code, stderr).toBe(0);
   const { operations, start } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
   expect(operations.transfers.request).toMatchObject({
@@ -170,7 +171,7 @@ test("a SQLite file of the first request is watched, and the PostgreSQL that a d
   const draft = await readFile(path, "utf8");
   expect(draft, drafted.stderr).toContain("${postgres}");
   await writeFile(path, draft.replace("exec node wrong.js", "exec node server.js"));
-  const { code, stdout, stderr } = await idemproof(["init", "target.yaml", "--yes"], { directory });
+  const { code, stdout, stderr } = await idemproof(["init", "target.yaml", "--yes", SKIP], { directory });
   expect(code, stderr).toBe(0);
   const { start, tables } = parse(await readFile(path, "utf8"));
   expect([start.env, tables.on]).toEqual([{ PORT: "${port}" }, "sqlite://${scratch}/lazy.db"]);

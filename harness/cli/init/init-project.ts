@@ -52,13 +52,16 @@ export async function serviceOf(
   const commands = [options.start, options.migrate, options.prepare, ...textsIn(steps)].join("\n");
   const isComposed = own?.["compose"] !== undefined;
   const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
-  // The commands of a draft may be those that init proposed, and refused to run.
-  const stack = !isComposed && /^# FIX: .* names a database of yours/m.test(partial?.text ?? "") ? project.stack : null;
-  const { variables, problem = guard.problem } = stack === null ? guard : startOf(project, stack, envFiles);
+  // To fix such a draft, the user may have changed the code to read another variable.
+  const stack =
+    !isComposed &&
+    /^# (FIX: .*(sandbox|a database of)|the sandbox blocked|the service tried to)/m.test(partial?.text ?? "")
+      ? project.stack
+      : null;
+  const { variables } = stack === null ? guard : startOf(project, stack, envFiles);
   return {
     ...guard,
     variables,
-    problem,
     project,
     databaseUrl: project.stack?.urlOf?.("postgres"),
     workers: [],
@@ -66,9 +69,9 @@ export async function serviceOf(
   };
 }
 
-const NOTHING = { variables: [], usesStripe: false, problem: undefined };
+const NOTHING = { variables: [], usesStripe: false, hidden: [] };
 
-function textsIn(value: unknown): readonly string[] {
+export function textsIn(value: unknown): readonly string[] {
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [String(value)];
 }
 

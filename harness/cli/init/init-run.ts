@@ -37,6 +37,8 @@ interface Setting extends EngineChoices {
   readonly directory: string;
   /** The run is stopped before it sends more. */
   readonly requestsMax: number;
+  /** It replaces `start.sandbox`, which the user may have switched off. */
+  readonly sandbox?: unknown;
   readonly part?: "deliveries";
 }
 
@@ -46,7 +48,12 @@ export async function shortRun(text: string, setting: Setting): Promise<ShortRun
   const limit = new AbortController();
   let requests = 0;
   const outcome = async (): Promise<Judgement> => {
-    const target = parseTarget(withoutInstall(new YamlSource(text).value), setting.directory, notATarget, setting.part);
+    const target = parseTarget(
+      asStarted(new YamlSource(text).value, setting.sandbox),
+      setting.directory,
+      notATarget,
+      setting.part,
+    );
     using _ = onRequest(({ method, path }) => {
       // A replica is asked whether it is ready for as long as it needs to start.
       if (`${method} ${path}` !== target.file.start?.ready) requests += 1;
@@ -78,10 +85,11 @@ async function judged(target: DescribedTarget, choices: EngineChoices, signal: A
   }
 }
 
-/** `init` has started the service before. */
-function withoutInstall(file: unknown): unknown {
-  const { install, ...start } = mapIn(file, ["start"]);
-  return install === undefined ? file : { ...mapIn(file, []), start };
+/** `init` has started the service before, so it is installed. */
+function asStarted(file: unknown, sandbox: unknown): unknown {
+  const { install: _, ...start } = mapIn(file, ["start"]);
+  if (Object.keys(start).length === 0) return file;
+  return { ...mapIn(file, []), start: { ...start, ...(sandbox !== undefined && { sandbox }) } };
 }
 
 function notATarget(mistakes: readonly { readonly message: string }[]): Failure {

@@ -21,7 +21,7 @@ async function project(files: Readonly<Record<string, string>> = {}, env: Record
   return {
     path,
     async init(...args: readonly string[]) {
-      const ran = await idemproof(["init", "--yes", ...args], { directory, env });
+      const ran = await idemproof(["init", "--yes", "--skip-database-check", ...args], { directory, env });
       const text = await readFile(path, "utf8");
       return { ...ran, text, file: parse(text) };
     },

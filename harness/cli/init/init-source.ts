@@ -16,6 +16,7 @@ import { keepSecret } from "../../model/target/secrets.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "./init-arguments.ts";
 import type { InitChoices, InitSource } from "./init-choices.ts";
+import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
 import type { InitOptions } from "./init-options.ts";
 import { keyPlaceOf, ownCandidates, type PartialFile } from "./init-partial.ts";
@@ -62,8 +63,7 @@ export async function foundSource(
   given: Given,
   files: ProjectFiles,
   { partial }: Arguments,
-  options: InitOptions,
-  dialog: Dialog,
+  { options, dialog, check }: { options: InitOptions; dialog: Dialog; check: DatabaseCheck },
 ): Promise<InitSource> {
   const { choices, known } = await contextOf(partial, options, "start" in given.place);
   const [{ fromDocument }, { discovered }] = await Promise.all([
@@ -75,6 +75,7 @@ export async function foundSource(
     files,
     { ...options, headers: choices.headers },
     dialog,
+    check,
   );
   const found = isGuessed ? "guessed" : "served";
   if (!isGuessed || Object.keys(mapIn(document.root, ["paths"])).length > 0) {

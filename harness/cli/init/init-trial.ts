@@ -19,6 +19,7 @@ import { storeAt } from "../../stores/list.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
 import { hasTables, type Looked, lookedDatabase } from "./init-database.ts";
+import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE } from "./init-run.ts";
@@ -45,6 +46,7 @@ export interface Trial {
   readonly isInstalled: boolean;
   /** The code refuses requests for a lack of funds or stock. */
   readonly hasLimits: boolean;
+  readonly check: DatabaseCheck;
   /** Called before the first operation is tried. It ends the trial if it throws. */
   readonly onStarted?: ((looked: Looked) => Promise<void>) | undefined;
   /** Gets the refused operations at the end of the trial, while the database still runs. */
@@ -103,6 +105,7 @@ function tryOnce(trial: Trial): Promise<Findings> {
     ...(isStarted && { database: databaseOf(options, true) }),
     takesAnyResponse: !isReadyKnown,
     showsChanges: true,
+    beforeData: trial.check,
   };
   const sinceMs = Date.now();
   const started = trial.isInstalled ? withStart(given, { install: undefined }) : given;

@@ -8,18 +8,20 @@ import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { webhookPaths } from "../../detect/project/routes.ts";
 import { hasLimits } from "../../detect/project/seed.ts";
+import { sqlKindOf } from "../../detect/project/stack.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { type Arguments, argumentsOf } from "./init-arguments.ts";
 import type { InitSource } from "./init-choices.ts";
+import { confirmStart } from "./init-confirmation.ts";
+import { databaseCheck } from "./init-database-check.ts";
 import { initDeliveries } from "./init-deliveries.ts";
 import { Dialog } from "./init-dialog.ts";
 import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
 import { Output } from "./init-output.ts";
 import { placeOf } from "./init-place.ts";
-import { planText } from "./init-plan.ts";
 import { type Service, serviceOf } from "./init-project.ts";
 import { repositoryNotes } from "./init-repository.ts";
 import { foundSource, initSource, webhookRoute } from "./init-source.ts";
@@ -28,7 +30,6 @@ import { withStart } from "./init-trial.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
 const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
-const NOT_ALLOWED = "nothing was started, because the answer was not y. Run init again, and answer y";
 const NO_PROJECT =
   "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>' or --url <url>";
 
@@ -95,20 +96,15 @@ async function init(words: Arguments, service: Service | null, session: Session)
     await output.leaveDraft(given, drafted, notes);
     return { ...NOTHING_SEEN, file: output.path, notes, needsRequest: true };
   }
-  if (service !== null) {
-    process.stderr.write(planText(given, service, options));
-    if (!(await dialog.allows("init will start the service like this, and send it test requests"))) {
-      if (service.title === undefined) throw new Failure("usage", NOT_ALLOWED);
-      await output.leaveDraft(given, drafted, notes);
-      throw new Failure("usage", `${NOT_ALLOWED}. To change a command first, edit the draft ${output.path}`);
-    }
-  }
+  if (service !== null) await confirmStart(given, service, drafted, { ...session, partial });
   const files = service?.project.files ?? new ProjectFiles(".");
-  if (payloads.length > 0) return initDeliveries(given, payloads, route, { ...session, files, isTried });
+  const isSqlUnlikely = isPostgresAssumed && sqlKindOf(service?.project.stack?.libraries ?? "") === null;
+  const check = databaseCheck(given, { options, dialog, directory: files.directory, isSqlUnlikely });
+  if (payloads.length > 0) return initDeliveries(given, payloads, route, { ...session, files, check, isTried });
 
   const found = isAsked
     ? asked
-    : await foundSource(given, files, words, options, dialog).catch(async (error: unknown) => {
+    : await foundSource(given, files, words, { options, dialog, check }).catch(async (error: unknown) => {
         throw error instanceof Failure ? await output.failure(error, given, drafted) : error;
       });
   const hooks = isAsked && !("dependencies" in given.place) ? [] : webhookPaths(files, "stripe");
@@ -134,6 +130,7 @@ async function init(words: Arguments, service: Service | null, session: Session)
     isPostgresAssumed,
     isInstalled: !isAsked,
     hasLimits: hasLimits(files),
+    check,
   };
   return initOperations(trial, source, { output, dialog, isTried });
 }

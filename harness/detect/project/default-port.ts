@@ -5,16 +5,12 @@
 import { namesIn } from "../../core/placeholder.ts";
 import { nodePortHook } from "./hooks.ts";
 import type { ProjectFiles } from "./project-files.ts";
-import { readingOf } from "./read-variables.ts";
 import type { Stack } from "./stack.ts";
 import type { Variable } from "./variables.ts";
 
 const USUAL_PORTS = { postgres: 5432, mysql: 3306, redis: 6379 };
 
-interface PortChanges extends Pick<Stack, "env" | "files"> {
-  /** No variable and no hook can replace the port. */
-  readonly problem?: string;
-}
+type PortChanges = Pick<Stack, "env" | "files">;
 
 export function portChanges(files: ProjectFiles, stack: Stack, variables: readonly Variable[]): PortChanges {
   const named = namesIn(JSON.stringify([variables, stack.files, stack.command]));
@@ -32,13 +28,9 @@ export function portChanges(files: ProjectFiles, stack: Stack, variables: readon
         env: { ...changes.env, NODE_OPTIONS: options.filter(Boolean).join(" ") },
         files: { ...changes.files, [file]: nodePortHook(store, port) },
       };
-    } else if (store === "postgres" && !files.find(/\b5432\b/)) {
+    } else if (store === "postgres") {
       // The usual drivers of PostgreSQL read this variable by themselves.
       changes = { env: { PGPORT: "${postgres.port}" } };
-    } else {
-      const reading = readingOf(found.path, `${store === "redis" ? "REDIS" : "DB"}_PORT`);
-      const problem = `${found.place} names a database of yours, because no variable replaces its port ${port}: take the port from ${reading}`;
-      return { ...changes, problem };
     }
   }
   return changes;

@@ -20,9 +20,15 @@ const LINE = new RegExp(
   `^[^\\S\\n]*(?:(?:export|set|declare -x)\\s+|\\$env:)?([A-Za-z_][\\w.-]*)[^\\S\\n]*(?:=|: )[^\\S\\n]*(?:(?:${QUOTED});?[^\\S\\n]*(?:#.*)?|(.*))$`,
   "gm",
 );
+/** Without quotes, the last line of a private key would look like a variable. */
+const BARE_KEY = /(=[^\S\n]*-----BEGIN[^\n]*)\n(?:[\w+/=]+\n)+-----END.*/g;
+
+export function isEnvFile(name: string): boolean {
+  return ENV_FILE.test(name);
+}
 
 export function assignmentsIn(text: string): readonly (readonly [name: string, value: string])[] {
-  return [...text.matchAll(LINE)].map(([, name = "", double, single, ticked, bare = ""]) => [
+  return [...text.replaceAll(BARE_KEY, "$1").matchAll(LINE)].map(([, name = "", double, single, ticked, bare = ""]) => [
     name,
     double?.replaceAll(/\\([n"\\])/g, (_, letter) => (letter === "n" ? "\n" : letter)) ??
       single ??
@@ -55,18 +61,4 @@ export function envAssignments(files: ProjectFiles, named: readonly string[], co
       mayBeLoaded: !SAMPLE.test(basename(file)) || named.includes(file),
     })),
   );
-}
-
-const OVERRIDING_CALL =
-  /(dotenv|config|read_env|loadEnv)\w*\s*\(.*over(ride|write)["']?\s*[:=]\s*[tT]rue|godotenv\.(Overload|Read)|dotenv_values\(/i;
-const OVERRIDING_COMMAND =
-  /(^|[;&"]\s*)(source|\.)\s+\S*\.env\b|export\s+\$\(.*\.env|\benv-cmd\b(?!.*--no-override)|\bdotenvx?\b.*\s(-o|--over(ride|load))\b|dotenv_config_override/i;
-
-/** Where the project lets an env file win over the variables that are set. Null: it does not. */
-export function overridingPlace(files: ProjectFiles, commands: string): string | null {
-  if (OVERRIDING_COMMAND.test(commands)) return "the start command";
-  const spread = files.sources.find(({ text }) =>
-    /(dotenv\W*\w*|read_env)\([^)]*over(ride|write)\s*[:=]\s*true/i.test(text),
-  );
-  return files.find(OVERRIDING_CALL)?.place ?? spread?.path ?? null;
 }

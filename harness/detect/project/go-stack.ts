@@ -64,8 +64,9 @@ export function goStack(files: ProjectFiles): Stack | null {
   });
   const replacements = replacementsIn(files, flags.join(), addressLike);
   const overlay = replacements.length === 0 ? "" : " -overlay .idemproof/overlay.json";
-  const go = (verb: string): string =>
-    `go ${verb}${files.has("go.sum") || libraries.search(/^require/m) < 0 ? "" : " -mod=mod"}${overlay}`;
+  const build = (name: string, program: string | undefined): string | undefined =>
+    program &&
+    `go build${files.has("go.sum") || libraries.search(/^require/m) < 0 ? "" : " -mod=mod"}${overlay} -o .idemproof/${name} ${program}`;
   const [worker, migrator, seeder] = [WORKER, MIGRATOR, SEEDER].map((pattern) =>
     programs.find((one) => pattern.test(one)),
   );
@@ -74,11 +75,13 @@ export function goStack(files: ProjectFiles): Stack | null {
     title: "Go",
     install: chained(
       ...overlaySteps(replacements),
-      `${go("build")} -o .idemproof/server ${server}`,
-      worker && `${go("build")} -o .idemproof/worker ${worker}`,
+      build("server", server),
+      build("worker", worker),
+      build("migrate", migrator),
+      build("seed", seeder),
     ),
-    migrate: migrator && `${go("run")} ${migrator}${direction}`,
-    seed: seeder && `${go("run")} ${seeder}`,
+    migrate: migrator && `.idemproof/migrate${direction}`,
+    seed: seeder && ".idemproof/seed",
     command: `.idemproof/server${flags.join("")}`,
     workers: worker ? { worker: ".idemproof/worker" } : {},
     env: Object.fromEntries(replacements.map(({ name, value }) => [name, value])),

@@ -3,6 +3,7 @@
 import { parseJson } from "../../core/json.ts";
 import { isMap, ranked } from "../sample.ts";
 import { hasFixedRedis, nodeHook } from "./hooks.ts";
+import { isBuildStep, withoutSecrets } from "./package-scripts.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { schemaScript } from "./sql-files.ts";
 import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
@@ -48,6 +49,9 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     );
   const needsBuild = /\b(dist|build|out\/|lib\/|next start)|^node \.$/.test(command);
   const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];
+  const others = before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step));
+  // `install` runs outside the sandbox, so it gets only the build.
+  const builds = others.filter((step) => isBuildStep(step) || stepsOf("build").includes(step));
   const prisma = files.sources.filter(({ path }) => path.endsWith(".prisma"));
   const migration =
     prisma.length > 0
@@ -64,14 +68,17 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     install: chained(
       packages.length > 0 && `test -d node_modules || ${installOf(files)}`,
       prisma.length > 0 && "npx prisma generate",
-      ...before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step)),
+      ...builds,
     ),
+    preparation: chained(...others.filter((step) => !builds.includes(step))),
     migrate: migration,
     seed: seed ? `npm run ${seed}` : hasPrismaSeed ? "npx prisma db seed" : undefined,
     command,
     workers: workersOf(files, scripts, stepsOf),
     env: {
       ...hook.env,
+      // Prisma would look for a newer release.
+      ...(prisma.length > 0 && { CHECKPOINT_DISABLE: "1" }),
       ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),
     },
     ...(Object.keys(hook.files).length > 0 && { files: hook.files }),
@@ -113,6 +120,8 @@ function scriptSteps(files: ProjectFiles, scripts: Scripts, packages: readonly s
     const [, other = ""] = /^\s*(?:npm run|pnpm(?: run)?|yarn(?: run)?) ([\w:-]+)\s*$/.exec(step) ?? [];
     return other in others ? scriptSteps(files, others, packages, other) : localStep(packages, step);
   });
+  // The target file must not hold a secret of the script.
+  if (steps.some((step) => withoutSecrets(step) !== step)) return [`npm run ${name}`];
   return [...scriptSteps(files, others, packages, `pre${name}`), ...steps];
 }
 

@@ -1,8 +1,9 @@
 /** A service that compares a header with a variable accepts the value that `init` gave that variable. */
 import type { Headers } from "../../model/target/operation.ts";
 import type { Written } from "../sample.ts";
+import { TEST_SECRET } from "./env-values.ts";
 import type { ProjectFiles } from "./project-files.ts";
-import { OWN_KEY, TEST_SECRET } from "./variables.ts";
+import { OWN_KEY } from "./variables.ts";
 
 export function keyHeadersOf(env: Written, files: ProjectFiles): Headers {
   if (!Object.entries(env).some(([name, value]) => OWN_KEY.test(name) && value === TEST_SECRET)) return {};

@@ -26,7 +26,7 @@ const PARTS = "${postgres.user}:${postgres.password}@${postgres.host}:${postgres
 test("NestJS is built, Prisma migrates, and the installation cannot reach the developer's database", async () => {
   expect(
     await proposed({
-      "package.json": manifest(["@nestjs/core", "@nestjs/cli", "stripe"], {
+      "package.json": manifest(["@nestjs/core", "@nestjs/cli", "prisma", "stripe"], {
         build: "nest build",
         start: "nest start",
         "start:prod": "NODE_ENV=production node dist/main",
@@ -124,23 +124,18 @@ test.each([".env", ".env.local", "prisma/.env"])("each address and secret of %s 
   }
 });
 
-test.each([
-  ["server.js:1", { "server.js": 'require("dotenv").config({ override: true });' }],
-  ["server.js", { "server.js": "dotenv.config({\n  override: true,\n});" }],
-  ["the start command", { "package.json": manifest(["express"], { start: "source .env; node server.js" }) }],
-  ["the start command", { "package.json": manifest(["express", "env-cmd"], { start: "env-cmd node server.js" }) }],
-])("a project does not start if %s lets its env file win", async (place, files) => {
-  const plain = { "package.json": manifest(["express"]), "server.js": "", ".env": `DATABASE_URL=${ENV.DATABASE_URL}` };
-  expect((await proposed(plain)).problem).toBeUndefined();
-  expect((await proposed({ ...plain, ...files })).problem).toMatch(`${place} lets .env win`);
-});
-
-test.each([
-  [`new Pool("${ENV.DATABASE_URL}")`, "DATABASE_URL"],
-  ['new Pool({ host: "localhost",\n  database: "shop",\n})', "DATABASE_URL"],
-])("a project does not start if only its code names a store: %s", async (code, variable) => {
-  const { problem } = await proposed({ "package.json": manifest(["express", "pg"]), "server.js": code });
-  expect(problem).toMatch(new RegExp(`^server.js:\\d names a database .* write process.env.${variable} there`));
+test("only install downloads, and it runs no other step of the start script", async () => {
+  const start = "tsc && node reset.js && npx tsx server.ts";
+  expect(await proposed({ "package.json": manifest(["express"], { start }) })).toMatchObject({
+    install: expect.stringMatching(/--no-package-lock && node_modules\/.bin\/tsc && npx --yes --package tsx -c true$/),
+    migrate: "node reset.js",
+    command: "exec npx --offline --yes tsx server.ts",
+  });
+  const main = "package main\nfunc main() {}";
+  expect(await proposed({ "go.mod": "module shop", "main.go": main, "cmd/migrate/main.go": main })).toMatchObject({
+    install: expect.stringContaining("go build -o .idemproof/migrate ./cmd/migrate"),
+    migrate: ".idemproof/migrate",
+  });
 });
 
 test("a client with a fixed address of Redis connects to that of the run", async () => {
@@ -168,14 +163,11 @@ test.each([
   expect(String(execFileSync(process.execPath, ["-p", `{ ${script} } ""`], { env: {} })).trim()).toBe("4711");
 });
 
-test("a Python service that reads only the host of a store gets the port of the run, or does not start", async () => {
+test("a Python service that reads only the host of a store gets the port of the run", async () => {
   const of = (driver: string, code: string) =>
     proposed({ "requirements.txt": `fastapi\n${driver}`, "main.py": `app = FastAPI()\n${code}` });
   const host = 'os.getenv("DB_HOST")';
   expect(await of("psycopg", host)).toMatchObject({ env: { PGPORT: "${postgres.port}" }, problem: undefined });
-  expect((await of("psycopg", `${host}, 5432`)).problem).toMatch(/^main.py:2 names a database .*5432.*"DB_PORT"/);
-  expect((await of("pymysql", host)).problem).toMatch(/3306/);
-  expect((await of("pymysql", `${host}; os.getenv("DB_PORT", 3306)`)).problem).toBeUndefined();
   expect((await of("pymysql", 'os.getenv("DB_HOST", "db:3306")')).env).toEqual({
     DB_HOST: "${mysql.host}:${mysql.port}",
   });
@@ -280,7 +272,7 @@ test.each<[string, Files, object]>([
       "site/config/wsgi.py": "application = get_wsgi_application()",
       "site/shop/management/commands/seed_data.py": "",
     },
-    { command: has("gunicorn config.wsgi:"), migrate: has("site/manage.py seed_data"), env: { PYTHONPATH: "site" } },
+    { command: has("gunicorn config.wsgi:"), prepare: has("site/manage.py seed_data"), env: { PYTHONPATH: "site" } },
   ],
   [
     "a factory beside a mock, with a pyproject.toml",

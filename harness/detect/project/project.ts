@@ -4,14 +4,17 @@ import { join, relative, resolve } from "node:path";
 import { namesIn } from "../../core/placeholder.ts";
 import { ranked } from "../sample.ts";
 import { portChanges } from "./default-port.ts";
-import { type Assignment, envAssignments, overridingPlace } from "./env-files.ts";
+import { type Assignment, envAssignments } from "./env-files.ts";
+import { isHarmless, upperName } from "./env-values.ts";
 import { goStack } from "./go-stack.ts";
 import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./kafka-broker.ts";
 import { nodeStack } from "./node-stack.ts";
+import { withDownloads } from "./npx-downloads.ts";
+import { scriptsRunBy } from "./package-scripts.ts";
 import { processesOf } from "./processes.ts";
 import { isAside, ProjectFiles } from "./project-files.ts";
 import { pythonStack } from "./python-stack.ts";
-import { readingOf, readVariables } from "./read-variables.ts";
+import { readVariables } from "./read-variables.ts";
 import { scratchCopy } from "./scratch-copy.ts";
 import { springAssignments, springStack } from "./spring-stack.ts";
 import { sqlMigration } from "./sql-files.ts";
@@ -29,8 +32,10 @@ export interface ProjectStart {
   readonly steps: Readonly<Record<string, unknown>>;
   readonly variables: readonly Variable[];
   readonly usesStripe: boolean;
-  /** Why it must not start. */
-  readonly problem: string | undefined;
+  /** The lines of its env files whose values must appear in no output. */
+  readonly hidden: readonly Assignment[];
+  /** Why it cannot start. */
+  readonly problem?: string | undefined;
 }
 
 /** A package.json beside another project is usually that of its front end. */
@@ -42,9 +47,7 @@ const LOADER = /dotenv|--env-file|@nestjs\/config|pydantic.settings|django-envir
 const EXTENSION =
   /(?:create extension(?: if not exists)?\W+|\b(?=pgvector))(?:pg)?(vector|postgis|pg_cron|timescaledb|pg_partman)\b/i;
 
-const LEADS_TO_SQL = /\$\{(postgres|mysql|scratch)/;
-const FIXED_ADDRESS =
-  /["'`](postgres|mysql|mariadb)[\w+]*:\/\/\w|\b(database|dbname)["']?\s*[:=] *["']\w+["'],?$|"host=\w.* dbname=\w/;
+const LEADS_TO_SQL = /\$\{(postgres|mysql|scratch\}\/app\b)/;
 
 export function projectAt(directory: string): Project {
   const files = new ProjectFiles(directory);
@@ -92,8 +95,9 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
     (processes.migrate && stack.local?.(processes.migrate)) ??
     (isSpring ? undefined : sqlMigration(files, sqlKindOf(stack.libraries)));
   // Without a migration, the tables exist only after the service has started.
-  const [migrate, seed] = schema === undefined ? [undefined, stack.seed] : [chained(schema, stack.seed), undefined];
-  const commands = withScripts(files, [stack.command, migrate, seed, ...workers.flat()].join("\n"));
+  const [prepare, seed] = schema === undefined ? [undefined, stack.seed] : [stack.seed, undefined];
+  const migrate = chained(stack.preparation, schema);
+  const commands = withScripts(files, [stack.command, migrate, stack.seed, ...workers.flat()].join("\n"));
   const assignments = [
     ...envAssignments(files, pathsFrom(files, envFiles), commands),
     ...processes.assignments,
@@ -109,22 +113,24 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
   const kafka = ofKafka && kafkaBroker(files);
   const running = (command = "") => chained(kafka?.started, copy?.entering, `exec ${command}`);
   const beside = [...(kafka ? [[BROKER, kafka.command]] : []), ...workers.map(([name, one]) => [name, running(one)])];
+  const steps = withDownloads(files, {
+    install: chained(stack.install, kafka?.install),
+    migrate: chained(copy?.making, migrate),
+    prepare: prepare && chained(copy?.entering, prepare),
+    seed: chained(kafka?.joined, seed && copy?.entering, seed),
+    command: running(stack.command),
+    beside: beside.length === 0 ? undefined : Object.fromEntries(beside),
+  });
   return {
     steps: {
-      install: chained(withoutStores(stack.install, variables, files), kafka?.install),
-      migrate: chained(copy?.making, migrate),
-      seed: chained(kafka?.joined, seed && copy?.entering, seed),
+      ...steps,
+      install: withoutStores(steps.install, variables, files),
       files: kafka || ports.files ? { ...stack.files, ...ports.files, ...kafka?.files } : stack.files,
-      command: running(stack.command),
-      beside: beside.length === 0 ? undefined : Object.fromEntries(beside),
     },
     variables,
     usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
-    problem:
-      overrideProblem(files, commands, variables) ??
-      (isLed ? undefined : fixedAddress(files)) ??
-      ports.problem ??
-      (ofKafka && !kafka ? missingKafka(ofKafka) : undefined),
+    hidden: hiddenIn(assignments),
+    problem: ofKafka && !kafka ? missingKafka(ofKafka) : undefined,
   };
 }
 
@@ -139,7 +145,11 @@ export function guardOf({ files, stack }: Project, commands: string, envFiles: r
   const variables = variablesFor([], assignments, stack ?? { libraries: "" }, false).filter(
     ({ name, replaces }) => replaces !== undefined || isNamed(name),
   );
-  return { steps: {}, variables, usesStripe: hasStripeKey(variables), problem: overrideProblem(files, all, variables) };
+  return { steps: {}, variables, usesStripe: hasStripeKey(variables), hidden: hiddenIn(assignments) };
+}
+
+function hiddenIn(assignments: readonly Assignment[]): readonly Assignment[] {
+  return assignments.filter(({ name, value, mayBeLoaded }) => mayBeLoaded && !isHarmless(upperName(name), value));
 }
 
 /** The extension of PostgreSQL that a project needs and Idemproof's server lacks. */
@@ -161,12 +171,9 @@ function pathsFrom({ directory }: ProjectFiles, paths: readonly string[]): reado
 
 /** With the texts of the scripts that the commands run. */
 function withScripts(files: ProjectFiles, commands: string): string {
-  const names = [...commands.matchAll(/(?:npm|pnpm|yarn) (?:run )?([\w:-]+)/g)].map(([, name]) => `"${name}"`);
-  const scripts = files.text("package.json").match(/"[\w:-]+"\s*:\s*"(\\.|[^"\\])*"/g) ?? [];
+  const scripts = scriptsRunBy(files, commands).map(({ text }) => text);
   const shellFiles = (commands.match(/[\w./-]+\.sh\b/g) ?? []).map((path) => files.text(path));
-  return [commands, ...scripts.filter((line) => names.some((name) => line.startsWith(name))), ...shellFiles]
-    .flatMap((text) => text.split("\n"))
-    .join(" ; ");
+  return [commands, ...scripts, ...shellFiles].join("\n");
 }
 
 /** `install` runs before the stores exist, so its scripts would take their addresses from an env file. */
@@ -177,21 +184,6 @@ function withoutStores(install: string | undefined, variables: readonly Variable
   );
   if (install === undefined || !runsCode || stores.length === 0) return install;
   return `export ${stores.map(({ name }) => `${name}=postgres://unset.invalid`).join(" ")}; ${install}`;
-}
-
-function overrideProblem(files: ProjectFiles, commands: string, variables: readonly Variable[]): string | undefined {
-  const replaced = variables.filter(({ replaces }) => replaces !== undefined);
-  const place = replaced.length === 0 ? null : overridingPlace(files, commands);
-  if (place === null) return undefined;
-  const names = replaced.map(({ name }) => name).join(", ");
-  return `${place} lets ${replaced[0]?.replaces} win over the variables that are set, so the service would use your own ${names}: load that file without overriding, or move it away for the test`;
-}
-
-/** With no variable for its database, the service would write to the one that its code names. */
-function fixedAddress(files: ProjectFiles): string | undefined {
-  const found = files.find(FIXED_ADDRESS);
-  if (found === undefined || isAside(found.path)) return undefined;
-  return `${found.place} names a database of yours, and the requests would write to it: write ${readingOf(found.path, "DATABASE_URL")} there instead of the address`;
 }
 
 /** Without a broker no consumer works, and a run would pass without their effects. */

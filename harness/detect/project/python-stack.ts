@@ -76,6 +76,8 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     workers: celery ? { worker: local(`celery -A ${moduleOf(celery, root)} worker --concurrency 2`) } : {},
     env: {
       ...server.env,
+      // pipenv would let .env win over the variables of the run.
+      ...(bin.startsWith("pipenv") && { PIPENV_DONT_LOAD_ENV: "1" }),
       ...(paths.length > 0 && { PYTHONPATH: paths.join(":") }),
       // Celery prefers these to its settings.
       ...(celery && files.find(/broker\w*\s*=\s*["'](redis|amqp)/i) && { CELERY_BROKER_URL: broker }),

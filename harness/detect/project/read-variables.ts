@@ -38,13 +38,6 @@ export function readVariables({ sources }: ProjectFiles): readonly Read[] {
   return [...new Map(reads.map((read) => [read.name, read])).values()];
 }
 
-/** The expression that reads a variable, in the language of a file. */
-export function readingOf(path: string, variable: string): string {
-  if (path.endsWith(".py")) return `os.environ["${variable}"]`;
-  if (/\.(java|kt)$/.test(path)) return `System.getenv("${variable}")`;
-  return path.endsWith(".go") ? `os.Getenv("${variable}")` : `process.env.${variable}`;
-}
-
 function destructured(text: string): readonly Read[] {
   return [...text.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names = ""]) =>
     [...names.matchAll(/(?:^|,)\s*([A-Z][A-Z0-9_]+)(?:\s*:\s*\w+)?(\s*=\s*(?:["']([^"']*))?)?/g)].map(

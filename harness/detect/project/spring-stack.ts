@@ -1,11 +1,13 @@
-/** A Spring Boot project. Its variables win over application.properties, so they replace every address there. */
+/** A Spring Boot project. Its variables win over application.properties. */
 
 import { parseAllDocuments } from "yaml";
 import { leavesIn } from "../sample.ts";
 import { type Assignment, assignmentsIn } from "./env-files.ts";
 import { KAFKA_ADDRESS } from "./kafka-broker.ts";
 import type { ProjectFiles } from "./project-files.ts";
-import { isInstalled, type Stack, sqlKindOf } from "./stack.ts";
+import { isInstalled, type Stack, sqlKindOf, urlWith } from "./stack.ts";
+
+const NO_MONGODB = "mongodb://unset.invalid/app";
 
 export function springStack(files: ProjectFiles): Stack | null {
   const isMaven = files.has("pom.xml");
@@ -50,7 +52,11 @@ export function springStack(files: ProjectFiles): Stack | null {
       // Otherwise each restart of a replica would delete the data of all.
       ...(files.find(/ddl-auto\W+create/) && { SPRING_JPA_HIBERNATE_DDL_AUTO: "update" }),
       ...has(/kafka/, { SPRING_KAFKA_BOOTSTRAP_SERVERS: KAFKA_ADDRESS }),
-      ...has(/data-mongodb/, { SPRING_DATA_MONGODB_URI: "mongodb://unset.invalid/app" }),
+      ...has(/data-mongodb/, { SPRING_DATA_MONGODB_URI: NO_MONGODB, SPRING_MONGODB_URI: NO_MONGODB }),
+      ...has(
+        /r2dbc/,
+        kind === "postgres" || kind === "mysql" ? { SPRING_R2DBC_URL: urlWith(`r2dbc:${kind}`, kind) } : {},
+      ),
       ...has(/data-redis/, { SPRING_DATA_REDIS_URL: "${redis}" }),
       ...has(/starter-amqp/, { SPRING_RABBITMQ_ADDRESSES: "${amqp}" }),
       ...has(/starter-mail/, {

@@ -9,6 +9,8 @@ export interface Stack {
   /** Such as `FastAPI with Alembic`. */
   readonly title: string;
   readonly install?: string | undefined;
+  /** The steps of its start script before the last one, unless they build or migrate. */
+  readonly preparation?: string | undefined;
   readonly migrate?: string | undefined;
   /** The project's own command for sample data. */
   readonly seed?: string | undefined;

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { assignmentsIn } from "./env-files.ts";
-import { TEST_SECRET, variablesFor } from "./variables.ts";
+import { TEST_SECRET } from "./env-values.ts";
+import { variablesFor } from "./variables.ts";
 
 test.each([
   ["A=“b c”", "b c"],
@@ -15,16 +16,53 @@ test.each([
   expect(assignmentsIn(line)).toEqual([["A", value]]);
 });
 
+function proposed(text: string): Readonly<Record<string, string>> {
+  const assignments = assignmentsIn(text).map(([name, value]) => ({ name, value, file: ".env", mayBeLoaded: true }));
+  return Object.fromEntries(
+    variablesFor([], assignments, { libraries: "" }, false).map((one) => [one.name, one.value]),
+  );
+}
+
+test("numbers, booleans, and short plain words are copied", () => {
+  const plain = {
+    POOL: "20",
+    FEE: "0.025",
+    TOKEN_TTL: "86400000",
+    AUTH_REQUIRED: "False",
+    CURRENCY_CODE: "eur",
+    REGION: "us-east-1",
+    JWT_ALGORITHM: "HS256",
+    JWT_EXPIRES_IN: "15m",
+    KEY_HEADER: "Idempotency-Key",
+    API_PREFIX: "/api/v1",
+  };
+  const lines = Object.entries(plain).map((pair) => pair.join("="));
+  expect(proposed(lines.join("\n"))).toEqual(plain);
+});
+
 test.each([
-  ["5$ off", "5$ off"],
-  ["${SHOP}-$SHOP", "north-north"],
-  ["with ${JWT_SECRET}", `with ${TEST_SECRET}`],
-  ["${SHOP}-${UNKNOWN}", undefined],
-  ["${UNKNOWN:-a}", undefined],
-  ["$(whoami)", undefined],
-])("the value %j of an env file is proposed as %j", (written, proposed) => {
-  const lines = assignmentsIn(`SHOP=north\nJWT_SECRET=mine\nLABEL=${written}`);
-  const assignments = lines.map(([name, value]) => ({ name, value, file: ".env", mayBeLoaded: true }));
-  const variables = variablesFor([], assignments, { libraries: "" }, false);
-  expect(variables.find(({ name }) => name === "LABEL")?.value).toBe(proposed);
+  ["JWT_SECRET=/Zk3mQ9vB7xL2pR8sT1uW4yA6cE0gH5jK8nM3oP7qS0=", btoa(TEST_SECRET)],
+  ["SIGNING_PASSPHRASE=horse", TEST_SECRET],
+  ["WALLET_MNEMONIC=correct horse battery", TEST_SECRET],
+  ["ADMIN_PW=horse", TEST_SECRET],
+  ["PARTNER_AUTH=Basic bWU6bWluZQ", TEST_SECRET],
+  ["adminPin=4711", "7777"],
+  ["ACCESS_CODE=777777", "333333"],
+  ["PAYER=4242424242424242", "7777777777777777"],
+  ["CIPHER=00112233445566778899aabbccddeeff", "fedcba9876543210fedcba9876543210"],
+  ["ANYTHING=hunter22", "idemproof"],
+  ["ANYTHING=xKqPzLmA", "idemproof"],
+  ["ANYTHING=correct horse", "idemproof"],
+  ["LABEL=${SHOP}-$(whoami)", "idemproof"],
+  ["OWNER=me@mine.example", "test@example.com"],
+  ["UPLOAD_DIR=/home/me/uploads", "${scratch}"],
+  ['CORS_ORIGINS=["https://mine.example"]', "[]"],
+  ["CLEANUP=*/5 * * * *", "0 0 1 1 *"],
+  ["HOST=0.0.0.0", "127.0.0.1"],
+  ["API_BASE_URL=http://127.0.0.1:9080", "${dependency.api}"],
+  ["RETURNS_SERVICE_URL=https://mine.example", "${dependency.returns}"],
+  ["JWT_ISSUER=https://mine.example", "https://unset.invalid"],
+  ["PRIVATE_KEY=-----BEGIN KEY-----\nbWluZQ\nbWluZW1pbmU==\n-----END KEY-----", TEST_SECRET],
+])("the line %j of an env file is replaced by %j", (line, value) => {
+  expect(Object.values(proposed(line))).toEqual([value]);
 });

@@ -24,6 +24,9 @@ export interface Draft {
   withKey(key: KeyForm): Draft;
 }
 
+/** For a target that is only started. */
+export const ANY_REQUEST = { method: "POST", path: "/", headers: {}, body: "" };
+
 /** Keys of a partial file that change how the service is started or called. */
 const USED_KEYS = ["processor", "dependencies", "http2", "redact"];
 

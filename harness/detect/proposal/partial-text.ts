@@ -25,7 +25,7 @@ export function completedText(own: string, proposed: string): string {
         map.items.splice(path.length === 0 ? placeAmong(map, more, pair) : map.items.length, 0, pair);
         hasGrown = true;
       } else if (present === undefined || isDeepStrictEqual(value, valueIn(theirs, below))) {
-      } else if (value === null || isShortContract(below, value) || CHANGED.test(below.join("/"))) {
+      } else if (value === null || isShortContract(below, value) || isChanged(below, value)) {
         present.value = pair.value;
         hasGrown = true;
       } else if (SHARED.test(below.join("/")) && isMap(present.value) && isMap(pair.value)) {
@@ -45,6 +45,11 @@ function placeAmong(own: YAMLMap, proposed: YAMLMap, pair: Pair): number {
   const later = proposed.items.slice(proposed.items.indexOf(pair) + 1).map(nameOf);
   const index = own.items.findIndex((one) => later.includes(nameOf(one)));
   return index < 0 ? own.items.length : index;
+}
+
+/** `init` always starts in the sandbox. A user who has switched it off keeps that line for the runs. */
+function isChanged(path: readonly string[], value: unknown): boolean {
+  return path.join("/") === "start/sandbox" ? value !== false : CHANGED.test(path.join("/"));
 }
 
 /** `contract: strict` has no room for the place of the key. */

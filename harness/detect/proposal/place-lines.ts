@@ -6,7 +6,19 @@ import type { Given } from "./proposal.ts";
 import { below, comment, entries } from "./yaml-lines.ts";
 
 /** The order in which the steps run. */
-const ORDER = ["directory", "compose", "install", "migrate", "prepare", "files", "command", "beside", "env", "seed"];
+const ORDER = [
+  "directory",
+  "compose",
+  "sandbox",
+  "install",
+  "migrate",
+  "prepare",
+  "files",
+  "command",
+  "beside",
+  "env",
+  "seed",
+];
 const BLOCKS = /^(start(\/(env|beside|files))?|dependencies)$/;
 
 export function placeLines({ place, reasons = {}, workers = [], own }: Given): readonly string[] {

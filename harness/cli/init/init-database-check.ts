@@ -1,0 +1,86 @@
+/**
+ * A service that ignores the database of the run may use the developer's. So `init` runs no seed, and sends only its ready
+ * check, until it has seen the migration or the service use a store of the run.
+ */
+import { statSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
+import { readyRequest } from "../../detect/proposal/ready.ts";
+import { trafficTo } from "../../detect/traffic.ts";
+import type { EnvironmentOptions } from "../../environment/environment-options.ts";
+import { isDatabaseFile } from "../../environment/sandbox/database-file.ts";
+import { filesIn } from "../../environment/sandbox/project-search.ts";
+import { databasesIn } from "../../environment/store.ts";
+import { STORES } from "../../stores/list.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { interruption } from "../interruption.ts";
+import type { Dialog } from "./init-dialog.ts";
+import type { InitOptions } from "./init-options.ts";
+import { blockNotes } from "./init-sandbox.ts";
+
+export type DatabaseCheck = NonNullable<EnvironmentOptions["beforeData"]>;
+type Started = Parameters<DatabaseCheck>[0];
+
+interface Setting {
+  readonly options: InitOptions;
+  readonly dialog: Dialog;
+  /** The folder of the project. */
+  readonly directory: string;
+  /** `init` has offered PostgreSQL to a project that has no driver for SQL. */
+  readonly isSqlUnlikely: boolean;
+}
+
+/** Between the looks. A service may respond before its pool has connected. */
+const WAITS_MS = [0, 250, 500, 1_000];
+const FROM_A_VARIABLE =
+  'Let it take its database from a variable, and set that in start.env or with --env, such as DATABASE_URL: "${postgres}" or DB_FILE: "${scratch}/app.db".';
+const OR_SKIP =
+  "If it has no database, or connects to that of the run only at its first request, add --skip-database-check";
+
+/** For all starts of one `init`. It passes at once after it has passed once. */
+export function databaseCheck(given: Given, { options, dialog, directory, isSqlUnlikely }: Setting): DatabaseCheck {
+  const { migrate, prepare, ready, compose } = mapIn(given.place, ["start"]);
+  // A compose stack reaches only its own stores.
+  let hasPassed = options.skipDatabaseCheck === true || compose !== undefined;
+  return async (started) => {
+    const isRunning = started.urls.length > 0;
+    // Without a migration, `prepare` may be the step that creates the tables.
+    if (hasPassed || (!isRunning && (migrate === undefined || prepare === undefined))) return;
+    const signal = interruption();
+    const isSeen = () => usesStore(started, isSqlUnlikely, signal);
+    hasPassed = await isSeen();
+    // A health check often makes the first connection.
+    if (!hasPassed && isRunning && ready === undefined)
+      await readyRequest(trafficTo(started.urls, signal), "/").catch(notReady);
+    for (const ms of isRunning ? WAITS_MS : []) hasPassed ||= await sleep(ms, null, { signal }).then(isSeen);
+    if (hasPassed) return;
+    const found = isRunning
+      ? "init sent no request and ran no seed, because the service was not seen to use a database of the run"
+      : "init did not run start.prepare, because the migration was not seen to use a database of the run";
+    const [file] = await sqliteFilesIn(directory, performance.timeOrigin);
+    const seen = file === undefined ? found : `${found}. It wrote to ./${file}`;
+    // The failure gets the blocks, which say more.
+    if (blockNotes(given).length > 0) throw new Failure("not-ready", seen);
+    hasPassed = await dialog.insists(seen, "Does it have no database, or use that of the run from its first request?");
+    if (!hasPassed) throw new Failure("not-ready", [seen, FROM_A_VARIABLE, OR_SKIP].join("\n  "));
+  };
+}
+
+/** Redis is evidence only for a service without SQL. */
+async function usesStore({ databases, names }: Started, isSqlUnlikely: boolean, signal: AbortSignal): Promise<boolean> {
+  const all = databasesIn(STORES, databases);
+  const sql = all.filter(({ store }) => store.sql !== undefined);
+  for (const { store, url } of isSqlUnlikely || sql.length === 0 ? all : sql)
+    if (await store.isInUse(url, signal)) return true;
+  const inScratch = names["scratch"] === undefined ? [] : await filesIn(names["scratch"]);
+  // The scratch folder may hold a copy of the project, with the times of its files.
+  const isNew = (path: string) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= performance.timeOrigin;
+  return inScratch.some(({ path }) => isNew(path) && isDatabaseFile(path));
+}
+
+/** The trial looks for a ready check again, with more hints. */
+function notReady(error: unknown): void {
+  if (!(error instanceof Failure) || error.code !== "not-ready") throw error;
+}

@@ -1,0 +1,144 @@
+/**
+ * What a service could write to if no sandbox stops it: the servers and database files that its project names, and that
+ * exist. No code is understood here, so a place counts even if a variable of the run replaces it.
+ */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, dirname, relative, resolve } from "node:path";
+import { accepts } from "../../environment/port.ts";
+import { isDatabaseFile } from "../../environment/sandbox/database-file.ts";
+import { isLoopback } from "../../environment/sandbox/policy.ts";
+import { filesIn } from "../../environment/sandbox/project-search.ts";
+import { isEnvFile } from "./env-files.ts";
+import { ProjectFiles } from "./project-files.ts";
+
+/** `place`: such as `knexfile.js:2`. */
+export type LiveStore = { readonly place: string } & (
+  | { readonly kind: "port"; readonly port: number }
+  | { readonly kind: "socket" | "file"; readonly path: string }
+  /** Nothing is sent to another machine, so it counts as running. */
+  | { readonly kind: "remote"; readonly host: string }
+);
+
+interface Line {
+  readonly path: string;
+  readonly place: string;
+  readonly text: string;
+}
+
+/** No service reads these. */
+const UNREAD =
+  /\.(md|rst|txt|log|map|sum|example|sample|template)$|lock(\.json|\.yaml)?$|(^|\/)\.(idemproof|github|idea|vscode|gitignore|coverage|\w+_cache)(\/|$)/;
+const COMMENT = /^\s*(#|\/\/|\/?\*)/;
+const LINE_CHARACTERS_MAX = 2_000;
+const NEAR_A_PORT = /(?<!im|ex|re|sup)port|host|addr|127\.0\.0\.1|::1|:\/\/|tcp|connect| -p ?\d/i;
+const STORE_URL =
+  /\b(?:postgres|mysql|mariadb|redis|valkey|amqp|mongodb|sqlserver|mssql)[\w+]*:\/\/(?:\S*@)?([\w.-]+)|@tcp\(([\w.-]+)/gi;
+const ANY_URL = /:\/\/(?:\S*@)?([\w.-]+)/g;
+const QUOTED_HOST = /\bhost(?:name)?["']?\s*[:=]\s*["']([\w.-]+)["']/gi;
+const BARE_HOST = /host(?:name)?\s*[:=]\s*["']?([\w.-]+)/gi;
+const CONFIG_FILE = /\.(ya?ml|toml|ini|cfg|conf|properties)$/;
+/** Names of containers, and names that RFC 2606 reserves. */
+const NO_MACHINE = /^[^.]*$|(^|\.)(invalid|example|example\.(com|org|net)|localhost|docker\.internal)$/;
+/** A driver needs no address for these. */
+const USUAL = [
+  [/postgres|psycopg|asyncpg|"pg"|pgx|lib\/pq|psql/i, 5432, ["/var/run/postgresql", "/tmp/.s.PGSQL.5432"]],
+  [/mysql|mariadb/i, 3306, ["/var/run/mysqld/mysqld.sock", "/var/lib/mysql/mysql.sock", "/tmp/mysql.sock"]],
+  [/redis|valkey|bullmq/i, 6379, []],
+  [/amqp|rabbitmq|celery|\bpika\b/i, 5672, []],
+  [/mongo/i, 27_017, []],
+] as const;
+
+/** `skipped`: target files, whose addresses the user has chosen. */
+export async function liveStores(directory: string, skipped: readonly string[]): Promise<readonly LiveStore[]> {
+  const files = new ProjectFiles(directory);
+  const paths = (await filesIn(directory))
+    .filter(({ path }) => !skipped.includes(resolve(path)))
+    .map(({ path }) => relative(directory, path))
+    .filter((path) => !UNREAD.test(path) || /requirements/.test(path));
+  const lines = [...paths, "../.env", "../../.env"].flatMap((path) => linesOf(path, files.text(path)));
+  const drivers = USUAL.flatMap(([pattern, port, sockets]) => {
+    const { place } = lines.find(({ text }) => pattern.test(text)) ?? {};
+    return place === undefined ? [] : { place: `the default of the driver in ${place}`, port, sockets };
+  });
+  const ports = [...lines.flatMap(portsIn), ...drivers.map(({ place, port }) => ({ place, port }))];
+  const listening = await listeningAmong(ports.map(({ port }) => port));
+  const all: readonly LiveStore[] = [
+    ...ports.filter(({ port }) => listening.has(port)).map((one) => ({ kind: "port" as const, ...one })),
+    ...lines.flatMap((line) => pathsIn(line, directory).flatMap((path) => storesAt(path, line.place))),
+    ...drivers.flatMap(({ place, sockets }) => sockets.flatMap((path) => storesAt(path, place))),
+    ...paths.flatMap((path) => storesAt(resolve(directory, path), "the project's folder")),
+    ...lines.flatMap(remoteStoresIn),
+  ];
+  const idOf = ({ place: _, ...store }: LiveStore): string => JSON.stringify(store);
+  const ids = all.map(idOf);
+  return all.filter((one, index) => ids.indexOf(idOf(one)) === index);
+}
+
+function linesOf(path: string, whole: string): readonly Line[] {
+  if (whole.includes("\0") || /^# .* `idemproof init`/.test(whole)) return [];
+  return whole
+    .split("\n")
+    .map((text, index) => ({ path, place: `${path}:${index + 1}`, text }))
+    .filter(({ text }) => !COMMENT.test(text) && text.length <= LINE_CHARACTERS_MAX);
+}
+
+function portsIn({ place, text }: Line) {
+  const numbers = NEAR_A_PORT.test(text) ? (text.match(/(?<![\d.])\d{4,5}(?![\w.])/g) ?? []) : [];
+  return numbers.map((number) => ({ place, port: Number(number) }));
+}
+
+/** Linux lists its listeners, so their logs show no connection of `init`. */
+async function listeningAmong(ports: readonly number[]): Promise<ReadonlySet<number>> {
+  const tables = ["tcp", "tcp6"].map((name) => orElse(() => readFileSync(`/proc/net/${name}`, "latin1"), "")).join("");
+  if (tables !== "")
+    return new Set([...tables.matchAll(/:(\w{4}) \w+:0000 0A /g)].map(([, port = ""]) => Number.parseInt(port, 16)));
+  const open = new Set<number>();
+  for (const port of new Set(ports.filter((one) => one <= 65_535)))
+    if ((await accepts(port)) || (await accepts(port, "::1"))) open.add(port);
+  return open;
+}
+
+/** Code often joins the name of a file to one of these folders. */
+function pathsIn({ path, text }: Line, directory: string): readonly string[] {
+  const words = text.replaceAll(/%2F/gi, "/").match(/[\w.~/-]+/g) ?? [];
+  const folders = [directory, dirname(resolve(directory, path)), resolve(directory, ".."), homedir()];
+  return words.flatMap((word) => {
+    const isName = /.\.(db3?|sqlite3?|duckdb|sock|socket)$/.test(word);
+    if (!isName && !/^(\/|\.\.?\/|~\/)./.test(word)) return [];
+    // The slashes of `sqlite:///app.db` begin no path.
+    const inFolders =
+      isName || !word.startsWith("/") ? folders.map((one) => resolve(one, word.replace(/^~?\/+/, ""))) : [];
+    return word.startsWith("/") ? [resolve(word), ...inFolders] : inFolders;
+  });
+}
+
+/** The clients of PostgreSQL take the folder of its socket. */
+function storesAt(path: string, place: string): readonly LiveStore[] {
+  const facts = orElse(() => statSync(path, { throwIfNoEntry: false }), undefined);
+  if (facts?.isSocket()) return [{ kind: "socket", path, place }];
+  if (facts?.isFile())
+    return !/^\/(proc|sys)\//.test(path) && isDatabaseFile(path) ? [{ kind: "file", path, place }] : [];
+  const names = facts?.isDirectory() ? orElse(() => readdirSync(path), []) : [];
+  return names.filter((name) => /^\.s\.PGSQL\.\d+$/.test(name)).flatMap((name) => storesAt(resolve(path, name), place));
+}
+
+/** Code is full of links, but each address in an env file is one of the developer's. */
+function remoteStoresIn({ path, place, text }: Line): readonly LiveStore[] {
+  const patterns = isEnvFile(basename(path))
+    ? [ANY_URL, BARE_HOST]
+    : [CONFIG_FILE.test(path) ? BARE_HOST : QUOTED_HOST];
+  return [STORE_URL, ...patterns]
+    .flatMap((pattern) => [...text.matchAll(pattern)].map(([, first, second]) => (first ?? second ?? "").toLowerCase()))
+    .filter((host) => !isLoopback(host) && !NO_MACHINE.test(host))
+    .map((host) => ({ kind: "remote", host, place }));
+}
+
+/** What this user cannot read, the service cannot use either. */
+function orElse<Value>(read: () => Value, otherwise: Value): Value {
+  try {
+    return read();
+  } catch {
+    return otherwise;
+  }
+}
