@@ -6,6 +6,7 @@ import { olderSkipKind } from "../model/run/older-files.ts";
 import type { RecoveryCheck } from "../model/run/recovery.ts";
 import type { RelatedGroup } from "../model/run/related.ts";
 import type { Remedy } from "../model/run/repeat.ts";
+import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import type { Job } from "../model/target/job.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { ScenarioAttempts } from "./attempts/attempt-store.ts";
@@ -151,7 +152,8 @@ export class ScenarioDraft {
         return group().operations;
       },
       putAway() {
-        grouped = null;
+        // The window of a load is small, and its verdict reads the attempts again.
+        if (this.scenario.id !== LOAD_SCENARIO) grouped = null;
       },
       receipts: this.receipts,
       trace: this.trace,

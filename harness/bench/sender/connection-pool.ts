@@ -9,6 +9,7 @@ import type { Sockets } from "./sockets.ts";
 export class ConnectionPool implements ConnectionOwner, Disposable {
   readonly #base: URL;
   readonly #path: string;
+  readonly #host: string;
   readonly #sockets: Sockets;
   readonly #open = new Set<Connection>();
   /** The connection used last is used next: a few stay warm, and the others may go cold. */
@@ -22,12 +23,13 @@ export class ConnectionPool implements ConnectionOwner, Disposable {
     this.#sockets = sockets;
     this.#base = base;
     this.#path = joinPath(base, "");
+    this.#host = base.host;
   }
 
   send(request: LoadRequest, timeoutMs: number): Promise<Outcome> {
     let text: string | Buffer;
     try {
-      text = requestText(request, this.#path + request.path, this.#base.host);
+      text = requestText(request, this.#path + request.path, this.#host);
     } catch (error) {
       return Promise.resolve({ kind: "refused", reason: error instanceof Error ? error.message : String(error) });
     }

@@ -5,6 +5,9 @@ import type { Headers, HttpRequest } from "../../model/target/operation.ts";
 /** Headers may be a flat list (name, value, name, value): building an object takes longer than writing the request. */
 export type LoadRequest = Omit<HttpRequest, "headers"> & { readonly headers: Headers | readonly string[] };
 
+/** The names and values of the last request. Most are the same in the next one. */
+let validFields: readonly string[] = [];
+
 /** Throws if the request cannot be written, such as one with a line break in a header. */
 export function requestText({ method, headers, body }: LoadRequest, path: string, host: string): string | Buffer {
   if (/[^\x21-\xff]/.test(path))
@@ -13,12 +16,14 @@ export function requestText({ method, headers, body }: LoadRequest, path: string
   let head = `${method} ${path} HTTP/1.1\r\n`;
   let hasHost = false;
   for (let index = 0; index < fields.length; index += 2) {
-    const [name, value] = [fields[index], fields[index + 1]];
-    validateHeaderName(name);
-    validateHeaderValue(name, value);
+    const name = fields[index];
+    const value = fields[index + 1];
+    if (index >= validFields.length || name !== validFields[index]) validateHeaderName(name);
+    if (index >= validFields.length || value !== validFields[index + 1]) validateHeaderValue(name, value);
     hasHost ||= name === "host";
     head += `${name}: ${value}\r\n`;
   }
+  validFields = fields.slice();
   head += hasHost ? "connection: keep-alive\r\n" : `host: ${host}\r\nconnection: keep-alive\r\n`;
   const bytes = Buffer.byteLength(body);
   if (bytes > 0 || (method !== "GET" && method !== "HEAD")) head += `content-length: ${bytes}\r\n`;

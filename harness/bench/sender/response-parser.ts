@@ -25,9 +25,11 @@ const SINGLE_HEADERS: ReadonlySet<string> = new Set([
   "server",
 ]);
 
+const HEAD_END = "\r\n\r\n";
+
 const llhttp = loadLlhttp({
-  onHeaderName: (at, bytes) => active.onHeaderName(textAt(at, bytes)),
-  onHeaderValue: (at, bytes) => active.onHeaderValue(textAt(at, bytes)),
+  onHeaderName: (at, bytes) => (repeated === null ? active.onHeaderName(textAt(at, bytes)) : OK),
+  onHeaderValue: (at, bytes) => (repeated === null ? active.onHeaderValue(textAt(at, bytes)) : OK),
   onHeadersComplete: (status, keepsConnection) => active.onHeadersComplete(status, keepsConnection),
   onBody: (at, bytes) => active.onBody(chunk.subarray(at - input, at - input + bytes)),
   onMessageComplete: () => active.onMessageComplete(),
@@ -41,7 +43,27 @@ let chunk: Buffer;
 /** `chunk` as text, made when the first header needs it. */
 let chunkText: string | null = null;
 
+/** Where the last piece of a header ended in `chunk`. */
+let textUntil = 0;
+/** The last head that arrived in one piece. Most responses repeat it byte for byte, and then share its headers. */
+let lastHead: { readonly bytes: Buffer; readonly headers: Record<string, string> } | null = null;
+/** Its headers, while llhttp reads the same head again. */
+let repeated: Record<string, string> | null = null;
+/** The head that llhttp reads began with `chunk`. */
+let isAtStart = false;
+
+function repeatedIn(buffer: Buffer, bytes: number): typeof repeated {
+  if (lastHead === null || lastHead.bytes.length > bytes) return null;
+  return lastHead.bytes.compare(buffer, 0, lastHead.bytes.length) === 0 ? lastHead.headers : null;
+}
+
+function rememberHead(headers: Record<string, string>): void {
+  if (chunkText?.startsWith(HEAD_END, textUntil))
+    lastHead = { bytes: Buffer.from(chunk.subarray(0, textUntil + HEAD_END.length)), headers };
+}
+
 function textAt(at: number, bytes: number): string {
+  textUntil = at - input + bytes;
   chunkText ??= chunk.toString("latin1");
   return chunkText.slice(at - input, at - input + bytes);
 }
@@ -62,6 +84,7 @@ function lowerCaseOf(name: string): string {
 export class ResponseParser implements Disposable {
   readonly #parser = llhttp.llhttp_alloc(RESPONSE);
   #isForHead = false;
+  #hasRead = false;
   #status = 0;
   #headers: Record<string, string> = {};
   #body = new ResponseReader();
@@ -77,6 +100,7 @@ export class ResponseParser implements Disposable {
   /** Must be called before each request. `method`: that of the request. */
   start(method: string): void {
     this.#isForHead = method === "HEAD";
+    this.#hasRead = false;
     this.#status = 0;
     this.#headers = {};
     this.#body = new ResponseReader();
@@ -111,6 +135,9 @@ export class ResponseParser implements Disposable {
     active = this;
     chunk = buffer.subarray(0, bytes);
     chunkText = null;
+    isAtStart = !this.#hasRead;
+    repeated = isAtStart ? repeatedIn(buffer, bytes) : null;
+    this.#hasRead = true;
     // When llhttp's memory grows, the old view of it becomes empty.
     if (memory.length === 0) memory = new Uint8Array(llhttp.memory.buffer);
     memory.set(chunk, input);
@@ -154,6 +181,10 @@ export class ResponseParser implements Disposable {
     this.#keepsConnection = keepsConnection;
     // The headers of an interim response do not belong to the final one.
     if (status < 200) this.#headers = {};
+    else if (repeated !== null) this.#headers = repeated;
+    else if (isAtStart) rememberHead(this.#headers);
+    isAtStart = false;
+    repeated = null;
     return this.#isForHead ? NO_BODY : OK;
   }
 

@@ -17,6 +17,18 @@ test("an answer that no request asked for closes the connection, and the next re
   expect(server.connections.map(requestsOn)).toEqual([1, 1]);
 });
 
+test("a response that repeats or extends the last head has its own headers and its own body", async () => {
+  const head = "HTTP/1.1 201 Created\r\ncontent-length: 1\r\n";
+  const responses = [`${head}\r\na`, `${head}\r\nb`, `${head}idempotent-replayed: true\r\n\r\nc`, `${head}\r\nd`];
+  await using server = await keepAliveServer(({ socket }) => socket.write(responses.shift() ?? ""));
+  using sender = new Sender(LONG_MS);
+  for (const text of "abcd") {
+    const headers = { "content-length": "1", ...(text === "c" && { "idempotent-replayed": "true" }) };
+    const body = { text, bytes: 1 };
+    expect(await sender.send(server.url, REQUEST)).toEqual({ kind: "responded", status: 201, headers, body });
+  }
+});
+
 test("an answer that arrived in time is read even if the process was busy until the time limit", async () => {
   await using server = await keepAliveServer(({ socket }) => {
     socket.write(CREATED);

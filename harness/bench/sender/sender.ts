@@ -7,8 +7,7 @@ import { ConnectionPool } from "./connection-pool.ts";
 import type { LoadRequest } from "./load-request.ts";
 import { OWN_SOCKETS, type Sockets } from "./sockets.ts";
 
-export { READ_BYTES } from "./response-parser.ts";
-export type { Sockets };
+export { OWN_SOCKETS, type Sockets };
 
 export class Sender implements Disposable {
   readonly #pools = new Map<string, ConnectionPool>();

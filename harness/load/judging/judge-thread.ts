@@ -10,8 +10,8 @@ import type { FromJudge, JudgeEnding, ToJudge } from "./judge-messages.ts";
 import { JudgeProgress } from "./judge-progress.ts";
 import type { JudgeSettings } from "./window-judge.ts";
 
-/** A small young generation keeps the memory of a short load and of a soak alike. */
-const YOUNG_GENERATION_MIB = 8;
+/** Most objects of a window die in it. A limit keeps the memory of a short load and of a soak alike. */
+const YOUNG_GENERATION_MIB = 48;
 
 export class JudgeThread implements AsyncDisposable {
   readonly progress = new JudgeProgress();

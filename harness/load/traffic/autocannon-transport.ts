@@ -9,6 +9,7 @@ import { Sender } from "../../bench/sender/sender.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { socketsOf } from "./autocannon-sockets.ts";
 import type { Replicas, Transport } from "./transport.ts";
+import { WriteBatches } from "./write-batches.ts";
 
 export interface AutocannonOptions {
   readonly replicas: Replicas;
@@ -82,13 +83,14 @@ function keepBusy(client: autocannon.Client, replica: Replicas[number], queue: R
         waiting.settle(Promise.reject(error));
       }
       // A request can fail without any I/O. Timers must still run.
-      if (outcome?.kind !== "responded") await nextTurn();
+      await (outcome?.kind === "responded" ? queue.batches.join() : nextTurn());
     }
   }
 }
 
 /** The requests that wait for a free connection. */
 class RequestQueue {
+  readonly batches = new WriteBatches();
   #isOver = false;
   readonly #options: AutocannonOptions;
   readonly #requests: Waiting[] = [];

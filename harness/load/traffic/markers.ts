@@ -8,6 +8,8 @@ import type { OperationNames } from "../../runner/sending/operation-names.ts";
 
 const WINDOW_DIGITS = 8;
 const NUMBER_DIGITS = 8;
+/** By byte. `toString(16)` is slow for large numbers. */
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 /** `w` is no hexadecimal digit, so the markers of the first plain requests never look like these. */
 export function runPrefix(runId: string): string {
@@ -26,7 +28,8 @@ export function windowOf(runId: string, marker: string): number {
 
 /** `key` is any key of the right form. The keys of the load differ from it in their first digits, as random ones do. */
 export function namesOf(prefix: string, key: string, number: number): OperationNames {
-  const digits = (Math.imul(number, SPREAD) >>> 0).toString(16).padStart(NUMBER_DIGITS, "0");
+  const spread = Math.imul(number, SPREAD);
+  const digits = `${HEX[spread >>> 24]}${HEX[(spread >>> 16) & 255]}${HEX[(spread >>> 8) & 255]}${HEX[spread & 255]}`;
   return {
     operation: `${LOAD_SCENARIO}/${number}`,
     reference: prefix + digits,

@@ -11,6 +11,7 @@ import type { Stage } from "../../runner/stage.ts";
 import type { Meter } from "../figures/meter.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { AcceptedJobs } from "./accepted-jobs.ts";
+import { completedLine } from "./completed-line.ts";
 import { namesOf } from "./markers.ts";
 import type { MixedOperation, OperationMix } from "./operation-mix.ts";
 import type { OwnRequests } from "./own-requests.ts";
@@ -142,7 +143,7 @@ export class Operation {
     const at = stage.now();
     if (attemptId !== "") {
       const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);
-      journal.record({ type: "completed", at, attemptId, outcome: recorded });
+      journal.recordText(completedLine(at, attemptId, recorded));
     }
     if (own !== null && attempt !== undefined) {
       this.#jobs ??= [];

@@ -23,7 +23,8 @@ export class Requests {
   readonly key: string;
   readonly #mix: OperationMix;
   readonly #stage: Stage;
-  readonly #templates = new Map<string, RequestTemplate>();
+  /** By operation, kind, and replica. */
+  readonly #templates = new Map<MixedOperation, Record<RequestKind, RequestTemplate[]>>();
   /** The operations whose requests differ in more than their names. */
   readonly #withoutTemplate: ReadonlySet<MixedOperation>;
   readonly #rows: ReadonlyMap<MixedOperation, RowTurns | null>;
@@ -68,12 +69,16 @@ export class Requests {
       this.#templates.clear();
       this.#version = version;
     }
-    const id = `${kind} ${replica} ${mixed.name}`;
-    let template = this.#templates.get(id);
+    let kinds = this.#templates.get(mixed);
+    if (kinds === undefined) {
+      kinds = { plain: [], patient: [], mismatch: [], baseline: [] };
+      this.#templates.set(mixed, kinds);
+    }
+    let template = kinds[kind][replica];
     if (template === undefined) {
       const built = this.builder.build(this.planOf(mixed, kind, replica, this.#mix.caller), kind === "patient");
       template = new RequestTemplate(built, this.builder.namesOf(TEMPLATE));
-      this.#templates.set(id, template);
+      kinds[kind][replica] = template;
     }
     return this.#signed(mixed, template.fill(this.builder.nextId(), names));
   }

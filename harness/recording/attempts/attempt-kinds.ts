@@ -2,6 +2,7 @@
  * The kinds of attempts of one scenario, each kept once, as the bytes that a journal writes of it. Comparing the bytes of
  * a line with these tells whether the line is of a kind that is known.
  */
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { type AttemptKind, StoredKind } from "./attempt-kind.ts";
 import { ByteStore } from "./byte-store.ts";
@@ -29,7 +30,12 @@ type BeforeReplica = Pick<
 >;
 type AfterReplica = Omit<AttemptKind, keyof BeforeReplica | "request">;
 
+/** So many kinds stay parsed, which is enough for a window of a load. Beyond it, memory matters more than time. */
+const PARSED_MAX = 4_096;
+
 export class AttemptKinds {
+  /** By index, until `all` has used them. */
+  readonly #parsed = new Map<number, object>();
   readonly #bytes = new ByteStore();
   readonly #stored: Stored[] = [];
   /** By the hash of the operation's name. */
@@ -76,19 +82,27 @@ export class AttemptKinds {
   /** All kinds as objects, by index. */
   all(): readonly AttemptKind[] {
     const texts = new SharedTexts();
-    return this.#stored.map(({ from, replicaAt, requestAt, until }) => {
-      const before = this.#bytes.text(from + BEFORE.length, replicaAt - REPLICA.length);
-      const after = this.#bytes.text(replicaAt, requestAt);
-      return new StoredKind(JSON.parse(`{${before}${after}}`), texts, () =>
+    const kinds = this.#stored.map((stored) => {
+      const { requestAt, until } = stored;
+      return new StoredKind(this.#membersOf(stored), texts, () =>
         JSON.parse(this.#bytes.text(requestAt + REQUEST.length, until - END.length)),
       );
     });
+    this.#parsed.clear();
+    return kinds;
   }
 
   /** Frees the memory that only comparing needs. A later attempt adds its kind again. */
   close(): void {
     this.#byOperation.clear();
     this.#bytes.trim();
+  }
+
+  #membersOf({ index, from, replicaAt, requestAt }: Stored): Omit<AttemptKind, "request"> {
+    const parsed = this.#parsed.get(index);
+    if (parsed !== undefined) return parsed as Omit<AttemptKind, "request">;
+    const before = this.#bytes.text(from + BEFORE.length, replicaAt - REPLICA.length);
+    return JSON.parse(`{${before}${this.#bytes.text(replicaAt, requestAt)}}`);
   }
 
   #addFromLine(cursor: LineCursor, scenario: string): Found | null {
@@ -103,6 +117,7 @@ export class AttemptKinds {
     const end = this.#bytes.end;
     const requestAt = end - (until - found.requestFrom);
     const added = { index: this.#stored.length, from, replicaAt, requestAt, until: end };
+    if (added.index < PARSED_MAX && scenario === LOAD_SCENARIO) this.#parsed.set(added.index, found.members);
     return { index: this.#keep(added, found.operation), replica: found.replica };
   }
 

@@ -15,6 +15,8 @@ const [QUOTE, COMMA, OPENING_BRACE, CLOSING_BRACE] = [0x22, 0x2c, 0x7b, 0x7d];
 
 export interface KindOnLine {
   readonly operation: string;
+  /** All members but the replica and the request. */
+  readonly members: object;
   readonly replica: number;
   readonly replicaFrom: number;
   readonly replicaUntil: number;
@@ -42,7 +44,7 @@ export function kindOnLine(cursor: LineCursor, scenario: string): KindOnLine | n
   const request = parsedWith(REQUEST_MEMBERS, bytes.toString("utf8", requestFrom + REQUEST.length, until - END.length));
   if (kind === null || request === null || kind["scenario"] !== scenario) return null;
   if (!STRINGS.every((name) => typeof kind[name] === "string" || (name === "key" && kind[name] === null))) return null;
-  return { operation: String(kind["operation"]), replica, replicaFrom, replicaUntil, requestFrom };
+  return { operation: String(kind["operation"]), members: kind, replica, replicaFrom, replicaUntil, requestFrom };
 }
 
 /** Null: the text is not an object with exactly these members, in this order. */
