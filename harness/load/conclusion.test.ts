@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { loadTerminal } from "../report/reporters/load-terminal.ts";
 import { conclude } from "./conclusion.ts";
 import { Tally } from "./figures/tally.ts";
 import { mergedLoad } from "./merged-load.ts";
@@ -119,6 +120,10 @@ describe("merged shards", () => {
   test("leave the thresholds to the merge", () => {
     const shard = concluded([stepOf(995)], thresholds, { shard: { index: 1, count: 2 } });
     expect(shard).toMatchObject({ result: "pass", thresholds: [{ result: "unknown" }, { result: "unknown" }] });
+    expect(loadTerminal(shard, false, String, 31_000)).toMatch(
+      /\nSHARD 1\/2 found no violation: .*, 31 s; `idemproof merge` gives the verdict\n$/,
+    );
+    expect(loadTerminal(mergedLoad([shard, shard], []), false, String)).toMatch(/\nPASS .*\n$/);
     expect(mergedLoad([shard, shard], []).thresholds).toMatchObject([{ result: "met" }, { result: "met" }]);
   });
 

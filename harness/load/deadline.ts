@@ -60,9 +60,13 @@ export class Deadline implements Disposable {
     return Promise.race([work, this.#ends[phase].reached]);
   }
 
+  get isInterrupted(): boolean {
+    return this.#interruption.aborted;
+  }
+
   /** For a sentence about a phase that has just ended. */
   get when(): string {
-    if (this.#interruption.aborted) return "when the load was interrupted";
+    if (this.isInterrupted) return "when the load was interrupted";
     const seconds = Math.round((performance.now() - (this.#beganAt ?? 0)) / 1000);
     return `when the time was over, ${seconds} s after the traffic`;
   }

@@ -37,7 +37,7 @@ export interface EndingTraffic {
 
 export async function waitForService(load: RunningLoad, ending: EndingTraffic): Promise<ServiceEnd> {
   const { clients, deadline, meter, windows } = load;
-  const state: State = { waitsFor: "replicas", since: 0, lastMarker: null, stillDown: null };
+  const state: State = { waitsFor: "clients", since: 0, lastMarker: null, stillDown: null };
   using _ = showTimeLeft(ending.progress, deadline, "service", () => {
     const { operations } = clients.unfinished;
     return `waiting for ${WAITS[state.waitsFor]}${operations === 0 ? "" : `: ${countText(operations)} operations left`}`;
@@ -68,7 +68,6 @@ interface State {
 
 async function wait(load: RunningLoad, { traffic, supervisor, usualMs }: EndingTraffic, state: State): Promise<void> {
   const { clients, stage, signal } = load;
-  state.waitsFor = "clients";
   await clients.settled();
   state.waitsFor = "replicas";
   await traffic;

@@ -16,8 +16,14 @@ let count = 0;
 /** The service needs 50 s for the orders of two seconds. */
 const QUEUES = { SLOTS: "1", WORK_MS: "250" };
 
-/** `interruptAt`: the progress line at which Ctrl-C comes. */
-async function loaded(env: Record<string, string>, given: Partial<LoadChoices> = {}, interruptAt?: RegExp) {
+interface Course {
+  /** The progress line at which Ctrl-C comes. */
+  readonly interruptAt?: RegExp;
+  readonly endsWithinMs?: number;
+}
+
+async function loaded(env: Record<string, string>, given: Partial<LoadChoices> = {}, course: Course = {}) {
+  const { interruptAt, endsWithinMs = 8_000 } = course;
   const folder = await writeLimitedTarget(join(directory, String(++count)), env);
   const reportDir = join(folder, "reports");
   const choices = { rate: 100, durationMs: 2_000, timeoutMs: 500, latenessMs: 60_000, reportDir, ...given };
@@ -30,7 +36,7 @@ async function loaded(env: Record<string, string>, given: Partial<LoadChoices> =
   const report = await loadTarget([{ target: await readTarget(folder) }], [], choices, {
     signal: interruption.signal,
     progress: { step, scenario: () => undefined },
-    ...(interruptAt === undefined && { endsWithinMs: 8_000 }),
+    ...(interruptAt === undefined && { endsWithinMs }),
   });
   return {
     report,
@@ -52,8 +58,10 @@ describe.concurrent("the deadline of a load", { timeout: 120_000 }, () => {
   });
 
   test("keeps the duplicates of such a service, and every view names what was not judged", async () => {
-    const { report, gaps, file } = await loaded({ DEFECT: "lease-ends" }, { rate: 80, durationMs: 6_000 });
-    expect(report.violations[0]?.harm).toBe("twice");
+    // Open keys hold their window until the wait for the service ends. The judge needs some seconds after that.
+    const env = { SLOTS: "1", DEFECT: "lease-ends" };
+    const { report, gaps, file } = await loaded(env, { durationMs: 3_000 }, { endsWithinMs: 20_000 });
+    expect(report.violations[0]?.harm, gaps).toBe("twice");
     expect(gaps).toMatch(/operations from \d+ s to \d+ s were not followed to the end: .* when the time was over/);
     const merged = loadTerminal(mergedLoad([report], []), false, String);
     for (const view of [loadTerminal(report, false, String), merged, await file("load.html"), await file("load.md")])
@@ -71,7 +79,7 @@ describe.concurrent("the deadline of a load", { timeout: 120_000 }, () => {
     [/^starting/, /^$/],
     [/^waiting for responses/, /were not followed to the end: .* when the load was interrupted/],
   ])("Ctrl-C at %s does not wait for clients with a long timeout, and writes the reports", async (line, gap) => {
-    const { report, gaps, file } = await loaded(QUEUES, { timeoutMs: 600_000 }, line);
+    const { report, gaps, file } = await loaded(QUEUES, { timeoutMs: 600_000 }, { interruptAt: line });
     expect(report).toMatchObject({ result: "inconclusive", ending: "interrupted", violations: [] });
     expect(gaps).toMatch(gap);
     expect(await file("load.html")).toContain("Interrupted");

@@ -13,12 +13,14 @@ import { type OperationMix, operationMixOf, weightsOf } from "../../load/traffic
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
 import type { LoadReport } from "../../report/load-report.ts";
+import { LOAD_INTERRUPTED } from "../../report/reporters/load-words.ts";
 import { backendsOf } from "../backends.ts";
 import type { Observer } from "../finished-run.ts";
 import { checkHosts } from "../hosts.ts";
 import { ownCommand } from "../own-command.ts";
 import { version } from "../package.ts";
 import { withoutGroups } from "../part-scenarios.ts";
+import { saveThenShow } from "../save-then-show.ts";
 import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
 import type { TargetPart } from "../target-parts.ts";
 import { warnOfUnfaultedWork } from "../work-warning.ts";
@@ -29,7 +31,7 @@ import { checkWindowsAreOurs, LOAD_FILES, pageCode, saveLoad, withEvidencePage }
 type Part = Pick<TargetPart, "target">;
 
 export interface LoadObserver extends Pick<Observer, "signal" | "progress"> {
-  /** Called before the reports are saved, so that a full disk does not hide the result. */
+  /** Also called if the reports cannot be saved, so that a full disk does not hide the result. */
   readonly onConcluded?: (report: LoadReport, directory: string) => void;
   /** For tests: replaces the two minutes of the deadline. */
   readonly endsWithinMs?: number;
@@ -89,9 +91,18 @@ export async function loadTarget(
   const compared = withComparison(found, baseline, plan.changeLimits);
   // The reports of the load come first. `idemproof check` can write this page later.
   const report = deadline.leftMs("shutdown") > 0 ? await withEvidencePage(compared, directory) : compared;
-  onConcluded?.(report, directory);
-  await saveLoad(report, directory);
-  return report;
+  return await saveThenShow(report, {
+    signal,
+    withoutPass,
+    save: (one) => saveLoad(one, directory),
+    show: (one) => onConcluded?.(one, directory),
+  });
+}
+
+/** An interrupted load never passes, even if the signal came after its last check. */
+function withoutPass(report: LoadReport): LoadReport {
+  if (report.result !== "pass") return report;
+  return { ...report, result: "inconclusive", ending: "interrupted", reasons: [LOAD_INTERRUPTED] };
 }
 
 /** Few loads need prom-client, so only they load it. */

@@ -1,5 +1,6 @@
 /** What the judge has found so far, and what it has not judged. A load that cannot wait for the judge ends with this. */
 import type { Micros } from "../../model/target/operation.ts";
+import type { Deadline } from "../deadline.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan, spanSubject } from "../operation-span.ts";
 import { type Findings, NO_FINDINGS, withoutOpenLosses } from "./findings.ts";
 import type { Activity, FromJudge } from "./judge-messages.ts";
@@ -60,15 +61,15 @@ export class JudgeProgress {
     }
   }
 
-  /** Why the judge is not done. `when`: as in `Deadline`. */
-  delayAt(when: string): string {
+  /** Why the judge is not done. */
+  delayAt({ when, isInterrupted }: Deadline): string {
     this.#switchTo(this.#activity);
     const isBehind = this.#waiting.size > 0;
     const [[longest] = ["judging" as const]] = [...this.#spentMs]
       .filter(([activity]) => !isBehind || activity !== "waiting")
       .sort(([, one], [, other]) => other - one);
     const [what, advice] = this.#isChanging ? STILL_CHANGING : DELAYS[longest];
-    return `${what} ${when}. ${advice}`;
+    return isInterrupted ? `${what} ${when}` : `${what} ${when}. ${advice}`;
   }
 
   /** The findings of a judge that did not reach its end, because of `why`. `began`: the start of the load. */

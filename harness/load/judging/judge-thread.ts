@@ -78,7 +78,7 @@ export class JudgeThread implements AsyncDisposable {
     this.#tell({ type: "finish", lastMarker });
     const result = await this.#deadline.within("judge", this.#result);
     this.#tell({ type: "stop" });
-    if (result === TIME_IS_OVER) return this.progress.cutShort(this.progress.delayAt(this.#deadline.when), began);
+    if (result === TIME_IS_OVER) return this.progress.cutShort(this.progress.delayAt(this.#deadline), began);
     return typeof result === "string" ? this.progress.cutShort(result, began) : this.progress.completed(result, began);
   }
 

@@ -3,6 +3,7 @@
 import pc from "picocolors";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
 import { doubtLines, watchedLines } from "../load-watched.ts";
+import { MERGE_DECIDES } from "../shard-report.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import { countText, thresholdText } from "./load-words.ts";
@@ -19,7 +20,6 @@ const STATES = {
   inconclusive: "inconclusive",
   unknown: "inconclusive",
 } as const;
-const MERGE_DECIDES = "`idemproof merge` gives the verdict";
 /** The page lists all. */
 const DISRUPTIONS_MAX = 12;
 
