@@ -128,7 +128,7 @@ async function lastFindings(
     const [left, all] = [judge.progress.unjudged, windows.all].map(({ operations }) => countText(operations));
     return left === "0" ? "judging: looking for late effects" : `judging: ${left} of ${all} operations left`;
   });
-  return await judge.finish(lastMarker, meter.began);
+  return await judge.finish(lastMarker, meter);
 }
 
 async function sendTraffic(load: RunningLoad, usualMs: number, { progress }: LoadOptions): Promise<void> {

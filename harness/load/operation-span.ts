@@ -19,9 +19,15 @@ export function joinedSpan(one: OperationSpan, other: OperationSpan): OperationS
   };
 }
 
-/** Such as "1,200 operations from 20 s to 30 s were". `began`: the start of the load. */
-export function spanSubject({ operations, from, until }: OperationSpan, began: Micros): string {
-  const [first, last] = [from, until].map((at) => Math.max(0, Math.round((at - began) / 1_000_000)));
+export interface Traffic {
+  readonly began: Micros;
+  readonly durationMs: number;
+}
+
+/** Such as "1,200 operations from 20 s to 30 s were". The plain operations around the traffic do not widen the span. */
+export function spanSubject({ operations, from, until }: OperationSpan, { began, durationMs }: Traffic): string {
+  const secondOf = (at: Micros): number => Math.round(Math.min(Math.max(0, (at - began) / 1000), durationMs) / 1000);
+  const [first, last] = [from, until].map(secondOf);
   const when = first === last ? `at ${first} s` : `from ${first} s to ${last} s`;
   return operations === 1 ? `1 operation ${when} was` : `${countText(operations)} operations ${when} were`;
 }

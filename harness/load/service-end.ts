@@ -49,8 +49,8 @@ export async function waitForService(load: RunningLoad, ending: EndingTraffic): 
   const { unfinished } = clients;
   const what =
     unfinished.operations > 0
-      ? `${spanSubject(unfinished, meter.began)} not followed to the end`
-      : `${spanSubject(windows.all, meter.began)} not checked for late work`;
+      ? `${spanSubject(unfinished, meter)} not followed to the end`
+      : `${spanSubject(windows.all, meter)} not checked for late work`;
   return {
     lastMarker,
     stillDown: null,

@@ -23,7 +23,7 @@ export async function saveLoad(report: LoadReport, directory: string): Promise<v
   await writeReportFiles(directory, { "load.html": loadPage(report) });
 }
 
-/** A load imports it while its target starts, because little time is left after Ctrl-C. */
+/** A load imports it before its traffic, because little time is left after Ctrl-C. */
 export function pageCode(): Promise<typeof import("../../report/reporters/html/load-page.tsx")> {
   return import("../../report/reporters/html/load-page.tsx");
 }

@@ -74,7 +74,7 @@ export async function loadTarget(
   const again = argumentsOf({ ...choices, ...(baseline && { baseline: baseline.file }) }, plan.seed);
   const command = [ownCommand("load"), ...[...words, ...again].map(shellWord)].join(" ");
   // Its error shows when the page is written.
-  pageCode().catch(() => undefined);
+  await pageCode().catch(() => undefined);
   using deadline = new Deadline(signal, endsWithinMs);
   const found = await runLoad(mix, {
     plan,

@@ -1,7 +1,6 @@
 /** What the judge has found so far, and what it has not judged. A load that cannot wait for the judge ends with this. */
-import type { Micros } from "../../model/target/operation.ts";
 import type { Deadline } from "../deadline.ts";
-import { joinedSpan, NO_OPERATIONS, type OperationSpan, spanSubject } from "../operation-span.ts";
+import { joinedSpan, NO_OPERATIONS, type OperationSpan, spanSubject, type Traffic } from "../operation-span.ts";
 import { type Findings, NO_FINDINGS, withoutOpenLosses } from "./findings.ts";
 import type { Activity, FromJudge } from "./judge-messages.ts";
 
@@ -72,21 +71,21 @@ export class JudgeProgress {
     return isInterrupted ? `${what} ${when}` : `${what} ${when}. ${advice}`;
   }
 
-  /** The findings of a judge that did not reach its end, because of `why`. `began`: the start of the load. */
-  cutShort(why: string, began: Micros): Findings {
+  /** The findings of a judge that did not reach its end, because of `why`. */
+  cutShort(why: string, traffic: Traffic): Findings {
     const { unjudged } = this;
     const parts = [
-      ...(unjudged.operations > 0 ? [`${spanSubject(unjudged, began)} not judged`] : []),
-      ...(this.#judged.operations > 0 ? [`${spanSubject(this.#judged, began)} not checked for late effects`] : []),
+      ...(unjudged.operations > 0 ? [`${spanSubject(unjudged, traffic)} not judged`] : []),
+      ...(this.#judged.operations > 0 ? [`${spanSubject(this.#judged, traffic)} not checked for late effects`] : []),
     ];
     return withoutOpenLosses(this.#findings, parts.length === 0 ? why : `${parts.join(", and ")}: ${why}`);
   }
 
   /** If the effects could not be read, some windows have no verdict even at the end. */
-  completed(findings: Findings, began: Micros): Findings {
+  completed(findings: Findings, traffic: Traffic): Findings {
     const { unjudged } = this;
     if (unjudged.operations === 0) return findings;
-    return { ...findings, gaps: [...findings.gaps, `${spanSubject(unjudged, began)} not judged`] };
+    return { ...findings, gaps: [...findings.gaps, `${spanSubject(unjudged, traffic)} not judged`] };
   }
 
   #switchTo(activity: Activity): void {

@@ -1,10 +1,9 @@
 /** Starts the thread that judges a load, and talks to it. It keeps the latest findings, so it can end without the thread. */
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../core/fail.ts";
-import type { Micros } from "../../model/target/operation.ts";
 import { knownTokens, listenForTokens } from "../../model/target/tokens.ts";
 import { type Deadline, TIME_IS_OVER } from "../deadline.ts";
-import type { OperationSpan } from "../operation-span.ts";
+import type { OperationSpan, Traffic } from "../operation-span.ts";
 import type { Findings } from "./findings.ts";
 import type { FromJudge, JudgeEnding, ToJudge } from "./judge-messages.ts";
 import { JudgeProgress } from "./judge-progress.ts";
@@ -73,13 +72,15 @@ export class JudgeThread implements AsyncDisposable {
     this.#tell({ type: "ending", ...ending });
   }
 
-  /** Call it after the last `add`. `began`: the start of the load. Rejects after a bug. */
-  async finish(lastMarker: string | null, began: Micros): Promise<Findings> {
+  /** Call it after the last `add`. Rejects after a bug. */
+  async finish(lastMarker: string | null, traffic: Traffic): Promise<Findings> {
     this.#tell({ type: "finish", lastMarker });
     const result = await this.#deadline.within("judge", this.#result);
     this.#tell({ type: "stop" });
-    if (result === TIME_IS_OVER) return this.progress.cutShort(this.progress.delayAt(this.#deadline), began);
-    return typeof result === "string" ? this.progress.cutShort(result, began) : this.progress.completed(result, began);
+    if (result === TIME_IS_OVER) return this.progress.cutShort(this.progress.delayAt(this.#deadline), traffic);
+    return typeof result === "string"
+      ? this.progress.cutShort(result, traffic)
+      : this.progress.completed(result, traffic);
   }
 
   #tell(message: ToJudge): void {

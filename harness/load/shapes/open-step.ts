@@ -10,7 +10,7 @@ import { StartClock, tickMsOf } from "./start-clock.ts";
 
 /** Each request in flight is a connection, and a process has a limited number of files and ports. */
 const IN_FLIGHT_MAX = 15_000;
-/** An operation that is later than this is left out, so that an overloaded generator ends on time. */
+/** An operation that is later than this, and than `--lateness`, is left out, so that an overloaded generator ends on time. */
 const LATE_MICROS_MAX = 1_000_000;
 /** Timers are only this exact. A start that is later than its tick and this counts as latency. */
 const TIMER_MICROS = 1_000;
@@ -52,7 +52,8 @@ export async function runOpenStep(load: RunningLoad, planned: OpenStep): Promise
     if (isPause) return true;
     const now = stage.now();
     step.countLateness(late);
-    if (late > LATE_MICROS_MAX || meter.inFlight >= IN_FLIGHT_MAX) meter.countNotStarted(step, now - late);
+    if (late > Math.max(LATE_MICROS_MAX, plan.lateMicrosMax) || meter.inFlight >= IN_FLIGHT_MAX)
+      meter.countNotStarted(step, now - late);
     else clients.start(step, transport, late > clock.tickMs * 1000 + TIMER_MICROS ? now - late : now);
     return true;
   });
