@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { counted } from "../core/counted.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { urlOf } from "../environment/backend.ts";
-import type { Environment } from "../environment/environment.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import { watchWallClock } from "../environment/wall-clock.ts";
 import type { Judgement } from "../judge/judge.ts";
@@ -81,10 +80,8 @@ async function runOnce(
   await using _ = stoppedBesideReports(environments, options.signal);
   const judgement = await record(path, { target, scenarios, invariants, environments, secrets, check }, options);
   if (options.whileUp === undefined) options.progress.step("stopping the servers");
-  await options.whileUp?.(
-    judgement,
-    new Map([...environments.byStage].map(([name, environment]) => [name, environment.target])),
-  );
+  const all = [environments.first, ...(await environments.others)];
+  await options.whileUp?.(judgement, new Map(all.map(([name, environment]) => [name, environment.target])));
   return judgement;
 }
 
@@ -105,8 +102,15 @@ async function record(
 ): Promise<Judgement> {
   const clockSetMs = watchWallClock();
   await using journal = new Journal(path, given.onEvent);
-  const planned = setStages(target, environments, journal, secrets, given);
-  await using found = await calibrate(planned, { ...given, scenarios });
+  const stageOf = stageMaker(target, journal, secrets, given);
+  const later = environments.others.then((others) => others.map(stageOf));
+  await using found = await calibrate([stageOf(environments.first)], { ...given, scenarios, later }).catch(
+    (error: unknown) => {
+      // A start that fails also aborts what the first environment waits for.
+      environments.failed.throwIfAborted();
+      throw error;
+    },
+  );
   const { stages, statements, repeatsReference } = found;
   const [first] = stages;
   await check(first);
@@ -174,23 +178,13 @@ async function endBackground(stages: Stages, { signal, progress }: RunOptions): 
   await Promise.all(stages.map(({ background }) => background.end(signal.aborted)));
 }
 
-function setStages(
-  target: Target,
-  { byStage }: Environments,
-  journal: Journal,
-  secrets: readonly string[],
-  options: RunOptions,
-): Stages {
+/** The stages of a run share its id and its clock. */
+function stageMaker(target: Target, journal: Journal, secrets: readonly string[], { signal, timeoutMs }: RunOptions) {
   const runId = newRunId();
-  const { signal, timeoutMs } = options;
   const began = performance.now();
   const now = (): number => Math.round((performance.now() - began) * 1000);
-  const set = (name: StageName, { target: running }: Environment): Stage => {
-    return openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs });
-  };
-  const [first, ...others] = [...byStage].map(([name, environment]) => set(name, environment));
-  if (first === undefined) throw new Error("a run has at least one environment");
-  return [first, ...others];
+  return ([name, { target: running }]: Environments["first"]): Stage =>
+    openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs });
 }
 
 /** Also after an error, the run reads the ground truth and judges what was recorded. */

@@ -24,7 +24,10 @@ export const COMMANDS: readonly ListedCommand[] = [
     group: "Test an API",
     usage: "[options] [target]",
     description: "test an API with duplicates, retries, and faults",
-    load: async () => withVerbose((await import("./run.ts")).runCommand()),
+    load: async () => {
+      await skipWasmOptimiser();
+      return withVerbose((await import("./run.ts")).runCommand());
+    },
   },
   {
     name: "explore",
@@ -158,4 +161,10 @@ function withVerbose(command: Command): Command {
   return command.option("--verbose", "print every step, scenario, and invariant").on("option:verbose", () => {
     process.env["IDEMPROOF_VERBOSE"] = "1";
   });
+}
+
+/** A run parses each statement once. Optimising the SQL parser would cost half a second of CPU while the replicas start. */
+async function skipWasmOptimiser(): Promise<void> {
+  const { setFlagsFromString } = await import("node:v8");
+  setFlagsFromString("--no-wasm-dynamic-tiering --no-wasm-tier-up");
 }

@@ -47,6 +47,8 @@ import { besideNamesOf } from "./worker.ts";
 interface OpenOptions extends EnvironmentOptions {
   /** Shared by the environments of one run. */
   readonly preparation?: Preparation;
+  /** The processes of the target wait for it. */
+  readonly beforeReplicas?: () => Promise<unknown>;
   readonly onFirstReplica?: () => void;
   readonly sqliteControls?: (path: string, isGuess: boolean) => Promise<SqliteControls | undefined>;
 }
@@ -168,6 +170,8 @@ async function startTarget(
   await stack?.startBeforeReplicas(names, new Map(services.map((one) => [one.name, one.names])));
   const beforeData = async (urls: readonly URL[] = []) => options.beforeData?.({ ...given, names, urls });
   await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases }, beforeData);
+  await options.beforeReplicas?.();
+  options.signal.throwIfAborted();
   options.onStep(`starting the replicas of ${file.name}`);
   const routed = await routedWorkers(besideNamesOf(file), servers, storeProxies.length > 0);
   const beside = await startBeside(reaper, { ...shared, start }, routed);

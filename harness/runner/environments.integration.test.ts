@@ -32,16 +32,21 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** Starts both environments, and resolves to what `look` finds in each. */
-async function inEach<Found>(start: object, look: (running: RunningTarget) => Promise<Found>): Promise<Found[]> {
+async function opened(start: object) {
   const target = await readTarget(await writeTargetFolder(folder, { start: { readyMs: 100_000, ...start } }));
-  await using environments = await openEnvironments(target, scenarios, [], {
+  return openEnvironments(target, scenarios, [], {
     size: { seed: 1, rounds: 1, samples: 1, concurrency: 2 },
     directory: folder,
     signal: stop.signal,
     progress: { step: () => undefined, scenario: () => undefined },
   });
-  return await Promise.all([...environments.byStage.values()].map((environment) => look(environment.target)));
+}
+
+/** Starts both environments, and resolves to what `look` finds in each. */
+async function inEach<Found>(start: object, look: (running: RunningTarget) => Promise<Found>): Promise<Found[]> {
+  await using environments = await opened(start);
+  const all = [environments.first, ...(await environments.others)];
+  return await Promise.all(all.map(([, environment]) => look(environment.target)));
 }
 
 const data = ({ names }: RunningTarget) => readFile(`${names["scratch"]}/data`, "utf8");
@@ -60,6 +65,19 @@ test("install and migrate run once, and prepare and seed in each environment", a
   expect(await inEach(start, data)).toEqual(["one+", "one+"]);
   expect(await calls()).toEqual(["install", "migrate", "prepare", "seed", "prepare", "seed"]);
   expect(await archives()).toEqual([]);
+});
+
+test("the first environment is handed over while another still starts, whose failure then follows", async () => {
+  // Only the folder of its log tells a command which environment it is in.
+  const seed = [
+    "name=$(mktemp -u); echo $name; until grep -rq $name logs; do sleep 0.05; done",
+    "grep -rq $name logs/faulty-1 || exit 0; until test -e go; do sleep 0.05; done; exit 3",
+  ].join("; ");
+  await using environments = await opened({ seed });
+  expect(environments.failed.aborted).toBe(false);
+  await writeFile(join(folder, "go"), "");
+  await expect(environments.others).rejects.toThrow(/^start\.seed .* exit code 3/);
+  expect(environments.failed.aborted).toBe(true);
 });
 
 test("the cache serves until it is damaged, or an input or a variable changes", async () => {

@@ -1,6 +1,9 @@
+/**
+ * Starts the environments of a run side by side. The first one gets a head start, because the calibration needs only that
+ * one and mostly waits. The others start their replicas in that time.
+ */
 import { join } from "node:path";
 import type { Backends } from "../environment/backend.ts";
-import { usesGivenBroker } from "../environment/broker/rabbitmq.ts";
 import { SharedRabbitmq } from "../environment/broker/shared-rabbitmq.ts";
 import { ClusterTemplate } from "../environment/cluster-template.ts";
 import { Environment } from "../environment/environment.ts";
@@ -13,7 +16,9 @@ import { webhooksOf } from "../model/target/target-dependencies.ts";
 import { runsGroups } from "../plan/related.ts";
 import { STORES, sqliteControls } from "../stores/list.ts";
 import { needsStatements } from "./calibration/learn-statements.ts";
+import { environmentNames, startsOnItsOwn } from "./environment-names.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
+import { HeadStart, type StartTurn } from "./head-start.ts";
 import type { RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
 
@@ -28,32 +33,17 @@ export interface EnvironmentsOptions {
   readonly isPlain?: boolean;
 }
 
-/**
- * More environments wait for leases at the same time. But each must be started, which a short run has less time for.
- */
-const FAULTY_ENVIRONMENTS_MAX = { usual: 3, quick: 2 };
-/** A service whose first replica is ready within this time gets one more. For others, and on a busy machine, it costs more than it saves. */
-const CHEAP_START_MS = 3_000;
+type Opened = readonly [StageName, Environment];
 
-/** One for each environment, by the name of its stage. */
-export class Environments implements AsyncDisposable {
-  readonly byStage: ReadonlyMap<StageName, Environment>;
-  readonly #over: AbortController;
-  #end: Promise<unknown> | null = null;
-
-  constructor(byStage: ReadonlyMap<StageName, Environment>, over: AbortController) {
-    this.byStage = byStage;
-    this.#over = over;
-  }
-
-  /** Can be called again, to wait for the end. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#over.abort();
-    this.#end ??= Promise.all([...this.byStage.values()].map((environment) => environment[Symbol.asyncDispose]()));
-    await this.#end;
-  }
+export interface Environments extends AsyncDisposable {
+  readonly first: Opened;
+  /** Resolves when they have all started, and rejects with the first failure. */
+  readonly others: Promise<readonly Opened[]>;
+  /** Aborts with the first failure of a start. */
+  readonly failed: AbortSignal;
 }
 
+/** Resolves when the calibration can begin. */
 export async function openEnvironments(
   target: Target,
   scenarios: readonly Scenario[],
@@ -62,11 +52,8 @@ export async function openEnvironments(
 ): Promise<Environments> {
   // Toxiproxy may still be on its way when the run is over.
   const over = new AbortController();
-  const { signal, orFail } = failingTogether(interrupted);
-  let onFirstReplica = (): void => undefined;
-  const firstReplica = new Promise<void>((resolve) => {
-    onFirstReplica = resolve;
-  });
+  const abandoned = new AbortController();
+  const { signal, orFail } = failingTogether(AbortSignal.any([interrupted, abandoned.signal]));
   const shared = {
     ...backends,
     template: new ClusterTemplate(),
@@ -77,15 +64,15 @@ export async function openEnvironments(
     signal,
     over: over.signal,
     onStep: progress.step,
-    onFirstReplica,
     showsChanges: target.file.tables?.watch !== false,
   };
   const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios, isPlain);
-  const opening: Promise<readonly [StageName, Environment]>[] = [];
-  const open = (stage: StageName): void => {
+  const opening: Promise<Opened>[] = [];
+  const open = (stage: StageName, turn?: StartTurn): void => {
     if (signal.aborted) return;
     const environment = Environment.open(target, {
       ...shared,
+      ...turn,
       stores: STORES,
       sqliteControls,
       stage,
@@ -93,31 +80,52 @@ export async function openEnvironments(
       // The store proxy slows the fault-free environment, so it is there only if needed.
       usesStoreProxy: stage === "calm" ? needsProxy : usesStoreProxy,
     });
-    opening.push(orFail(environment).then((opened) => [stage, opened]));
+    const opened = orFail(environment).then((one): Opened => [stage, one]);
+    // `others` or `first` has its error.
+    opened.catch(() => undefined);
+    opening.push(opened);
   };
+  const { names, spare } = environmentNames(target, scenarios, size, backends);
+  const overlaps = startsOnItsOwn(target, backends) && target.file.start?.compose === undefined;
   const began = performance.now();
-  const most = faultyEnvironmentsMax(target, size);
-  const names = stageNames(target, scenarios, most);
-  for (const stage of names) {
-    // What is to run once before the replicas may not run twice at once.
-    if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
-    open(stage);
+  const [firstName = "calm", ...otherNames] = names;
+  const headStart = new HeadStart();
+  open(firstName, headStart.first);
+  const [first = Promise.reject(signal.reason)] = opening;
+  first.then(headStart.end, headStart.end);
+  const turnOf = (index: number) => (overlaps ? headStart.turnOf(index) : undefined);
+  let isStarting = true;
+  const openOthers = async (): Promise<readonly Opened[]> => {
+    for (const [index, stage] of otherNames.entries()) {
+      // What is to run once before the replicas may not run twice at once.
+      if (target.file.start?.prepare !== undefined) await Promise.allSettled(opening);
+      open(stage, turnOf(index));
+    }
+    if (spare !== undefined) {
+      await headStart.untilFirstReplica();
+      if (performance.now() - began < spare.withinMs) open(spare.name, turnOf(otherNames.length));
+    }
+    await Promise.allSettled(opening);
+    isStarting = false;
+    signal.throwIfAborted();
+    return Promise.all(opening.slice(1));
+  };
+  const others = openOthers();
+  const settled = others.catch(() => undefined);
+  const dispose = async (): Promise<void> => {
+    over.abort();
+    if (isStarting) abandoned.abort();
+    await settled;
+    const all = await Promise.allSettled(opening);
+    await Promise.all(all.map((one) => one.status === "fulfilled" && one.value[1][Symbol.asyncDispose]()));
+  };
+  try {
+    if (!overlaps) await others;
+    return { first: await first, others, failed: signal, [Symbol.asyncDispose]: dispose };
+  } catch (error) {
+    await dispose();
+    throw error;
   }
-  const spare = mayGetOneMore(target, most, backends)
-    ? stageNames(target, scenarios, most + 1)[names.length]
-    : undefined;
-  if (spare !== undefined && opening.length > 0) {
-    await Promise.race([firstReplica, ...opening]).catch(() => undefined);
-    if (performance.now() - began < CHEAP_START_MS) open(spare);
-  }
-  const settled = await Promise.allSettled(opening);
-  const environments = new Environments(
-    new Map(settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []))),
-    over,
-  );
-  if (!signal.aborted) return environments;
-  await environments[Symbol.asyncDispose]();
-  throw signal.reason;
 }
 
 /** Which proxies some environment gets. `needsProxy`: every one gets the store proxy. */
@@ -128,28 +136,4 @@ export function proxiesOf({ file, isRelated }: Target, scenarios: readonly Scena
     : !isPlain && Object.values(file.operations).some(needsStatements);
   const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
   return { usesLinks: apart.some((scenario) => scenario.usesLinks), needsProxy, usesStoreProxy };
-}
-
-function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: RunSize): number {
-  // Environments are prepared one after the other, which can take longer than the waits that a second one saves.
-  if (interleavings?.isWhole || (takesTurns && file.start?.prepare !== undefined)) return 1;
-  return FAULTY_ENVIRONMENTS_MAX[takesTurns ? "quick" : "usual"];
-}
-
-/** Most waits for a lease need two replicas. A server of the user's has a limited number of connections. */
-function mayGetOneMore({ file: { start } }: Target, most: number, backends?: Partial<Backends>): boolean {
-  const isOwn = Object.values(backends ?? {}).every(({ kind }) => kind !== "url");
-  return most > 1 && isOwn && start !== undefined && start.replicas > 1 && start.prepare === undefined;
-}
-
-function stageNames(target: Target, scenarios: readonly Scenario[], faultyMax: number): readonly StageName[] {
-  // Two environments would take each other's messages. A group needs the only requests in flight to be its own.
-  if (usesGivenBroker(target.file) || target.isRelated) return ["faulty-1"];
-  const faulty = scenarios.filter((scenario) => scenario.faulty);
-  // One environment runs all scenarios with links.
-  const useful = Math.min(faulty.length, faulty.filter(({ usesLinks }) => !usesLinks).length + 1);
-  // A target that Idemproof does not start exists once, and only the links of its clients can get faults.
-  const length = Math.min(useful, target.file.start === undefined ? 1 : faultyMax);
-  const names = Array.from({ length }, (_, index) => `faulty-${index + 1}` as const);
-  return length === 0 || faulty.length < scenarios.length ? ["calm", ...names] : names;
 }

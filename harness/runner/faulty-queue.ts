@@ -17,6 +17,8 @@ export interface Turn {
   readonly scenario: Scenario;
 }
 
+type Choice = (scenario: Scenario) => boolean;
+
 export class FaultyQueue {
   readonly #waiting: Scenario[];
   readonly #needsToxiproxy: (turn: Turn) => boolean;
@@ -30,16 +32,16 @@ export class FaultyQueue {
     this.#waiting = scenarios.filter(({ faulty }) => faulty).sort((one, other) => rank(one) - rank(other));
   }
 
-  /** Runs scenarios in one environment, one at a time. */
-  async *turnsOf(given: Stage, progress: Progress): AsyncIterable<Turn> {
-    const stage = yield* this.#untilLinked(given, progress);
-    yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE);
+  /** Runs scenarios in one environment, one at a time. Those that it prefers come first, whatever their rank. */
+  async *turnsOf(given: Stage, progress: Progress, prefers: Choice = () => false): AsyncIterable<Turn> {
+    const stage = yield* this.#untilLinked(given, progress, prefers);
+    yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE, prefers);
   }
 
   /**
    * Runs scenarios while Toxiproxy is fetched. Returns the stage with its links, if they are needed and ready in time.
    */
-  async *#untilLinked(stage: Stage, progress: Progress): AsyncGenerator<Turn, Stage> {
+  async *#untilLinked(stage: Stage, progress: Progress, prefers: Choice): AsyncGenerator<Turn, Stage> {
     const { lateLinks } = stage.running;
     if (lateLinks === undefined) return stage;
     let isFetching = true;
@@ -48,16 +50,17 @@ export class FaultyQueue {
     };
     // `open` throws the error.
     lateLinks.fetching.then(stop, stop);
-    yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks);
+    yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks, prefers);
     if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
     if (isFetching) progress.step("network faults cannot run before Toxiproxy is ready");
     while (isFetching && !stage.signal.aborted) await sleep(LOOK_EVERY_MS);
     return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };
   }
 
-  *#take(stage: Stage, canRun: (scenario: Scenario) => boolean): Iterable<Turn> {
+  *#take(stage: Stage, canRun: Choice, prefers: Choice): Iterable<Turn> {
     for (;;) {
-      const scenario = this.#waiting.find(canRun);
+      const possible = this.#waiting.filter(canRun);
+      const scenario = possible.find(prefers) ?? possible[0];
       if (scenario === undefined) return;
       this.#waiting.splice(this.#waiting.indexOf(scenario), 1);
       yield { stage, scenario };
@@ -78,11 +81,25 @@ export function rankOf({ usesStoreProxy, isLong, usesLinks, exercises, runsFirst
 }
 
 /**
- * Faults in jobs come first: no earlier job is in their way, and leases end while the other scenarios run. Without a sign
- * of any job they come last, so that a slow worker has had the time to show itself.
+ * Faults in jobs come first: no earlier job is in their way, and leases end while the other scenarios run. The long ones
+ * lead, unless the run may end early. Without a sign of any job they come last, so that a slow worker has had the time to
+ * show itself.
  */
-export function rankOfWork({ isLong }: Scenario, isExpected: boolean): number {
-  return isExpected ? (isLong ? 0.5 : -1) : Number.MAX_SAFE_INTEGER;
+export function rankOfWork({ isLong }: Scenario, isExpected: boolean, mayEndEarly: boolean): number {
+  if (!isExpected) return Number.MAX_SAFE_INTEGER;
+  if (!isLong) return -1;
+  return mayEndEarly ? 0.5 : -2;
+}
+
+/**
+ * Shares out the faulty environments of a run with jobs. The last one learns the jobs, which takes seconds. The one before
+ * it runs interleavings meanwhile: they leave no job behind that comes back later. Both then take the faults in jobs.
+ * Any others begin with the remaining scenarios. `fromLast`: 0 for the last environment.
+ */
+export function preferenceWithJobs(fromLast: number, isLearned: () => boolean): Choice {
+  if (fromLast === 0) return () => false;
+  if (fromLast === 1) return ({ usesWork, usesStoreProxy = false }) => !usesWork && usesStoreProxy && !isLearned();
+  return ({ usesWork }) => !usesWork;
 }
 
 /** The rank under a budget: the interleavings, the core's checks for double effects, and then the rest by harm. */

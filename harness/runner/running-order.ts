@@ -9,7 +9,7 @@ import { Failure } from "../core/fail.ts";
 import type { Plan, Scenario } from "../model/run/scenario.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { Budget, harmRankOf } from "./budget.ts";
-import { byYield, FaultyQueue, rankOf, rankOfWork, type Turn, urgencyOf } from "./faulty-queue.ts";
+import { byYield, FaultyQueue, preferenceWithJobs, rankOf, rankOfWork, type Turn, urgencyOf } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
@@ -94,8 +94,13 @@ async function runWaiting(
   };
   const isCore = (scenario: Scenario): boolean =>
     !scenario.isLong || (scenario.isCore?.(planContextOf(calm.target, calm.running, size, scenario)) ?? false);
+  const mayEndEarly = hasBudget || watch?.bail !== undefined;
   const rank = (one: Scenario): number =>
-    one.usesWork ? rankOfWork(one, work?.isExpected ?? false) : hasBudget ? urgencyOf(one, isCore(one)) : rankOf(one);
+    one.usesWork
+      ? rankOfWork(one, work?.isExpected ?? false, mayEndEarly)
+      : hasBudget
+        ? urgencyOf(one, isCore(one))
+        : rankOf(one);
   const queue = new FaultyQueue(scenarios, rank, (turn) => hasNetworkFault(planFor(turn)));
   const faultFree = scenarios.filter((scenario) => !scenario.faulty);
   const opening = watch?.bail ? faultFree.filter((scenario) => (scenario.yield ?? 0) >= OPENING_YIELD) : [];
@@ -113,7 +118,12 @@ async function runWaiting(
     return faultFreeLanes.map((lane) => opened.then(() => runLane(lane)));
   };
   const disturbed = (signal: AbortSignal): readonly Promise<void>[] =>
-    faulty.map((stage) => runEach(queue.turnsOf({ ...stage, signal }, progress)));
+    faulty.map((stage, index) => {
+      const prefers = work?.isExpected
+        ? preferenceWithJobs(faulty.length - 1 - index, () => work.isLearned)
+        : undefined;
+      return runEach(queue.turnsOf({ ...stage, signal }, progress, prefers));
+    });
   const stop = [calm.signal, budget.signal];
   if (!faulty.includes(calm) && !(isLimited && calm.target.file.start === undefined)) {
     await allOrNone(stop, (signal) => [...undisturbed(signal), ...disturbed(signal)]);

@@ -25,7 +25,15 @@ export class Wire {
   constructor(client: Socket, upstream: Upstream, { clientSent, storeSent, ended }: WireEvents) {
     const store = connect({ ...upstream, noDelay: true });
     this.#client = client.on("data", clientSent);
-    this.#store = store.on("data", storeSent);
+    this.#store = store.on("data", (bytes) => {
+      // A response has several messages. Each write of its own would wake the replica.
+      client.cork();
+      try {
+        storeSent(bytes);
+      } finally {
+        client.uncork();
+      }
+    });
     let byStore = false;
     store.once("end", () => {
       byStore = true;
@@ -67,6 +75,7 @@ export class Wire {
   /** What was kept back is lost. */
   cut(): void {
     this.#kept = null;
+    this.#client.uncork();
     this.#client.destroy();
     this.#store.destroy();
   }

@@ -25,7 +25,11 @@ async function stageWith(statusOf: (key: string) => string) {
 test("every environment gets the form of the key that the first one has shown", async () => {
   const { stage } = await stageWith((key) => (key.startsWith('"') ? "400" : "201"));
   const quoting = { ...stage, target: { ...stage.target, contract: ietf07 } };
-  await using found = await calibrate([quoting, { ...quoting, name: "faulty-1" }]);
+  await using found = await calibrate([quoting], {
+    scenarios: [],
+    size: { seed: 1, rounds: 1, samples: 1, concurrency: 2 },
+    later: Promise.resolve([{ ...quoting, name: "faulty-1" }]),
+  });
   const bare = { header: "Idempotency-Key" };
   expect(found.stages.map(({ target }) => target.contract.key.placement)).toEqual([bare, bare]);
   expect(found.notes).toEqual([expect.stringContaining("refuses a key in quotes")]);

@@ -9,7 +9,8 @@
  * 6. the speed,
  * 7. the statements.
  *
- * No two phases overlap, so a sample never has a request of another phase in flight beside it.
+ * No two phases overlap, so a sample never has a request of another phase in flight beside it. The other environments may
+ * start during the first five. The speed is measured when they are up, because their start would make the run smaller.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
@@ -17,8 +18,10 @@ import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
 import type { Sizing, Speed } from "../../model/run/load.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
+import type { Target } from "../../model/target/target.ts";
 import type { RunSize } from "../plan-context.ts";
 import type { Stages } from "../running-order.ts";
+import type { RowRules } from "../sending/setup-rows.ts";
 import type { Stage } from "../stage.ts";
 import { watchTables } from "../tables/watch-tables.ts";
 import { type FittedLoad, type FixedLoad, fittedLoad } from "./fitted-load.ts";
@@ -42,6 +45,8 @@ export interface PlannedRun {
   readonly size: RunSize;
   /** The run fits its load to the target, except for these values. Default: it keeps its size and its timeout. */
   readonly fitsExcept?: FixedLoad;
+  /** The other environments, when they have started. */
+  readonly later?: Promise<readonly Stage[]>;
   readonly backends?: Partial<Backends>;
 }
 
@@ -71,23 +76,38 @@ export interface Fit extends FittedLoad {
  * Learns in the first environment, for all of them. Without `run` it only checks the form of the key and the plain
  * requests, which is all that a bench needs. Throws a `not-ready` failure if no later verdict would be reliable.
  */
-export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): Promise<Calibration> {
-  await watchBackground(given[0]);
-  await Promise.all(given.map(({ sessions }) => sessions.open()));
-  if (given[0].target.isRelated) return forGroups(given, run);
-  const { contract, notes: ofKey } = await keyFormOf(given[0]);
-  const { stages, notes } = await withSetups(changed(given, ({ target }) => ({ target: { ...target, contract } })));
-  const plain = await checkPlainRequests(stages[0]);
-  const found = { ...plain, notes: [...ofKey, ...notes, ...plain.notes, ...webhookNotes(stages[0])] };
-  for (const stage of stages) endBackground(stage);
-  if (run === undefined) return { ...found, stages, [Symbol.asyncDispose]: async () => undefined };
-  teachCalls(stages, await learnCalls(stages[0]));
-  const tables = await watchTables(stages, run.backends, "isShared" in run ? run : undefined);
+export async function calibrate([given]: readonly [Stage], run?: PlannedRun | PlannedLoad): Promise<Calibration> {
+  const later = Promise.resolve(run && "later" in run ? run.later : undefined).then((started = []) => ({
+    started,
+    upAt: performance.now(),
+  }));
+  // An earlier phase may fail first.
+  later.catch(() => undefined);
+  await greet(given, performance.now());
+  // Related messages have one environment.
+  if (given.target.isRelated) return forGroups([given], run);
+  const { contract, notes: ofKey } = await keyFormOf(given);
+  const { first, rules, notes } = await withSetups({ ...given, target: { ...given.target, contract } });
+  const plain = await checkPlainRequests(first);
+  const found = { ...plain, notes: [...ofKey, ...notes, ...plain.notes, ...webhookNotes(first)] };
+  if (run === undefined) return { ...found, stages: [first], [Symbol.asyncDispose]: async () => undefined };
+  const calls = await learnCalls(first);
+  teachCalls([first], calls);
+  const tables = await watchTables(first, run.backends, "isShared" in run ? run : undefined);
   const close = async (): Promise<void> => tables[Symbol.asyncDispose]();
+  const join = async (): Promise<Stages> => {
+    const { started, upAt } = await later;
+    await settleAll(started.map((stage) => greet(stage, upAt)));
+    const others = started.map((stage) => withTarget(stage, first.target));
+    teachSetups(others, rules);
+    teachCalls(others, calls);
+    await tables.add(others);
+    return [first, ...others];
+  };
   try {
-    const fitted = "isShared" in run ? { stages } : await fitTo(stages, run, found);
-    teachCalls(stages, await learnCallsAgain(stages[0]));
-    await settleAll(stages.map(async ({ state }) => state.tables?.drain()));
+    const fitted = "isShared" in run ? { stages: [first] as const } : await fitTo(first, run, found, join);
+    teachCalls(fitted.stages, await learnCallsAgain(first));
+    await settleAll(fitted.stages.map(async ({ state }) => state.tables?.drain()));
     return { ...found, ...fitted, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
@@ -95,23 +115,39 @@ export async function calibrate(given: Stages, run?: PlannedRun | PlannedLoad): 
   }
 }
 
+/** Before the first request, a replica sends only what it sends by itself. Then the callers log in. */
+async function greet({ running, sessions, signal }: Stage, upAt: number): Promise<void> {
+  const leftMs = upAt + BACKGROUND_MS - performance.now();
+  if (running.storeProxies.length > 0 && leftMs > 0) await sleep(leftMs, undefined, { signal });
+  for (const proxy of running.storeProxies) proxy.stopLearning();
+  await sessions.open();
+}
+
+interface WithSetups {
+  readonly first: Stage;
+  readonly rules: RowRules;
+  readonly notes: readonly string[];
+}
+
 /** A file has one `effects`. If that shows what its operations make, the deliveries about those things do without it. */
-async function withSetups(given: Stages): Promise<{ readonly stages: Stages; readonly notes: readonly string[] }> {
+async function withSetups(first: Stage): Promise<WithSetups> {
   try {
-    teachSetups(given, await learnSetups(given[0]));
-    return { stages: given, notes: [] };
+    const rules = await learnSetups(first);
+    teachSetups([first], rules);
+    return { first, rules, notes: [] };
   } catch (error) {
-    if (!(error instanceof UnseenEffect) || !given[0].target.sharesEffects) throw error;
-    const { effects: _, ...file } = given[0].target.file;
-    const stages = changed(given, ({ target, groundTruth }) => ({
-      target: { ...target, file },
-      groundTruth: groundTruth.of(file),
-    }));
+    if (!(error instanceof UnseenEffect) || !first.target.sharesEffects) throw error;
+    const { effects: _, ...file } = first.target.file;
     return {
-      ...(await withSetups(stages)),
+      ...(await withSetups(withTarget(first, { ...first.target, file }))),
       notes: ["`effects` does not show what the deliveries do, so they were judged without it"],
     };
   }
+}
+
+function withTarget(stage: Stage, target: Target): Stage {
+  const isSameFile = target.file === stage.target.file;
+  return { ...stage, target, groundTruth: isSameFile ? stage.groundTruth : stage.groundTruth.of(target.file) };
 }
 
 /** Each group of related messages has clean trials of its own. */
@@ -123,25 +159,18 @@ function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefined): C
   return { ...found, stages, [Symbol.asyncDispose]: async () => undefined };
 }
 
-/** Before the first request, a replica sends only what it sends by itself. */
-async function watchBackground(stage: Stage): Promise<void> {
-  if (stage.running.storeProxies.length > 0) await sleep(BACKGROUND_MS, undefined, { signal: stage.signal });
-  endBackground(stage);
-}
-
-function endBackground({ running }: Stage): void {
-  for (const proxy of running.storeProxies) proxy.stopLearning();
-}
-
 /** The statements come after the speed, because the time for which a request is held depends on the timeout. */
 async function fitTo(
-  given: Stages,
+  first: Stage,
   run: PlannedRun,
   found: Found,
+  join: () => Promise<Stages>,
 ): Promise<Pick<Calibration, "stages" | "fit" | "statements">> {
-  const fit = await fitOf(given[0], run, found);
+  await run.later;
+  const fit = await fitOf(first, run, found);
+  const given = await join();
   const size = { ...run.size, ...fit?.size };
-  if (size.share !== undefined && given[0].target.file.start !== undefined) await settleAll(given.map(warmUpReplicas));
+  if (size.share !== undefined && first.target.file.start !== undefined) await settleAll(given.map(warmUpReplicas));
   const stages = changed(given, ({ timeoutMs }) => ({ timeoutMs: fit?.timeoutMs ?? timeoutMs, load: size }));
   const withTakeovers = !size.takesTurns && run.scenarios.some(({ isLong }) => isLong);
   // The statements also tell a job from a request that commits after its response.

@@ -1,11 +1,10 @@
 /** Gives every environment what the calibration has learned in one of them. Their probes and proxies act on it. */
-import type { Stages } from "../running-order.ts";
 import { ROW_SOURCES, type RowRules } from "../sending/setup-rows.ts";
-import { allRowsOf } from "../stage.ts";
+import { allRowsOf, type Stage } from "../stage.ts";
 import type { CallLesson } from "./learn-calls.ts";
 import type { StatementLesson } from "./learn-statements.ts";
 
-export function teachSetups(stages: Stages, rules: RowRules): void {
+export function teachSetups(stages: readonly Stage[], rules: RowRules): void {
   const leavesRows = (endpoint: string): boolean => ROW_SOURCES.some((one) => rules.get(endpoint)?.[one].before.length);
   for (const stage of stages) {
     stage.setupRows.rules = rules;
@@ -17,7 +16,7 @@ export function teachSetups(stages: Stages, rules: RowRules): void {
   }
 }
 
-export function teachCalls(stages: Stages, lesson: CallLesson | null): void {
+export function teachCalls(stages: readonly Stage[], lesson: CallLesson | null): void {
   if (lesson === null) return;
   for (const { plans } of stages.flatMap(({ running }) => running.dependencies ?? [])) {
     plans.noteSites(lesson.sites);
@@ -27,7 +26,7 @@ export function teachCalls(stages: Stages, lesson: CallLesson | null): void {
   }
 }
 
-export function teachStatements(stages: Stages, lesson: StatementLesson | null): void {
+export function teachStatements(stages: readonly Stage[], lesson: StatementLesson | null): void {
   if (lesson === null) return;
   for (const statements of stages.flatMap(({ running }) => running.statements ?? [])) {
     statements.slowDown(lesson.slowMs);

@@ -12,53 +12,57 @@ import { type ChangeLog, MESSAGE_TABLE } from "../../probes/tables/change-log.ts
 import { OperationNames } from "../../probes/tables/operation-names.ts";
 import { type SharedNames, TableProbe } from "../../probes/tables/table-probe.ts";
 import { sendSamples } from "../calibration/footprint-samples.ts";
-import type { Stages } from "../running-order.ts";
-import { type Logs, openLogs } from "./open-logs.ts";
+import type { Stage } from "../stage.ts";
+import { openLogs } from "./open-logs.ts";
 import { rulesOf } from "./table-rules.ts";
 import { TableWatch } from "./table-watch.ts";
 
+export interface WatchedTables extends AsyncDisposable {
+  /** Watches further environments, with the samples of the first. */
+  add(stages: readonly Stage[]): Promise<void>;
+}
+
 /** Call it after the first plain requests, which may write more than later ones. Dispose of it after the last reading. */
 export async function watchTables(
-  stages: Stages,
+  first: Stage,
   backends?: Partial<Backends>,
   load?: { readonly isShared: boolean },
-): Promise<AsyncDisposable> {
+): Promise<WatchedTables> {
   const opened: ChangeLog[] = [];
+  const watched: ChangeLog[] = [];
   const end = async (): Promise<void> => void (await Promise.all(opened.map((log) => log[Symbol.asyncDispose]())));
+  // A load opens logs of its own. These must leave no slot behind.
+  const isOwnServer = backends?.database?.kind !== "url" && load === undefined;
+  const names = new OperationNames(load?.isShared ? null : first.runId);
+  const shared: SharedNames = { names, changedColumns: new Set(), successes: new Map() };
+  const rules = rulesOf(first.target.file);
+  const open = async (stage: Stage): Promise<void> => {
+    const { logs, omitted } = await openLogs(stage, isOwnServer, opened);
+    watched.push(...logs);
+    const probe = logs.length > 0 ? new TableProbe(logs, shared) : null;
+    if (probe !== null || omitted().length > 0)
+      stage.state.tables = new TableWatch({ stage, probe, rules, omitted, first: first.state.tables ?? null });
+  };
   try {
-    // A load opens logs of its own. These must leave no slot behind.
-    const isOwnServer = backends?.database?.kind !== "url" && load === undefined;
-    const found = await settleAll(stages.map((stage) => openLogs(stage, isOwnServer, opened)));
-    await begin(stages, found, new OperationNames(load?.isShared ? null : stages[0].runId), load === undefined);
-    return { [Symbol.asyncDispose]: end };
+    await open(first);
+    if (watched.length > 0) await begin(first, watched, shared, load === undefined);
+    return { add: async (stages) => void (await settleAll(stages.map(open))), [Symbol.asyncDispose]: end };
   } catch (error) {
     await end();
     throw error;
   }
 }
 
-/** `found`: for each environment. */
-async function begin(stages: Stages, found: readonly Logs[], names: OperationNames, isRun: boolean): Promise<void> {
-  const [{ journal, target }] = stages;
-  const shared: SharedNames = { names, changedColumns: new Set(), successes: new Map() };
-  const rules = rulesOf(target.file);
-  const probes = stages.map((stage, index) => {
-    const { logs = [], omitted = () => [] } = found[index] ?? {};
-    const probe = logs.length > 0 ? new TableProbe(logs, shared) : null;
-    const first = stages[0].state.tables ?? null;
-    if (probe !== null || omitted().length > 0)
-      stage.state.tables = new TableWatch({ stage, probe, rules, omitted, first });
-    if (probe !== null && index === 0) checkCounted(target.file, logs);
-    return probe;
-  });
-  const watch = stages[0].state.tables;
-  if (!probes[0] || watch === undefined) return;
+/** `logs`: those of the first environment. Those of the others are added to it. */
+async function begin(first: Stage, logs: readonly ChangeLog[], shared: SharedNames, isRun: boolean): Promise<void> {
+  const { journal, target, state } = first;
+  checkCounted(target.file, logs);
+  const watch = state.tables;
+  if (watch === undefined) return;
   const open = new Map<string, Attempt>();
   journal.listen((event) => {
     if (watch.isOver) return;
-    if (event.type === "invoked" || event.type === "completed") {
-      for (const { logs } of found) for (const log of logs) log.mark?.();
-    }
+    if (event.type === "invoked" || event.type === "completed") for (const log of logs) log.mark?.();
     if (event.type === "invoked") {
       open.set(event.attempt.id, event.attempt);
       shared.names.note(event.attempt, null);
@@ -68,10 +72,10 @@ async function begin(stages: Stages, found: readonly Logs[], names: OperationNam
       open.delete(event.attemptId);
     }
   });
-  await sendSamples(stages[0], watch, shared.names);
+  await sendSamples(first, watch, shared.names);
   // A load adds such writes up as a whole.
   if (isRun && (await watch.findStrayWork(speaksOfWork(target.file))))
-    await sendSamples(stages[0], watch, shared.names, "footprint-of-job");
+    await sendSamples(first, watch, shared.names, "footprint-of-job");
 }
 
 function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcome: Outcome): void {

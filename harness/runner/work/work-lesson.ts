@@ -39,6 +39,10 @@ export class WorkLesson {
     return new WorkLesson(stages, await endpointsWithSign(stages[0]));
   }
 
+  get isLearned(): boolean {
+    return this.#stages.every(({ running }) => running.workers?.patterns !== null);
+  }
+
   /** Learns in this environment, unless another one has begun to. */
   learnIn(stage: Stage): Promise<void> {
     this.#learning ??= this.#learn(stage);
