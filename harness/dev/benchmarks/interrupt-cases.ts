@@ -103,7 +103,7 @@ export async function casesIn(folder: string, main: string): Promise<readonly Ca
       prepare: failed,
     },
     { name: "again", args: ["again"], moments: [at("", 3_000)], prepare: failed },
-    { name: "check", args: ["check", "long.ndjson"], moments: [at("", 3_000), term("", 6_000)], prepare: long },
+    { name: "check", args: ["check", "long.ndjson"], moments: [at("", 2_000), term("", 3_000)], prepare: long },
     { name: "merge", args: ["merge", "shard"], moments: [at("judging", 1_000)], prepare: shard },
     { name: "report", args: ["report", "long.ndjson"], moments: [at("", 3_000)], prepare: long },
   ];

@@ -21,8 +21,10 @@ const folder = await mkdtemp(join(tmpdir(), "idemproof-interrupt-"));
 try {
   await chmod(folder, 0o755);
   const cases = (await casesIn(folder, main)).filter(({ name }) => new RegExp(values.only).test(name));
-  for (const prepare of new Set(cases.map((one) => one.prepare))) await prepare?.();
-  for (const { name, args, moments } of cases) {
+  const prepared = new Set<unknown>();
+  for (const { name, args, moments, prepare } of cases) {
+    if (!prepared.has(prepare)) await prepare?.();
+    prepared.add(prepare);
     for (const moment of moments) {
       await rm(join(folder, "reports"), { recursive: true, force: true });
       const ended = await interrupted([main, ...args], folder, moment);
