@@ -60,7 +60,7 @@ export async function casesIn(folder: string, main: string): Promise<readonly Ca
   const body = ["--body", '{"amount":1,"reference":"r"}', "--output", "proposed.yaml"];
   return [
     ...steps,
-    { name: "run, never ready", args: ["run", unready], moments: [at("", 300), at("starting the replicas", 1_000)] },
+    { name: "run, never ready", args: ["run", unready], moments: [at("", 1_000), at("starting the replicas", 1_000)] },
     { name: "run, no response", args: ["run", mute], moments: [term("starting the replicas", 2_500)] },
     { name: "run, queue", args: ["run", queue], moments: [at(SCENARIO, 1_000), term(SCENARIO, 12_000)] },
     { name: "run, effects hang", args: ["run", reading, ...one], moments: [at("starting the replicas", 3_000)] },
