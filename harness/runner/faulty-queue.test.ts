@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Scenario } from "../model/run/scenario.ts";
-import { FaultyQueue, preferenceWithJobs, rankOf, rankOfWork } from "./faulty-queue.ts";
+import { FaultyQueue, rankOf, rankOfWork, roleWithJobs } from "./faulty-queue.ts";
 import type { Stage } from "./stage.ts";
 
 const inJob = { usesStoreProxy: true, usesWork: true };
@@ -31,8 +31,8 @@ test("while one environment learns the jobs, the others run scenarios that need 
   const laneAt = (fromLast: number) => {
     const stage = { name: `faulty-${3 - fromLast}`, running: {} } as Stage;
     const progress = { step: () => undefined, scenario: () => undefined };
-    const prefers = preferenceWithJobs(fromLast, () => isLearned);
-    const turns = queue.turnsOf(stage, progress, prefers)[Symbol.asyncIterator]();
+    const role = roleWithJobs(fromLast, () => isLearned);
+    const turns = queue.turnsOf(stage, progress, role)[Symbol.asyncIterator]();
     return async () => (await turns.next()).value?.scenario.id;
   };
   const [learner, second, third] = [laneAt(0), laneAt(1), laneAt(2)];
@@ -43,10 +43,10 @@ test("while one environment learns the jobs, the others run scenarios that need 
   ]);
   isLearned = true;
   expect(await second()).toBe("kill-worker");
-  expect([await third(), await third(), await third(), await third()]).toEqual([
+  expect([await third(), await third(), await third(), await second()]).toEqual([
     "interleavings-3",
     "crash",
-    "fail-job",
     undefined,
+    "fail-job",
   ]);
 });

@@ -19,6 +19,14 @@ export interface Turn {
 
 type Choice = (scenario: Scenario) => boolean;
 
+/** What one environment does of the queue. Default: everything, by rank. */
+interface Role {
+  /** These come first, whatever their rank. */
+  readonly prefers?: Choice;
+  /** Other environments run these. */
+  readonly leaves?: Choice;
+}
+
 export class FaultyQueue {
   readonly #waiting: Scenario[];
   readonly #needsToxiproxy: (turn: Turn) => boolean;
@@ -32,16 +40,16 @@ export class FaultyQueue {
     this.#waiting = scenarios.filter(({ faulty }) => faulty).sort((one, other) => rank(one) - rank(other));
   }
 
-  /** Runs scenarios in one environment, one at a time. Those that it prefers come first, whatever their rank. */
-  async *turnsOf(given: Stage, progress: Progress, prefers: Choice = () => false): AsyncIterable<Turn> {
-    const stage = yield* this.#untilLinked(given, progress, prefers);
-    yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE, prefers);
+  /** Runs scenarios in one environment, one at a time. */
+  async *turnsOf(given: Stage, progress: Progress, role: Role = {}): AsyncIterable<Turn> {
+    const stage = yield* this.#untilLinked(given, progress, role);
+    yield* this.#take(stage, ({ usesLinks }) => !usesLinks || stage.name === LINKED_STAGE, role);
   }
 
   /**
    * Runs scenarios while Toxiproxy is fetched. Returns the stage with its links, if they are needed and ready in time.
    */
-  async *#untilLinked(stage: Stage, progress: Progress, prefers: Choice): AsyncGenerator<Turn, Stage> {
+  async *#untilLinked(stage: Stage, progress: Progress, role: Role): AsyncGenerator<Turn, Stage> {
     const { lateLinks } = stage.running;
     if (lateLinks === undefined) return stage;
     let isFetching = true;
@@ -50,17 +58,17 @@ export class FaultyQueue {
     };
     // `open` throws the error.
     lateLinks.fetching.then(stop, stop);
-    yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks, prefers);
+    yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks, role);
     if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
     if (isFetching) progress.step("network faults cannot run before Toxiproxy is ready");
     while (isFetching && !stage.signal.aborted) await sleep(LOOK_EVERY_MS);
     return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };
   }
 
-  *#take(stage: Stage, canRun: Choice, prefers: Choice): Iterable<Turn> {
+  *#take(stage: Stage, canRun: Choice, { prefers, leaves }: Role): Iterable<Turn> {
     for (;;) {
-      const possible = this.#waiting.filter(canRun);
-      const scenario = possible.find(prefers) ?? possible[0];
+      const possible = this.#waiting.filter((one) => canRun(one) && !leaves?.(one));
+      const scenario = possible.find((one) => prefers?.(one)) ?? possible[0];
       if (scenario === undefined) return;
       this.#waiting.splice(this.#waiting.indexOf(scenario), 1);
       yield { stage, scenario };
@@ -94,12 +102,14 @@ export function rankOfWork({ isLong }: Scenario, isExpected: boolean, mayEndEarl
 /**
  * Shares out the faulty environments of a run with jobs. The last one learns the jobs, which takes seconds. The one before
  * it runs interleavings meanwhile: they leave no job behind that comes back later. Both then take the faults in jobs.
- * Any others begin with the remaining scenarios. `fromLast`: 0 for the last environment.
+ * Any others run only the remaining scenarios, whose jobs a fault in a job would have to wait for. `fromLast`: 0 for the
+ * last environment.
  */
-export function preferenceWithJobs(fromLast: number, isLearned: () => boolean): Choice {
-  if (fromLast === 0) return () => false;
-  if (fromLast === 1) return ({ usesWork, usesStoreProxy = false }) => !usesWork && usesStoreProxy && !isLearned();
-  return ({ usesWork }) => !usesWork;
+export function roleWithJobs(fromLast: number, isLearned: () => boolean): Role {
+  if (fromLast === 0) return {};
+  if (fromLast === 1)
+    return { prefers: ({ usesWork, usesStoreProxy = false }) => !usesWork && usesStoreProxy && !isLearned() };
+  return { leaves: ({ usesWork = false, usesLinks }) => usesWork && !usesLinks };
 }
 
 /** The rank under a budget: the interleavings, the core's checks for double effects, and then the rest by harm. */

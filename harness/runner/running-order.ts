@@ -9,7 +9,7 @@ import { Failure } from "../core/fail.ts";
 import type { Plan, Scenario } from "../model/run/scenario.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { Budget, harmRankOf } from "./budget.ts";
-import { byYield, FaultyQueue, preferenceWithJobs, rankOf, rankOfWork, type Turn, urgencyOf } from "./faulty-queue.ts";
+import { byYield, FaultyQueue, rankOf, rankOfWork, roleWithJobs, type Turn, urgencyOf } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
@@ -119,10 +119,8 @@ async function runWaiting(
   };
   const disturbed = (signal: AbortSignal): readonly Promise<void>[] =>
     faulty.map((stage, index) => {
-      const prefers = work?.isExpected
-        ? preferenceWithJobs(faulty.length - 1 - index, () => work.isLearned)
-        : undefined;
-      return runEach(queue.turnsOf({ ...stage, signal }, progress, prefers));
+      const role = work?.isExpected ? roleWithJobs(faulty.length - 1 - index, () => work.isLearned) : undefined;
+      return runEach(queue.turnsOf({ ...stage, signal }, progress, role));
     });
   const stop = [calm.signal, budget.signal];
   if (!faulty.includes(calm) && !(isLimited && calm.target.file.start === undefined)) {
