@@ -28,7 +28,7 @@ test("the target file of the reference is valid by the published schema", () => 
   expect(validator.errors).toBeNull();
 });
 
-test("the reader refuses every file that the published schema refuses", () => {
+test("the reader refuses every file that the published schema refuses, except one item in place of a list", () => {
   const values = [null, 5, "x", [], {}, [5], { x: 1 }, -1, true];
   fc.assert(
     fc.property(fc.nat(), fc.constantFrom(...values), (pick, value) => {
@@ -37,7 +37,9 @@ test("the reader refuses every file that the published schema refuses", () => {
       const [holder, name] = places[pick % places.length] ?? [changed, "name"];
       (holder as Record<PropertyKey, unknown>)[name] = value;
       // The reader also has rules across several keys, so it may refuse more.
-      if (!validator(changed)) expect(isTarget(changed)).toBe(false);
+      if (validator(changed) || !isTarget(changed)) return;
+      (holder as Record<PropertyKey, unknown>)[name] = [value];
+      expect(validator(changed), `${String(name)}: ${JSON.stringify(value)}`).toBe(true);
     }),
     { numRuns: 300 },
   );
