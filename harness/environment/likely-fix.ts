@@ -14,6 +14,10 @@ type Rule = readonly [pattern: RegExp, fix: (name: string) => string];
 /** The first rule that matches wins. `name` is the first group of the pattern that matched. */
 const RULES: readonly Rule[] = [
   [
+    /The "no new privileges" flag is set/,
+    () => "sudo does not work in the sandbox. Move that step to start.install, or set start.sandbox: false",
+  ],
+  [
     /connect EPERM (\S+)|(\S+:\d+): connect: operation not permitted/,
     (name) =>
       `the sandbox of macOS seems to block ${name}. Let the service take that address from a variable in start.env, or add it to start.sandbox.allow`,

@@ -18,6 +18,16 @@ export function isGroupStopped(group: number): boolean {
   return threads.every((thread) => !/[RSD]/.test(statOf(thread)[0] ?? ""));
 }
 
+/** The children of each process, with those that have ended and were not waited for. */
+export function childrenByParent(): ReadonlyMap<number, readonly number[]> {
+  const children = new Map<number, number[]>();
+  for (const pid of idsIn("/proc")) {
+    const parent = Number(statOf(pid)[1]);
+    children.set(parent, [...(children.get(parent) ?? []), Number(pid)]);
+  }
+  return children;
+}
+
 function membersOf(group: number): readonly string[] {
   return idsIn("/proc").filter((pid) => Number(statOf(pid)[2]) === group);
 }

@@ -41,6 +41,7 @@ const directories = new Set<string>();
 const cleanups: CleanupCommand[] = [];
 const starts = new Set<Promise<void>>();
 let confinement: Promise<Confinement> | undefined;
+let opened: Confinement | undefined;
 let isEnding = false;
 
 process.on("disconnect", () => void end());
@@ -67,7 +68,10 @@ async function carryOut(message: Exclude<ToReaper, { do: "end" | "note-token" }>
     case "start": {
       const started = start(message.id, message.command);
       starts.add(started);
-      return started.finally(() => starts.delete(started));
+      return started.finally(() => {
+        starts.delete(started);
+        reapOrphans();
+      });
     }
     case "signal": {
       const found = kept.get(message.process);
@@ -120,10 +124,18 @@ async function start(id: number, command: StartCommand): Promise<void> {
 
 /** Loaded at its first use, because it needs native code that other runs can do without. */
 function confined(): Promise<Confinement> {
-  confinement ??= import("../sandbox/confinement.ts").then(({ Confinement }) =>
-    Confinement.open((blocked) => reply({ blocked })),
-  );
+  confinement ??= import("../sandbox/confinement.ts").then(async ({ Confinement }) => {
+    opened = await Confinement.open((blocked) => reply({ blocked }));
+    process.on("SIGCHLD", reapOrphans);
+    return opened;
+  });
   return confinement;
+}
+
+/** A child whose start has not returned, or a cleanup, would look like an orphan. */
+function reapOrphans(): void {
+  if (starts.size > 0 || isEnding) return;
+  opened?.reapOrphans(new Set([...kept.values()].flatMap(({ pid, hasExited }) => (hasExited ? [] : pid))));
 }
 
 async function end(): Promise<void> {

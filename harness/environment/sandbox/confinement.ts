@@ -6,10 +6,13 @@ import type { Launched } from "../process/launch.ts";
 import type { Exit, StartCommand } from "../process/reaper-messages.ts";
 import type { FromThread, ToThread } from "./confined-thread.ts";
 import { Guard } from "./guard.ts";
+import { adoptOrphans, reapOrphans } from "./orphans.ts";
 import type { Block } from "./policy.ts";
 import { supervise } from "./seccomp.ts";
 
 export class Confinement {
+  /** Call it when a child of the reaper has ended. */
+  readonly reapOrphans = reapOrphans;
   readonly #thread: Worker;
   readonly #guard: Guard;
   readonly #receivers = new Map<number, (message: FromThread) => void>();
@@ -25,6 +28,7 @@ export class Confinement {
     const thread = new Worker(new URL("./confined-thread.js", import.meta.url));
     const [listener] = await once(thread, "message");
     const guard = new Guard(onBlock);
+    adoptOrphans();
     supervise(listener, (call) => guard.decide(call));
     return new Confinement(thread, guard);
   }

@@ -17,6 +17,8 @@ import { type Notification, protocolOf } from "./seccomp.ts";
 const { EACCES, ECONNREFUSED, EFAULT, ENOENT } = constants.errno;
 /** A target that tries address after address must not fill the memory or the screen. */
 const BLOCKS_MAX = 100;
+/** The search for an owner takes milliseconds, so its result is kept. It can miss a process that is becoming a daemon. */
+const FOREIGN_MS = 500;
 const DNS_PORT = 53;
 
 export class Guard {
@@ -108,8 +110,11 @@ export class Guard {
   #areOwn(listeners: readonly string[]): boolean {
     if (listeners.length === 0 || listeners.some((inode) => this.#foreign.has(inode))) return false;
     const own = socketsOfRun();
-    for (const inode of listeners) if (!own.has(inode)) this.#foreign.add(inode);
-    return listeners.every((inode) => own.has(inode));
+    const foreign = listeners.find((inode) => !own.has(inode));
+    if (foreign === undefined) return true;
+    this.#foreign.add(foreign);
+    setTimeout(() => this.#foreign.delete(foreign), FOREIGN_MS).unref();
+    return false;
   }
 
   #allow({ host, port }: Endpoint): 0 {

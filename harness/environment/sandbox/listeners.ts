@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { basename } from "node:path";
+import { childrenByParent } from "../process/process-group.ts";
 import { endpointAt } from "./call-arguments.ts";
 import { type Endpoint, isLoopback, withoutLinks } from "./policy.ts";
 
@@ -38,12 +39,7 @@ export function unixListeners(path: string): readonly string[] {
  * only one of them can start a mock on a fixed port.
  */
 export function socketsOfRun(): ReadonlySet<string> {
-  const children = new Map<number, number[]>();
-  for (const pid of namesIn("/proc").map(Number).filter(Number.isInteger)) {
-    const stat = textOf(`/proc/${pid}/stat`);
-    const parent = Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[1]);
-    children.set(parent, [...(children.get(parent) ?? []), pid]);
-  }
+  const children = childrenByParent();
   const below = (pid: number): readonly number[] => (children.get(pid) ?? []).flatMap((one) => [one, ...below(one)]);
   const isReaper = (pid: number): boolean => textOf(`/proc/${pid}/cmdline`).includes(`\0${process.argv[1]}\0`);
   return new Set((children.get(process.ppid) ?? []).filter(isReaper).flatMap(below).flatMap(socketsOf));

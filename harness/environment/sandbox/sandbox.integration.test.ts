@@ -30,6 +30,11 @@ const actions = {
   ownPort: () => own({ port: 0 }),
   ownSocket: () => own({ path: "own.sock" }),
   ownDatabase: () => { fs.writeFileSync("data/new.db", ""); fs.appendFileSync("data/new.db", "row"); },
+  reapedOrphan: async () => {
+    const pid = Number(require("child_process").execSync("sleep 0.1 >/dev/null & echo $!"));
+    const isGone = () => { try { return !process.kill(pid, 0); } catch { return true; } };
+    for (let looks = 0; !isGone(); looks++) await new Promise((next, fail) => setTimeout(looks < 200 ? next : fail, 50));
+  },
   log: () => fs.appendFileSync("app.log", "line"),
 };
 (async () => {
@@ -38,7 +43,7 @@ const actions = {
   fs.writeFileSync("done.json", JSON.stringify(done));
   process.exit(1);
 })();`;
-const OWN = ["ownPort", "ownSocket", "ownDatabase", "log"];
+const OWN = ["ownPort", "ownSocket", "ownDatabase", "reapedOrphan", "log"];
 const ALL = ["port", "socket", "write", "writeByLink", "journal", "replace", "remove", ...OWN];
 
 /** Runs the migration in a project whose config names a server, a socket, and a database file of the developer. */

@@ -45,7 +45,8 @@ export class Sandbox {
       "UDP",
       "files that are not databases",
     ];
-    sayOnce(`the sandbox is on. It does not cover ${LIST.format(gaps)}`);
+    if (!gaps.every((gap) => said.has(gap))) warn(`the sandbox is on. It does not cover ${LIST.format(gaps)}`);
+    for (const gap of gaps) said.add(gap);
     return new Sandbox(proof.confine, start.sandbox === true ? [] : start.sandbox.allow);
   }
 

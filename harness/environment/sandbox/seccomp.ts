@@ -55,7 +55,7 @@ const RESULT = { allow: 0x7fff0000, notify: 0x7fc00000, missing: 0x00050000 + co
 const WRITE_FLAGS = 0o1003;
 const FILTER = { set: 1, newListener: 8, waitKillable: 32 };
 const IOCTL = { receive: 0xc0502100, send: 0xc0182101, setFlags: 0x40082104 };
-const PRCTL = { subreaper: 36, noNewPrivileges: 38 };
+const NO_NEW_PRIVILEGES = 38;
 const POLLIN = 1;
 const CONTINUE = 1;
 const SYNC_WAKE_UP = 1;
@@ -80,7 +80,7 @@ export function installFilter(): number {
     filter.set([operation, 0, ifTrue, ifFalse], 16 + 8 * index);
     filter.writeUInt32LE(value, 20 + 8 * index);
   }
-  prctl(PRCTL.noNewPrivileges, 1, 0, 0, 0);
+  prctl(NO_NEW_PRIVILEGES, 1, 0, 0, 0);
   // Since Linux 5.19, a signal need not interrupt a call that the supervisor is looking at.
   for (const flags of [FILTER.newListener + FILTER.waitKillable, FILTER.newListener]) {
     const listener = Number(syscall(seccomp, FILTER.set, flags, filter));
@@ -119,8 +119,6 @@ function program(): readonly Instruction[] {
 
 /** Calls `decide` for each stopped call. It resolves to an error number, or to 0 to let the call go on. */
 export function supervise(listener: number, decide: (call: Notification) => Promise<number>): void {
-  // Many systems show the memory of a process only to its ancestors, so a daemon must stay a descendant.
-  prctl(PRCTL.subreaper, 1, 0, 0, 0);
   ioctlWith(listener, IOCTL.setFlags, SYNC_WAKE_UP);
   const answer = async (): Promise<void> => {
     // A signal to the reaper can look like an error of the descriptor, which ends the watch.
