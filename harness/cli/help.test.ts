@@ -12,10 +12,13 @@ test("the list of commands shows the name and the arguments that each command ha
   }
 });
 
-test("--help and --version need only eight of our files and commander", async () => {
+test("--help and --version need only a few of our files and commander", async () => {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-help-"));
   onTestFinished(() => rm(directory, { recursive: true }));
-  const names = "cli/main cli/program cli/commands cli/exit api/package core/bug core/escaped core/fail".split(" ");
+  const names = [
+    ..."cli/main cli/program cli/commands cli/exit api/package core/bug core/escaped core/fail".split(" "),
+    ..."cli/interruption cli/interruption-rules cli/watchdog runner/wind-down".split(" "),
+  ];
   const files = names.map((name) => `dist/harness/${name}.js`);
   for (const file of ["package.json", ...files]) await cp(join(PROJECT, file), join(directory, file));
   await mkdir(join(directory, "node_modules"));

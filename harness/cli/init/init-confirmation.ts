@@ -26,6 +26,7 @@ const NOT_ALLOWED = "nothing was started, because the answer was not y. Run init
 const HIDDEN_CHARACTERS_MIN = 6;
 /** A longer path may be a credential, like that of a chat's webhook. */
 const PATH_CHARACTERS_MAX = 20;
+const JSON_VALUE = /"((?:[^"\\]|\\.)*)"\s*[,\]}]/g;
 const HOST = /^(localhost|[a-z\d-]+(\.[a-z\d-]+)+)(:\d+)?$/;
 
 /** Throws a failure if the service must not start. `source`: for the draft. */
@@ -62,6 +63,8 @@ function secretsIn({ hidden, project }: Service, proposal: string): readonly str
   const texts = [proposal, ...project.files.sources.map(({ text }) => text)];
   return hidden
     .flatMap(({ name, value }) => {
+      // The service may print the parts of a JSON value in another form.
+      if (/^[[{]/.test(value)) return [value, ...[...value.matchAll(JSON_VALUE)].map(([, text = ""]) => text)];
       if (!value.includes("://") || !URL.canParse(value))
         return HOST.test(value) && !namesSecret(upperName(name)) ? [] : value;
       const { username, password, pathname, search } = new URL(value);

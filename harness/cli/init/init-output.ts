@@ -77,7 +77,7 @@ export class Output {
     const cause = first.replace(/; its last lines:$/, ". The terminal shows its last lines");
     const ways = message.split("\n").filter((line, index) => index > 0 && WAY_ON.test(line));
     await this.leaveDraft(given, source, [`FIX: ${cause}`, ...ways.map((line) => line.trim()), ...source.notes]);
-    const next = `wrote a draft to ${this.path}. Fix this one thing there, then: ${ownCommand("init")} ${shellWord(this.path)}`;
+    const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${ownCommand("init")} ${shellWord(this.path)}`;
     return new Failure(error.code, [message, ...source.notes, next].join("\n  "), { cause: error });
   }
 }

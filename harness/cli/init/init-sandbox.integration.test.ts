@@ -25,7 +25,7 @@ require("node:http").createServer(({ method, headers }, response) => {
   const send = (status) => response.writeHead(status).end(JSON.stringify({ id: headers["idempotency-key"] }));
   require("node:net").connect(new URL(own.LEDGER_URL).port, "127.0.0.1")
     .on("connect", function () { this.destroy(); send(201); })
-    .on("error", () => { console.log("cannot sign with", own.SIGNING_PHRASE); send(500); });
+    .on("error", () => { console.log("cannot sign with", own.SIGNING_PHRASE, JSON.parse(own.ACCOUNT)); send(500); });
 }).listen(process.env.PORT, "127.0.0.1");`;
 
 async function shop(scripts: Readonly<Record<string, string>>) {
@@ -40,7 +40,7 @@ async function shop(scripts: Readonly<Record<string, string>>) {
   const directory = await temporaryFiles({
     "package.json": JSON.stringify({ scripts }),
     "server.js": SERVICE,
-    ".env": `LEDGER_URL=http://127.0.0.1:${port}\nSIGNING_PHRASE=correct horse`,
+    ".env": `LEDGER_URL=http://127.0.0.1:${port}\nSIGNING_PHRASE=correct horse\nACCOUNT={"key":"seahorse-8842"}`,
   });
   const read = (name: string) => readFile(join(directory, name), "utf8").catch(() => "");
   return {

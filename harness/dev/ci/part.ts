@@ -1,4 +1,4 @@
-/** Draws the part of the slow checks that the default run of CI has. `.ci/run` takes the seed from the commit. */
+/** Draws the part of the slow checks that the default run of CI has. `.ci/run` takes the seed from the day of the commit. */
 import { randomOf } from "../../core/random.ts";
 import { NIGHTLY_FILES, NIGHTLY_TESTS } from "./nightly-tests.ts";
 

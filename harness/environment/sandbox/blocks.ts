@@ -14,6 +14,8 @@ interface Noted {
 
 /** More would hide the rest of the output. */
 const SHOWN_MAX = 5;
+/** For the warning. A failure has the details. */
+const WAYS_ON = "Let the service take it from a variable in start.env, or add it to start.sandbox.allow.";
 const HTTPS_PORT = 443;
 const LIST = new Intl.ListFormat("en");
 
@@ -31,7 +33,7 @@ export function noteBlock(target: Target, block: Block): void {
   let text: Promise<string> | undefined;
   const explain = () => (text ??= explanationOf(block, target));
   known.set(subject, { block, explain });
-  if (!isAbsent(block) && realBlocksOf(target).length <= SHOWN_MAX) void explain().then(warn);
+  if (!isAbsent(block) && realBlocksOf(target).length <= SHOWN_MAX) void explain().then((whole) => warn(`${whole.split("\n")[0]} ${WAYS_ON}`));
 }
 
 /** Adds the blocks to a failure of the service. The likely fix of its log would be a guess. */
@@ -95,7 +97,7 @@ function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host
   const example = block.kind === "file" ? '"${scratch}/test.db"' : '"${postgres}" or "${dependency.NAME}"';
   return [
     `${found}. ${places.length === 0 ? `No file of the project seems to hold that ${thing}` : `That ${thing} is in ${LIST.format(places)}`}.`,
-    `  Either let the service take the ${thing} from a variable, and set that in start.env to a name such as ${example}. No other setting may override it.`,
+    `  Either change the project to take the ${thing} from a variable, and set that in start.env to a name such as ${example}.`,
     `  Or, if a test may change the data there, allow it in start: sandbox: { allow: [${JSON.stringify(entry)}] }`,
     ...(block.kind === "address" && block.port === HTTPS_PORT
       ? ["  If it downloads packages, do that in start.install."]

@@ -21,12 +21,13 @@ interface Line {
 
 /** Packages, caches, and our own reports. */
 const OTHER_FOLDERS =
-  /^(node_modules|vendor|venv|site-packages|__pycache__|reports|\.(git|venv|tox|cache|next|gradle))$/;
+  /^(node_modules|vendor|venv|site-packages|__pycache__|reports|\.(git|idemproof|venv|tox|cache|next|gradle))$/;
 const LOCK_FILE = /lock(\.json|\.yaml)?$|\.sum$/;
-/** The service does not read these, so other files come first. */
-const UNREAD_FILE = /\.(md|rst|txt|log|example|sample):\d+$/;
+/** No service takes an address from these. They often hold an earlier message of ours. */
+const UNREAD_FILE = /\.(md|rst|txt|log|out|html|ndjson|example|sample|gitignore)$|^report\.json$/;
+const COMMENT = /^\s*(#|\/\/|\/?\*)/;
 /** Limits for a search in a large repository. It begins with the files nearest to the top. */
-const LIMITS = { files: 5_000, bytes: 16 * 1024 * 1024, fileBytes: 256 * 1024, places: 3, hosts: 20, lookupMs: 2_000 };
+const LIMITS = { files: 5_000, bytes: 16 * 1024 * 1024, fileBytes: 256 * 1024, places: 4, hosts: 20, lookupMs: 2_000 };
 
 export async function filesIn(directory: string) {
   const paths: string[] = [];
@@ -62,17 +63,17 @@ export async function holderOf(block: Exclude<Block, { kind: "unreadable" }>, di
   }
   const named = lines.flatMap((line) => hostsIn(line.text, block.port).map((host) => ({ ...line, host })));
   const host = await firstNameOf(block, [...new Set(named.map((one) => one.host))]);
-  if (host !== undefined) return { places: placesOf(named.filter((one) => one.host === host)), host };
+  // A config file often has the host and the port on two lines.
   const port = new RegExp(`(?<![\\w.])${block.port}(?![\\w.])`);
-  const withPort = isLoopback(block.host) ? lines.filter(({ text }) => port.test(text)) : having(block.host);
-  return { places: placesOf(withPort) };
+  const others = isLoopback(block.host) ? lines.filter(({ text }) => port.test(text)) : having(block.host);
+  return { places: placesOf([...named.filter((one) => one.host === host), ...others]), ...(host && { host }) };
 }
 
 async function linesIn(directory: string): Promise<readonly Line[]> {
   const texts: (readonly Line[])[] = [];
   let bytes = 0;
   for (const { path, size } of await filesIn(directory)) {
-    if (size > LIMITS.fileBytes || bytes > LIMITS.bytes || LOCK_FILE.test(path)) continue;
+    if (size > LIMITS.fileBytes || bytes > LIMITS.bytes || LOCK_FILE.test(path) || UNREAD_FILE.test(basename(path))) continue;
     bytes += size;
     const whole = await readFile(path, "latin1").catch(() => "");
     const name = relative(directory, path);
@@ -82,7 +83,7 @@ async function linesIn(directory: string): Promise<readonly Line[]> {
     place: `the variable ${name} of this shell`,
     text,
   }));
-  return [...texts.flat(), ...inherited];
+  return [...texts.flat().filter(({ text }) => !COMMENT.test(text)), ...inherited];
 }
 
 /** The hosts of the URLs and addresses in a line that lead to this port. */
@@ -109,8 +110,12 @@ async function firstNameOf({ host }: Endpoint, names: readonly string[]): Promis
   return (await Promise.all(matches)).flat()[0];
 }
 
+/** The first line of each file. */
 function placesOf(lines: readonly Line[]): readonly string[] {
-  const places = [...new Set(lines.map(({ place }) => place))];
-  const read = places.filter((place) => !UNREAD_FILE.test(place) && !place.startsWith(".gitignore"));
-  return (read.length > 0 ? read : places).slice(0, LIMITS.places);
+  const byFile = new Map<string, string>();
+  for (const { place } of lines) {
+    const file = place.replace(/:\d+$/, "");
+    if (!byFile.has(file)) byFile.set(file, place);
+  }
+  return [...byFile.values()].slice(0, LIMITS.places);
 }

@@ -57,7 +57,8 @@ async function migrated(start: (port: number) => object, env = {}) {
     "migrate.cjs": MIGRATION,
     "config.json": JSON.stringify({ port, socket: "dev.sock", file: "data/orders", password: "hunter2" }, null, 1),
     "data/orders": SQLITE,
-    "app.log": "",
+    "app.log": `the sandbox blocked 127.0.0.1:${port}`,
+    "a-draft.yaml": `# FIX: the sandbox blocked 127.0.0.1:${port}`,
   });
   await once(local.listen(join(directory, "dev.sock")), "listening");
   const migrate = `${process.execPath} migrate.cjs`;
