@@ -15,7 +15,7 @@ test("the benchmark compares itself with wrk at both servers, finds every attemp
 }, async () => {
   const size = ["--rounds", "1", "--seconds", "1", "--connections", "10", "--rate", "200"];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [program, ...size]);
-  expect(stderr).toBe("");
+  expect(stderr.replace(/^idemproof: the sandbox is on.*\n/, "")).toBe("");
   const lines = stdout.trimEnd().split("\n");
   for (const server of ["trivial server", "reference"]) {
     expect(lines.filter((line) => line.startsWith(`${server} round `))).toHaveLength(1);

@@ -14,6 +14,29 @@ export const NIGHTLY_FILES: readonly string[] = [
   "harness/dev/shapes/sqlite-balance.integration",
 ];
 
+/** Of each list, the seed draws one file that runs. These files start many whole commands. */
+export const FILES_IN_TURNS: readonly (readonly string[])[] = [
+  [
+    "harness/cli/init/init-project.integration",
+    "harness/cli/init/init-safety.integration",
+    "harness/cli/init/init-writes.integration",
+  ],
+  ["harness/cli/merge.integration", "harness/cli/replay.integration", "harness/api/minimise/minimise.integration"],
+  [
+    "harness/runner/faults/recovery-check.integration",
+    "harness/runner/sending/operation-setups.integration",
+    "harness/runner/work/work.integration",
+    "harness/cli/sqlite.integration",
+  ],
+  [
+    "harness/api/failure-watch.integration",
+    "harness/runner/tables/watch-tables.integration",
+    "harness/dev/shapes/late-commit.integration",
+    "harness/dev/shapes/service/service.integration",
+  ],
+  ["harness/contracts/profiles.integration", "harness/dev/testing/misbehaving.integration"],
+];
+
 /**
  * A text leaves out the tests that have it in their names, so no other file of the suite may have it. Of a list, the seed
  * draws one that runs: its tests must be stable, and cost about the same.

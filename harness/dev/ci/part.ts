@@ -1,6 +1,6 @@
 /** Draws the part of the slow checks that the default run of CI has. `.ci/run` takes the seed from the day of the commit. */
 import { randomOf } from "../../core/random.ts";
-import { NIGHTLY_FILES, NIGHTLY_TESTS } from "./nightly-tests.ts";
+import { FILES_IN_TURNS, NIGHTLY_FILES, NIGHTLY_TESTS } from "./nightly-tests.ts";
 
 const given = process.env["IDEMPROOF_CI_SEED"];
 
@@ -30,7 +30,7 @@ export function leftOutOf(suite: string, seed: number | null): LeftOut {
     typeof entry === "string" ? [entry] : drawn(entry, entry.length - 1, seed);
   const listed = Object.entries(NIGHTLY_TESTS).filter(([path]) => isInSuite(path));
   return {
-    files: NIGHTLY_FILES.filter(isInSuite).map(built),
+    files: [...NIGHTLY_FILES, ...FILES_IN_TURNS].flatMap(undrawn).filter(isInSuite).map(built),
     texts: new Map(listed.map(([path, entries]) => [built(path), entries.flatMap(undrawn)])),
   };
 }

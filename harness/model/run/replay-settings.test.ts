@@ -42,3 +42,10 @@ test.each([
 ])("the hash of a target changes with %s, since the plans do", (_, changes) => {
   expect(digestOf(described(changes))).not.toBe(digestOf(described()));
 });
+
+test("the hash of a target stays the same when its file gains the sandbox, so its open failures can be replayed", () => {
+  const start = { command: "run ${port}", ready: "GET /" };
+  const started = (more: object) => described({ urls: undefined, http2: undefined, start: { ...start, ...more } });
+  expect(digestOf(started({ sandbox: { allow: [9080] } }))).toBe(digestOf(started({})));
+  expect(digestOf(started({ replicas: 3 }))).not.toBe(digestOf(started({})));
+});

@@ -61,8 +61,8 @@ export type DirectSource = Extract<Source, { kind: "direct" }>;
 
 /**
  * Hash of a target's description as its author wrote it, so that a later release may add keys with defaults.
- * The target's name, the callers' secrets, and the addresses of a running target do not matter. Order does: plans
- * go through callers, operations, and fields in the order of the file.
+ * The target's name, the callers' secrets, the sandbox, and the addresses of a running target do not matter. Order
+ * does: plans go through callers, operations, and fields in the order of the file.
  */
 export function digestOf({ file, written }: DescribedTarget): string {
   const places = { urls: amountOf(written["urls"]), http2: amountOf(written["http2"]) };
@@ -92,7 +92,9 @@ function amountOf(urls: unknown): unknown {
   return Array.isArray(urls) ? urls.length : urls;
 }
 
-function hashOf(description: object, file: Target["file"]): string {
+function hashOf(given: Readonly<Record<string, unknown>>, file: Target["file"]): string {
+  const { start } = given;
+  const description = typeof start === "object" ? { ...given, start: { ...start, sandbox: undefined } } : given;
   return createHash("sha256")
     .update(redacted(JSON.stringify(description), secretsOf(file)))
     .digest("hex");

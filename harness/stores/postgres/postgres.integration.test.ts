@@ -135,7 +135,7 @@ test("the installed binaries are used, repaired, or reported missing", { tags: "
   await mkdir(closed, { mode: isRoot ? 0o700 : 0o755 });
   const mark = randomUUID();
   const mended = await installed.run({ TMPDIR: closed, [TEST_RUN]: mark });
-  expect(mended.stderr).not.toContain("idemproof:");
+  expect(mended.stderr).not.toMatch(/idemproof: (?!the sandbox is on)/);
   expect(mended.code).toBe(0);
   expect(await leftAfter(0, { mark, directory: closed })).toEqual([]);
 
