@@ -35,6 +35,15 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
     "harness/dev/shapes/service/service.integration",
   ],
   ["harness/contracts/profiles.integration", "harness/dev/testing/misbehaving.integration"],
+
+  ["harness/cli/load/traffic.long", "harness/cli/load/watching.long", "harness/cli/late-calls.long"],
+  [
+    "harness/cli/init/init.long",
+    "harness/cli/again-keep.long",
+    "harness/cli/again.long",
+    "harness/cli/without-failpoints.long",
+  ],
+  ["harness/cli/run-choices.long", "targets/stores/stores.long"],
 ];
 
 /**
