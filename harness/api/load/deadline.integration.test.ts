@@ -62,7 +62,9 @@ describe.concurrent("the deadline of a load", { timeout: 120_000 }, () => {
     const env = { SLOTS: "1", DEFECT: "lease-ends" };
     const { report, gaps, file } = await loaded(env, { durationMs: 3_000 }, { endsWithinMs: 20_000 });
     expect(report.violations[0]?.harm, gaps).toBe("twice");
-    expect(gaps).toMatch(/operations? (at|from \d+ s to) \d+ s (was|were) not followed to the end: .* when the time was over/);
+    expect(gaps).toMatch(
+      /operations? (at|from \d+ s to) \d+ s (was|were) not followed to the end: .* when the time was over/,
+    );
     const merged = loadTerminal(mergedLoad([report], []), false, String);
     for (const view of [loadTerminal(report, false, String), merged, await file("load.html"), await file("load.md")])
       expect(view).toContain(report.judged.gaps[0]);

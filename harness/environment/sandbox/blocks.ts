@@ -33,7 +33,8 @@ export function noteBlock(target: Target, block: Block): void {
   let text: Promise<string> | undefined;
   const explain = () => (text ??= explanationOf(block, target));
   known.set(subject, { block, explain });
-  if (!isAbsent(block) && realBlocksOf(target).length <= SHOWN_MAX) void explain().then((whole) => warn(`${whole.split("\n")[0]} ${WAYS_ON}`));
+  if (!isAbsent(block) && realBlocksOf(target).length <= SHOWN_MAX)
+    void explain().then((whole) => warn(`${whole.split("\n")[0]} ${WAYS_ON}`));
 }
 
 /** Adds the blocks to a failure of the service. The likely fix of its log would be a guess. */

@@ -73,7 +73,8 @@ async function linesIn(directory: string): Promise<readonly Line[]> {
   const texts: (readonly Line[])[] = [];
   let bytes = 0;
   for (const { path, size } of await filesIn(directory)) {
-    if (size > LIMITS.fileBytes || bytes > LIMITS.bytes || LOCK_FILE.test(path) || UNREAD_FILE.test(basename(path))) continue;
+    if (size > LIMITS.fileBytes || bytes > LIMITS.bytes || LOCK_FILE.test(path) || UNREAD_FILE.test(basename(path)))
+      continue;
     bytes += size;
     const whole = await readFile(path, "latin1").catch(() => "");
     const name = relative(directory, path);

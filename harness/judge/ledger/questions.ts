@@ -81,7 +81,8 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const hasQuery = run.books.effects || run.books.totals;
   const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
   // An interrupted run may have ended before it read its tables, and has that as its reason.
-  const isBlind = history.ending !== "interrupted" && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
+  const isBlind =
+    history.ending !== "interrupted" && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
   const names = warnings.map(({ name }) => name).join(", ");
   return [
     ...(warnings.length > 0
