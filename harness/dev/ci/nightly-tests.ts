@@ -36,7 +36,7 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
   ],
   ["harness/contracts/profiles.integration", "harness/dev/testing/misbehaving.integration"],
 
-  ["harness/cli/load/traffic.long", "harness/cli/load/watching.long", "harness/cli/late-calls.long"],
+  ["harness/cli/load/traffic.long", "harness/cli/load/watching.long"],
   [
     "harness/cli/init/init.long",
     "harness/cli/again-keep.long",
