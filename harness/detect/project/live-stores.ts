@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, relative, resolve } from "node:path";
+import { orElse } from "../../core/or-else.ts";
 import { accepts } from "../../environment/port.ts";
 import { isDatabaseFile } from "../../environment/sandbox/database-file.ts";
 import { isLoopback } from "../../environment/sandbox/policy.ts";
@@ -132,13 +133,4 @@ function remoteStoresIn({ path, place, text }: Line): readonly LiveStore[] {
     .flatMap((pattern) => [...text.matchAll(pattern)].map(([, first, second]) => (first ?? second ?? "").toLowerCase()))
     .filter((host) => !isLoopback(host) && !NO_MACHINE.test(host))
     .map((host) => ({ kind: "remote", host, place }));
-}
-
-/** What this user cannot read, the service cannot use either. */
-function orElse<Value>(read: () => Value, otherwise: Value): Value {
-  try {
-    return read();
-  } catch {
-    return otherwise;
-  }
 }

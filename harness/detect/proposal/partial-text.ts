@@ -47,7 +47,7 @@ function placeAmong(own: YAMLMap, proposed: YAMLMap, pair: Pair): number {
   return index < 0 ? own.items.length : index;
 }
 
-/** `init` always starts in the sandbox. A user who has switched it off keeps that line for the runs. */
+/** `init` always starts in the sandbox. `sandbox: false` stays in the file, and applies only to runs. */
 function isChanged(path: readonly string[], value: unknown): boolean {
   return path.join("/") === "start/sandbox" ? value !== false : CHANGED.test(path.join("/"));
 }

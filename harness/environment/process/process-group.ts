@@ -32,7 +32,8 @@ function membersOf(group: number): readonly string[] {
   return idsIn("/proc").filter((pid) => Number(statOf(pid)[2]) === group);
 }
 
-function idsIn(folder: string): readonly string[] {
+/** The numbered entries of a folder in `/proc`: processes, threads, or descriptors. */
+export function idsIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder).filter((name) => /^\d+$/.test(name));
   } catch {

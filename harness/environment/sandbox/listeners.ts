@@ -1,8 +1,9 @@
 /** Which sockets on this machine listen at an address, and whether a process of this run holds them. From `/proc`. */
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readFileSync, readlinkSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { basename } from "node:path";
-import { childrenByParent } from "../process/process-group.ts";
+import { orElse } from "../../core/or-else.ts";
+import { childrenByParent, idsIn } from "../process/process-group.ts";
 import { endpointAt } from "./call-arguments.ts";
 import { type Endpoint, isLoopback, withoutLinks } from "./policy.ts";
 
@@ -46,25 +47,12 @@ export function socketsOfRun(): ReadonlySet<string> {
 }
 
 function socketsOf(pid: number): readonly string[] {
-  return namesIn(`/proc/${pid}/fd`).flatMap((descriptor) => {
-    const link = unlessGone(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`), "");
+  return idsIn(`/proc/${pid}/fd`).flatMap((descriptor) => {
+    const link = orElse(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`), "");
     return /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? [];
   });
 }
 
 function textOf(path: string): string {
-  return unlessGone(() => readFileSync(path, "utf8"), "");
-}
-
-function namesIn(folder: string): readonly string[] {
-  return unlessGone(() => readdirSync(folder), []);
-}
-
-/** A process may end, or close a descriptor, at any moment. */
-function unlessGone<Value>(read: () => Value, otherwise: Value): Value {
-  try {
-    return read();
-  } catch {
-    return otherwise;
-  }
+  return orElse(() => readFileSync(path, "utf8"), "");
 }
