@@ -13,6 +13,7 @@ import { reportedRecipe } from "./reported-recipe.ts";
 import { reportedTrace } from "./reported-trace.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { mergedShards } from "./shard-report.ts";
+import { proofSchema } from "./proof.ts";
 import { summarySchema } from "./summary.ts";
 import { TRIGGERS } from "./trigger.ts";
 import { warningSchema, watchedSchema } from "./watched.ts";
@@ -205,6 +206,8 @@ export const reportSchema = z.strictObject({
   }),
   /** Left out by older releases, and for clients. */
   watched: watchedSchema.optional(),
+  /** Left out if the run failed, by older releases, and for clients. */
+  proof: proofSchema.optional(),
   /** Findings that do not change the verdict until the target file settles them. */
   weakEvidence: z.array(warningSchema).optional(),
   /** Lines of the history that could not be used, and remarks of scenarios. */

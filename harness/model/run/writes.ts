@@ -93,6 +93,8 @@ export interface Untied {
 export interface TableRules {
   readonly count: readonly string[];
   readonly ignore: readonly string[];
+  /** Left out if the file has none. */
+  readonly sometimes?: readonly string[];
   /** Tables that the queries of `effects` and `totals` read. */
   readonly queried: readonly string[];
   /** Tables that the query of `records` reads. */
@@ -142,8 +144,12 @@ export function isListed(names: readonly string[], write: Pick<Write, "table" | 
 }
 
 /** The line for the target file, including the names that it already lists. */
-export function lineFor(list: "count" | "ignore", rules: TableRules, name: string): string {
-  const names = [...new Set([...rules[list], name])];
+export function lineFor(
+  list: "count" | "sometimes" | "ignore",
+  rules: TableRules,
+  ...added: readonly string[]
+): string {
+  const names = [...new Set([...(rules[list] ?? []), ...added])];
   return `tables.${list}: [${names.map((one) => (/^[\w.]+$/.test(one) ? one : JSON.stringify(one))).join(", ")}]`;
 }
 

@@ -53,6 +53,9 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
         count: tableNames.describe(
           "Tables, or columns such as `accounts.balance`, whose writes are effects: a repeated or missing write fails the run",
         ),
+        sometimes: tableNames.describe(
+          "Tables or columns that only some operations write, such as a bonus: the write may be missing, and a second one fails the run",
+        ),
         ignore: tableNames.describe("Tables or columns whose writes are no effects, such as a request log"),
         undecided: z
           .enum(["warn", "inconclusive"])

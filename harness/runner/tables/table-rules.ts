@@ -9,6 +9,7 @@ export function rulesOf({ tables, effects, totals, records }: TargetFile): Table
   return {
     count: tables?.count ?? [],
     ignore: tables?.ignore ?? [],
+    ...(tables?.sometimes && { sometimes: tables.sometimes }),
     queried: [...readBy(effects), ...readBy(totals)],
     records: readBy(records),
   };

@@ -97,12 +97,13 @@ function checkCounted({ name: target, tables }: TargetFile, logs: readonly Chang
       // The catalogue does not have the places within a JSON column.
       Object.keys(columns).some((column) => isListed([name, name.replace(/\/.*/, "")], { table, column })),
     );
-  const unknown = tables?.count?.find((name) => !exists(name));
+  const listed = (["count", "sometimes"] as const).flatMap((list) => tables?.[list]?.map((name) => [list, name]) ?? []);
+  const [list, unknown] = listed.find(([, name = ""]) => !exists(name)) ?? [];
   if (unknown === undefined) return;
   const names = [...new Set(shapes.map(({ name }) => name))].sort();
   const known = `${names.slice(0, 20).join(", ")}${suggestion(unknown, names)}`;
   throw new Failure(
     "usage",
-    `${target}: tables.count: found ${JSON.stringify(unknown)}, expected a table or table.column of the database, such as ${known}`,
+    `${target}: tables.${list}: found ${JSON.stringify(unknown)}, expected a table or table.column of the database, such as ${known}`,
   );
 }

@@ -1,0 +1,30 @@
+/** A place of a run's record into which defects can be planted. */
+import type { Question } from "../../model/run/footprint.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import type { PlaceProof } from "../../model/run/proof.ts";
+
+export type Defect = "second" | "missing" | "wrong-amount";
+
+/** An acknowledged operation, or a trial of a group, that has the usual write. */
+export interface Victim {
+  /** Its index in the scenarios of the run. */
+  readonly scenario: number;
+  readonly reference: string;
+  /** It had several attempts or messages. */
+  readonly isRetried: boolean;
+  /** A fault or a failure may have interrupted it. */
+  readonly isDisturbed: boolean;
+}
+
+export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount"> {
+  /** Why the target file or the evidence allows a defect here. A name is never a reason. */
+  readonly excuses: Readonly<Partial<Record<Defect, string>>>;
+  /** The lines that answer the question if a defect passes here. */
+  readonly choices: Question["choices"];
+  readonly victims: readonly Victim[];
+  /** A copy of the record in which each victim has the defect. Null: there is no such defect here. */
+  plant(defect: Defect, victims: readonly Victim[]): RunHistory | null;
+}
+
+/** Finds the places of one source. `recorded` is the run as it was read, and `tallied` has its footprints too. */
+export type PlaceFinder = (recorded: RunHistory, tallied: RunHistory) => readonly Place[];
