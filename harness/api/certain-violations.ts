@@ -2,13 +2,14 @@
  * Says from when a violation in a finished scenario is certain. Until then the rest of the run could take it back: an
  * effect may still arrive, and later requests may show a used-up quota, a dead connection, or a slow machine.
  */
+
 import { hasResponse, isServerError, isSuccess } from "../judge/evidence/responses.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import type { Violation } from "../model/run/invariant.ts";
 import { siteOf } from "../model/run/outbound.ts";
+import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
 import type { ViolationKind } from "../model/run/violation-kind.ts";
 import type { Micros } from "../model/target/operation.ts";
-import { EFFECT_WITHIN_MS } from "../probes/ground-truth.ts";
 
 export interface Circumstances {
   /** The target writes effects after its response, so a queue can delay them for any time. */

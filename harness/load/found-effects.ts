@@ -2,13 +2,14 @@
  * Finds the table of effects for a target file that names none, as `init` does. It is for a load that watches no
  * tables.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { effectsQuery, ledgersIn } from "../detect/ground-truth/ledger.ts";
 import { WatchedDatabase } from "../detect/ground-truth/watched-database.ts";
 import { senseOfTable } from "../judge/footprints/usual-names.ts";
+import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
 import { isListed } from "../model/run/writes.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { EFFECT_WITHIN_MS } from "../probes/ground-truth.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import { sendAttempt } from "../runner/sending/send-attempt.ts";
 import type { Stage } from "../runner/stage.ts";

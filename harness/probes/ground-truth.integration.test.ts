@@ -7,11 +7,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { freePort } from "../environment/port.ts";
 import { Reaper } from "../environment/process/reaper.ts";
+import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
 import type { GroundTruthSource, TargetFile } from "../model/target/target.ts";
 import { sqlAt } from "../stores/list.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
 import { PostgresSession } from "../stores/postgres/session.ts";
-import { EFFECT_WITHIN_MS, GroundTruthProbe } from "./ground-truth.ts";
+import { GroundTruthProbe } from "./ground-truth.ts";
 
 let folder = "";
 let url = "";

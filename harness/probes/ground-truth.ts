@@ -2,10 +2,12 @@
  * Reads the target's ground truth, which is the only evidence of effects. Keeps only the rows of this run's operations,
  * because others may use the same database.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
 import type { Account } from "../model/run/account.ts";
 import type { Effect, GroundTruthReading, KeyRecord } from "../model/run/event.ts";
+import { EFFECT_WITHIN_MS, KEY_PART_MIN, QUIET_READINGS_MS, WORKER_BACKLOG_MS } from "../model/run/tolerances.ts";
 import { redacted } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { readCommand } from "./command.ts";
@@ -14,20 +16,12 @@ import { checkedRows, effectOf, PROBES, type ProbeName, recordOf } from "./probe
 import { QueryFailed } from "./query-failed.ts";
 import type { QueryReader, Reading, Row } from "./reading.ts";
 
-/** The ground truth is quiet when two readings this far apart are equal. */
-const QUIET_MS = 250;
 /** Limit for one reading. */
 const READ_MS = 10_000;
-/** Limit for effects that the target writes after its response. */
-export const EFFECT_WITHIN_MS = 3_000;
-/** Limit for a worker to catch up with the jobs of a run. */
-const BACKLOG_MS = 60_000;
 /** A reading needs at least this much time. */
 const READ_MS_MIN = 500;
 /** The probe gives up when the ground truth has been unreadable for this long. */
 const FAILING_MS = 2_000;
-/** Shorter texts can be a part of a key by chance. */
-const PART_MIN = 8;
 
 export interface GroundTruthOptions {
   readonly file: Pick<TargetFile, ProbeName>;
@@ -117,9 +111,9 @@ export class GroundTruthProbe {
     let failingSince = performance.now();
     for (;;) {
       const isFailing = before.failure !== null && performance.now() - failingSince > FAILING_MS;
-      const leftMs = end - performance.now() - QUIET_MS;
+      const leftMs = end - performance.now() - QUIET_READINGS_MS;
       if (isFailing || leftMs < READ_MS_MIN) return before;
-      await sleep(QUIET_MS, undefined, { signal: this.#options.signal });
+      await sleep(QUIET_READINGS_MS, undefined, { signal: this.#options.signal });
       const now = await this.read(leftMs);
       if (isEqual(now, before, this.#options.file.records?.completed ?? [])) return { ...now, quiet: true };
       if (now.failure === null) failingSince = performance.now();
@@ -133,7 +127,7 @@ export class GroundTruthProbe {
    */
   async readAtTheEnd(withinMs: number, pauseMs = 0): Promise<GroundTruthReading> {
     const waitMs = Math.max(EFFECT_WITHIN_MS, pauseMs);
-    const limit = performance.now() + BACKLOG_MS;
+    const limit = performance.now() + WORKER_BACKLOG_MS;
     let end = performance.now() + waitMs;
     let last = await this.readWhenQuiet(withinMs);
     while (last.quiet && (this.#isLate || this.#lacks(last, this.#acknowledged)) && performance.now() < end) {
@@ -153,7 +147,7 @@ export class GroundTruthProbe {
   async storedPartOf(sent: string): Promise<string | null> {
     const { rows = [] } = (await this.#readings(READ_MS)).get("records") ?? {};
     const stored = rows.map((row) => recordOf(row).key);
-    return stored.find((key) => key.length >= PART_MIN && key.length < sent.length && sent.includes(key)) ?? null;
+    return stored.find((key) => key.length >= KEY_PART_MIN && key.length < sent.length && sent.includes(key)) ?? null;
   }
 
   #lacks({ effects }: GroundTruthReading, references: ReadonlySet<string>): boolean {

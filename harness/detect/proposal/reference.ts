@@ -1,8 +1,9 @@
 /** Finds a field that takes any text for `${operation}`, and the table where that text arrives once for each effect. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { bare, sqlText } from "../../stores/written-row.ts";
 import type { Client, Exchange } from "../client.ts";
 import { effectsQuery, type Ledger, ledgersIn, totalsQuery } from "../ground-truth/ledger.ts";

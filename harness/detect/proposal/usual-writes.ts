@@ -2,8 +2,9 @@
  * A made-up text in a product code or an e-mail address matches no row, and an update then changes nothing without an
  * error. A run would not see that write at all. So a changed request must write to every table that the user's own does.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import type { Client, Exchange } from "../client.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { Identity } from "../identity.ts";

@@ -1,6 +1,13 @@
 /** Finds what makes the keys of a client easy to guess. A time beside enough random bits, as in UUIDv7, is fine. */
 import { createHash } from "node:crypto";
-import { KEY_AGE_MS_MAX } from "../../model/run/tolerances.ts";
+import {
+  ASCENDING_KEYS_MIN,
+  CLOCK_BITS_MAX,
+  HASHED_COUNTER_MAX,
+  KEY_AGE_MS_MAX,
+  RANDOM_BITS_MIN,
+  TIMESTAMP_WITHIN_MS,
+} from "../../model/run/tolerances.ts";
 
 export interface SeenKey {
   readonly key: string;
@@ -8,14 +15,6 @@ export interface SeenKey {
   readonly at: number;
 }
 
-/** With 30 bits, two of 40,000 keys are probably equal. */
-const RANDOM_BITS_MIN = 30;
-/** A clock in nanoseconds changes fewer bits than this during a run. */
-const CLOCK_BITS_MAX = 52;
-/** This many random keys are in ascending order only once in 3,600,000 runs. */
-const ASCENDING_MIN = 10;
-const COUNTER_MAX = 2_000;
-const DAY_MS = 86_400_000;
 const TIME_UUID = /^[\da-f]{8}-[\da-f]{4}-[16][\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/i;
 const DATE_AND_TIME = /20\d\d-?[01]\d-?[0-3]\d[T _-]?[0-2]\d[:-]?[0-5]\d[:-]?[0-5]\d(\.\d+)?/g;
 
@@ -35,7 +34,7 @@ export function weaknessOf(seen: readonly SeenKey[]): string | null {
 }
 
 function withoutTime({ key, at }: SeenKey): string {
-  const isNow = (digits: string): boolean => Math.abs(Number(digits.slice(0, 10)) * 1000 - at) < DAY_MS;
+  const isNow = (digits: string): boolean => Math.abs(Number(digits.slice(0, 10)) * 1000 - at) < TIMESTAMP_WITHIN_MS;
   return key.replace(/\d{10}(\.\d+|\d{0,9})/g, (digits) => (isNow(digits) ? "" : digits)).replace(DATE_AND_TIME, "");
 }
 
@@ -62,14 +61,14 @@ function alphabetSize(characters: string): number {
 function isAscending(keys: readonly string[]): boolean {
   const isAfter = (key: string, before = ""): boolean =>
     key.length === before.length ? key > before : key.length > before.length;
-  return keys.length >= ASCENDING_MIN && keys.every((key, index) => isAfter(key, keys[index - 1]));
+  return keys.length >= ASCENDING_KEYS_MIN && keys.every((key, index) => isAfter(key, keys[index - 1]));
 }
 
 function isHashOfNumber({ key, at }: SeenKey): boolean {
   const hex = /[\da-f]{12}/.exec(key.toLowerCase())?.[0];
   if (hex === undefined) return false;
   const times = Array.from({ length: KEY_AGE_MS_MAX }, (_, age) => Math.ceil(at) + 10 - age);
-  const counters = Array.from({ length: COUNTER_MAX }, (_, count) => count);
+  const counters = Array.from({ length: HASHED_COUNTER_MAX }, (_, count) => count);
   const numbers = new Set([...times, ...times.map((ms) => Math.floor(ms / 1000)), ...counters]);
   return ["md5", "sha1", "sha256"].some((algorithm) =>
     [...numbers].some((number) => createHash(algorithm).update(String(number)).digest("hex").startsWith(hex)),

@@ -3,6 +3,7 @@
  * and only if it had taken effect. A fault of a process or a store explains more: several calls may have been made and not
  * yet recorded, as in a batch.
  */
+
 import { grouped } from "../../core/grouped.ts";
 import { cutsConnections, natureOf } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
@@ -10,6 +11,7 @@ import type { CallSite, OutboundCall } from "../../model/run/outbound.ts";
 import { hasOutlivedLease } from "../../model/run/retry-policy.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { isShed } from "../../model/run/shed-load.ts";
+import { SAME_TRY_MICROS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
 import { wasDeclined } from "./declines.ts";
@@ -18,8 +20,6 @@ import { isServerError } from "./responses.ts";
 
 /** They cannot come between the call of a job and its record. */
 const BESIDE_JOBS = ["slow-commit", "commit-refused", "slow-worker"];
-/** A call that follows a failed one so closely is no retry. */
-const SAME_TRY_MICROS = 200_000;
 
 export function areRepeatsExplained(
   history: History,

@@ -6,7 +6,7 @@
 
 import type { EndpointFacts } from "../../model/run/event.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
-import { UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
+import { RETENTION_END_SHARE, UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
 import { type Contract, matchesAny, matchesPromise } from "../../model/target/contract.ts";
 import { type Meaning, meaningOf } from "../../model/target/meaning.ts";
 import { describe, type Responded } from "../../model/target/operation.ts";
@@ -120,7 +120,7 @@ export function withinRetention(
   const first = group.attempts[0];
   if (first === undefined || contract.retentionMs === "undocumented") return group.attempts;
   const end = first.invokedAt + contract.retentionMs * 1000;
-  const earlyEnd = end - Math.min(UNANSWERED_WORK_MS, contract.retentionMs / 4) * 1000;
+  const earlyEnd = end - Math.min(UNANSWERED_WORK_MS, contract.retentionMs * RETENTION_END_SHARE) * 1000;
   const isWithin = ({ completedAt, invokedAt, outcome }: Recorded): boolean =>
     (completedAt === Infinity ? invokedAt : completedAt) < (outcome.kind === "indeterminate" ? earlyEnd : end);
   // Fast path: usually all of them are.

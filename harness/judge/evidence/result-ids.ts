@@ -3,9 +3,11 @@
  * and that every retry in turn repeats, names the result of an operation. A request id is not repeated, and a state that
  * moves on is not repeated every time.
  */
+
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { isFreeze } from "../../model/run/fault-nature.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
+import { RESULT_SAMPLES_MAX } from "../../model/run/tolerances.ts";
 import { OF_A_RESULT, OF_A_STATE, OF_AN_ATTEMPT } from "../../model/target/english-words.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import { jobOf } from "./jobs.ts";
@@ -22,8 +24,6 @@ export interface SeveralResults {
 
 type Ids = ReadonlyMap<string, string>;
 
-/** A load has millions of keys, and this many of each scenario show what a field does. */
-const SAMPLES_MAX = 200;
 /** A state may move on once during a burst. So without an id's name, it takes three values. */
 const VALUES_MIN = { named: 2, unnamed: 3 };
 /** Not a time, an amount, or a word. */
@@ -87,7 +87,7 @@ function resultFields(history: History): ReadonlyMap<string, readonly string[]> 
   if (known !== undefined) return known;
   const seen = new Map<string, Map<string, Behaviour>>();
   for (const one of [history, ...history.environment.filter(({ scenario }) => scenario !== history.scenario)]) {
-    for (const group of groupsWithOwnKey(one).slice(0, SAMPLES_MAX)) {
+    for (const group of groupsWithOwnKey(one).slice(0, RESULT_SAMPLES_MAX)) {
       const fields = seen.get(group.endpoint) ?? new Map<string, Behaviour>();
       seen.set(group.endpoint, fields);
       observe(fields, comparableSuccesses(one, group), group.attempts);

@@ -1,6 +1,7 @@
 /** How many executions of an operation its write to one place shows. */
+import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import type { Write } from "../../model/run/writes.ts";
-import { amountOf, type Measure, TOLERANCE } from "./measures.ts";
+import { amountOf, type Measure } from "./measures.ts";
 import { hollowRowsOf, reversalsOf, unusualRowsOf } from "./row-states.ts";
 
 /** Without rows that record a failure, and without reversals and the rows that they may take back. */
@@ -25,7 +26,7 @@ export function provedExecutions(measure: Measure, write: Write | undefined): nu
     const transactions = Math.ceil((write.commits - unusualRowsOf(measure, write)) / commits);
     return Math.max(1, kind === "sum" ? transactions : Math.min(transactions, amount));
   }
-  return kind === "sum" ? Math.max(1, Math.floor(amount / unit + TOLERANCE)) : Math.ceil(amount / unit);
+  return kind === "sum" ? Math.max(1, Math.floor(amount / unit + SUM_TOLERANCE)) : Math.ceil(amount / unit);
 }
 
 /** Rows count in almost any state here: a background job may have moved them on. */

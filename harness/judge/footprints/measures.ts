@@ -1,4 +1,5 @@
 /** What one clean operation writes to each table and column. The samples show it, and the controls of the run correct it. */
+import { CLEAN_SAMPLES_MIN, SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import {
   isRepeatedByRetries,
   nameOfWrite,
@@ -39,15 +40,11 @@ export interface Measure extends Site, RowStates {
   readonly repeatsReference: boolean;
 }
 
-/** One sample could be the exception. */
-const SAMPLES_MIN = 2;
 /** One sample is enough for these traits. All samples must have any other. */
 const OF_ANY_SAMPLE: readonly Trait[] = ["late", "late-update", "request", "key"];
-/** Sums of floating-point numbers depend on their order. */
-export const TOLERANCE = 1e-6;
 
 export function hasEnoughSamples(samples: readonly Sample[]): boolean {
-  return samples.filter(({ kind }) => kind === "once").length >= SAMPLES_MIN;
+  return samples.filter(({ kind }) => kind === "once").length >= CLEAN_SAMPLES_MIN;
 }
 
 export function idOf({ kind, table, column }: Site): string {
@@ -99,7 +96,7 @@ function measureOf({ table, column, kind }: Site, samples: readonly Sample[], us
     isOverwritten: isPerAttempt && kind === "state" && retried.every((one) => stateOf(one) === stateOf(once[0])),
     isByOthers: others.length > 0 && others.every((one) => one !== undefined),
     isRegular: [once, retried].every((some) => new Set(some.map((one) => one?.commits)).size <= 1),
-    repeatsReference: unit !== null && amountOf({ isTransient }, again) / unit > 1 + TOLERANCE,
+    repeatsReference: unit !== null && amountOf({ isTransient }, again) / unit > 1 + SUM_TOLERANCE,
   };
 }
 
@@ -174,5 +171,5 @@ export function areTogether(one: Measure, other: Measure): boolean {
 }
 
 export function isNear(one: number, other: number): boolean {
-  return Math.abs(one - other) <= Math.abs(other) * TOLERANCE;
+  return Math.abs(one - other) <= Math.abs(other) * SUM_TOLERANCE;
 }

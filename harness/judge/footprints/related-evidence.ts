@@ -1,6 +1,8 @@
 /** What the clean trials of a group show about each measure: is it stable, and is it an effect, a log, or undecided? */
+
 import { grouped } from "../../core/grouped.ts";
 import type { RelatedGroup, RelatedMeasure, RelatedTrait, RelatedTrial } from "../../model/run/related.ts";
+import { TOTAL_DIGITS } from "../../model/run/tolerances.ts";
 import { isListed } from "../../model/run/writes.ts";
 import { senseOfColumn, senseOfTable } from "./usual-names.ts";
 
@@ -52,7 +54,7 @@ export class GroupEvidence {
       const value = one && this.valueOf(measure, one);
       return typeof value === "number" ? value : 0;
     };
-    return Number((numberIn(trial) - numberIn(this.clean([]))).toPrecision(12));
+    return Number((numberIn(trial) - numberIn(this.clean([]))).toPrecision(TOTAL_DIGITS));
   }
 
   clean(sent: readonly string[]): RelatedTrial | undefined {

@@ -3,6 +3,7 @@
 import { requestShape } from "../../model/run/footprint.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import { AFTER_SCENARIO_MICROS } from "../../model/run/tolerances.ts";
 import type { Sample, Span, Write } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { acceptanceByReference } from "../evidence/acceptance.ts";
@@ -34,8 +35,6 @@ export interface WrittenUse extends ReferenceUse {
 }
 
 const FINDABLE_KEY = /^(?=.*\d)[\w-]{16,}$/;
-/** A handler continues after its client has left, and another process may finish the work of one that failed. */
-const AFTER_SCENARIO_MICROS = 2_000_000;
 
 export function writtenUses(
   history: History,

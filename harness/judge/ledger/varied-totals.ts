@@ -2,8 +2,10 @@
  * What a total should be when a load varies the amounts. A plain request has shown it for the first row. For other rows it
  * stays the same, or moves with one number of the row. The operations that were sent once show which.
  */
+
 import { grouped } from "../../core/grouped.ts";
 import type { History, OperationRecord } from "../../model/run/history.ts";
+import { TOTAL_DIGITS, TOTAL_TOLERANCE } from "../../model/run/tolerances.ts";
 import type { RowAmounts } from "../../model/target/operation.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { isSuccess } from "../evidence/responses.ts";
@@ -26,9 +28,6 @@ interface Point {
   readonly isSentOnce: boolean;
 }
 
-/** A double has 15 reliable digits. Rounding removes the noise of the arithmetic. */
-const DIGITS = 12;
-
 export function variedTotal(history: History, endpoint: string, column: string, row: RowAmounts): VariedTotal {
   const plain = history.run.endpoints[endpoint]?.totals?.columns[column] ?? "";
   const rule = rulesOf(history).get(endpoint)?.get(column) ?? null;
@@ -39,7 +38,7 @@ export function isSameTotal(one: string, other: string): boolean {
   if (one === other) return true;
   // Databases write one number in several ways, and may add floating-point numbers in another order.
   const [first, second] = [Number(one), Number(other)];
-  return one !== "" && other !== "" && Math.abs(first - second) <= Math.abs(first) * 1e-9;
+  return one !== "" && other !== "" && Math.abs(first - second) <= Math.abs(first) * TOTAL_TOLERANCE;
 }
 
 /** By endpoint and by column. */
@@ -82,5 +81,7 @@ function expectedBy({ number, slope }: Rule, plain: string, { amounts, first }: 
   if (slope === 0) return plain;
   const change = slope * ((amounts[number] ?? 0) - (first[number] ?? 0));
   const total = Number(plain) + change;
-  return Math.abs(total) < Math.abs(change) * 10 ** -DIGITS ? "0" : String(Number(total.toPrecision(DIGITS)));
+  return Math.abs(total) < Math.abs(change) * 10 ** -TOTAL_DIGITS
+    ? "0"
+    : String(Number(total.toPrecision(TOTAL_DIGITS)));
 }

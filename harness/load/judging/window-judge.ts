@@ -2,13 +2,22 @@
  * Judges the windows of a load while it runs. An effect can come late, so a verdict is not final at once: a window is
  * judged again if its ground truth has changed. It gets a last look before its file is removed, or at the end.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { watchWallClock } from "../../environment/wall-clock.ts";
 import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
 import type { StageName } from "../../model/run/event.ts";
 import type { Shard } from "../../model/run/shard.ts";
+import {
+  EFFECT_WITHIN_MS,
+  LATE_QUIET_FACTOR,
+  LATE_QUIET_MS_MAX,
+  RESTLESS_MS,
+  WATCHED_MICROS,
+  WATCHED_UNFINISHED_MICROS,
+  WINDOW_KEPT_MICROS,
+} from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import { LoadWatch } from "../watching/load-watch.ts";
 import { type LoadOutcome, withWatchFindings } from "../watching/watch-findings.ts";
 import type { WatchSettings } from "../watching/watch-settings.ts";
@@ -19,23 +28,16 @@ import type { Activity, FromJudge, JudgeEnding } from "./judge-messages.ts";
 import { JudgedWindow, type Observed, rowsIn } from "./judged-window.ts";
 import { KeptWindows } from "./kept-windows.ts";
 
-/** During the load, a window stays at least this long for its late effects. */
-const KEPT_MICROS = 30_000_000;
 const BETWEEN_READINGS_MS = 1_000;
 const FAILURES_MAX = 3;
-/** The watch keeps a window for this long: longer if the service may still work on it, or if it lacks a write. */
-const WATCHED_MICROS = { usual: 15_000_000, unfinished: 120_000_000 };
-/** What names no operation and goes on for longer than this after the load is the work of a job. */
-const RESTLESS_MS = 15_000;
 /** The calls and changes that wait for the watch take memory and disk. */
 const BEHIND_MICROS_MAX = 300_000_000;
-const LATE_QUIET_MS_MAX = 6_000;
 /** The wait for a missing call ends this long before the deadline, and two looks. */
 const CONCLUDE_MS = 3_000;
 
 const PARTIAL_EFFECTS =
   "effects are missing, even for the first or the last sample request. `effects` seems to return only a part of the rows, such as one page: make it return all";
-const LATE_EFFECTS = `effects came more than ${WATCHED_MICROS.unfinished / 1e6} s after their operations, which is too late to check them`;
+const LATE_EFFECTS = `effects came more than ${WATCHED_UNFINISHED_MICROS / 1e6} s after their operations, which is too late to check them`;
 
 export interface JudgeSettings {
   readonly sources: EffectSources;
@@ -113,7 +115,7 @@ export class WindowJudge implements AsyncDisposable {
   async catchUp(): Promise<void> {
     if (!(await this.#follow(false))) return;
     const old = this.#windows.beyondBudget.filter(
-      ({ closedAt, isFinal }) => this.now() - closedAt > KEPT_MICROS && (isFinal || this.#watch === null),
+      ({ closedAt, isFinal }) => this.now() - closedAt > WINDOW_KEPT_MICROS && (isFinal || this.#watch === null),
     );
     const due = this.#booked().filter((one) => one.verdict === null || old.includes(one));
     if ((await this.#judge(due)) !== "unreadable") await this.#windows.retire(old);
@@ -135,7 +137,7 @@ export class WindowJudge implements AsyncDisposable {
         return false;
       const final = live.filter(({ number, closedAt, verdict }) => {
         const isUnfinished = watch.isInterrupted(number) || lacksWrites(verdict);
-        return watch.bookedUntil - closedAt > WATCHED_MICROS[isUnfinished ? "unfinished" : "usual"];
+        return watch.bookedUntil - closedAt > (isUnfinished ? WATCHED_UNFINISHED_MICROS : WATCHED_MICROS);
       });
       for (const window of final) window.isFinal = true;
       watch.forget(final.map(({ number }) => number));
@@ -201,7 +203,7 @@ export class WindowJudge implements AsyncDisposable {
       const hasTime = (at - this.now()) / 1000 > 2 * (performance.now() - from + BETWEEN_READINGS_MS) + CONCLUDE_MS;
       const mayLack = countsCalls || hasLosses(this.#windows.findings);
       const stableMs = mayLack || !isHurried ? Math.max(EFFECT_WITHIN_MS, mayLack && hasTime ? patienceMs : 0) : 0;
-      const quietMs = stableMs && Math.max(stableMs, Math.min(1.5 * lateMs, LATE_QUIET_MS_MAX));
+      const quietMs = stableMs && Math.max(stableMs, Math.min(LATE_QUIET_FACTOR * lateMs, LATE_QUIET_MS_MAX));
       const idleMs = this.#watch?.idleMs(countsCalls || from - began < RESTLESS_MS) ?? Infinity;
       if (result !== "unreadable" && (stableMs === 0 || (from - changedAt >= stableMs && idleMs >= quietMs))) {
         const doubt = `a late call may take ${Math.round(patienceMs / 1000)} s, and the load had to end before that`;

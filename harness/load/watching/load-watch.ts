@@ -2,9 +2,11 @@
  * Watches the tables and the calls of a load, in the judge's thread. It books them a few seconds after they happened, when
  * the histories have the names of their operations. A window gets readings like those of a run, until it is final.
  */
+
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { Shard } from "../../model/run/shard.ts";
+import { BOOKING_LAG_MICROS, COMMIT_CLOCK_MS } from "../../model/run/tolerances.ts";
 import type { Span } from "../../model/run/writes.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -16,12 +18,8 @@ import { StreamedTables } from "./streamed-tables.ts";
 import type { WatchParts } from "./watch-parts.ts";
 import type { WatchSettings } from "./watch-settings.ts";
 
-/** A history is written within a tenth of this. The rest lets the response arrive that names a row. */
-const LAG_MICROS = 3_000_000;
 /** One step books at most this much, so that a watch that is behind needs no more memory. */
 const STEP_MICROS = 15_000_000;
-/** `Date.now()` cuts off a part of a millisecond, once for the start of the load and once for a commit. */
-const CLOCK_MS = 1;
 
 export interface WatchContext {
   readonly runId: string;
@@ -86,13 +84,13 @@ export class LoadWatch implements AsyncDisposable {
     const { sent } = this.parts;
     // A pause between the two clocks would make every commit look later, and a setup's write like the operation's.
     this.#startMs = Math.max(...[1, 2, 3].map(() => Date.now() - this.#context.now() / 1000));
-    const wanted = Math.min(this.bookedUntil + STEP_MICROS, isOver ? time : time - LAG_MICROS);
-    sent.readUntil(wanted + LAG_MICROS);
+    const wanted = Math.min(this.bookedUntil + STEP_MICROS, isOver ? time : time - BOOKING_LAG_MICROS);
+    sent.readUntil(wanted + BOOKING_LAG_MICROS);
     // A generator that has stalled has not written its latest requests.
-    const until = isOver || sent.latestAt > wanted ? wanted : sent.latestAt - LAG_MICROS;
+    const until = isOver || sent.latestAt > wanted ? wanted : sent.latestAt - BOOKING_LAG_MICROS;
     if (until <= this.bookedUntil) return false;
     const msOf = (at: Micros): number => this.#startMs + at / 1000;
-    while (this.streams.readUntilMs < msOf(Math.min(until + LAG_MICROS, time))) await this.streams.readMore();
+    while (this.streams.readUntilMs < msOf(Math.min(until + BOOKING_LAG_MICROS, time))) await this.streams.readMore();
     for (const [due, later] of this.streams.take(msOf(until))) this.tables?.book(due, later);
     this.calls?.bookUntil(until);
     this.bookedUntil = until;
@@ -141,7 +139,7 @@ export class LoadWatch implements AsyncDisposable {
     });
     const suspects = all.filter((one) => furtherOf(one) > 0);
     const interrupted = suspectsAmong(all.filter((one) => one.isInterrupted));
-    const openedAt = sent.openedAtOf(window) - CLOCK_MS * 1000;
+    const openedAt = sent.openedAtOf(window) - COMMIT_CLOCK_MS * 1000;
     conservation.setWindow(window, { openedAt, shares, suspects: suspectsAmong(suspects), interrupted }, suspects);
   }
 
@@ -171,8 +169,8 @@ export class LoadWatch implements AsyncDisposable {
 
   #spanOf(fromMs: number, untilMs: number): Span {
     return {
-      from: Math.floor(fromMs - this.#startMs - CLOCK_MS) * 1000,
-      until: Math.ceil(untilMs - this.#startMs + CLOCK_MS) * 1000,
+      from: Math.floor(fromMs - this.#startMs - COMMIT_CLOCK_MS) * 1000,
+      until: Math.ceil(untilMs - this.#startMs + COMMIT_CLOCK_MS) * 1000,
     };
   }
 

@@ -1,4 +1,5 @@
 /** Gives each call of a load to the window of its operation, or else to the conservation of the whole load. */
+
 import { receiveMessageOnPort } from "node:worker_threads";
 import { RecentMap } from "../../core/recent-map.ts";
 import { Owners } from "../../environment/dependencies/owners.ts";
@@ -8,6 +9,7 @@ import type { CallBatch, EndedCall } from "../../environment/dependencies/stand-
 import { Ties } from "../../environment/dependencies/ties.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { type Outbound, type OutboundCall, siteOf } from "../../model/run/outbound.ts";
+import { THREAD_CLOCK_MICROS } from "../../model/run/tolerances.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { outboundCallOf } from "../../runner/record-calls.ts";
 import type { AttemptListener } from "./sent-operations.ts";
@@ -154,12 +156,14 @@ export class StreamedCalls implements AttemptListener {
   #tieOf(call: SeenCall): Tie | null {
     const tie = this.#ties.of(call);
     if (tie === null || tie.by === "name" || this.#awaited.get(siteOf(call)) !== true) return tie;
-    return call.at <= (this.#parts.sent.operationOf(tie.owner.reference)?.until ?? 0) + CLOCK_MICROS ? tie : null;
+    return call.at <= (this.#parts.sent.operationOf(tie.owner.reference)?.until ?? 0) + THREAD_CLOCK_MICROS
+      ? tie
+      : null;
   }
 
   #count(call: SeenCall): void {
     const { sent, conservation, runId } = this.#parts;
-    const [site, span] = [siteOf(call), { from: call.at - CLOCK_MICROS, until: call.at }];
+    const [site, span] = [siteOf(call), { from: call.at - THREAD_CLOCK_MICROS, until: call.at }];
     const marker = call.names.find((name) => name.startsWith(`${runId}-`));
     const isLate = marker !== undefined && sent.isForgotten(sent.windowOf(marker) ?? Infinity);
     // Any other marker is that of a sample, or of a setup whose operation has not begun.
@@ -186,8 +190,6 @@ const UNSEEN = {
   isFired: false,
   isAwaited: false,
 };
-/** The times of two threads agree within this. */
-const CLOCK_MICROS = 3_000;
 
 function hasExecuted(calls: readonly OutboundCall[], call: SeenCall, clean: (text: string) => string): boolean {
   const key = call.key && clean(call.key);

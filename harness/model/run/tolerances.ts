@@ -88,6 +88,8 @@ export const RESOLVE_MARGIN_MS = 3_000;
 export const LOOK_UP_MS = 100;
 /** A key may outlive its retention by this much, because the target has its own clock and cleans up at intervals. */
 export const AFTER_RETENTION_MS = 250;
+/** A request without a response may have reached its key after the retention if it ended in this last share of it, or in its last `UNANSWERED_WORK_MS`, whichever is shorter. */
+export const RETENTION_END_SHARE = 0.25;
 /** The libraries of Stripe and Standard Webhooks accept a signature for five minutes. */
 export const SIGNATURE_VALID_MS = 300_000;
 /** A larger jump of the wall clock makes a failure inconclusive. Time servers correct a clock by less. */
@@ -108,6 +110,78 @@ export const ROUNDING_SECONDS = 1;
 /** A key counts as permanently throttled only after this many refusals. Fewer may be bad luck. */
 export const THROTTLED_TRIES_MIN = 3;
 
+// Late effects
+
+/** An effect may be written this long after its response. */
+export const EFFECT_WITHIN_MS = 3_000;
+/** A handler may write its log this long after the response of a sample. */
+export const LOG_WITHIN_MS = 10;
+/** The ground truth is quiet when two readings this far apart are equal. */
+export const QUIET_READINGS_MS = 250;
+/** A worker has this long to catch up with the jobs of a run. */
+export const WORKER_BACKLOG_MS = 60_000;
+/** A handler may continue for this long after its scenario, and another process may finish the work of one that failed. */
+export const AFTER_SCENARIO_MICROS = 2_000_000;
+/** A call that follows a failed one so closely is no retry. */
+export const SAME_TRY_MICROS = 200_000;
+/** A run waits for a late update that changes one row at most this often. More may never stop, as in a row that all operations share. */
+export const LATE_UPDATES_MAX = 2;
+/** Updates have ended when none has come for this many times their longest pause. */
+export const PAUSES_TO_END = 3;
+
+// What a run learns
+
+/** A run needs this many clean samples to know what an operation writes. One could be the exception. */
+export const CLEAN_SAMPLES_MIN = 2;
+/** This many changes during the samples are the work of requests. A timer hardly fires so often. */
+export const STRAY_CHANGES_MIN = 4;
+/** A column with more values in a run holds no state. */
+export const STATE_VALUES_MAX = 8;
+/** A column that changes more often in one row holds no state. */
+export const STATE_CHANGES_MAX = 3;
+/** A time that moves by less follows the clock. One that moves by more was extended, such as a subscription. */
+export const EXTENSION_MS_MIN = 3_600_000;
+/** A number in a cell or a key is a time only if it is this close to now. */
+export const TIMESTAMP_WITHIN_MS = 86_400_000;
+/** A shorter stored text is not taken for a part of a key, because it can match by chance. */
+export const KEY_PART_MIN = 8;
+/** This many keys of each scenario show which field of a response names a result. A load has millions. */
+export const RESULT_SAMPLES_MAX = 200;
+
+// Floating-point numbers
+
+/** Two sums of writes are equal if they differ by at most this share. Such sums depend on their order. */
+export const SUM_TOLERANCE = 1e-6;
+/** A write grows with a number of the request if their factors differ by less than this share. */
+export const SCALE_TOLERANCE = 1e-7;
+/** Two values of `totals` are equal if they differ by at most this share. */
+export const TOTAL_TOLERANCE = 1e-9;
+/** A computed total is rounded to this many digits. A double has 15, and the arithmetic adds noise. */
+export const TOTAL_DIGITS = 12;
+/** The sum of the steps of a column is rounded to this many digits, which removes the noise of floating-point columns. */
+export const STEP_DIGITS = 10;
+
+// Loads
+
+/** During a load, a window stays at least this long for its late effects. */
+export const WINDOW_KEPT_MICROS = 30_000_000;
+/** Late changes and calls are booked to a window for this long. */
+export const WATCHED_MICROS = 15_000_000;
+/** The same limit if the service may still work on the window, or if the window lacks a write. */
+export const WATCHED_UNFINISHED_MICROS = 120_000_000;
+/** A change is booked this long after its commit, so that the response that names its row has arrived. */
+export const BOOKING_LAG_MICROS = 3_000_000;
+/** What names no operation and goes on for longer than this after the load is the work of a job. */
+export const RESTLESS_MS = 15_000;
+/** After a load, the service must be quiet for this many times the delay of the samples' late work. */
+export const LATE_QUIET_FACTOR = 1.5;
+/** That quiet lasts at most this long. */
+export const LATE_QUIET_MS_MAX = 6_000;
+/** The times of two threads agree within this. */
+export const THREAD_CLOCK_MICROS = 3_000;
+/** `Date.now()` cuts off a part of a millisecond, once for the start of the load and once for a commit. */
+export const COMMIT_CLOCK_MS = 1;
+
 // Generated sequences
 
 /** `fuzz` is inconclusive with fewer sequences, because they would leave out whole kinds of steps. */
@@ -121,3 +195,13 @@ export const EARLY_TIMER_MS = 50;
 export const CLEAR_WAIT_MS = 100;
 /** A number in a key counts as a timestamp if it is this close to the time of the request. */
 export const KEY_AGE_MS_MAX = 3_000;
+/** A key needs this many random bits. With 30, two of 40,000 keys are probably equal. */
+export const RANDOM_BITS_MIN = 30;
+/** Ascending keys that differ in fewer bits are a counter or a clock. A clock in nanoseconds changes fewer during a run. */
+export const CLOCK_BITS_MAX = 52;
+/** This many random keys are in ascending order only once in 3,600,000 runs. */
+export const ASCENDING_KEYS_MIN = 10;
+/** A key is compared with the hashes of the numbers up to this one. A run makes fewer operations. */
+export const HASHED_COUNTER_MAX = 2_000;
+/** At most this many keys are searched for a pattern. More show nothing new. */
+export const JUDGED_KEYS_MAX = 2_000;

@@ -1,10 +1,11 @@
 /** Reads the text of a cell as what it holds: a number, a time, or a document. The name and the type of its column do not matter. */
+
 import { parseJson } from "../../core/json.ts";
+import { TIMESTAMP_WITHIN_MS } from "../../model/run/tolerances.ts";
 import type { Values } from "./change-log.ts";
 
 const DECIMAL = /^([+-]?)\p{Sc}?(\d{1,3}(?:,\d{3})+|\d{1,80})(?:\.(\d{1,80}))?(?:e([+-]?\d{1,2}))?$/iu;
 const DATE = /^\d{4}-\d\d-\d\d([ T]\d\d:\d\d|$)/;
-const DAY_MS = 86_400_000;
 /** Longer documents are compared as text. */
 const DOCUMENT_CHARACTERS_MAX = 1_000_000;
 /** A double keeps 15 digits. */
@@ -43,7 +44,7 @@ export function numberOf(text: string | null): number | null {
 export function timeOf(text: string, nowMs: number): number | null {
   if (DATE.test(text)) return Date.parse(text) || null;
   const value = text.length < 10 ? Number.NaN : Number(text);
-  return [value * 1000, value, value / 1000].find((ms) => Math.abs(ms - nowMs) < DAY_MS) ?? null;
+  return [value * 1000, value, value / 1000].find((ms) => Math.abs(ms - nowMs) < TIMESTAMP_WITHIN_MS) ?? null;
 }
 
 /** Long numbers become texts. Undefined: it is neither a list nor a map. */

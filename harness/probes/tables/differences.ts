@@ -1,4 +1,5 @@
 /** What a change did to each value of its row: it added to it, or it replaced it. */
+import { EXTENSION_MS_MIN } from "../../model/run/tolerances.ts";
 import { documentOf, placeIn, stepBetween, timeOf } from "./cell-values.ts";
 import type { RowChange } from "./change-log.ts";
 
@@ -7,8 +8,6 @@ export type Difference = { readonly column: string } & (
   | { readonly step: null; readonly from: string | null; readonly to: string | null }
 );
 
-/** A time that moves by less follows the clock. One that moves by more was extended, such as a subscription. */
-const EXTENSION_MS_MIN = 3_600_000;
 const DEPTH_MAX = 8;
 
 const known = new WeakMap<RowChange, readonly Difference[]>();

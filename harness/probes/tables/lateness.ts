@@ -1,5 +1,7 @@
 /** What the samples wrote after their response. The last reading waits until such writes have stopped. */
+
 import { grouped } from "../../core/grouped.ts";
+import { LATE_UPDATES_MAX } from "../../model/run/tolerances.ts";
 import type { RowChange } from "./change-log.ts";
 import type { Lives } from "./row-lives.ts";
 import type { SeenSample } from "./samples.ts";
@@ -9,9 +11,6 @@ export interface Lateness {
   /** As `kindOfWork` gives them. */
   readonly kinds: ReadonlySet<string>;
 }
-
-/** What changes one row more often may never stop, as in a row that all operations share. */
-const REPEATS_MAX = 2;
 
 /** Equal for two changes that write to the same columns. */
 export function kindOfWork({ table, before, after }: RowChange): string {
@@ -33,7 +32,7 @@ export function latenessOf(samples: readonly SeenSample[], lives: Lives, timers:
       const kind = kindOfWork(change);
       if (change.kind === "update" && timers.has(kind)) return [];
       const same = isLate ? grouped(lives.get(change)?.changes ?? [], kindOfWork).get(kind) : undefined;
-      return same !== undefined && same.length <= REPEATS_MAX ? { ms: commit.atMs - from, kind } : [];
+      return same !== undefined && same.length <= LATE_UPDATES_MAX ? { ms: commit.atMs - from, kind } : [];
     });
   });
   return { ms: Math.max(0, ...late.map(({ ms }) => ms)), kinds: new Set(late.map(({ kind }) => kind)) };

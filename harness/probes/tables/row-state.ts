@@ -2,8 +2,10 @@
  * The state of a row: its values in the columns on which the rows of all samples agree. So a row that records a failure
  * differs from an order, whatever its column is called.
  */
+
 import { hash, randomUUID } from "node:crypto";
 import { grouped } from "../../core/grouped.ts";
+import { STATE_CHANGES_MAX, STATE_VALUES_MAX } from "../../model/run/tolerances.ts";
 import { cellsOf, numberOf, timeOf } from "./cell-values.ts";
 import type { Commit, OwnedChange, TableShape, Values } from "./change-log.ts";
 import { differencesOf } from "./differences.ts";
@@ -12,9 +14,6 @@ import type { Lives } from "./row-lives.ts";
 /** By table and column: whether the value counts, or only its sign and that there is one. */
 export type StateColumns = ReadonlyMap<string, ReadonlyMap<string, "value" | "presence">>;
 
-/** A column with more values in a run, or that changes more often in one row, holds no state. */
-const VALUES_MAX = 8;
-const CHANGES_MAX = 3;
 /** Without it, a hash would let a reader test guesses of a row's values. */
 const SALT = randomUUID();
 
@@ -66,7 +65,7 @@ function cellsIn({ change, commit }: OwnedChange, sample: number, lives: Lives):
     column,
     first: first.get(column) ?? null,
     last: text,
-    isRestless: changed.filter((one) => one.column === column).length > CHANGES_MAX,
+    isRestless: changed.filter((one) => one.column === column).length > STATE_CHANGES_MAX,
   }));
 }
 
@@ -89,7 +88,7 @@ function weakenVarying(
       if (columns.get(column) !== "value") continue;
       const values = seen.get(`${table.name}\0${column}`) ?? new Set();
       seen.set(`${table.name}\0${column}`, values.add(text));
-      if (values.size > VALUES_MAX) columns.set(column, "presence");
+      if (values.size > STATE_VALUES_MAX) columns.set(column, "presence");
     }
   }
 }

@@ -1,6 +1,8 @@
 /** Turns the changes of the sample requests into what a history keeps of them. */
+
 import { grouped } from "../../core/grouped.ts";
 import { requestShape } from "../../model/run/footprint.ts";
+import { SCALE_TOLERANCE } from "../../model/run/tolerances.ts";
 import { type Sample, type SampleWrite, type Trait, writeOf } from "../../model/run/writes.ts";
 import { numberOf } from "./cell-values.ts";
 import type { OwnedChange } from "./change-log.ts";
@@ -23,8 +25,6 @@ export interface SampleChange extends OwnedChange {
 export interface SeenSample extends NotedSample {
   readonly changes: readonly SampleChange[];
 }
-
-const TOLERANCE = 1e-7;
 
 export function samplesOf(
   seen: readonly SeenSample[],
@@ -85,7 +85,7 @@ function isStamped({ change, commit: { atMs } }: OwnedChange, column: string | u
 function isInProportion(plain: SummedWrite, varied: SummedWrite, factor: number): boolean {
   const others = numbersOf(varied);
   return [...numbersOf(plain)].some(
-    ([place, value]) => value !== 0 && Math.abs((others.get(place) ?? 0) / value / factor - 1) < TOLERANCE,
+    ([place, value]) => value !== 0 && Math.abs((others.get(place) ?? 0) / value / factor - 1) < SCALE_TOLERANCE,
   );
 }
 

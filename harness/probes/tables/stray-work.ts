@@ -1,12 +1,11 @@
 /** Finds the writes of jobs that name no operation, such as an addition to a balance. Only their number shows them. */
+
 import { grouped } from "../../core/grouped.ts";
+import { STRAY_CHANGES_MIN } from "../../model/run/tolerances.ts";
 import type { OwnedChange } from "./change-log.ts";
 import { differencesOf } from "./differences.ts";
 import { kindOfWork } from "./lateness.ts";
 import type { SeenSample } from "./samples.ts";
-
-/** A timer hardly fires this often while the samples are sent. */
-const CHANGES_MIN = 4;
 
 /** As `kindOfWork` gives them. `untied`: all changes that name no operation, without those of setups. */
 export function strayKindsIn(untied: readonly OwnedChange[], samples: readonly SeenSample[]): ReadonlySet<string> {
@@ -21,7 +20,7 @@ export function strayKindsIn(untied: readonly OwnedChange[], samples: readonly S
       (change.kind === "update" && differencesOf(change, commit.atMs).some(({ step }) => step !== null)),
   );
   const frequent = [...grouped(adding, ({ change }) => kindOfWork(change))].filter(
-    ([, all]) => all.length >= CHANGES_MIN,
+    ([, all]) => all.length >= STRAY_CHANGES_MIN,
   );
   return new Set(frequent.flatMap(([kind]) => (ofRequests.has(kind) && isInEachWindow(kind) ? [] : kind)));
 }

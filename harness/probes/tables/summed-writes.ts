@@ -1,5 +1,7 @@
 /** Sums the row changes of one operation or one transaction, table by table. */
+
 import { grouped } from "../../core/grouped.ts";
+import { STEP_DIGITS } from "../../model/run/tolerances.ts";
 import { nameOfWrite, type Write } from "../../model/run/writes.ts";
 import type { Commit, OwnedChange, RowChange, TableShape } from "./change-log.ts";
 import { differencesOf } from "./differences.ts";
@@ -23,9 +25,6 @@ export interface Knowledge {
   /** The updates of a timer are no progress of an operation. */
   isByTimer(update: RowChange): boolean;
 }
-
-/** Rounding removes the noise of floating-point columns. */
-const DIGITS = 10;
 
 export function addChangedColumns(names: Set<string>, commits: readonly Commit[]): void {
   for (const { changes, atMs } of commits) {
@@ -100,8 +99,8 @@ function sums(table: TableShape, all: readonly OwnedChange[], { changedColumns, 
 
 function sumOf(steps: readonly number[]): number {
   const sum = steps.reduce((total, step) => total + step, 0);
-  const isNoise = steps.some((step) => Math.abs(sum) < Math.abs(step) * 10 ** -DIGITS);
-  return isNoise ? 0 : Number(sum.toPrecision(DIGITS));
+  const isNoise = steps.some((step) => Math.abs(sum) < Math.abs(step) * 10 ** -STEP_DIGITS);
+  return isNoise ? 0 : Number(sum.toPrecision(STEP_DIGITS));
 }
 
 /** Of rows that existed before the operation, such as the payment that it captures. */

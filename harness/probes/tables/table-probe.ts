@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
+import { LOG_WITHIN_MS } from "../../model/run/tolerances.ts";
 import type { Span, TableReading, Untied, Write } from "../../model/run/writes.ts";
 import { bytesIn, checkChanges } from "./change-limits.ts";
 import type { ChangeLog, Commit, OwnedChange } from "./change-log.ts";
@@ -15,9 +16,6 @@ import { addChangedColumns, type Knowledge, type SummedWrite, summedWrites } fro
 import { timersOf, timerTest } from "./timers.ts";
 import { type IdPlace, idPlacesIn, type Success, unstoredIn } from "./unstored-ids.ts";
 import { type FinishedSetup, WatchedDatabase } from "./watched-database.ts";
-
-/** A handler may write its log just after the response. */
-const AFTER_RESPONSE_MS = 10;
 
 /** What the environments of a run share. */
 export interface SharedNames {
@@ -88,7 +86,7 @@ export class TableProbe {
   /** Call it as soon as the sample has its last response. `untilDone`: waits for its job. */
   async noteSample(sample: NotedSample, untilDone?: () => Promise<void>): Promise<void> {
     for (const database of this.#databases) await database.mark(sample);
-    await (untilDone?.() ?? sleep(AFTER_RESPONSE_MS));
+    await (untilDone?.() ?? sleep(LOG_WITHIN_MS));
     for (const database of this.#databases) await database.mark(sample);
     this.#samples.push(sample);
   }

@@ -1,12 +1,11 @@
 /** Tells the updates of a timer from those of a job. A job ends, and a timer comes back to the same row again and again. */
+
 import { grouped } from "../../core/grouped.ts";
+import { PAUSES_TO_END } from "../../model/run/tolerances.ts";
 import type { RowChange } from "./change-log.ts";
 import { kindOfWork } from "./lateness.ts";
 import type { Lives } from "./row-lives.ts";
 import type { SampleChange, SeenSample } from "./samples.ts";
-
-/** Updates have ended when none has come for this many times their longest pause. */
-const PAUSES_TO_END = 3;
 
 /** The kinds (`kindOfWork`) that still update the rows of samples at `untilMs`, up to which the log was read. */
 export function timersOf(samples: readonly SeenSample[], lives: Lives, untilMs: number): ReadonlySet<string> {

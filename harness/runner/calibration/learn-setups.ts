@@ -2,12 +2,14 @@
  * Learns how the ground truth shows operations that have a `setup`: which value identifies them, and which rows the setup
  * leaves. One plain request of each shows both.
  */
+
 import { Failure } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { type Setup, valueNamesOf } from "../../model/target/setup.ts";
-import { EFFECT_WITHIN_MS, type GroundTruthProbe } from "../../probes/ground-truth.ts";
+import type { GroundTruthProbe } from "../../probes/ground-truth.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { ROW_SOURCES, type RowRule, type RowRules, type RowSource } from "../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../stage.ts";

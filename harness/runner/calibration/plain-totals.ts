@@ -1,8 +1,9 @@
 /** What one plain request adds to the totals: the baseline for operations that are delivered often. */
+
 import { Failure } from "../../core/fail.ts";
 import type { GroundTruthReading, PlainTotals } from "../../model/run/event.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { type Attempt, requestWithoutNames } from "../../model/target/operation.ts";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { Stage } from "../stage.ts";
 import { readUntil } from "./plain-request.ts";
 import { unreadableText } from "./unreadable.ts";

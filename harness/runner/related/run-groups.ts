@@ -4,12 +4,13 @@
  * The trials first follow each other without a pause, which suits a service that works before it responds. If work turns
  * up later and the pace may have mattered, they run again with waits that fit that work.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import type { Step } from "../../model/run/scenario.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { learnSecret } from "../calibration/signing-secret.ts";
 import { type Logs, openLogs } from "../tables/open-logs.ts";

@@ -1,8 +1,9 @@
 /** Sends an operation and its events once in their order, before any trial. That shows which messages it has. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { Member } from "../related/group.ts";
 import { Trial, type TrialTools } from "../related/trial.ts";
 import { EVENTS_MAX } from "../sending/setup-events.ts";

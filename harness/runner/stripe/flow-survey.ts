@@ -1,6 +1,7 @@
 /** Trials that are not judged. They find out how late the target works, and which messages it acts on. */
+
 import { setTimeout as sleep } from "node:timers/promises";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import type { Member } from "../related/group.ts";
 import { type FlowPlayer, NO_PAUSES, type Pauses } from "./flow-player.ts";
 import { beforeCallReturns, inTurn, type Setting } from "./flow-trials.ts";

@@ -1,8 +1,9 @@
 /** Tests Stripe's webhook. Each operation that leads to events becomes a group of related messages. */
+
 import { Failure } from "../../core/fail.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import type { Member } from "../related/group.ts";
 import { ObjectWatch } from "../related/object-watch.ts";

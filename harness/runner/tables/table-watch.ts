@@ -2,6 +2,7 @@
 
 import { messageOf } from "../../core/fail.ts";
 import { untilQuiet } from "../../environment/until-quiet.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import {
   baseNameOf,
   isRepeatedByRetries,
@@ -12,7 +13,6 @@ import {
   type Trait,
 } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { EFFECT_WITHIN_MS } from "../../probes/ground-truth.ts";
 import { tableOfWork } from "../../probes/tables/lateness.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";

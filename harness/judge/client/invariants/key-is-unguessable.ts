@@ -1,11 +1,11 @@
 /** With a clock or a counter, two machines can generate the same key, and one of their operations is lost. */
+
 import { grouped } from "../../../core/grouped.ts";
 import { verdictOf } from "../../../model/run/invariant.ts";
+import { JUDGED_KEYS_MAX } from "../../../model/run/tolerances.ts";
 import { type ClientInvariant, shownBy } from "../client-invariant.ts";
 import { weaknessOf } from "../key-pattern.ts";
 
-/** More keys show nothing new. */
-const KEYS_MAX = 2_000;
 const KEYS_SHOWN = 3;
 
 export const keyIsUnguessable: ClientInvariant = {
@@ -17,7 +17,7 @@ export const keyIsUnguessable: ClientInvariant = {
     const firsts = operations.flatMap(({ requests: [first], isResumed }) => (first.key && !isResumed ? first : []));
     // One marker is one operation, even across several starts, so it correctly has one key.
     const byName = grouped(firsts, ({ id, route, reference, key }) => `${route} ${reference ?? id} ${key}`);
-    const requests = [...byName.values()].map(([first]) => first).slice(0, KEYS_MAX);
+    const requests = [...byName.values()].map(([first]) => first).slice(0, JUDGED_KEYS_MAX);
     const routes = [...grouped(requests, ({ route }) => route).values()].filter(({ length }) => length > 1);
     if (routes.length === 0 && firsts.length > 1) {
       return {
