@@ -7,7 +7,7 @@
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { isFreeze } from "../../model/run/fault-nature.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
-import { RESULT_SAMPLES_MAX } from "../../model/run/tolerances.ts";
+import { RESULT_SAMPLES_MAX, UNNAMED_ID_VALUES_MIN } from "../../model/run/tolerances.ts";
 import { OF_A_RESULT, OF_A_STATE, OF_AN_ATTEMPT } from "../../model/target/english-words.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import { jobOf } from "./jobs.ts";
@@ -24,8 +24,6 @@ export interface SeveralResults {
 
 type Ids = ReadonlyMap<string, string>;
 
-/** A state may move on once during a burst. So without an id's name, it takes three values. */
-const VALUES_MIN = { named: 2, unnamed: 3 };
 /** Not a time, an amount, or a word. */
 const OPAQUE = /^(?!.*\d\d:\d\d)(?=.*\d)(?=.*[a-z])\S{8,}$/i;
 
@@ -49,7 +47,7 @@ export function severalResults(history: History, group: KeyGroup): SeveralResult
   }
   const field = fields.find(
     (one) =>
-      results.every(({ ids }) => ids.has(one)) && results.length >= VALUES_MIN[isIdName(one) ? "named" : "unnamed"],
+      results.every(({ ids }) => ids.has(one)) && results.length >= (isIdName(one) ? 2 : UNNAMED_ID_VALUES_MIN),
   );
   if (field === undefined) return null;
   return {

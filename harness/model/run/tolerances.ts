@@ -147,6 +147,8 @@ export const TIMESTAMP_WITHIN_MS = 86_400_000;
 export const KEY_PART_MIN = 8;
 /** This many keys of each scenario show which field of a response names a result. A load has millions. */
 export const RESULT_SAMPLES_MAX = 200;
+/** A field without an id's name shows a second result only with this many values. A state may move on once during a burst. */
+export const UNNAMED_ID_VALUES_MIN = 3;
 
 // Floating-point numbers
 
