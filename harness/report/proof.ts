@@ -12,3 +12,5 @@ export const proofSchema = z.array(
     excuse: z.string().optional().describe("For `excused`: why the write may be repeated or missing"),
   }),
 );
+
+export type ProofRow = z.output<typeof proofSchema>[number];

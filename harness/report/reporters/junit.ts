@@ -12,6 +12,8 @@ import { type Case, junitXml, type Suite } from "./junit-xml.ts";
 import { resultOf, stateOf } from "./known-text.ts";
 import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
+import { proofOfRun } from "./proof-table.ts";
+import { proofLines } from "./proof-terminal.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
@@ -93,6 +95,7 @@ function summaryCases(report: Report): readonly Case[] {
     caseOf("what was watched", "pass", [
       watchedText(report),
       `keys: ${countsText(report)}`,
+      ...proofLines(proofOfRun(report)),
       ...remarksOf(report).map(remarkText),
       ...nextSteps(report).map((step) => `to check next: ${step}`),
     ]),

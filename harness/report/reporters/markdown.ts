@@ -10,6 +10,8 @@ import { causeMarkdown } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
 import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
+import { proofMarkdown } from "./proof-markdown.ts";
+import { proofOfRun } from "./proof-table.ts";
 import { questionsOf } from "./questions.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
@@ -29,6 +31,7 @@ export function markdownReport(given: Report): string {
     `Contract ${contractText(report.contract)}. ${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...summary(report),
+    ...proofMarkdown(proofOfRun(report)),
     `**${cell(sentence(watchedText(report)))}.**`,
     "",
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),

@@ -4,6 +4,8 @@ import type { Report } from "../report.ts";
 import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf } from "./known-text.ts";
 import { printable } from "./printable.ts";
+import { proofOfRun } from "./proof-table.ts";
+import { briefProofLines } from "./proof-terminal.ts";
 import { type Remark, remarksOf, remarkText } from "./remarks.ts";
 import { skipCountLines } from "./skip-counts.ts";
 import type { TerminalOptions } from "./terminal.ts";
@@ -21,7 +23,7 @@ import {
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
-/** A pass then fits on one screen. Only open questions and unwatched stores can make it longer. */
+/** A pass then fits on one screen. Only its proof, open questions, and unwatched stores make it longer. */
 const LINES_MAX = 22;
 /** Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;
@@ -37,6 +39,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     remarksOf(report)
       .filter((one) => one.kind === kind)
       .map(remarkText);
+  const proof = briefProofLines(proofOfRun(report), colors);
   const head = [
     ...failureLines(report, options, colors),
     titleLine(report, colors),
@@ -46,6 +49,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ...(report.reconciliation.reason === null
       ? keyLines(report, colors).slice(0, result === "pass" ? 1 : undefined)
       : []),
+    ...proof,
     ...openQuestionLines(report, colors),
   ];
   const tail = [
@@ -68,7 +72,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     { lines: [...remarks("partial"), ...remarks("coverage")], share: 2 },
     { lines: report.notes.map((note) => `${colors.yellow("note:")} ${note}`), share: 1 },
   ];
-  const room = result === "pass" ? LINES_MAX - head.length - tail.length : Infinity;
+  const room = result === "pass" ? LINES_MAX + proof.length - head.length - tail.length : Infinity;
   return `${[...head, ...fitted(lists, room, colors), ...tail].join("\n")}\n`;
 }
 

@@ -8,6 +8,8 @@ import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf, stateOf } from "./known-text.ts";
 import type { Waited } from "./last-line.ts";
 import { printable } from "./printable.ts";
+import { proofOfRun } from "./proof-table.ts";
+import { proofLines } from "./proof-terminal.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { type Colors, mark } from "./terminal-style.ts";
@@ -37,6 +39,7 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
     ...failures(report, options, colors),
     ...harmLines(report, colors),
     ...keyLines(report, colors),
+    ...proofLines(proofOfRun(report), colors),
     ...openQuestionLines(report, colors),
     ...knownLines(report).map((line) => colors.bold(line)),
     ...(report.verdict === "fail" ? [] : nextStepLines(report, options, colors)),

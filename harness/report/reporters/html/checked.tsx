@@ -2,9 +2,11 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
+import { proofOfRun } from "../proof-table.ts";
 import { sentence, toldCauses } from "../told-causes.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Remarks } from "./coverage.tsx";
+import { Proof } from "./proof.tsx";
 import { Scrollable } from "./scrollable.tsx";
 import { Questions, Summary } from "./summary.tsx";
 
@@ -28,6 +30,7 @@ export function Checked({ report }: { report: Report }): VNode {
       {toldCauses(report).length > 0 && (
         <>
           <Summary report={report} />
+          <Proof blocks={proofOfRun(report)} />
           <Questions report={report} />
           <p class="after">{`${sentence(watchedText(report))}.`}</p>
           <Remarks report={report} />

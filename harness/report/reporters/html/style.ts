@@ -133,6 +133,12 @@ table.small { width: auto; }
 caption { text-align: start; color: var(--soft); font-size: 12px; padding-top: 12px; }
 td.n, th.n { text-align: end; }
 .nowrap { white-space: nowrap; }
+#proof { margin-bottom: 24px; }
+#proof th, #proof td { padding-block: 5px; }
+#proof th { overflow-wrap: anywhere; }
+#proof .heading th { color: var(--soft); font-size: 12px; border-bottom-color: var(--edge); }
+#proof .passes, #proof .untried { color: var(--fault); font-weight: 620; }
+#proof .excused { color: var(--soft); }
 td.fail { color: var(--harm); }
 .after { margin-top: 14px; }
 #checked > div { margin-top: 20px; }

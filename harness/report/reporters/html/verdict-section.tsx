@@ -5,10 +5,12 @@ import type { Report } from "../../report.ts";
 import { shardFinding } from "../../shard-report.ts";
 import { counted } from "../counted.ts";
 import { scenariosRunText } from "../interleaving-text.ts";
+import { proofOfRun } from "../proof-table.ts";
 import { questionsOf } from "../questions.ts";
 import { sentence } from "../told-causes.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Facts, Remarks } from "./coverage.tsx";
+import { Proof } from "./proof.tsx";
 import { Questions, Summary } from "./summary.tsx";
 
 export function VerdictSection({ report }: { report: Report }): VNode {
@@ -26,16 +28,17 @@ export function VerdictSection({ report }: { report: Report }): VNode {
           ))}
         </ul>
       )}
-      <Questions report={report} />
       <div class="next">
         <div>
           <h2>What this run proves</h2>
           <Summary report={report} />
+          <Questions report={report} />
           <Facts
             facts={[...provedBy(report), ...ran.map((one) => `${titleOf(one.scenario)}. ${scenariosRunText(one)}`)]}
           />
         </div>
         <div>
+          <Proof blocks={proofOfRun(report)} />
           <Coverage report={report} />
           <Remarks report={report} />
         </div>

@@ -1,0 +1,88 @@
+/** The proof of a run or a load in words: a block for each operation, and a row for each place. */
+import { grouped } from "../../core/grouped.ts";
+import type { ProofRow } from "../proof.ts";
+import type { Report } from "../report.ts";
+import { resultOf } from "./known-text.ts";
+
+export interface ProofBlock {
+  /** Such as `one pay writes`. */
+  readonly heading: string;
+  readonly rows: readonly PlaceRow[];
+}
+
+export type PlaceRow = Pick<ProofRow, "name" | "amount" | "second" | "missing" | "excuse">;
+
+export const PROOF_COLUMNS = ["a second one", "a missing one"] as const;
+
+/** A few more lines still fit on the first screen. Rows with `?` come on top of these. */
+const NAMED_ROWS_MAX = 6;
+const BLOCKS_MAX = 3;
+
+const WORDS = { fails: "would fail", asks: "would ask", passes: "? would pass", untried: "? not tried" };
+
+/** `groups`: the names that belong to groups of `related`, and not to operations. */
+export function proofBlocks(rows: readonly ProofRow[], groups: readonly string[] = []): readonly ProofBlock[] {
+  const headingOf = ({ operation }: ProofRow): string =>
+    groups.includes(operation) ? `the group ${operation} writes` : `one ${operation} writes`;
+  return [...grouped(rows, headingOf)].map(([heading, rows]) => ({ heading, rows }));
+}
+
+/** A run that fails shows its causes instead. */
+export function proofOfRun(report: Report): readonly ProofBlock[] {
+  if (resultOf(report) === "fail") return [];
+  return proofBlocks(
+    report.proof ?? [],
+    report.watched?.groups?.map(({ name }) => name),
+  );
+}
+
+/** The run cannot show that it would notice a defect here. */
+export function isUnproved({ second, missing }: PlaceRow): boolean {
+  return [second, missing].some((result) => result === "passes" || result === "untried");
+}
+
+export interface ProofCell {
+  readonly result: PlaceRow["second"];
+  readonly text: string;
+}
+
+export function placeText({ name, amount }: PlaceRow): string {
+  return amount === undefined ? name : `${name}, ${amount}`;
+}
+
+/** One cell, if the excuse covers both columns. */
+export function proofCells({ second, missing, excuse = "excused" }: PlaceRow): readonly ProofCell[] {
+  const results = second === "excused" && missing === "excused" ? [second] : [second, missing];
+  return results.map((result) => ({ result, text: result === "excused" ? excuse : WORDS[result] }));
+}
+
+/** Counts the further places that have the same results. An unproved place always keeps its row and its block. */
+export function foldedProof(blocks: readonly ProofBlock[]): readonly ProofBlock[] {
+  const further = blocks.slice(BLOCKS_MAX).filter(({ rows }) => !rows.some(isUnproved));
+  const joined = further.length > 1 ? further : [];
+  const kept = blocks.filter((block) => !joined.includes(block));
+  const namedMax = Math.ceil(NAMED_ROWS_MAX / kept.length);
+  const named = kept.map(({ heading, rows }) => {
+    const rest = rows.filter((row) => !isUnproved(row)).slice(namedMax);
+    return { heading, rows: [...rows.filter((row) => !rest.includes(row)), ...countedRows(rest, "more places")] };
+  });
+  if (joined.length === 0) return named;
+  const rows = joined.flatMap((block) => block.rows);
+  return [...named, { heading: `${joined.length} others write`, rows: countedRows(rows, "places") }];
+}
+
+export function isFolded(blocks: readonly ProofBlock[]): boolean {
+  const places = blocks.flatMap(({ rows }) => rows);
+  return foldedProof(blocks).some((block, index) => {
+    return block.heading !== blocks[index]?.heading || block.rows.some((row) => !places.includes(row));
+  });
+}
+
+function countedRows(rows: readonly PlaceRow[], noun: string): readonly PlaceRow[] {
+  return [...grouped(rows, ({ second, missing }) => `${second} ${missing}`).values()].flatMap((alike) => {
+    const [first] = alike;
+    if (alike.length === 1) return alike;
+    const excuse = alike.every((row) => row.excuse === first.excuse) ? first.excuse : "excused in several ways";
+    return { name: `${alike.length} ${noun}`, second: first.second, missing: first.missing, excuse };
+  });
+}
