@@ -1,5 +1,6 @@
 /** Reads and judges the history of a target, and shows how far it is. */
 import { type Judgement, judge } from "../judge/judge.ts";
+import { withProof } from "../judge/proof/proof.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import { readHistory } from "../recording/read-history.ts";
 import type { Progress } from "../runner/progress.ts";
@@ -10,5 +11,8 @@ export async function judgedFile(
   { computing }: Pick<Progress, "computing">,
 ): Promise<Judgement> {
   const history = await readHistory(path, (share) => computing?.("reading the history", share));
-  return judge(history, invariants, (share) => computing?.("judging", share));
+  return withProof(
+    history,
+    judge(history, invariants, (share) => computing?.("judging", share)),
+  );
 }

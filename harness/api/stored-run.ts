@@ -4,6 +4,7 @@ import { Failure, messageOf } from "../core/fail.ts";
 import { judgeClient } from "../judge/client/judge-client.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
+import { withProof } from "../judge/proof/proof.ts";
 import { readAnyHistory } from "../recording/read-history.ts";
 import { clientReportOf } from "../report/make-client-report.ts";
 import { reportOf } from "../report/make-report.ts";
@@ -21,7 +22,10 @@ export async function storedRun(path: string, { computing }: Pick<Progress, "com
   try {
     const history = await readAnyHistory(path, (share) => computing?.("reading the history", share));
     if ("rounds" in history) return { report: clientReportOf(judgeClient(history)), judgement: null };
-    const judgement = judge(history, invariants, (share) => computing?.("judging", share));
+    const judgement = withProof(
+      history,
+      judge(history, invariants, (share) => computing?.("judging", share)),
+    );
     return { report: reportOf(judgement), judgement };
   } catch (error) {
     if (error instanceof Failure) throw error;

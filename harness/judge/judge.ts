@@ -2,6 +2,7 @@
 
 import { counted } from "../core/counted.ts";
 import { announceVerdict } from "../core/verdict-channel.ts";
+import type { Question } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import {
   checkSafely,
@@ -13,6 +14,7 @@ import {
   type Violation,
   verdictOf,
 } from "../model/run/invariant.ts";
+import type { PlaceProof } from "../model/run/proof.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
 import type { Limit } from "../model/target/harm.ts";
@@ -96,6 +98,9 @@ export interface Judgement {
   readonly reasons: readonly string[];
   readonly scenarios: readonly ScenarioVerdict[];
   readonly invariants: readonly InvariantVerdict[];
+  /** Set by `withProof`: what a planted defect does at each place, and the questions about those where it passes. */
+  readonly proof?: readonly PlaceProof[];
+  readonly unproved?: readonly Question[];
 }
 
 type OnShare = (share: number) => void;

@@ -63,6 +63,7 @@ function withoutSummary(judgement: Judgement): Report {
     attempts: history.attempts,
     books: { effects: false, records: false, downstream: false, ...run?.books },
     ...watchedIn(judgement),
+    ...(judgement.proof?.length && { proof: [...judgement.proof] }),
     notes: [
       ...(run?.shard ? [shardNote(run.shard)] : []),
       ...(run?.notes ?? []),

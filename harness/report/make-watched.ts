@@ -14,7 +14,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
   const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
   const calls = watchedCalls(history);
   const groups = history.scenarios.flatMap(({ related = [] }) => related);
-  const warnings = [...ofTables, ...calls.warnings];
+  const warnings = [...ofTables, ...calls.warnings, ...(judgement.unproved ?? [])];
   return {
     watched: {
       tables: [...tables],

@@ -2,8 +2,9 @@
 
 import type { StageName } from "../../model/run/event.ts";
 import type { Footprints } from "../../model/run/footprint.ts";
-import type { History, RunHistory } from "../../model/run/history.ts";
-import { baseNameOf, type Sample, type TableReading, type Write } from "../../model/run/writes.ts";
+import type { History, RunHistory, ScenarioFacts } from "../../model/run/history.ts";
+import { baseNameOf, type Sample, type TableReading, type TableRules, type Write } from "../../model/run/writes.ts";
+import { extended } from "../extended.ts";
 import { factsOf } from "./facts.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount } from "./measures.ts";
@@ -16,14 +17,32 @@ import { type WrittenUse, writtenUses } from "./written-uses.ts";
 
 type Uses = ReadonlyMap<History, readonly WrittenUse[]>;
 
-export function withFootprints(history: RunHistory): RunHistory {
+/** The operations of each scenario, without their writes. It saves work when one record is judged with many readings. */
+export type KnownUses = Map<ScenarioFacts, readonly WrittenUse[]>;
+
+export interface Learned {
+  readonly uses: Uses;
+  /** By operation of the target file. */
+  readonly footprints: ReadonlyMap<string, Footprint>;
+  readonly rules: TableRules;
+}
+
+/** Null: no table was watched. */
+export function learnedFrom(history: RunHistory, known?: KnownUses): Learned | null {
+  const readings = [...(history.tables?.values() ?? [])];
+  if (readings[0] === undefined || history.run?.isRelated) return null;
+  const samples = readings.flatMap((reading) => reading.samples);
+  const uses = usesByScenario(history, samples, known);
+  return { uses, footprints: footprintsOf(history, uses, samples, readings[0]), rules: readings[0].rules };
+}
+
+export function withFootprints(history: RunHistory, known?: KnownUses): RunHistory {
   const { run, tables = new Map<StageName, TableReading>() } = history;
   const [first] = tables.values();
   if (run?.isRelated && history.watchedTables === undefined) return withGroups(history);
-  if (first === undefined || run === null || history.watchedTables !== undefined) return history;
-  const samples = [...tables.values()].flatMap((reading) => reading.samples);
-  const uses = usesByScenario(history, samples);
-  const footprints = footprintsOf(history, uses, samples, first);
+  const learned = history.watchedTables === undefined ? learnedFrom(history, known) : null;
+  if (first === undefined || run === null || learned === null) return history;
+  const { uses, footprints } = learned;
   const environments = new Map<StageName, History[]>();
   const scenarios = history.scenarios.map((scenario) => {
     const { stage } = scenario.scenario;
@@ -48,15 +67,22 @@ function withGroups(history: RunHistory): RunHistory {
 }
 
 /** Without the scenarios of environments whose stream was lost. */
-function usesByScenario({ scenarios, tables }: RunHistory, samples: readonly Sample[]): Uses {
+function usesByScenario({ scenarios, tables }: RunHistory, samples: readonly Sample[], known?: KnownUses): Uses {
   const uses = new Map<History, readonly WrittenUse[]>();
   for (const [stage, { written }] of tables ?? []) {
     if (written === null || samples.length === 0) continue;
     const byReference = new Map<string, readonly Write[]>();
     for (const { references, writes } of written)
       for (const reference of references) byReference.set(reference, writes);
-    for (const one of scenarios)
-      if (one.scenario.stage === stage) uses.set(one, writtenUses(one, byReference, samples));
+    for (const one of scenarios) {
+      if (one.scenario.stage !== stage) continue;
+      const before = known?.get(one.scenario);
+      const own =
+        before?.map((use) => ({ ...use, writes: byReference.get(use.reference) ?? [] })) ??
+        writtenUses(one, byReference, samples);
+      known?.set(one.scenario, own);
+      uses.set(one, own);
+    }
   }
   return uses;
 }
@@ -128,10 +154,4 @@ function talliesOf(
     finished: new Set(all.flatMap(({ use, isFinished }) => (isFinished ? use.reference : []))),
     isNamed: mains.every((main) => main?.traits.has("named")),
   };
-}
-
-/** Keeps the getters, by which a history makes its attempts only when they are needed. */
-function extended(history: History, added: Partial<History>): History {
-  const descriptors = { ...Object.getOwnPropertyDescriptors(history), ...Object.getOwnPropertyDescriptors(added) };
-  return Object.defineProperties({}, descriptors) as History;
 }

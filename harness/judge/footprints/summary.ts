@@ -63,7 +63,7 @@ function seenOf(part: Part): string {
   return `${amountInWords(part)} for each ${part.isPerAttempt ? "attempt" : "operation"}`;
 }
 
-function amountInWords({ kind, unit, commits }: Part): string {
+export function amountInWords({ kind, unit, commits }: Part): string {
   if (unit === null) return counted(commits, "change");
   if (kind === "sum") return unit > 0 ? `+${unit}` : String(unit);
   return counted(unit, { rows: "row", deleted: "deleted row", state: "changed row" }[kind]);
@@ -76,7 +76,7 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
     name,
     harms,
     message,
-    choices: choicesFor(name, rules),
+    choices: choicesFor([name], rules),
   });
   if (role === "unclear" && isPerAttempt && !main?.isPerAttempt)
     return ask(["twice"], `a retry after a success writes ${name} again`);

@@ -48,7 +48,7 @@ export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): Ru
       name,
       harms: same.map(({ harm }) => harm),
       message: messageOf(same),
-      choices: choicesFor(name, rules),
+      choices: choicesFor([name], rules),
     }),
   );
   return {

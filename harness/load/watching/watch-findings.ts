@@ -204,7 +204,7 @@ class Place {
     const question =
       site === null
         ? { message: `${message}. ${HOW_TO_TIE}`, choices: [] }
-        : { message, choices: [...choicesFor(name, this.#watch.settings.tables.rules)] };
+        : { message, choices: [...choicesFor([name], this.#watch.settings.tables.rules)] };
     return { ...NO_FINDINGS, weakEvidence: [{ name, harms, ...question }] };
   }
 }

@@ -17,6 +17,8 @@ export interface Write {
   readonly commits: number;
   /** Inserted rows that were deleted again. Left out: none. */
   readonly deleted?: number;
+  /** The sum of the numbers that the inserted rows copy from the request. Left out: none, or an older release. */
+  readonly amount?: number;
   /** How many later transactions updated the inserted rows. Left out: none, or an older release. */
   readonly updates?: number;
   /** How many of the rows ended in each state, by a hash of the values on which the samples agree. Only for `rows` and `state`. */
@@ -153,14 +155,16 @@ export function lineFor(
   return `tables.${list}: [${names.map((one) => (/^[\w.]+$/.test(one) ? one : JSON.stringify(one))).join(", ")}]`;
 }
 
-/** The two lines that answer a question about a write. */
+/** The lines that answer a question about writes. `mayLack`: the question is also about a missing write. */
 export function choicesFor(
-  name: string,
+  names: readonly string[],
   rules: TableRules,
+  mayLack = false,
 ): readonly { readonly when: string; readonly line: string }[] {
   return [
-    { when: "if it is an effect", line: lineFor("count", rules, name) },
-    { when: "if it is a log", line: lineFor("ignore", rules, name) },
+    { when: "if it is an effect", line: lineFor("count", rules, ...names) },
+    ...(mayLack ? [{ when: "if only some operations write it", line: lineFor("sometimes", rules, ...names) }] : []),
+    { when: "if it is a log", line: lineFor("ignore", rules, ...names) },
   ];
 }
 

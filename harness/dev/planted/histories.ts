@@ -1,0 +1,57 @@
+/** Plants defects into the history of a run: at each place, in each scenario, and into many operations at once. */
+import { grouped } from "../../core/grouped.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import { type Judgement, judge } from "../../judge/judge.ts";
+import type { Defect, Place, Victim } from "../../judge/proof/place.ts";
+import { Planter } from "../../judge/proof/planter.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import type { Planted } from "./planted.ts";
+
+const ONCE: Readonly<Record<Defect, string>> = {
+  second: "one too many",
+  missing: "one missing",
+  "wrong-amount": "a wrong amount",
+};
+const OFTEN = [
+  ["missing", "often missing"],
+  ["second", "often doubled"],
+] as const;
+const EVERY = 3;
+
+/** `isDrawn` chooses among the defects of single operations. */
+export function plantedInto(recorded: RunHistory, isDrawn: () => boolean = () => true): readonly Planted[] {
+  const judgement = judge(recorded, invariants);
+  const planter = new Planter(recorded, judgement);
+  return planter.places.flatMap((place) => {
+    const plant = (kind: string, defect: Defect, victims: readonly Victim[], where: string): Planted | [] => {
+      const reaction = victims.length === 0 ? null : planter.outcomeOf(place, defect, victims);
+      if (reaction === null) return [];
+      const isExcused = reaction === "allowed" || (reaction === "passes" && place.excuses[defect] !== undefined);
+      const target = recorded.run?.target ?? "";
+      return {
+        kind,
+        target,
+        place: `${place.operation}: ${place.name}`,
+        where,
+        reaction: isExcused ? "excused" : reaction,
+      };
+    };
+    const victims = unharmed(place, judgement);
+    const kinds = grouped(victims, ({ scenario, isRetried }) => `${scenario} ${isRetried}`);
+    const often = victims.filter((_, index) => index % EVERY === 0);
+    return [
+      ...[...kinds.values()].flatMap(([victim]) => {
+        const where = `${recorded.scenarios[victim.scenario]?.scenario.id}${victim.isRetried ? "" : ", sent once"}`;
+        return (Object.keys(ONCE) as Defect[]).flatMap((defect) =>
+          isDrawn() ? plant(ONCE[defect], defect, [victim], where) : [],
+        );
+      }),
+      ...OFTEN.flatMap(([defect, kind]) => plant(kind, defect, often, `${often.length} operations`)),
+    ];
+  });
+}
+
+/** A real application may fail without our help. A planted defect would then change nothing. */
+function unharmed({ victims }: Place, { scenarios }: Judgement): readonly Victim[] {
+  return victims.filter(({ scenario }) => scenarios[scenario]?.result === "pass");
+}

@@ -1,0 +1,33 @@
+/** One planted defect and its result, and the table of many. */
+import { grouped } from "../../core/grouped.ts";
+import type { Reaction } from "../../model/run/proof.ts";
+
+export interface Planted {
+  /** Such as `often missing`. */
+  readonly kind: string;
+  readonly target: string;
+  readonly place: string;
+  /** The scenario, or how many operations got the defect. */
+  readonly where: string;
+  /** `excused`: it passes, and the run says that the file or the evidence allows this. */
+  readonly reaction: Reaction | "excused";
+}
+
+const COLUMNS = { fails: "failed", asks: "asked", excused: "excused", passes: "passed" } as const;
+
+/** A line for each defect that passed, and then a row for each kind. */
+export function plantedLines(all: readonly Planted[]): readonly string[] {
+  const passed = all.filter(({ reaction }) => reaction === "passes");
+  const byPlace = grouped(passed, ({ target, place, kind }) => `${target}, ${place}: ${kind}`);
+  const width = Math.max(0, ...all.map(({ kind }) => kind.length));
+  const rowOf = (name: string, cells: readonly unknown[]): string =>
+    name.padEnd(width) + cells.map((cell) => String(cell).padStart(9)).join("");
+  const countsOf = (some: readonly Planted[]): readonly number[] =>
+    Object.keys(COLUMNS).map((reaction) => some.filter((one) => one.reaction === reaction).length);
+  return [
+    ...[...byPlace].map(([name, same]) => `✗ ${name} passed in ${same.map(({ where }) => where).join("; ")}`),
+    rowOf("", Object.values(COLUMNS)),
+    ...[...grouped(all, ({ kind }) => kind)].map(([kind, same]) => rowOf(kind, countsOf(same))),
+    rowOf("all", countsOf(all)),
+  ];
+}

@@ -1,0 +1,11 @@
+/** Every place of a run into which a defect can be planted. */
+import type { RunHistory } from "../../model/run/history.ts";
+import type { KnownUses } from "../footprints/footprints.ts";
+import type { Place, PlaceFinder } from "./place.ts";
+import { queryPlaces } from "./query-places.ts";
+import { tablePlaces } from "./table-places.ts";
+
+export function placesOf(recorded: RunHistory, tallied: RunHistory, known: KnownUses): readonly Place[] {
+  const finders: readonly PlaceFinder[] = [queryPlaces, (history) => tablePlaces(history, known)];
+  return finders.flatMap((find) => find(recorded, tallied));
+}

@@ -1,0 +1,67 @@
+/** Changes what a change stream showed, as if some operations had a defect at one place. */
+import { type Site, type Span, type TableReading, type Untied, type Write, writeOf } from "../../model/run/writes.ts";
+import type { WrittenUse } from "../footprints/written-uses.ts";
+import type { Defect } from "./place.ts";
+
+/** Null: the defect does not fit this place, or none of the operations has written there. */
+export function withPlantedWrites(
+  reading: TableReading,
+  site: Site,
+  defect: Defect,
+  uses: readonly WrittenUse[],
+): TableReading | null {
+  const tied = uses.flatMap(({ reference, writes }) => {
+    const planted = writeOf(site, writes) && withDefect(writes, site, defect);
+    return planted ? { references: [reference], writes: planted } : [];
+  });
+  let untied = reading.untied ?? [];
+  for (const use of uses) if (!writeOf(site, use.writes)) untied = withUntiedDefect(untied, site, defect, use);
+  if (tied.length === 0 && untied === (reading.untied ?? untied)) return null;
+  const hit = new Set(tied.flatMap(({ references }) => references));
+  const others = (reading.written ?? []).map((one) => ({
+    ...one,
+    references: one.references.filter((reference) => !hit.has(reference)),
+  }));
+  return { ...reading, written: [...others, ...tied], ...(reading.untied && { untied }) };
+}
+
+function withDefect(writes: readonly Write[], site: Site, defect: Defect): readonly Write[] | null {
+  const write = writeOf(site, writes);
+  if (write === undefined) return null;
+  const others = writes.filter((one) => one !== write);
+  if (defect === "missing") return others;
+  if (defect === "second") return [...others, doubled(write)];
+  if (write.kind === "sum") return [...others, { ...write, net: write.net * 1.5 }];
+  return write.amount === undefined ? null : [...others, { ...write, amount: write.amount * 1.5 }];
+}
+
+function doubled(write: Write): Write {
+  const { net, commits, deleted, amount, states } = write;
+  return {
+    ...write,
+    net: 2 * net,
+    commits: 2 * commits,
+    ...(deleted && { deleted: 2 * deleted }),
+    ...(amount && { amount: 2 * amount }),
+    ...(states && { states: Object.fromEntries(Object.entries(states).map(([state, rows]) => [state, 2 * rows])) }),
+  };
+}
+
+/** The first transaction at this place after the operation began stands for its own. */
+function withUntiedDefect(all: readonly Untied[], site: Site, defect: Defect, use: WrittenUse): readonly Untied[] {
+  const from = use.due[0]?.from ?? Infinity;
+  let first: { readonly entry: Untied; readonly write: Write; readonly span: Span } | undefined;
+  for (const entry of all) {
+    const write = writeOf(site, entry.writes);
+    if (write === undefined) continue;
+    for (const span of entry.spans)
+      if (span.until >= from && span.until < (first?.span.until ?? Infinity)) first = { entry, write, span };
+  }
+  if (first === undefined) return all;
+  const { entry, write, span } = first;
+  if (defect === "second") return [...all, { writes: [write], spans: [span] }];
+  const writes = withDefect(entry.writes, site, defect);
+  if (writes === null) return all;
+  const rest = { ...entry, spans: entry.spans.filter((one) => one !== span) };
+  return [...all.filter((one) => one !== entry), rest, { ...entry, writes, spans: [span] }];
+}

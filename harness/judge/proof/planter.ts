@@ -1,0 +1,61 @@
+/** Plants a defect into the record of a judged run, and judges the scenarios of its victims again. */
+import type { RunHistory } from "../../model/run/history.ts";
+import type { Reaction } from "../../model/run/proof.ts";
+import { type KnownUses, withFootprints } from "../footprints/footprints.ts";
+import { type Judgement, judgeScenarios, type ScenarioVerdict, weight } from "../judge.ts";
+import { callQuestions } from "../ledger/call-questions.ts";
+import { withQuestions } from "../ledger/questions.ts";
+import type { Defect, Place, Victim } from "./place.ts";
+import { placesOf } from "./places.ts";
+
+/** `allowed`: the judge found it, and the target file lets it pass. */
+export type Outcome = Reaction | "allowed";
+
+export class Planter {
+  readonly places: readonly Place[];
+  readonly #judgement: Judgement;
+  readonly #known: KnownUses = new Map();
+
+  constructor(recorded: RunHistory, judgement: Judgement) {
+    this.#judgement = judgement;
+    this.places = placesOf(recorded, judgement.history, this.#known);
+  }
+
+  /** Null: the defect does not fit the place. */
+  outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null {
+    const planted = place.plant(defect, victims);
+    if (planted === null) return null;
+    const isHit = (_: unknown, index: number): boolean => victims.some(({ scenario }) => scenario === index);
+    const tallied = withFootprints(planted, this.#known);
+    const invariants = this.#judgement.invariants.map(({ invariant }) => invariant);
+    const before = this.#judgement.scenarios.filter(isHit);
+    const after = judgeScenarios({ ...tallied, scenarios: tallied.scenarios.filter(isHit) }, invariants);
+    const hasMore = (count: (verdict: ScenarioVerdict) => number): boolean =>
+      after.some((one, index) => count(one) > count(before[index] ?? one));
+    if (hasMore(failuresIn)) return "fails";
+    if (hasMore(({ doubts, reasons }) => doubts.length + reasons.length) || this.#asks(tallied, place)) return "asks";
+    return hasMore(harmsIn) ? "allowed" : "passes";
+  }
+
+  /** Does the run as a whole ask about the place, or have a new blind spot? */
+  #asks(tallied: RunHistory, { name }: Place): boolean {
+    const { history, scenarios } = this.#judgement;
+    const doubts = scenarios.flatMap((one) => one.doubts);
+    const { warnings = [], blindSpots = [] } = withQuestions(tallied, doubts).watchedTables ?? {};
+    if (blindSpots.length > (history.watchedTables?.blindSpots.length ?? 0)) return true;
+    return [...warnings, ...callQuestions(tallied)].some((one) => one.name === name);
+  }
+}
+
+function failuresIn(verdict: ScenarioVerdict): number {
+  return harmsIn({
+    findings: verdict.findings.flatMap((one) => (weight(one) === "fail" ? { ...one, limited: [] } : [])),
+  });
+}
+
+function harmsIn({ findings }: Pick<ScenarioVerdict, "findings">): number {
+  return findings.flatMap(({ verdict, limited }) => [
+    ...(verdict.result === "fail" ? verdict.violations : []),
+    ...limited,
+  ]).length;
+}

@@ -1,0 +1,70 @@
+/** A tick needs a control: before a run passes, it plants a second and a missing write at each place, and judges again. */
+import type { Question } from "../../model/run/footprint.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import type { ControlResult, PlaceProof } from "../../model/run/proof.ts";
+import type { Judgement } from "../judge.ts";
+import type { Place, Victim } from "./place.ts";
+import { Planter } from "./planter.ts";
+
+/** Each planted defect judges a scenario again, and a benchmark may have millions of requests in one. */
+const ATTEMPTS_MAX = 100_000;
+
+type Control = "second" | "missing";
+
+/** `recorded`: what `judgement` was made from. A failure needs no proof. */
+export function withProof(recorded: RunHistory, judgement: Judgement): Judgement {
+  const { result, history } = judgement;
+  if (result === "fail" || history.ending !== "done") return judgement;
+  if (history.attempts > ATTEMPTS_MAX) {
+    const note = `no defects were planted, because the history has more than ${ATTEMPTS_MAX} requests`;
+    return { ...judgement, history: { ...history, notes: [...history.notes, note] } };
+  }
+  const planter = new Planter(recorded, judgement);
+  const rows = planter.places.map((place) => ({ place, row: rowOf(planter, place, recorded) }));
+  const unproved = rows.flatMap(({ place, row }) => questionOf(row, place) ?? []);
+  const proved = { ...judgement, proof: rows.map(({ row }) => row), unproved };
+  if (unproved.length === 0 || history.run?.undecided === undefined) return proved;
+  const reasons = [...judgement.reasons, ...new Set(unproved.map(({ message }) => message))];
+  return { ...proved, result: "inconclusive", reasons };
+}
+
+function rowOf(planter: Planter, place: Place, recorded: RunHistory): PlaceProof {
+  const { operation, name, amount, excuses } = place;
+  const resultOf = (control: Control): ControlResult => {
+    const victim = victimFor(control, place.victims, recorded);
+    const outcome = victim && planter.outcomeOf(place, control, [victim]);
+    if (outcome === "fails" || outcome === "asks") return outcome;
+    return outcome === "allowed" || excuses[control] !== undefined ? "excused" : (outcome ?? "untried");
+  };
+  const [second, missing] = [resultOf("second"), resultOf("missing")];
+  const excused = second === "excused" ? "second" : missing === "excused" ? "missing" : null;
+  return {
+    operation,
+    name,
+    ...(amount !== undefined && { amount }),
+    second,
+    missing,
+    ...(excused && { excuse: excuses[excused] ?? "allowed by the file" }),
+  };
+}
+
+/**
+ * A second write comes with a retry. A missing one is hardest to tell from the service's own choice if nothing else went
+ * wrong. A small scenario is judged sooner.
+ */
+function victimFor(control: Control, victims: readonly Victim[], { scenarios }: RunHistory): Victim | undefined {
+  const costOf = ({ isDisturbed, isRetried, scenario }: Victim): number =>
+    (2 * Number(isDisturbed) + Number(isRetried !== (control === "second"))) * ATTEMPTS_MAX +
+    (scenarios[scenario]?.attemptCount ?? 0);
+  return victims.toSorted((one, other) => costOf(one) - costOf(other))[0];
+}
+
+function questionOf({ name, second, missing }: PlaceProof, { choices }: Place): Question | null {
+  const open = [
+    ...(second === "passes" ? [{ harm: "twice", word: "second" } as const] : []),
+    ...(missing === "passes" ? [{ harm: "lost", word: "missing" } as const] : []),
+  ];
+  if (open.length === 0) return null;
+  const message = `a ${open.map(({ word }) => word).join(" or ")} write to ${name} would not have been noticed`;
+  return { name, harms: open.map(({ harm }) => harm), message, choices };
+}

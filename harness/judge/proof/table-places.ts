@@ -1,0 +1,91 @@
+/** The tables and columns that each operation writes, as places for planted defects. */
+import type { StageName } from "../../model/run/event.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import { baseNameOf, choicesFor, type TableReading, type TableRules, writeOf } from "../../model/run/writes.ts";
+import { type KnownUses, learnedFrom } from "../footprints/footprints.ts";
+import { isOfOwnRows } from "../footprints/measures.ts";
+import type { Footprint, Part } from "../footprints/roles.ts";
+import { amountInWords } from "../footprints/summary.ts";
+import type { WrittenUse } from "../footprints/written-uses.ts";
+import type { Defect, Place, Victim } from "./place.ts";
+import { withPlantedWrites } from "./planted-writes.ts";
+
+interface Sent {
+  readonly use: WrittenUse;
+  readonly stage: StageName;
+  readonly victim: Victim;
+}
+
+export function tablePlaces(recorded: RunHistory, known: KnownUses): readonly Place[] {
+  const learned = learnedFrom(recorded, known);
+  if (learned === null) return [];
+  const all = recorded.scenarios.flatMap((history, scenario) =>
+    (learned.uses.get(history) ?? []).map((use): Sent => {
+      const { reference, attempts, isDisturbed } = use;
+      const victim = { scenario, reference, isRetried: attempts.length > 1, isDisturbed };
+      return { use, stage: history.scenario.stage, victim };
+    }),
+  );
+  const hasQuery = recorded.run?.books.effects ?? false;
+  return [...learned.footprints].flatMap(([operation, footprint]) => {
+    const sent = all.filter(({ use }) => use.endpoints.join() === operation && isOrdinary(use));
+    return footprint.parts
+      .filter((part) => sent.length > 0 && isShown(part, footprint, hasQuery))
+      .map((part) => placeOf(recorded, learned.rules, operation, part, sent));
+  });
+}
+
+/** One plain operation with a key of its own, which was acknowledged. */
+function isOrdinary({ isComparable, hasOwnKey, due, allowed }: WrittenUse): boolean {
+  return isComparable && hasOwnKey && due.length === 1 && allowed === 1;
+}
+
+/** A query stands for its tables, and a table that is no effect for its columns. A rare write has its question. */
+function isShown(part: Part, { parts, main }: Footprint, hasQuery: boolean): boolean {
+  if (part.role === "query") return part === main && !hasQuery;
+  if (part.isOptional) return part.isCounted;
+  return part.role === "effect" || part.role === "unclear" || !isOfOwnRows(part, parts);
+}
+
+function placeOf(recorded: RunHistory, rules: TableRules, operation: string, part: Part, all: readonly Sent[]): Place {
+  const isUntied = part.traits.has("untied");
+  const sent = all.filter(({ use }) => isUntied || writeOf(part, use.writes) !== undefined);
+  const byVictim = new Map(sent.map((one) => [one.victim, one]));
+  const excuses = excusesOf(part, rules);
+  return {
+    operation,
+    name: part.name,
+    ...(part.kind !== "sum" && part.column === undefined && { amount: amountInWords(part) }),
+    excuses,
+    choices: choicesFor([part.name], rules),
+    victims: [...byVictim.keys()],
+    plant(defect, victims) {
+      const hit = victims.flatMap((victim) => byVictim.get(victim) ?? []);
+      const tables = new Map<StageName, TableReading>();
+      for (const [stage, reading] of recorded.tables ?? []) {
+        const uses = hit.flatMap((one) => (one.stage === stage ? one.use : []));
+        const planted = uses.length === 0 ? reading : withPlantedWrites(reading, part, defect, uses);
+        if (planted === null) return null;
+        tables.set(stage, planted);
+      }
+      return { ...recorded, tables };
+    },
+  };
+}
+
+function excusesOf({ role, table, isOptional, unit }: Part, { records }: TableRules): Place["excuses"] {
+  const always = (why: string): Record<Defect, string> => ({ second: why, missing: why, "wrong-amount": why });
+  switch (role) {
+    case "ignored":
+      return always("ignored by the file");
+    case "log":
+      return always("a log of requests");
+    case "background":
+      return always("it also changes without requests");
+    case "key record":
+      return always(records.includes(baseNameOf(table)) ? "the key records of the file" : "it holds the key");
+    default:
+      if (isOptional) return { missing: "allowed by the file", "wrong-amount": "allowed by the file" };
+      return unit === null ? { "wrong-amount": "its amount differs between equal requests" } : {};
+  }
+}
