@@ -10,6 +10,7 @@ import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { both, either } from "../harness/plan/need.ts";
 import { failpoint, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
+import { continuing } from "../harness/plan/stopping-clients.ts";
 
 const PHASE = "before-commit";
 /** Each sample is one client that retries, or one that does not. */
@@ -46,7 +47,7 @@ const scenario: Scenario = {
     return [
       ...clients(local, "once").flatMap((client) => firedAndRead([client])),
       ...[local, charging].flatMap((endpoint) => {
-        const again = clients(endpoint, "again");
+        const again = clients(endpoint, "again").map(continuing);
         if (again.length === 0) return [];
         return [...firedAndRead(again), { do: "persist", attempts: again }, { do: "send", attempts: again }] as const;
       }),
@@ -59,7 +60,9 @@ const scenario: Scenario = {
 /** Clients that got a success do not retry, except some clients of the first endpoint. */
 function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): readonly Step[] {
   return [
-    ...endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, (plans) => untilResponse(plans, []), "once")),
+    ...endpoints.flatMap((endpoint) =>
+      refusedInTurn(context, endpoint, (plans) => untilResponse(plans, []), { word: "once" }),
+    ),
     // These retry at once. Only one endpoint does, because a stored error delays the final response by a whole
     // retention.
     ...endpoints
@@ -69,7 +72,7 @@ function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): rea
           context,
           endpoint,
           (attempts) => untilResponse(attempts, [{ do: "send", attempts, only: "begun" }]),
-          "again",
+          { word: "again", clientsOf: (attempt) => [continuing(attempt)] },
         ),
       ),
   ];

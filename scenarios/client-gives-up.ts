@@ -52,6 +52,7 @@ const scenario: Scenario = {
       operation,
       endpoint: endpoint.name,
       caller: context.callers[0],
+      stopsAtSuccess: true,
     });
     const phases = PHASES.filter((phase) => endpoint.phases.includes(phase));
     const charged = phases.map((phase) => named(`charged ${phase}`));

@@ -2,10 +2,12 @@
  * The client's own network fails during a request: it is late, slow, sent in pieces, reset before or after the request
  * was executed, cut short, or silent. The client cannot know what happened, so it retries over a working connection.
  */
+
 import { NETWORK_FAULTS, type NetworkFault } from "../harness/model/run/fault.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
 import { link } from "../harness/plan/needs.ts";
+import { withTwin } from "../harness/plan/stopping-clients.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 /** The client's timeout for a response that may never come. */
@@ -37,8 +39,8 @@ const scenario: Scenario = {
  * The clients retry after each fault: with a short retention, the first responses would expire before the last fault.
  */
 function underFault({ endpoints, callers }: PlanContext, fault: NetworkFault): readonly Step[] {
-  const attempts = endpoints.map(
-    ({ name }): AttemptPlan => ({ operation: `${name}: ${fault}`, endpoint: name, caller: callers[0] }),
+  const attempts = endpoints.flatMap(({ name }) =>
+    withTwin({ operation: `${name}: ${fault}`, endpoint: name, caller: callers[0] }),
   );
   const fired = attempts.map(
     (attempt): AttemptPlan => ({

@@ -11,6 +11,7 @@ import { faultsAt } from "../harness/plan/fault-grid.ts";
 import { planIfPossible } from "../harness/plan/need.ts";
 import { POSTGRES } from "../harness/plan/needs.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
+import { withTwin } from "../harness/plan/stopping-clients.ts";
 
 const ERRORS = ["serialization-failure", "deadlock", "statement-timeout"] as const;
 /** For each replica: more than an ordinary pool has connections. */
@@ -43,10 +44,12 @@ const scenario: Scenario = {
 /** One endpoint at a time: with slow handlers, the first keys would outlive their retention before the last error. */
 function firstStatements({ endpoints, callers }: PlanContext): readonly Step[] {
   return endpoints.flatMap(({ name: endpoint }): readonly Step[] => {
-    const fired = ERRORS.map((fault) => ({
-      fault,
-      attempt: { operation: `${endpoint}: ${fault}`, endpoint, caller: callers[0] },
-    }));
+    const fired = ERRORS.flatMap((fault) =>
+      withTwin({ operation: `${endpoint}: ${fault}`, endpoint, caller: callers[0] }).map((attempt) => ({
+        fault,
+        attempt,
+      })),
+    );
     const attempts = fired.map(({ attempt }) => attempt);
     return [
       ...fired.map(

@@ -1,4 +1,5 @@
 /** Each call of an operation to a dependency fails in turn: before it takes effect, and after. */
+
 import { type CallPoint, mayBeRequired, phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
 import { hasLongLease } from "../harness/model/run/retry-policy.ts";
 import type { Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -7,9 +8,10 @@ import { callCell, forCalls } from "../harness/plan/call-cells.ts";
 import { callOutages } from "../harness/plan/call-outages.ts";
 import { type Cell, failing, killed } from "../harness/plan/fault-cells.ts";
 import { underFaults } from "../harness/plan/fault-steps.ts";
-import { groupSteps, type Injection } from "../harness/plan/grid-steps.ts";
+import { groupSteps, type Injection, withContinuing } from "../harness/plan/grid-steps.ts";
 import { CALLS } from "../harness/plan/needs.ts";
 import { wavesOf } from "../harness/plan/sizes.ts";
+import { withTwin } from "../harness/plan/stopping-clients.ts";
 
 const scenario: Scenario = {
   id: "each-call-fails",
@@ -25,7 +27,7 @@ const scenario: Scenario = {
   plan: (context) => [
     ...callOutages(context, (point) => point.isAwaited && (!context.isCoreOnly || isLeftOut(point))),
     ...context.endpoints.flatMap((endpoint) => [
-      ...wavesOf(injectionsOf(context, endpoint), forCalls(context).inFlightMax)
+      ...wavesOf(withContinuing(injectionsOf(context, endpoint)), forCalls(context).inFlightMax)
         .filter((wave) => wave.length > 0)
         .flatMap((wave) => groupSteps(context, wave)),
       ...declines(context, endpoint),
@@ -70,10 +72,12 @@ function injectionsOf(context: PlanContext, endpoint: Endpoint): readonly Inject
 function declines({ callers, isCoreOnly }: PlanContext, { name, calls = [], usualCall }: Endpoint): readonly Step[] {
   return calls.flatMap((call, index) => {
     if (siteOf(call) === usualCall || (isCoreOnly && !mayBeRequired(call))) return [];
-    const operation = `${name} call ${index + 1} is declined`;
-    return underFaults(
-      [{ fault: "processor", operation, behaviours: [{ do: "decline" }], call: siteOf(call) }],
-      [{ do: "send", attempts: copies(2, { operation, endpoint: name, caller: callers[0] }) }],
+    const declined = { operation: `${name} call ${index + 1} is declined`, endpoint: name, caller: callers[0] };
+    return withTwin(declined).flatMap((attempt) =>
+      underFaults(
+        [{ fault: "processor", operation: attempt.operation, behaviours: [{ do: "decline" }], call: siteOf(call) }],
+        [{ do: "send", attempts: copies(2, attempt) }],
+      ),
     );
   });
 }

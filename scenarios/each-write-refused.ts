@@ -6,6 +6,7 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
+import { withTwin } from "../harness/plan/stopping-clients.ts";
 
 const scenario: Scenario = {
   id: "each-write-refused",
@@ -19,9 +20,9 @@ const scenario: Scenario = {
   isCore: ({ seesStatements, hasSqlite = false }) => seesStatements || hasSqlite,
   needs: [REFUSABLE_WRITES, SHORT_LEASE],
 
-  /** The clients retry after any response. One endpoint at a time, so that no key outlives its retention. */
+  /** The twins retry after any response. One endpoint at a time, so that no key outlives its retention. */
   plan(context) {
-    return context.endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, retried));
+    return context.endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, retried, { clientsOf: withTwin }));
   },
 };
 

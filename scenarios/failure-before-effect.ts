@@ -19,11 +19,12 @@ const scenario: Scenario = {
   plan(context) {
     const { samples, endpoints, callers } = context;
     const endpoint = needed(endpoints.find(({ canFail }) => canFail));
-    return times(samples, (sample) => {
+    const attempts = times(samples, (sample) => {
       const plain: AttemptPlan = { operation: `s${sample}`, endpoint: endpoint.name, caller: callers[0] };
       const failing: AttemptPlan = { ...plain, condition: "fails" };
-      return { do: "send" as const, attempts: [failing, failing, plain, plain] };
+      return [failing, failing, plain, plain];
     });
+    return [{ do: "send", attempts: attempts.flat() }];
   },
 };
 

@@ -7,5 +7,8 @@ export default faultsAt({
   phases: ["replaying"],
   when: "during a replay",
   cells: localCells,
-  before: (attempts) => [{ do: "send", attempts }],
+  // A replay follows a success. So each operation has an equal one that is never sent again, and shows a loss.
+  before: (attempts) => [
+    { do: "send", attempts: attempts.flatMap((one) => [one, { ...one, operation: `${one.operation}, sent once` }]) },
+  ],
 });

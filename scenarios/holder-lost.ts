@@ -36,7 +36,8 @@ const scenario: Scenario = {
   plan(context) {
     const place = needed(placesAt(context, [PHASE])[0]);
     const plain = { endpoint: place.endpoint.name, caller: context.callers[0] };
-    const frozen = { ...plain, operation: "frozen" };
+    // Only a later attempt shows what a frozen holder did when it resumed. The client of the killed one stops.
+    const frozen = { ...plain, operation: "frozen", ...(context.canKill && { stopsAtSuccess: false }) };
     const killed = { ...plain, operation: "killed" };
     const unrelated = numbered(keysAtOnce(context, UNRELATED), {
       ...plain,

@@ -2,9 +2,9 @@
  * The processor does not respond, so the target cannot know whether it charged, and holds the key. When the lease
  * expires, the target's reconciler and the clients' retries race for the key.
  *
- * Three more clients retry later, when the reconciler already holds their keys. If the target has a failpoint there,
- * the reconciler outlives its lease at two of these keys: one still needs a query to the processor, and the other only
- * has to be finished. For the third key, the processor has not decided yet when the query arrives.
+ * More clients retry later, when the reconciler already holds their keys. If the target has a failpoint there,
+ * the reconciler outlives its lease at some of these keys: half still need a query to the processor, and the others only
+ * have to be finished. For the last key, the processor has not decided yet when the query arrives.
  */
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
@@ -16,6 +16,7 @@ import { needed } from "../harness/plan/need.ts";
 import { PROCESSOR, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { RECONCILER_MS } from "../harness/plan/reconciler.ts";
 import { keysAtOnce } from "../harness/plan/sizes.ts";
+import { withTwin } from "../harness/plan/stopping-clients.ts";
 import { warmUp } from "../harness/plan/warm-up.ts";
 
 const KEYS = 6;
@@ -52,7 +53,9 @@ const scenario: Scenario = {
     const raced = numbered(keysAtOnce(context, KEYS), named("raced"));
     const undecided = [named("undecided")];
     const reconcilerIsLate = (phase: string, attempt: AttemptPlan): readonly Step[] =>
-      [RECONCILING, phase].every((one) => endpoint.phases.includes(one)) ? outlivedAt(phase, [attempt], leaseMs) : [];
+      [RECONCILING, phase].every((one) => endpoint.phases.includes(one))
+        ? withTwin(attempt).flatMap((one) => outlivedAt(phase, [one], leaseMs))
+        : [];
     return [
       ...warmUp(context, endpoint.name),
       ...leftOpen(silences(raced), raced, race(raced, leaseMs)),

@@ -20,9 +20,14 @@ const scenario: Scenario = {
     // A restart is the slowest step of a run, and the faults after the commit kill a replica too.
     const skipsKill = context.isCoreOnly && replicas > 1 && everyPlaceAt(context, ["committed"]).length > 0;
     const numbers = skipsKill ? [2] : times(replicas, (number) => number);
+    // Of two clients, one stops at its success and one retries after the restart.
     const attemptsOf = (number: number): readonly AttemptPlan[] =>
       endpoints.flatMap(({ name }) =>
-        numbered(Math.ceil(samples / replicas), { operation: `${name}-${number}`, endpoint: name, caller: callers[0] }),
+        numbered(Math.max(2, Math.ceil(samples / replicas)), {
+          operation: `${name}-${number}`,
+          endpoint: name,
+          caller: callers[0],
+        }),
       );
     // The clients retry after each restart: on a busy machine, several restarts can outlast a short retention.
     const restarts = numbers.map((number): readonly Step[] => {

@@ -39,7 +39,8 @@ const scenario: Scenario = {
           context,
           endpoints[0],
           (attempts) => retriedAtOnce(context, round, attempts),
-          `refused in round ${round}`,
+          // `each-write-refused` has the clients that continue after these faults.
+          { word: `refused in round ${round}`, clientsOf: (attempt) => [{ ...attempt, stopsAtSuccess: true }] },
         ),
       ).flat();
     }

@@ -13,6 +13,7 @@ import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
 import { leavesClaims } from "../harness/plan/quick-run.ts";
 import { wavesOf } from "../harness/plan/sizes.ts";
+import { withTwin } from "../harness/plan/stopping-clients.ts";
 
 /** Before any work, before and after the call to the processor, and with everything done except the commit. */
 const PHASES = ["claimed", "intent-recorded", "downstream-called", "before-commit"];
@@ -47,10 +48,12 @@ const scenario: Scenario = {
 
 function onePause(context: PlanContext, places: readonly Place[]): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
-  const fired = places.map(({ endpoint: { name }, phase }) => ({
-    phase,
-    attempt: { operation: `${name} ${phase}`, endpoint: name, caller: context.callers[0] },
-  }));
+  const fired = places.flatMap(({ endpoint: { name }, phase }) => {
+    const first = { operation: `${name} ${phase}`, endpoint: name, caller: context.callers[0] };
+    // At a later phase, the first holder may have locks that would keep a twin from it.
+    const hasTwin = phase === "claimed" && (forCalls(context).inFlightMax ?? Infinity) >= 2 * places.length;
+    return (hasTwin ? withTwin(first) : [first]).map((attempt) => ({ phase, attempt }));
+  });
   const attempts = fired.map(({ attempt }) => attempt);
   const elsewhere = onReplica(OTHER_REPLICA, attempts);
   const delay = { fault: "delay", ms: Math.ceil(DELAY_LEASES * leaseMs) } as const;

@@ -1,10 +1,12 @@
 /** Loads the scenarios from their folder, so that a new scenario is only a new file. */
+
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Failure } from "../core/fail.ts";
 import { suggestions } from "../core/nearest-name.ts";
 import type { Scenario } from "../model/run/scenario.ts";
+import { withStoppingClients } from "../plan/stopping-clients.ts";
 import { packageRoot } from "./package.ts";
 
 const FOLDER = join(packageRoot, "dist", "scenarios");
@@ -34,6 +36,13 @@ function checkIds(option: string, given: readonly string[] | undefined, ids: rea
 
 async function load(file: string): Promise<Scenario> {
   const module = (await import(pathToFileURL(join(FOLDER, file)).href)) as { default?: Scenario };
-  if (module.default?.id !== file.replace(/\.js$/, "")) throw new Error(`scenarios/${file} has no scenario of that id`);
-  return module.default;
+  const scenario = module.default;
+  if (scenario?.id !== file.replace(/\.js$/, "")) throw new Error(`scenarios/${file} has no scenario of that id`);
+  return {
+    ...scenario,
+    plan(context) {
+      const plan = scenario.plan(context);
+      return Array.isArray(plan) ? withStoppingClients(plan) : plan;
+    },
+  };
 }

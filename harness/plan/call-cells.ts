@@ -8,6 +8,7 @@ export function callCell(name: string, behaviour: ProcessorBehaviour, call?: str
   return {
     name,
     kind: "own",
+    ...(!behaviour.do.startsWith("stall") && { continues: "twin" }),
     isPossible: (_, { usualCall }) => (call ?? usualCall) !== undefined,
     step: ({ operation }) => ({ fault: "processor", operation, behaviours: [behaviour], ...(call && { call }) }),
   };

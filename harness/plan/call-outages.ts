@@ -1,8 +1,10 @@
 /** Makes single calls of an operation fail, so that the application itself gets the error and not only its SDK. */
+
 import type { FaultStep } from "../model/run/fault.ts";
 import { type CallPoint, type CallPosition, movesMoney, phaseOfPoint, siteOf } from "../model/run/outbound.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { wavesOf } from "./sizes.ts";
+import { withTwin } from "./stopping-clients.ts";
 
 interface Outage {
   readonly point: CallPoint;
@@ -15,9 +17,11 @@ export function callOutages(context: PlanContext, isChosen: (point: CallPoint) =
   const { endpoints, callers, isCoreOnly, inFlightMax } = context;
   const outages = endpoints.flatMap(({ name: endpoint, callPoints = [] }) =>
     callPoints.filter(isChosen).flatMap((point) =>
-      positionsOf(point, isCoreOnly).map((position): Outage => {
-        const operation = `${endpoint} ${phaseOfPoint(position, point)}`;
-        return { point, position, attempt: { operation, endpoint, caller: callers[0] } };
+      positionsOf(point, isCoreOnly).flatMap((position): readonly Outage[] => {
+        const first = { operation: `${endpoint} ${phaseOfPoint(position, point)}`, endpoint, caller: callers[0] };
+        // A twin that needs a turn of its own takes too long for a quick run.
+        const attempts = point.isNamed || !isCoreOnly ? withTwin(first) : [{ ...first, stopsAtSuccess: true }];
+        return attempts.map((attempt) => ({ point, position, attempt }));
       }),
     ),
   );

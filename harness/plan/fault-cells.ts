@@ -19,6 +19,11 @@ export interface Cell {
   readonly kind: "alone" | "held" | "own";
   /** It ends the process, and with it every operation that is at the phase: one injection is enough for all of them. */
   readonly isLethal?: boolean;
+  /**
+   * Which operation gets attempts after its success. `twin`: a second one with the same fault, which must hold nothing
+   * that the first one needs. `own`: the only one, so another cell must test for a loss. Default: see `groupSteps`.
+   */
+  readonly continues?: "twin" | "own";
   /** Injects it only at these phases, if that is enough. Default: at all phases that a scenario names. */
   readonly phases?: readonly string[];
   isPossible(context: PlanContext, endpoint: Endpoint, phase: string): boolean;
@@ -46,6 +51,8 @@ const frozen: Cell = {
 const delayed: Cell = {
   name: "the handler is delayed beyond the lease",
   kind: "own",
+  // Only a later attempt shows what the handler did when it resumed. With `hanging`, the client stops.
+  continues: "own",
   isPossible: () => true,
   step: (at, leaseMs) => ({ fault: "delay", ms: leaseMs + BEYOND_LEASE_MS, at }),
 };
@@ -53,6 +60,7 @@ const delayed: Cell = {
 export const failing: Cell = {
   name: "the handler fails",
   kind: "own",
+  continues: "twin",
   isPossible: () => true,
   step: (at) => ({ fault: "throw", at }),
 };
@@ -164,8 +172,8 @@ export const processorCells: readonly Cell[] = [
     isPossible: ({ hasProcessor }, { isDownstream, usualCall }) =>
       hasProcessor && isDownstream && usualCall === undefined,
   },
-  processorCell("the call fails before its effect", { do: "fail-before" }),
-  processorCell("the call fails after its effect", { do: "fail-after" }),
+  { ...processorCell("the call fails before its effect", { do: "fail-before" }), continues: "twin" },
+  { ...processorCell("the call fails after its effect", { do: "fail-after" }), continues: "twin" },
   processorCell("the call has no effect and no response", { do: "stall-before" }),
   processorCell("the call takes effect and gets no response", { do: "stall-after" }),
   processorCell("the call takes effect much later", { do: "late", ms: LATE_MS }),

@@ -11,7 +11,7 @@ import type { Need, Plan, PlanContext, Scenario } from "../model/run/scenario.ts
 import { forCalls } from "./call-cells.ts";
 import { everyPlaceAt, type Place, placesAt } from "./failpoints.ts";
 import type { Cell } from "./fault-cells.ts";
-import { type Approach, groupSteps, type Injection } from "./grid-steps.ts";
+import { type Approach, groupSteps, type Injection, withContinuing } from "./grid-steps.ts";
 import { failpoint, link, PROCESSOR, PROCESSOR_LINK, SHORT_LEASE, TAKEOVER } from "./needs.ts";
 import { wavesOf } from "./sizes.ts";
 import { warmUp } from "./warm-up.ts";
@@ -87,7 +87,7 @@ function planOf(context: PlanContext, faults: PhaseFaults): Plan {
   const isAtCalls = phases === "anywhere" || Object.values(CALL_PHASES).some((phase) => phases.includes(phase));
   const groups = [...new Set(injections.map(groupOf))].flatMap((group) =>
     wavesOf(
-      injections.filter((one) => groupOf(one) === group),
+      withContinuing(injections.filter((one) => groupOf(one) === group)),
       (isAtCalls ? forCalls(context) : context).inFlightMax,
     ),
   );

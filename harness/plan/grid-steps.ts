@@ -4,6 +4,7 @@ import { onReplica, otherReplica, started, times } from "./attempts.ts";
 import type { Cell } from "./fault-cells.ts";
 import { failing } from "./fault-cells.ts";
 import { placedAt, underFaults } from "./fault-steps.ts";
+import { continuing, twinOf } from "./stopping-clients.ts";
 
 /** A cell and the operation into which it is injected. */
 export interface Injection {
@@ -24,6 +25,19 @@ const AFTERMATH_MS = 400;
 /** Each operation that waits for a kill holds a connection, and a pool may be small. */
 const OPERATIONS_PER_KILL = 4;
 
+/** Adds the operations that continue after their success. Call it before the injections are split into groups. */
+export function withContinuing(injections: readonly Injection[]): readonly Injection[] {
+  return injections.flatMap((injection) => {
+    const { cell, attempt } = injection;
+    if (cell.continues === "own") return { ...injection, attempt: continuing(attempt) };
+    return cell.continues === "twin" ? [injection, twinInjection(injection)] : injection;
+  });
+}
+
+/**
+ * A fault of the kind `alone` takes time, so it hits one operation, which stops at its success. A twin gets the fault too
+ * only if the service has responded with a success in spite of it: then the record of the key may be what is lost.
+ */
 export function groupSteps(context: PlanContext, injections: readonly Injection[], before?: Approach): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
   const other = otherReplica(context);
@@ -35,9 +49,13 @@ export function groupSteps(context: PlanContext, injections: readonly Injection[
   const inTurn = own.filter(({ cell }) => cell === failing && context.seesStatements);
   const atOnce = own.filter((injection) => !inTurn.includes(injection));
   const all = [...alone, ...held, ...own].map(({ attempt }) => attempt);
+  const twinned = before === undefined ? alone : [];
+  const twins = twinned.map(({ attempt }) => twinOf(attempt));
+  const twinRetries: readonly Step[] = twins.length > 0 ? [{ do: "persist", attempts: twins, only: "begun" }] : [];
   return [
     ...(before?.(all, leaseMs) ?? []),
     ...oneAfterAnother(alone, leaseMs),
+    ...twinned.flatMap((injection) => twinAfterSuccess(injection, leaseMs)),
     ...under([...held, ...own], leaseMs, [
       ...(inTurn.length > 0 ? [{ do: "send", attempts: firedOn(other, inTurn) } as const] : []),
       ...started(firedOn(FAULTY_REPLICA, held)),
@@ -46,10 +64,12 @@ export function groupSteps(context: PlanContext, injections: readonly Injection[
       { do: "persist", attempts: onReplica(other, all) },
     ]),
     { do: "join" },
+    ...twinRetries,
     ...(injections.every(({ cell }) => cell === failing || cell.isLethal)
       ? []
       : [{ do: "wait", ms: AFTERMATH_MS } as const]),
     // Every operation is finished, so that a retry gets the same response as before, at once or after a short wait.
+    ...twinRetries,
     { do: "persist", attempts: all },
     { do: "observe" },
   ];
@@ -71,6 +91,15 @@ function single(injection: Injection, leaseMs: number): readonly Step[] {
     { do: "send", attempts: firedOn(FAULTY_REPLICA, [injection]) },
     { do: "observe" },
   ]);
+}
+
+function twinAfterSuccess(injection: Injection, leaseMs: number): readonly Step[] {
+  const steps = single(twinInjection(injection), leaseMs);
+  return steps.map((step) => ({ ...step, afterSuccessOf: injection.attempt.operation }));
+}
+
+function twinInjection(injection: Injection): Injection {
+  return { ...injection, attempt: twinOf(injection.attempt) };
 }
 
 /**

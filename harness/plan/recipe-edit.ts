@@ -1,6 +1,6 @@
 /** Rewrites the steps of a plan, and removes what has lost its purpose. */
 import type { FaultStep } from "../model/run/fault.ts";
-import { allSteps, requestsIn } from "../model/run/recipe.ts";
+import { allSteps, hasFault, requestsIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 
 export interface Edit {
@@ -14,7 +14,8 @@ export function edited(steps: readonly Step[], edit: Edit): readonly Step[] {
   const inner = (some: readonly Step[]): readonly Step[] => edited(some, edit);
   const withParts = (step: Step): readonly Step[] => {
     if (step.do === "during") {
-      const { meanwhile = [], ...rest } = step;
+      // A recipe has only the operations that ran, so its faults need no condition.
+      const { meanwhile = [], afterSuccessOf: _, ...rest } = step;
       const later = inner(meanwhile);
       return [{ ...rest, steps: inner(step.steps), ...(later.length > 0 && { meanwhile: later }) }];
     }
@@ -56,14 +57,17 @@ export function tidied(steps: readonly Step[]): readonly Step[] {
   const all = allSteps(rest);
   const faults = all.flatMap((step) => (step.do === "during" ? step.fault : []));
   const hasStart = all.some((step) => step.do === "start");
+  const isFaulty = hasFault(rest);
   return edited(rest, {
-    attempt: ({ waitsUntilFired, abortAfterMs, throughLink, ...attempt }) => {
+    attempt: ({ waitsUntilFired, abortAfterMs, throughLink, stopsAtSuccess, ...attempt }) => {
       const isVictim = faults.some((fault) => victimOf(fault) === attempt.operation);
       return {
         ...attempt,
         ...(abortAfterMs !== undefined && (isVictim || !waitsUntilFired) && { abortAfterMs }),
         ...(waitsUntilFired && isVictim && { waitsUntilFired }),
         ...(throughLink && faults.some((fault) => "link" in fault) && { throughLink }),
+        // Otherwise a recipe without its fault would lose its retries too, and every failure would seem to need the fault.
+        ...(stopsAtSuccess && isFaulty && { stopsAtSuccess }),
       };
     },
     step: (step) =>

@@ -43,7 +43,11 @@ export function generateSequences(context: PlanContext, { seed, count, leaseMs, 
         .tuple(stepsAt(context, endpoint, isAlone), fc.constantFrom(true, true, false))
         .map(([steps, sendsAgain]) => ({ endpoint: endpoint.name, leaseMs, steps, sendsAgain })),
     );
-  return sequences.length === 0 ? [] : fc.sample(fc.oneof(...sequences), { seed, numRuns: count, unbiased: true });
+  if (sequences.length === 0) return [];
+  // In every second sequence the clients stop. The seed decides for one that runs alone.
+  return fc
+    .sample(fc.oneof(...sequences), { seed, numRuns: count, unbiased: true })
+    .map((one, index) => ((seed + index) % 2 === 0 ? { ...one, sendsAgain: false, stopsAtSuccess: true } : one));
 }
 
 function stepsAt(context: PlanContext, endpoint: Endpoint, isAlone: boolean): Arbitrary<SequenceStep[]> {

@@ -148,6 +148,7 @@ function clientOf(lane: Lane, request: SequenceRequest): AttemptPlan {
     caller: request.variant === "other-caller" ? second : first,
     key: keyOf(keyOwnerOf(lane, request)),
     ...PAYLOADS[request.variant],
+    ...(lane.sequence.stopsAtSuccess && { stopsAtSuccess: true }),
   };
 }
 

@@ -36,7 +36,7 @@ export const CALLS = {
 };
 
 export function sequenceWords(
-  { endpoint, leaseMs, steps, sendsAgain }: Sequence,
+  { endpoint, leaseMs, steps, sendsAgain, stopsAtSuccess }: Sequence,
   callers: readonly string[],
 ): string[] {
   const variants = {
@@ -63,7 +63,7 @@ export function sequenceWords(
   };
   return [
     ...steps.map(stepWords),
-    `each client retries until it has a final response${sendsAgain ? ", and then once more" : ""}`,
+    `each client retries until it has a final response${sendsAgain ? ", and then once more" : ""}${stopsAtSuccess ? ", and sends nothing after a success" : ""}`,
   ];
 }
 

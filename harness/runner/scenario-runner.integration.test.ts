@@ -66,6 +66,42 @@ test("an attempt that fails on its way to the phase at which a fault waits for i
   }
 });
 
+test("a client that stops sends nothing after its success, except to a fault that only a retry can reach", async () => {
+  await using failpoints = await Failpoints.open();
+  const statuses = ["503", "201", "201", "500"];
+  await using target = await serving((_, respond) => respond({ status: statuses.shift() ?? "201" }));
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-play-"));
+  const path = join(directory, "history.ndjson");
+  const one = { operation: "one", endpoint: "create", caller: "alice", stopsAtSuccess: true };
+  const sent = (operation: string): Step => ({ do: "send", attempts: [{ ...one, operation }] });
+  const faulted = (operation: string) => {
+    const fault = { fault: "throw", at: { operation, phase: "claimed", pass: 1 } } as const;
+    return { do: "during", fault, mayMiss: true, steps: [sent(operation)] } as const;
+  };
+  try {
+    {
+      await using stage = await stageAt(target.url, failpoints, path);
+      await play(stage, SCENARIO, [
+        { do: "send", attempts: [one, one, one] },
+        { do: "persist", attempts: [one] },
+        { do: "start", attempts: [one] },
+        { do: "burst", barrier: "none", attempts: [one, one] },
+        faulted("one"),
+        sent("one"),
+        sent("failed"),
+        { ...faulted("twin of failed"), afterSuccessOf: "failed" },
+        { ...faulted("twin of one"), afterSuccessOf: "one" },
+      ]);
+    }
+    const attempts = (await readHistory(path)).scenarios[0]?.attempts ?? [];
+    expect(attempts.map(({ attempt }) => attempt.operation).filter((name) => !name.includes("recovery"))).toEqual(
+      ["one", "one", "one", "failed", "twin of one"].map((name) => `tested/${name}`),
+    );
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+});
+
 test("no operation is attempted again when its retention is over", async () => {
   const asked: string[] = [];
   await using target = await serving((key, respond) => {

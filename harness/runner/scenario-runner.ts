@@ -136,7 +136,7 @@ class Runner {
       case "send":
         for (const plan of this.#chosen(step)) {
           this.#stage.signal.throwIfAborted();
-          if (this.#isInTime(plan)) await this.#approach(plan);
+          if (this.#isDue(plan)) await this.#approach(plan);
           this.#sender.checkTarget();
         }
         return;
@@ -160,7 +160,7 @@ class Runner {
         await Promise.all(this.#chosen(step).map((plan) => this.#persist(plan)));
         return;
       case "during":
-        return this.#faults.run(step);
+        return this.#during(step);
       case "while-fired":
         return this.#faults.whileFired(step);
       case "wait": {
@@ -176,12 +176,21 @@ class Runner {
     }
   }
 
+  async #during(step: Extract<Step, { do: "during" }>): Promise<void> {
+    const { afterSuccessOf, fault } = step;
+    if (afterSuccessOf !== undefined && !this.#hasSuccess(afterSuccessOf)) return;
+    // Only a further attempt can reach this fault, so the client forgets its success.
+    if (fault.at !== undefined) this.#sender.succeeded.delete(this.#builder.namesOf(fault.at.operation).operation);
+    return this.#faults.run(step);
+  }
+
   /**
    * The next steps expect slow requests to be in flight. On a busy machine it takes a while until the proxy holds one.
    */
-  async #startAll({ attempts, until }: Extract<Step, { do: "start" }>): Promise<void> {
+  async #startAll(step: Extract<Step, { do: "start" }>): Promise<void> {
     const { target, running } = this.#stage;
-    const works = attempts.map((plan) => (until === "final" ? this.#persist(plan) : this.#approach(plan)));
+    const attempts = step.attempts.filter((plan) => !this.#hasStopped(plan));
+    const works = attempts.map((plan) => (step.until === "final" ? this.#persist(plan) : this.#approach(plan)));
     for (const work of works) this.#start(work);
     const keys = attempts
       .filter(({ endpoint, condition = null }) => conditionAtStore(target, { endpoint, condition }) === "slow")
@@ -205,15 +214,23 @@ class Runner {
   }
 
   #chosen({ attempts, only }: Extract<Step, { do: "send" | "persist" | "burst" }>): readonly AttemptPlan[] {
-    const inTime = attempts.filter((plan) => this.#isInTime(plan));
-    if (only === undefined) return inTime;
-    const begun = inTime.filter((plan) => !this.#builder.isFresh([plan]));
+    const due = attempts.filter((plan) => this.#isDue(plan));
+    if (only === undefined) return due;
+    const begun = due.filter((plan) => !this.#builder.isFresh([plan]));
     if (only === "begun") return begun;
     return begun.filter((plan) => !this.#hasResponse(plan));
   }
 
-  #isInTime({ operation }: AttemptPlan): boolean {
-    return this.#isRetained(this.#builder.namesOf(operation).operation);
+  #isDue(plan: AttemptPlan): boolean {
+    return !this.#hasStopped(plan) && this.#isRetained(this.#builder.namesOf(plan.operation).operation);
+  }
+
+  #hasStopped({ operation, stopsAtSuccess = false }: AttemptPlan): boolean {
+    return stopsAtSuccess && this.#hasSuccess(operation);
+  }
+
+  #hasSuccess(operation: string): boolean {
+    return this.#sender.succeeded.has(this.#builder.namesOf(operation).operation);
   }
 
   /** `operation`: its name in the run. */
@@ -231,8 +248,8 @@ class Runner {
   async #burst(step: Extract<Step, { do: "burst" }>): Promise<void> {
     const { barrier, mayMiss, meetsHolders } = step;
     const plans = this.#chosen(step);
+    if (meetsHolders && step.attempts.every((plan) => this.#hasResponse(plan))) this.#faults.recordLate();
     if (plans.length === 0) return;
-    if (meetsHolders && plans.every((plan) => this.#hasResponse(plan))) this.#faults.recordLate();
     const lacksSetup = this.#placedFaults.areAtWork && plans.some((plan) => this.#builder.hasSetup(plan));
     const canRepeat = this.#builder.isFresh(plans) && !lacksSetup;
     for (let tries = 1; ; tries += 1) {
@@ -277,10 +294,15 @@ class Runner {
 
   #persist(plan: AttemptPlan): Promise<void> {
     const { operation } = this.#builder.namesOf(plan.operation);
-    return this.#ask({ operation, endpoint: plan.endpoint }, () => this.#builder.build(plan, true));
+    // Another request of the operation may get the success while this client waits.
+    const build = () => (this.#hasStopped(plan) ? null : this.#builder.build(plan, true));
+    return this.#ask({ operation, endpoint: plan.endpoint }, build);
   }
 
-  #ask({ operation, endpoint }: Pick<Attempt, "operation" | "endpoint">, build: () => BuiltAttempt): Promise<void> {
+  #ask(
+    { operation, endpoint }: Pick<Attempt, "operation" | "endpoint">,
+    build: () => BuiltAttempt | null,
+  ): Promise<void> {
     const { target, running, now, signal, background } = this.#stage;
     const { contract, file } = target;
     const client: RetryingClient = {
@@ -289,7 +311,10 @@ class Runner {
       patienceMs: file.patienceMs,
       now,
       signal,
-      send: async () => (await this.#sender.send([build()], "none"))[0] ?? null,
+      send: async () => {
+        const built = build();
+        return built === null ? null : ((await this.#sender.send([built], "none"))[0] ?? null);
+      },
     };
     if (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) return askUntilFinal(client);
     return background.waitFor(operation, client);

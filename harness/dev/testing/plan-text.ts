@@ -89,7 +89,7 @@ function duringText(step: Extract<Step, { do: "during" }>, facts: TargetFacts): 
     faults.push(inner.fault);
     steps = inner.steps;
   }
-  const lines = faultLines(faults).join("\n   and ");
+  const lines = `${faultLines(faults).join("\n   and ")}${step.afterSuccessOf ? ", if the first has a success" : ""}`;
   return steps.length === 0 ? `during ${lines}` : `during ${lines}:\n${indented(stepsText(steps, facts))}`;
 }
 
@@ -169,6 +169,7 @@ function aboutText(attempt: AttemptPlan, { endpoints, callers }: TargetFacts): s
     ...(attempt.throughLink ? ["through link"] : []),
     ...(abortAfterMs === undefined ? [] : [`aborts after ${abortAfterMs} ms`]),
     ...(attempt.waitsUntilFired ? ["once fired"] : []),
+    ...(attempt.stopsAtSuccess ? ["stops"] : []),
   ];
   return parts.length === 0 ? "" : ` (${parts.join(", ")})`;
 }

@@ -2,6 +2,7 @@
  * Runs a plan in virtual time, with the same steps and the same events as the real runner. Whenever the meaning of a
  * step changes, change both.
  */
+
 import { receiptOf } from "../../burst/receipt.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import type { Barrier, Event } from "../../model/run/event.ts";
@@ -10,6 +11,7 @@ import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import { RETRY_MS } from "../../model/run/tolerances.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
 import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../runner/sending/attempt-builder.ts";
+import { isSuccess } from "../../runner/sending/sender.ts";
 import type { SimulatedClient, TimedOutcome } from "./simulated-client.ts";
 import type { SimulatedGroundTruth } from "./simulated-ground-truth.ts";
 import type { Pace } from "./simulated-pace.ts";
@@ -37,6 +39,8 @@ export class SimulatedRunner {
   #started: Task<unknown>[] = [];
   /** Operations that have their final response. */
   readonly #responded = new Set<string>();
+  /** Those of them that have a success. */
+  readonly #succeeded = new Set<string>();
   /** When each operation was attempted first. */
   readonly #begunAt = new Map<string, number>();
 
@@ -63,13 +67,13 @@ export class SimulatedRunner {
     switch (step.do) {
       case "send":
         for (const plan of this.#chosen(step)) {
-          if (!this.#isInTime(plan)) continue;
+          if (!this.#isDue(plan)) continue;
           yield* this.#send([this.#builder.build(plan)], "none");
           yield this.#stage.pace.turn();
         }
         return;
       case "start": {
-        const built = step.attempts.map((plan) => this.#builder.build(plan));
+        const built = step.attempts.filter((plan) => !this.#hasStopped(plan)).map((plan) => this.#builder.build(plan));
         this.#started.push(this.#stage.time.start(this.#send(built, "none")));
         return;
       }
@@ -96,16 +100,21 @@ export class SimulatedRunner {
   }
 
   #chosen({ attempts, only }: Extract<Step, { do: "send" | "persist" | "burst" }>): readonly AttemptPlan[] {
-    const inTime = attempts.filter((plan) => this.#isInTime(plan));
-    if (only === undefined) return inTime;
-    const begun = inTime.filter((plan) => !this.#builder.isFresh([plan]));
+    const due = attempts.filter((plan) => this.#isDue(plan));
+    if (only === undefined) return due;
+    const begun = due.filter((plan) => !this.#builder.isFresh([plan]));
     if (only === "begun") return begun;
     return begun.filter(({ operation }) => !this.#responded.has(this.#builder.namesOf(operation).operation));
   }
 
-  #isInTime({ operation }: AttemptPlan): boolean {
+  #hasStopped({ operation, stopsAtSuccess = false }: AttemptPlan): boolean {
+    return stopsAtSuccess && this.#succeeded.has(this.#builder.namesOf(operation).operation);
+  }
+
+  #isDue(plan: AttemptPlan): boolean {
+    if (this.#hasStopped(plan)) return false;
     const { time, target } = this.#stage;
-    const begunAt = this.#begunAt.get(this.#builder.namesOf(operation).operation);
+    const begunAt = this.#begunAt.get(this.#builder.namesOf(plan.operation).operation);
     return begunAt === undefined || isRetryInTime(target.contract, begunAt, time.now);
   }
 
@@ -132,7 +141,7 @@ export class SimulatedRunner {
     const leaseMs = contract.leaseMs === "undocumented" ? LEASE_UNKNOWN_MS : contract.leaseMs;
     const slowMs = file.operations[plan.endpoint]?.slow?.ms ?? null;
     const giveUpAt = this.#stage.time.now + (resolvesWithinMs(leaseMs, slowMs) + RETRY_MS) * 1000;
-    for (;;) {
+    while (!this.#hasStopped(plan)) {
       const isLast = this.#stage.time.now > giveUpAt;
       const built = this.#builder.build(plan, true);
       const [timed] = yield* this.#send([built], "none");
@@ -162,9 +171,12 @@ export class SimulatedRunner {
       if (!this.#begunAt.has(attempt.operation)) this.#begunAt.set(attempt.operation, this.#stage.time.now);
     }
     return yield* client.send(built, barrier !== "none", (index, { outcome }) => {
-      const { id: attemptId = "", operation = "" } = built[index]?.attempt ?? {};
-      if (isFinal(target.contract, outcome)) this.#responded.add(operation);
-      this.#record({ type: "completed", attemptId, outcome: redactedOutcome(outcome, secrets) });
+      const attempt = built[index]?.attempt;
+      if (attempt !== undefined && isFinal(target.contract, outcome)) {
+        this.#responded.add(attempt.operation);
+        if (isSuccess(target, attempt, outcome)) this.#succeeded.add(attempt.operation);
+      }
+      this.#record({ type: "completed", attemptId: attempt?.id ?? "", outcome: redactedOutcome(outcome, secrets) });
     });
   }
 

@@ -97,6 +97,11 @@ export function isFaulted({ condition, abortAfterMs }: AttemptPlan): boolean {
   return condition === "fails" || abortAfterMs !== undefined;
 }
 
+/** Without the lost request that some interleavings start from. */
+export function hasFault(steps: readonly Step[]): boolean {
+  return allSteps(steps).some((step) => step.do === "during") || requestsIn(steps).some(isFaulted);
+}
+
 /** In the order of `INGREDIENTS`. */
 export function ingredientsOf(steps: readonly Step[]): readonly Ingredient[] {
   const all = allSteps(steps);
@@ -106,10 +111,7 @@ export function ingredientsOf(steps: readonly Step[]): readonly Ingredient[] {
   const isUnusual = (one: AttemptPlan): boolean =>
     VARIANT_FIELDS.some((field) => one[field] !== undefined) || !/^\$\{uuid:[^}]+\}$/.test(plannedKey(one) ?? "");
   const has: Record<Ingredient, boolean> = {
-    fault:
-      all.some((step) => step.do === "during") ||
-      requests.some(isFaulted) ||
-      pairs.some(({ start }) => start === "orphaned"),
+    fault: hasFault(steps) || pairs.some(({ start }) => start === "orphaned"),
     overlap: all.some(overlaps),
     "other-request": requests.some(isUnusual) || count(({ operation }) => operation) > count(plannedKey),
     "other-key": count(plannedKey) > 1,

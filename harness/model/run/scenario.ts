@@ -197,6 +197,8 @@ interface During {
   readonly mayMiss?: true;
   /** These steps begin when the fault has fired or missed, and do not delay its end. */
   readonly meanwhile?: readonly Step[];
+  /** The fault and its steps are left out unless this operation has a success. */
+  readonly afterSuccessOf?: string;
 }
 
 /**
@@ -311,6 +313,11 @@ export interface AttemptPlan {
   readonly abortAfterMs?: number;
   /** `abortAfterMs` counts from the moment when the fault at this operation fires. */
   readonly waitsUntilFired?: boolean;
+  /**
+   * The attempt is left out if its operation has a success, unless a fault was placed at the operation since then. In a
+   * scenario with a fault, `plan/stopping-clients.ts` decides by default.
+   */
+  readonly stopsAtSuccess?: boolean;
   /** The request goes through the link on which faults of the client's network are injected. */
   readonly throughLink?: boolean;
 }

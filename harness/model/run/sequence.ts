@@ -36,6 +36,8 @@ export const sequenceSchema = z.strictObject({
   steps: z.array(step).min(1),
   /** After its final response each client sends once more. That shows a wrong replay, but can repair a lost effect. */
   sendsAgain: z.boolean(),
+  /** A client that has a success leaves out its later requests. */
+  stopsAtSuccess: z.literal(true).optional(),
 });
 
 export type Sequence = z.output<typeof sequenceSchema>;

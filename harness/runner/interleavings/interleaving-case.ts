@@ -1,4 +1,5 @@
 /** One pair of requests and one start: runs its interleavings one at a time, and records them. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { FLOOR_SWITCHES, type InterleavingLimits, type Side } from "../../model/run/interleaving.ts";
 import { assumedLeaseMs, isToldToWait } from "../../model/run/retry-policy.ts";
@@ -6,6 +7,7 @@ import type { AttemptPlan, InterleavingPair } from "../../model/run/scenario.ts"
 import { namesOfKey } from "../../model/target/key-forms.ts";
 import { type Interleaving, InterleavingSearch, levelOf } from "../../store-proxy/interleaving-search.ts";
 import type { BuiltAttempt } from "../sending/attempt-builder.ts";
+import { isSuccess } from "../sending/sender.ts";
 import { InterleavingCoverage } from "./interleaving-coverage.ts";
 import type { InterleavingTools } from "./interleaving-tools.ts";
 import { LostRequests } from "./lost-requests.ts";
@@ -37,6 +39,7 @@ export class InterleavingCase {
   #operations = 0;
   /** Requests that got a server error, or no response. */
   readonly #failed = new WeakSet<BuiltAttempt>();
+  readonly #succeeded = new WeakSet<BuiltAttempt>();
 
   constructor(given: InterleavingPair, limits: InterleavingLimits, tools: CaseTools) {
     this.#case = given;
@@ -114,7 +117,10 @@ export class InterleavingCase {
       ...scheduled,
       number: this.coverage.runs + 1,
     });
-    await this.#retryRequests(operation);
+    // After a lost request, a retry that no client would send could repair a lost effect.
+    const hasStopped =
+      this.lost !== null && this.#case.isSymmetric && pair.every((built) => this.#succeeded.has(built));
+    if (!hasStopped) await this.#retryRequests(operation);
     this.coverage.add(scheduled, performance.now() - begunAt);
   }
 
@@ -192,6 +198,7 @@ export class InterleavingCase {
     const send = async (): Promise<void> => {
       const outcome = (await this.#tools.send(built))?.outcome;
       if (outcome?.kind !== "responded" || outcome.status >= 500) this.#failed.add(built);
+      else if (isSuccess(this.#tools.stage.target, built.attempt, outcome)) this.#succeeded.add(built);
     };
     return { proxy, keyNames: key === null ? [] : namesOfKey(key), send };
   }

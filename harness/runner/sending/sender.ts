@@ -3,8 +3,10 @@
 import { Failure } from "../../core/fail.ts";
 import type { Barrier } from "../../model/run/event.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
+import { readMeaning } from "../../model/target/meaning.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
+import { contractOf } from "../../model/target/target.ts";
 import type { PlacedFaults } from "../faults/placed-faults.ts";
 import type { Stage } from "../stage.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
@@ -26,7 +28,9 @@ export class Sender {
   readonly throughLink: Outcome[] = [];
   /** Operations that have their final response. */
   readonly responded = new Set<string>();
-  /** The other operations, each with its last attempt that was not made to fail. */
+  /** Those of them that have a success. */
+  readonly succeeded = new Set<string>();
+  /** The operations without a final response, each with its last attempt that was not made to fail. */
   readonly open = new Map<string, BuiltAttempt>();
   /** When each operation was attempted first. */
   readonly begunAt = new Map<string, Micros>();
@@ -153,6 +157,7 @@ export class Sender {
     if (isFinal(target.contract, outcome) && !isWithoutToken) {
       this.responded.add(attempt.operation);
       this.open.delete(attempt.operation);
+      if (isSuccess(target, attempt, outcome)) this.succeeded.add(attempt.operation);
     }
     if (isAcknowledged(target, attempt, outcome)) groundTruth.expect(attempt.reference);
     this.#stage.jobs.note(this.#stage, attempt, outcome);
@@ -161,6 +166,13 @@ export class Sender {
 
 function lacksToken(built: BuiltAttempt | undefined, outcome: Outcome): boolean {
   return Boolean(built?.token) && refusesToken(outcome);
+}
+
+/** Unlike `isAcknowledged`, this reads the body, and counts the statuses of a replay. */
+export function isSuccess(target: Stage["target"], { endpoint }: Attempt, outcome: Outcome): boolean {
+  const rules = target.file.operations[endpoint];
+  if (rules === undefined || outcome.kind !== "responded") return false;
+  return readMeaning(contractOf(target, endpoint), rules, outcome).success;
 }
 
 /** A changed payload may have another marker, by which the ground truth identifies the effect. */

@@ -1,0 +1,88 @@
+/**
+ * A client that has a success stops. A further attempt could repair an effect that a fault has lost, and hide the loss.
+ * But only a further attempt shows a wrong replay or a forgotten key. So a fault needs operations of both kinds.
+ */
+import { grouped } from "../core/grouped.ts";
+import { allSteps, hasFault } from "../model/run/recipe.ts";
+import type { AttemptPlan, Step } from "../model/run/scenario.ts";
+import { victimOf } from "./recipe-edit.ts";
+
+/** The fields of a plan that name an operation. */
+const NAMES: readonly string[] = ["operation", "reference", "resourceOf", "keyOwner"];
+
+/**
+ * Of the operations that a plan with a fault treats alike, every second one stops at its first success. The first one
+ * does, and so does an operation that has no equal. If that stops all of them, as at a target that takes one request at
+ * a time, the plan runs once more with twins. A plan can decide for itself with `stopsAtSuccess`.
+ */
+export function withStoppingClients(steps: readonly Step[]): readonly Step[] {
+  if (!hasFault(steps)) return steps;
+  const all = allSteps(steps);
+  // A step for unanswered operations never follows a success.
+  const attempts = all.flatMap((step) => ("attempts" in step && !isForUnanswered(step) ? step.attempts : []));
+  const undecided = [...grouped(attempts, ({ operation }) => operation)]
+    .filter(([, own]) => own.length > 1 && own.every(isUndecided))
+    .map(([operation]) => operation);
+  if (undecided.length === 0) return steps;
+  const equals = [...grouped(undecided, (operation) => treatmentOf(operation, all)).values()];
+  const stopping = new Set(equals.flatMap((operations) => operations.filter((_, index) => index % 2 === 0)));
+  const someContinue = stopping.size < undecided.length || attempts.some((one) => one.stopsAtSuccess === false);
+  return [...steps.map((step) => marked(step, stopping)), ...(someContinue ? [] : forTwins(steps))];
+}
+
+/** The same attempt from a client that also sends the attempts that follow its success. */
+export function continuing(attempt: AttemptPlan): AttemptPlan {
+  return { ...attempt, stopsAtSuccess: false };
+}
+
+/** An equal operation that continues after its success. */
+export function twinOf(attempt: AttemptPlan): AttemptPlan {
+  return continuing({ ...attempt, operation: twinName(attempt.operation) });
+}
+
+export function withTwin(attempt: AttemptPlan): readonly AttemptPlan[] {
+  return [attempt, twinOf(attempt)];
+}
+
+function twinName(operation: string): string {
+  return `${operation}, twin`;
+}
+
+function isForUnanswered(step: Step): boolean {
+  return "only" in step && step.only === "unanswered";
+}
+
+/** An invalid request has no effect to lose. */
+function isUndecided({ stopsAtSuccess, payload }: AttemptPlan): boolean {
+  return stopsAtSuccess === undefined && payload?.kind !== "invalid";
+}
+
+/** The steps that send the operation and the faults that are placed at it, without its name. */
+function treatmentOf(operation: string, all: readonly Step[]): string {
+  const parts = all.flatMap((step, index): readonly unknown[] => {
+    if (step.do === "during") return victimOf(step.fault) === operation ? [step.fault] : [];
+    const own = "attempts" in step ? step.attempts.filter((attempt) => attempt.operation === operation) : [];
+    return own.length === 0 ? [] : [index, own];
+  });
+  return JSON.stringify(parts, (_, value) => (value === operation ? "" : value));
+}
+
+function marked<One extends Step>(step: One, stopping: ReadonlySet<string>): One {
+  const inner = <Inner extends Step>(steps: readonly Inner[] = []) => steps.map((one) => marked(one, stopping));
+  if (step.do === "together") return { ...step, lanes: step.lanes.map(inner) };
+  if (step.do === "while-fired") return { ...step, injections: inner(step.injections), inTime: inner(step.inTime) };
+  if (step.do === "during")
+    return { ...step, steps: inner(step.steps), ...(step.meanwhile && { meanwhile: inner(step.meanwhile) }) };
+  if (!("attempts" in step)) return step;
+  const attempts = step.attempts.map((one) => (stopping.has(one.operation) ? { ...one, stopsAtSuccess: true } : one));
+  return { ...step, attempts };
+}
+
+/** The same steps for other operations. */
+function forTwins(steps: readonly Step[]): readonly Step[] {
+  return JSON.parse(JSON.stringify(steps), (field, value) => {
+    if (typeof value !== "string") return value;
+    if (field === "key") return value.replace(/(?<=\$\{uuid:)[^}]+/g, twinName);
+    return NAMES.includes(field) ? twinName(value) : value;
+  });
+}
