@@ -50,6 +50,7 @@ test("with unknown promises, clients outwait Retry-After, and faults after the e
   const duplicated = attempts.flatMap(({ attempt }) => (keys.has(attempt.key) ? attempt.operation : []));
   expect([...new Set(duplicated)].sort()).toEqual([
     expect.stringContaining("unsafe effect-committed: the handler fails"),
+    expect.stringContaining("unsafe effect-committed: the handler fails, twin"),
     expect.stringContaining("unsafe effect-committed: the replica is killed"),
   ]);
 });

@@ -36,7 +36,9 @@ async function runAmongJobs(name: "correct" | "broken") {
 test("statements with inline values or a serial id are recognised, and background jobs absorb no fault", async () => {
   const { report, places, writes } = await runAmongJobs("correct");
   expect(writes).toMatchObject([{ isEffect: true }, { hasKey: true }]);
-  expect(places).toEqual(["an insert into captures", "an insert into keys", "a commit, after a write to captures"]);
+  const refused = ["an insert into captures", "an insert into keys", "a commit, after a write to captures"];
+  // Each is refused to an operation and to its twin.
+  expect(places).toEqual(refused.flatMap((place) => [place, place]));
   expect(report.verdict).toBe("pass");
 });
 
