@@ -92,8 +92,10 @@ export const fenceStalledWork: Repair = {
     const reconciler = faults.find(({ fault, phase }) => fault === "delay" && phase === "reconciling");
     const isReconciled =
       reconciler !== undefined &&
-      // A recipe has lost the later replays, which show whose response was stored.
-      (incident.recipe !== null || new Set(incident.successes.map(bodyOf)).size > 1) &&
+      // Later replays show whose response was stored. A recipe has lost them, and a client that stops sends none.
+      (incident.recipe !== null ||
+        incident.successes.length === 1 ||
+        new Set(incident.successes.map(bodyOf)).size > 1) &&
       freshSuccesses(incident).length === 1;
     const stall = isReconciled ? reconciler : stallOf(incident);
     const hasTwoVersions = incident.history.faults.some(({ fault }) => fault === "redeploy");
