@@ -1,0 +1,53 @@
+/** Plants defects in front of the stand-ins, as a faulty gateway would: a stand-in records only what gets through. */
+import { CallFaults } from "../../environment/dependencies/call-faults.ts";
+import { CallLog } from "../../environment/dependencies/call-log.ts";
+import { StandIn } from "../../environment/dependencies/stand-in.ts";
+import type { Incoming } from "../../environment/processor/processor-server.ts";
+import { siteOf } from "../../model/run/outbound.ts";
+import type { LivePlace } from "./live-plant.ts";
+import type { Planter } from "./live-planter.ts";
+
+/** A shadow gets every call too, and the run never reads its log. It responds to a call that is dropped. */
+const shadows = new WeakMap<StandIn, StandIn>();
+
+export function plantAtStandIns(planter: Planter): void {
+  const { serve } = StandIn.prototype;
+  StandIn.prototype.serve = async function (request, ...rest) {
+    if (!hasShadow(this)) return serve.call(this, request, ...rest);
+    const faked = await serve.call(shadowOf(this), request, null);
+    const place: LivePlace = { verb: "call", name: siteOf(faked.call) };
+    const operations = planter.operationsIn(`${request.path}${request.query} ${request.body}`);
+    const canDrop = faked.call.result === "executed";
+    if (canDrop && planter.isAt("dropped-call", [place]) && planter.isDue(operations)) {
+      planter.note(operations, place, "undone");
+      return faked;
+    }
+    const served = await serve.call(this, request, ...rest);
+    if (served.call.result !== "executed") return served;
+    planter.note(operations, place, "kept");
+    if (operations.length > 0 && canDrop) planter.noteChance("dropped-call", place);
+    if (operations.length > 0) planter.noteChance("repeated-call", place);
+    if (!planter.isAt("repeated-call", [place]) || !planter.isDue(operations)) return served;
+    const { call } = await serve.call(this, withoutKey(this, request), ...rest);
+    if (call.result === "executed") planter.note(operations, place, "repeated");
+    else planter.missed();
+    return served;
+  };
+}
+
+/** A shadow would forward a call again. The old `${processor}` has its preset and its account outside of the stand-in. */
+function hasShadow({ file }: StandIn): boolean {
+  return file.forward === undefined && (file.preset ?? file.respond) !== undefined;
+}
+
+function shadowOf(standIn: StandIn): StandIn {
+  const shadow =
+    shadows.get(standIn) ?? new StandIn(standIn.name, standIn.file, new CallLog(false, () => false), new CallFaults());
+  shadows.set(standIn, shadow);
+  return shadow;
+}
+
+function withoutKey({ keyPlace }: StandIn, request: Incoming): Incoming {
+  const { [keyPlace?.header?.toLowerCase() ?? ""]: _, ...headers } = request.headers;
+  return { ...request, headers };
+}

@@ -1,0 +1,127 @@
+/**
+ * Decides when the defect of a live run fires, and notes what each operation really did. It hears what the run sends and
+ * gets, and uses nothing that the watchers or the judge conclude.
+ */
+import type { Event, RunFacts } from "../../model/run/event.ts";
+import {
+  type Evidence,
+  type Fate,
+  isSamePlace,
+  type LiveKind,
+  type LivePlace,
+  type LivePlant,
+  placeText,
+  type SeenOperation,
+} from "./live-plant.ts";
+
+const OFTEN = 3;
+/** A shorter key could be part of any text. */
+const KEY_LENGTH_MIN = 16;
+const ACTIVE = ["armed", "injected"];
+
+export class Planter {
+  /** Null: the run is clean. */
+  readonly plant: LivePlant | null;
+  /** The run has begun to take the samples of this kind of place. */
+  isSampling: boolean;
+  /** Null: the calibration has not ended. */
+  #run: RunFacts | null = null;
+  /** By marker and by key. */
+  readonly #named = new Map<string, SeenOperation>();
+  readonly #inFlight = new Map<string, { readonly scenario: string; readonly operation: SeenOperation }>();
+  /** The planned operation that last used each marker. */
+  readonly #planned = new Map<string, string>();
+  /** Several operations have this marker on purpose, so the counts would prove nothing. */
+  readonly #shared = new Set<SeenOperation>();
+  /** The scenario of each active fault. */
+  readonly #faults = new Map<string, string>();
+  readonly #disturbed = new Set<SeenOperation>();
+  readonly #chances = new Map<string, Evidence["chances"][number]>();
+  #turns = 0;
+  #fired = 0;
+
+  constructor(plant: LivePlant | null) {
+    this.plant = plant;
+    this.isSampling = plant?.place.verb === "call";
+  }
+
+  get evidence(): Evidence {
+    return { operations: this.#distinct(this.#named.values()), fired: this.#fired, chances: [...this.#chances.values()] };
+  }
+
+  hear(event: Event): void {
+    if (event.type === "run") this.#run = event.run;
+    if (event.type === "invoked") this.#begin(event);
+    if (event.type === "completed") this.#end(event);
+    if (event.type === "fault" && !event.isControl) {
+      const id = `${event.scenario} ${event.id ?? event.fault}`;
+      if (ACTIVE.includes(event.state)) this.#faults.set(id, event.scenario);
+      else this.#faults.delete(id);
+    }
+    if (this.#faults.size === 0) return;
+    const scenarios = new Set(this.#faults.values());
+    for (const { scenario, operation } of this.#inFlight.values())
+      if (scenarios.has(scenario)) this.#disturbed.add(operation);
+  }
+
+  /** The operations whose marker or key is in the text. */
+  operationsIn(text: string): readonly SeenOperation[] {
+    return this.#distinct([...this.#named].flatMap(([name, operation]) => (text.includes(name) ? operation : [])));
+  }
+
+  isAt(kind: LiveKind, places: readonly LivePlace[]): boolean {
+    const { plant } = this;
+    return plant?.kind === kind && places.some((place) => isSamePlace(place, plant.place));
+  }
+
+  /** Counts one chance. If it is due and changes nothing, call `missed`. */
+  isDue(operations: readonly SeenOperation[]): boolean {
+    if (this.plant === null || !this.#isChance(this.plant, operations)) return false;
+    const { rate, skips } = this.plant;
+    const turn = this.#turns++ - (rate === "in-faults" ? 0 : skips);
+    const isDue = turn >= 0 && (rate === "once" ? this.#fired === 0 : rate === "in-faults" || turn % OFTEN === 0);
+    if (isDue) this.#fired += 1;
+    return isDue;
+  }
+
+  missed(): void {
+    this.#fired -= 1;
+  }
+
+  note(operations: Iterable<SeenOperation>, place: LivePlace, fate: Fate): void {
+    for (const { entries } of operations) entries.push({ place, fate, atMs: performance.now() });
+  }
+
+  noteChance(kind: LiveKind, place: LivePlace): void {
+    if (this.plant === null) this.#chances.set(`${kind} ${placeText(place)}`, { kind, place });
+  }
+
+  #distinct(operations: Iterable<SeenOperation>): readonly SeenOperation[] {
+    return [...new Set(operations)].filter((operation) => !this.#shared.has(operation));
+  }
+
+  /** After the calibration, a write that names no operation may be that of a setup or a timer. */
+  #isChance({ rate }: LivePlant, operations: readonly SeenOperation[]): boolean {
+    if (this.#run === null) return rate === "from-samples" && this.isSampling;
+    return operations.some((operation) => rate !== "in-faults" || this.#disturbed.has(operation));
+  }
+
+  #begin({ attempt }: Event & { type: "invoked" }): void {
+    const { id, reference, key, endpoint, scenario } = attempt;
+    const operation = this.#named.get(reference) ?? { endpoint, attempts: [], acknowledgedAtMs: null, entries: [] };
+    operation.attempts.push(id);
+    if ((this.#planned.get(reference) ?? attempt.operation) !== attempt.operation) this.#shared.add(operation);
+    this.#planned.set(reference, attempt.operation);
+    this.#named.set(reference, operation);
+    if (key !== null && key.length >= KEY_LENGTH_MIN) this.#named.set(key, operation);
+    this.#inFlight.set(id, { scenario, operation });
+  }
+
+  #end({ attemptId, outcome }: Event & { type: "completed" }): void {
+    const { operation } = this.#inFlight.get(attemptId) ?? {};
+    this.#inFlight.delete(attemptId);
+    if (operation === undefined || outcome.kind !== "responded") return;
+    if (this.#run?.endpoints[operation.endpoint]?.success.includes(outcome.status))
+      operation.acknowledgedAtMs ??= performance.now();
+  }
+}

@@ -1,0 +1,104 @@
+/** Compares the harm that a live defect really did with the report of its run. */
+import type { Reaction } from "../../model/run/proof.ts";
+import { baseNameOf } from "../../model/run/writes.ts";
+import type { Report } from "../../report/report.ts";
+import { type Evidence, isSamePlace, type LivePlace, type SeenOperation } from "./live-plant.ts";
+
+export interface LiveRun {
+  readonly evidence: Evidence;
+  readonly report: Report;
+}
+
+export interface LiveOutcome {
+  /** Null: it was not planted, and `note` says why. That is neither a pass nor a failure. */
+  readonly reaction: Reaction | null;
+  /** How many operations suffered harm, by the evidence of the instrument. */
+  readonly harmed: number;
+  /** The proof of the clean run said that this harm would fail the run. */
+  readonly isProved: boolean;
+  readonly note?: string;
+}
+
+interface Harmed {
+  readonly operation: SeenOperation;
+  readonly place: LivePlace;
+  readonly defect: "second" | "missing";
+}
+
+export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOutcome {
+  const harms = evidence.operations.flatMap((operation) => harmsOf(operation, clean.evidence));
+  const harmed = new Set(harms.map(({ operation }) => operation)).size;
+  if (harmed === 0) return notPlanted(evidence.fired === 0 ? "it never fired" : "it fired and harmed no operation");
+  const found = { harmed, isProved: harms.some((harm) => isProved(harm, clean.report)) };
+  const attempts = new Set(harms.flatMap(({ operation }) => operation.attempts));
+  const violations = newViolations(report, clean.report);
+  const ofHarmed = violations.filter((one) => one.attempts.some((id) => attempts.has(id)));
+  // A lost key record shows as a second effect.
+  if (ofHarmed.some(({ harm }) => harm === "twice" || harm === "lost")) return { ...found, reaction: "fails" };
+  const before = new Set(questionsOf(clean.report).map(({ id }) => id));
+  const asks = questionsOf(report).some(
+    ({ id, text }) => !before.has(id) && harms.some(({ place }) => mentions(text, place)),
+  );
+  const others = [...new Set(violations.map(({ invariant }) => invariant))].join(", ");
+  const note = `the verdict is ${report.verdict}${others && `, for ${others}`}`;
+  return { ...found, reaction: asks ? "asks" : "passes", ...(report.verdict !== clean.report.verdict && { note }) };
+}
+
+export function notPlanted(note: string): LiveOutcome {
+  return { reaction: null, harmed: 0, isProved: false, note };
+}
+
+function harmsOf(operation: SeenOperation, clean: Evidence): readonly Harmed[] {
+  const { entries, acknowledgedAtMs, endpoint } = operation;
+  const isHidden = entries.some(({ fate }) => fate === "hidden");
+  return entries.flatMap(({ place, fate, atMs }): Harmed | readonly Harmed[] => {
+    const usual = clean.operations
+      .filter((one) => one.endpoint === endpoint && one.acknowledgedAtMs !== null)
+      .map((one) => timesKept(one, place));
+    if (fate === "undone") {
+      // A retry after the success repairs the loss, but a real client sends none.
+      const kept = timesKept(operation, place, Math.max(atMs, acknowledgedAtMs ?? 0));
+      const isLost = acknowledgedAtMs !== null && kept < Math.max(1, Math.min(...usual));
+      return isLost ? { operation, place, defect: "missing" } : [];
+    }
+    const isAgain =
+      isHidden && ["insert", "call"].includes(place.verb) && timesKept(operation, place) > Math.max(1, ...usual);
+    return fate === "repeated" || isAgain ? { operation, place, defect: "second" } : [];
+  });
+}
+
+function timesKept({ entries }: SeenOperation, place: LivePlace, untilMs = Infinity): number {
+  return entries.filter((one) => one.fate === "kept" && one.atMs <= untilMs && isSamePlace(one.place, place)).length;
+}
+
+/** The line of a table is about its rows, and that of a column is about its updates. */
+function isProved({ operation, place: { verb, name }, defect }: Harmed, { proof = [] }: Report): boolean {
+  return proof.some((line) => {
+    const isOfRows = line.name === name || (verb !== "call" && baseNameOf(line.name) === name);
+    const isOfColumn = line.name.toLowerCase().split(".").slice(0, -1).includes(name);
+    const isHere = verb === "update" ? isOfColumn : isOfRows || (verb === "write" && isOfColumn);
+    return isHere && line.operation === operation.endpoint && line[defect] === "fails";
+  });
+}
+
+/** An application may fail without a defect. */
+function newViolations(report: Report, clean: Report) {
+  const violationsOf = ({ invariants }: Report) => invariants.flatMap(({ violations }) => violations);
+  const known = violationsOf(clean);
+  return violationsOf(report).filter(
+    ({ invariant, scenario }) => !known.some((one) => one.invariant === invariant && one.scenario === scenario),
+  );
+}
+
+/** Its questions, and its reasons to be inconclusive. */
+function questionsOf({ weakEvidence = [], reasons, scenarios }: Report): readonly { id: string; text: string }[] {
+  const undecided = [...reasons, ...scenarios.flatMap((one) => (one.verdict === "inconclusive" ? one.reasons : []))];
+  return [
+    ...weakEvidence.map(({ name, harms, message }) => ({ id: `${name ?? message} ${harms}`, text: name ?? message })),
+    ...undecided.map((text) => ({ id: text, text })),
+  ];
+}
+
+function mentions(text: string, { verb, name }: LivePlace): boolean {
+  return verb === "call" ? text.includes(name) : text.toLowerCase().split(/\W+/).includes(name);
+}

@@ -1,0 +1,57 @@
+/**
+ * The command line with a defect that the run does not know of: `live-run.js <evidence file> <plant or null> run …`.
+ * Each PostgreSQL server of the run gets a relay that takes its address, so every link, proxy, and process leads through
+ * the defect. Only Idemproof's own sessions go straight to the server.
+ */
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { addressOf, atAddress } from "../../probes/address.ts";
+import { Journal } from "../../recording/journal.ts";
+import { PostgresSession } from "../../stores/postgres/session.ts";
+import { postgres } from "../../stores/postgres/store.ts";
+import { plantAtStandIns } from "./live-calls.ts";
+import { Planter } from "./live-planter.ts";
+import { PlantingSession } from "./live-session.ts";
+
+const [evidenceFile = "", plant = "null"] = process.argv.splice(2, 2);
+const planter = new Planter(JSON.parse(plant));
+
+hearEvents();
+plantAtPostgres();
+plantAtStandIns(planter);
+process.once("exit", () => writeFileSync(evidenceFile, JSON.stringify(planter.evidence)));
+await import("../../cli/main.ts");
+
+function hearEvents(): void {
+  const { announce } = Journal.prototype;
+  Journal.prototype.announce = function (event) {
+    planter.hear(event);
+    announce.call(this, event);
+  };
+}
+
+function plantAtPostgres(): void {
+  const { start, sql } = postgres;
+  const { open } = PostgresSession;
+  /** The URL of each server, by the port of its relay. */
+  const servers = new Map<string, string>();
+  postgres.start = async (...args) => {
+    const server = await start(...args);
+    const port = await openRelay(server.url);
+    servers.set(String(port), server.url);
+    return { ...server, url: atAddress(server.url, "127.0.0.1", port) };
+  };
+  PostgresSession.open = (url, options) => open(servers.get(new URL(url).port) ?? url, options);
+  const changeLog: NonNullable<typeof sql>["changeLog"] = (...args) => {
+    planter.isSampling = true;
+    return sql?.changeLog(...args) ?? Promise.reject(new Error("PostgreSQL has no change stream"));
+  };
+  Object.assign(postgres, { sql: { ...sql, changeLog } });
+}
+
+async function openRelay(url: string): Promise<number> {
+  const relay = createServer({ noDelay: true }, (client) => new PlantingSession(client, addressOf(url), planter));
+  await once(relay.listen(0, "127.0.0.1").unref(), "listening");
+  return (relay.address() as AddressInfo).port;
+}

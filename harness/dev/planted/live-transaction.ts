@@ -1,0 +1,129 @@
+/** Follows the responses of one PostgreSQL session, and tells the planter which writes were committed. */
+import type { Group } from "../../stores/postgres/group.ts";
+import { BodyReader, type Message } from "../../stores/postgres/messages.ts";
+import { PostgresResponse } from "../../stores/postgres/response.ts";
+import type { SqlStatement } from "../../stores/postgres/statements.ts";
+import type { Fate, LivePlace, SeenOperation } from "./live-plant.ts";
+import type { Planter } from "./live-planter.ts";
+
+const VERBS: Readonly<Record<string, LivePlace["verb"]>> = {
+  InsertStmt: "insert",
+  UpdateStmt: "update",
+  DeleteStmt: "delete",
+};
+/** CommandComplete, PortalSuspended, EmptyQueryResponse, and ErrorResponse. */
+const RESULTS = ["C", "s", "I", "E"];
+
+interface Written {
+  readonly place: LivePlace;
+  fate: Fate;
+}
+
+export class Transaction {
+  /** As in ReadyForQuery. Null: the login has not ended. */
+  state: string | null = null;
+  readonly #planter: Planter;
+  /** Null stands for a ReadyForQuery. */
+  readonly #expected: ({ readonly sent: SqlStatement; readonly fate: Fate } | null)[] = [];
+  readonly #operations = new Set<SeenOperation>();
+  readonly #written: Written[] = [];
+  /** How many writes came before each savepoint. */
+  readonly #savepoints: number[] = [];
+  #hasFailed = false;
+  #hasFlushed = false;
+
+  constructor(planter: Planter) {
+    this.#planter = planter;
+  }
+
+  /** No statement is in progress, so others can be put in between. */
+  get isQuiet(): boolean {
+    return this.#expected.length === 0 && !this.#hasFlushed && (this.state === "I" || this.state === "T");
+  }
+
+  /** The operations that its statements have named so far. */
+  get operations(): readonly SeenOperation[] {
+    return [...this.#operations];
+  }
+
+  get places(): readonly LivePlace[] {
+    return this.#written.map(({ place }) => place);
+  }
+
+  name({ parameters }: Group): void {
+    for (const operation of this.#planter.operationsIn(parameters)) this.#operations.add(operation);
+  }
+
+  expect({ statements, end }: Group, fate: Fate = "kept"): void {
+    this.#expected.push(...statements.map((sent) => ({ sent, fate })));
+    if (end === "H") this.#hasFlushed ||= statements.length > 0;
+    else this.#expected.push(null);
+  }
+
+  undo(): void {
+    for (const one of this.#written) one.fate = "undone";
+  }
+
+  see(one: Message): void {
+    if (one.type === "Z") this.#ready(new BodyReader(one).byte());
+    if (one.type === "E") this.#hasFailed = true;
+    const [next] = this.#expected;
+    if (!RESULTS.includes(one.type) || !next) return;
+    this.#expected.shift();
+    this.#executed(next.sent, next.fate, resultOf([one]));
+  }
+
+  #executed(sent: SqlStatement, fate: Fate, result: string): void {
+    const { kind, writes } = sent.statement;
+    if (result === "SAVEPOINT") this.#savepoints.push(this.#written.length);
+    if (result === "RELEASE") this.#savepoints.pop();
+    if (result === "ROLLBACK") this.#written.splice(kind === "none" ? (this.#savepoints.at(-1) ?? 0) : 0);
+    for (const place of placesOf(sent)) {
+      if (hasFoundRow(sent, result) && this.#operations.size > 0) this.#planter.noteChance("hidden-row", place);
+      if (fate === "hidden") this.#planter.note(this.#operations, place, fate);
+      else if (writes.length > 0 && hasRows(result)) this.#written.push({ place, fate });
+    }
+  }
+
+  #ready(state: string): void {
+    const wasInBlock = this.state === "T";
+    this.state = state;
+    this.#expected.splice(0, this.#expected.indexOf(null) + 1);
+    if (state === "I") this.#end(wasInBlock);
+    this.#hasFailed = false;
+    this.#hasFlushed = false;
+  }
+
+  #end(wasInBlock: boolean): void {
+    for (const { place, fate } of this.#written.splice(0)) {
+      if (this.#hasFailed || this.#operations.size === 0) continue;
+      this.#planter.note(this.#operations, place, fate);
+      this.#planter.noteChance("dropped-write", place);
+      if (wasInBlock) this.#planter.noteChance("rolled-back-commit", place);
+    }
+    this.#operations.clear();
+    this.#savepoints.length = 0;
+  }
+}
+
+export function placesOf({ type, statement: { reads, writes } }: SqlStatement): readonly LivePlace[] {
+  if (writes.length > 0) return writes.map((name) => ({ verb: (writes.length === 1 && VERBS[type]) || "write", name }));
+  return type === "SelectStmt" ? reads.slice(0, 1).map((name) => ({ verb: "select", name })) : [];
+}
+
+/** Such as `INSERT 0 1`, or `error 23505: …`. */
+export function resultOf(messages: readonly Message[]): string {
+  const response = new PostgresResponse({});
+  for (const one of messages) response.add(one);
+  return response.result.result;
+}
+
+export function hasRows(result: string): boolean {
+  return /^[A-Z]+ (0 )?[1-9]\d*$/.test(result);
+}
+
+/** An insert that meets its own key is a lookup too. A row for `returning` cannot be made up. */
+export function hasFoundRow({ type, statement: { text, writes } }: SqlStatement, result: string): boolean {
+  if (writes.length === 0) return type === "SelectStmt" && hasRows(result);
+  return type === "InsertStmt" && !/\breturning\b/.test(text) && /^(INSERT 0 0$|error 23505)/.test(result);
+}
