@@ -48,6 +48,7 @@ function shadowOf(standIn: StandIn): StandIn {
 }
 
 function withoutKey({ keyPlace }: StandIn, request: Incoming): Incoming {
-  const { [keyPlace?.header?.toLowerCase() ?? ""]: _, ...headers } = request.headers;
+  if (keyPlace === null || !("header" in keyPlace)) return request;
+  const { [keyPlace.header.toLowerCase()]: _, ...headers } = request.headers;
   return { ...request, headers };
 }

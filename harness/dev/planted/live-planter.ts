@@ -46,7 +46,11 @@ export class Planter {
   }
 
   get evidence(): Evidence {
-    return { operations: this.#distinct(this.#named.values()), fired: this.#fired, chances: [...this.#chances.values()] };
+    return {
+      operations: this.#distinct(this.#named.values()),
+      fired: this.#fired,
+      chances: [...this.#chances.values()],
+    };
   }
 
   hear(event: Event): void {

@@ -1,5 +1,5 @@
 /** Compares the harm that a live defect really did with the report of its run. */
-import type { Reaction } from "../../model/run/proof.ts";
+import type { ControlResult, Reaction } from "../../model/run/proof.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import type { Report } from "../../report/report.ts";
 import { type Evidence, isSamePlace, type LivePlace, type SeenOperation } from "./live-plant.ts";
@@ -10,12 +10,14 @@ export interface LiveRun {
 }
 
 export interface LiveOutcome {
-  /** Null: it was not planted, and `note` says why. That is neither a pass nor a failure. */
+  /** Null: it was not planted or not judged, and `note` says why. That is neither a pass nor a failure. */
   readonly reaction: Reaction | null;
   /** How many operations suffered harm, by the evidence of the instrument. */
   readonly harmed: number;
   /** The proof of the clean run said that this harm would fail the run. */
   readonly isProved: boolean;
+  /** That proof said that the file or the evidence allows each of these harms. */
+  readonly isExcused: boolean;
   readonly note?: string;
 }
 
@@ -29,12 +31,15 @@ export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOu
   const harms = evidence.operations.flatMap((operation) => harmsOf(operation, clean.evidence));
   const harmed = new Set(harms.map(({ operation }) => operation)).size;
   if (harmed === 0) return notPlanted(evidence.fired === 0 ? "it never fired" : "it fired and harmed no operation");
-  const found = { harmed, isProved: harms.some((harm) => isProved(harm, clean.report)) };
+  const promises = harms.map((harm) => promisesFor(harm, clean.report));
+  const isProved = promises.flat().includes("fails");
+  const found = { harmed, isProved, isExcused: !isProved && promises.every((some) => some.includes("excused")) };
   const attempts = new Set(harms.flatMap(({ operation }) => operation.attempts));
   const violations = newViolations(report, clean.report);
   const ofHarmed = violations.filter((one) => one.attempts.some((id) => attempts.has(id)));
   // A lost key record shows as a second effect.
   if (ofHarmed.some(({ harm }) => harm === "twice" || harm === "lost")) return { ...found, reaction: "fails" };
+  if (report.ending !== "done") return notPlanted(`the run ended early: ${report.reasons.join("; ")}`);
   const before = new Set(questionsOf(clean.report).map(({ id }) => id));
   const asks = questionsOf(report).some(
     ({ id, text }) => !before.has(id) && harms.some(({ place }) => mentions(text, place)),
@@ -45,7 +50,7 @@ export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOu
 }
 
 export function notPlanted(note: string): LiveOutcome {
-  return { reaction: null, harmed: 0, isProved: false, note };
+  return { reaction: null, harmed: 0, isProved: false, isExcused: false, note };
 }
 
 function harmsOf(operation: SeenOperation, clean: Evidence): readonly Harmed[] {
@@ -71,13 +76,16 @@ function timesKept({ entries }: SeenOperation, place: LivePlace, untilMs = Infin
   return entries.filter((one) => one.fate === "kept" && one.atMs <= untilMs && isSamePlace(one.place, place)).length;
 }
 
-/** The line of a table is about its rows, and that of a column is about its updates. */
-function isProved({ operation, place: { verb, name }, defect }: Harmed, { proof = [] }: Report): boolean {
-  return proof.some((line) => {
-    const isOfRows = line.name === name || (verb !== "call" && baseNameOf(line.name) === name);
+/** What the proof says about this harm. A line of a table stands for its updates only if it excuses them. */
+function promisesFor({ operation, place, defect }: Harmed, { proof = [], watched }: Report): readonly ControlResult[] {
+  const { verb, name } = place;
+  const isQueried = watched?.footprints?.some((one) => one.role === "query" && baseNameOf(one.name) === name);
+  return proof.flatMap((line) => {
+    const isOfRows = line.name === name || baseNameOf(line.name) === name || (isQueried && /\bquery\b/.test(line.name));
     const isOfColumn = line.name.toLowerCase().split(".").slice(0, -1).includes(name);
-    const isHere = verb === "update" ? isOfColumn : isOfRows || (verb === "write" && isOfColumn);
-    return isHere && line.operation === operation.endpoint && line[defect] === "fails";
+    const isOfUpdates = isOfColumn || (isOfRows && line[defect] === "excused");
+    const isHere = verb === "update" ? isOfUpdates : isOfRows || (verb === "write" && isOfColumn);
+    return isHere && line.operation === operation.endpoint ? line[defect] : [];
   });
 }
 

@@ -43,9 +43,11 @@ function plantAtPostgres(): void {
     return { ...server, url: atAddress(server.url, "127.0.0.1", port) };
   };
   PostgresSession.open = (url, options) => open(servers.get(new URL(url).port) ?? url, options);
-  const changeLog: NonNullable<typeof sql>["changeLog"] = (...args) => {
+  const openLog = sql?.changeLog;
+  if (openLog === undefined) throw new Error("PostgreSQL has no change stream");
+  const changeLog: typeof openLog = (...args) => {
     planter.isSampling = true;
-    return sql?.changeLog(...args) ?? Promise.reject(new Error("PostgreSQL has no change stream"));
+    return openLog(...args);
   };
   Object.assign(postgres, { sql: { ...sql, changeLog } });
 }

@@ -3,7 +3,7 @@ import type { Group } from "../../stores/postgres/group.ts";
 import { BodyReader, type Message } from "../../stores/postgres/messages.ts";
 import { PostgresResponse } from "../../stores/postgres/response.ts";
 import type { SqlStatement } from "../../stores/postgres/statements.ts";
-import type { Fate, LivePlace, SeenOperation } from "./live-plant.ts";
+import { type Fate, isSamePlace, type LivePlace, type SeenOperation } from "./live-plant.ts";
 import type { Planter } from "./live-planter.ts";
 
 const VERBS: Readonly<Record<string, LivePlace["verb"]>> = {
@@ -14,7 +14,14 @@ const VERBS: Readonly<Record<string, LivePlace["verb"]>> = {
 /** CommandComplete, PortalSuspended, EmptyQueryResponse, and ErrorResponse. */
 const RESULTS = ["C", "s", "I", "E"];
 
+interface Expected {
+  readonly group: Group;
+  readonly sent: SqlStatement;
+  readonly fate: Fate;
+}
+
 interface Written {
+  readonly group: Group;
   readonly place: LivePlace;
   fate: Fate;
 }
@@ -24,7 +31,7 @@ export class Transaction {
   state: string | null = null;
   readonly #planter: Planter;
   /** Null stands for a ReadyForQuery. */
-  readonly #expected: ({ readonly sent: SqlStatement; readonly fate: Fate } | null)[] = [];
+  readonly #expected: (Expected | null)[] = [];
   readonly #operations = new Set<SeenOperation>();
   readonly #written: Written[] = [];
   /** How many writes came before each savepoint. */
@@ -54,8 +61,9 @@ export class Transaction {
     for (const operation of this.#planter.operationsIn(parameters)) this.#operations.add(operation);
   }
 
-  expect({ statements, end }: Group, fate: Fate = "kept"): void {
-    this.#expected.push(...statements.map((sent) => ({ sent, fate })));
+  expect(group: Group, fate: Fate = "kept"): void {
+    const { statements, end } = group;
+    this.#expected.push(...statements.map((sent) => ({ group, sent, fate })));
     if (end === "H") this.#hasFlushed ||= statements.length > 0;
     else this.#expected.push(null);
   }
@@ -70,10 +78,10 @@ export class Transaction {
     const [next] = this.#expected;
     if (!RESULTS.includes(one.type) || !next) return;
     this.#expected.shift();
-    this.#executed(next.sent, next.fate, resultOf([one]));
+    this.#executed(next, resultOf([one]));
   }
 
-  #executed(sent: SqlStatement, fate: Fate, result: string): void {
+  #executed({ group, sent, fate }: Expected, result: string): void {
     const { kind, writes } = sent.statement;
     if (result === "SAVEPOINT") this.#savepoints.push(this.#written.length);
     if (result === "RELEASE") this.#savepoints.pop();
@@ -81,7 +89,10 @@ export class Transaction {
     for (const place of placesOf(sent)) {
       if (hasFoundRow(sent, result) && this.#operations.size > 0) this.#planter.noteChance("hidden-row", place);
       if (fate === "hidden") this.#planter.note(this.#operations, place, fate);
-      else if (writes.length > 0 && hasRows(result)) this.#written.push({ place, fate });
+      // A batch counts once, because its size says nothing about one of its operations.
+      const isCounted = this.#written.some((one) => one.group === group && isSamePlace(one.place, place));
+      if (writes.length > 0 && hasRows(result) && fate !== "hidden" && !isCounted)
+        this.#written.push({ group, place, fate });
     }
   }
 
@@ -95,10 +106,11 @@ export class Transaction {
   }
 
   #end(wasInBlock: boolean): void {
-    for (const { place, fate } of this.#written.splice(0)) {
+    for (const { group, place, fate } of this.#written.splice(0)) {
       if (this.#hasFailed || this.#operations.size === 0) continue;
-      this.#planter.note(this.#operations, place, fate);
-      this.#planter.noteChance("dropped-write", place);
+      const named = this.#planter.operationsIn(group.parameters);
+      this.#planter.note(named.length > 0 ? named : this.#operations, place, fate);
+      if (group.statements.length === 1) this.#planter.noteChance("dropped-write", place);
       if (wasInBlock) this.#planter.noteChance("rolled-back-commit", place);
     }
     this.#operations.clear();

@@ -15,6 +15,8 @@ export interface LiveOptions {
   readonly seed: number;
   /** Limit for the runs with a defect, of each target. The clean run comes on top. */
   readonly runsMax: number;
+  /** A target is done when this many of its defects were planted. Default: no limit. */
+  readonly plantedMax?: number;
   /** Gets one folder for each run, with its history, its plant, and the evidence. */
   readonly directory: string;
   /** Default: all. `in-faults` needs a faulty environment, which makes the clean run longer too. */
@@ -42,7 +44,7 @@ const SKIPS_MAX = 3;
 
 /** Throws if a clean run gives no report, or shows no place. */
 export async function plantLive(options: LiveOptions): Promise<readonly LiveResult[]> {
-  const { seed, runsMax, rates = RATES } = options;
+  const { seed, runsMax, plantedMax = Infinity, rates = RATES } = options;
   const results: LiveResult[] = [];
   for (const target of options.targets) {
     const folderOf = (name: string): string => join(options.directory, basename(dirname(resolve(target))), name);
@@ -50,6 +52,7 @@ export async function plantLive(options: LiveOptions): Promise<readonly LiveResu
     if (typeof clean === "string") throw new Error(`the clean run of ${target} gave no report: ${clean}`);
     const plants = drawn(clean, rates, randomOf(seed).fork(clean.report.target)).slice(0, runsMax);
     if (plants.length === 0) throw new Error(`found no place for a defect in ${target}. ${NOT_COVERED}`);
+    let planted = 0;
     for (const [index, plant] of plants.entries()) {
       const { kind, rate } = plant;
       const directory = folderOf(`${index + 1}-${kind}-${rate}`);
@@ -58,6 +61,8 @@ export async function plantLive(options: LiveOptions): Promise<readonly LiveResu
       const result = { ...outcome, kind, rate, target: clean.report.target, place: placeText(plant.place), directory };
       results.push(result);
       options.onResult?.(result);
+      if (result.reaction !== null) planted += 1;
+      if (planted === plantedMax) break;
     }
   }
   return results;
@@ -67,7 +72,11 @@ export async function plantLive(options: LiveOptions): Promise<readonly LiveResu
 function drawn({ evidence }: LiveRun, rates: readonly Rate[], random: Random): readonly LivePlant[] {
   const chances = evidence.chances.toSorted((one, other) => placeText(one.place).localeCompare(placeText(other.place)));
   const mixed = shuffled(rates, random);
-  const ranked = shuffled(LIVE_KINDS, random).flatMap((kind, kindIndex) => {
+  // A correct service often recovers from a hidden row, so that kind comes last.
+  const kinds = shuffled(LIVE_KINDS, random).toSorted(
+    (one, other) => +(one === "hidden-row") - +(other === "hidden-row"),
+  );
+  const ranked = kinds.flatMap((kind, kindIndex) => {
     const ofKind = shuffled(
       chances.filter((one) => one.kind === kind),
       random,

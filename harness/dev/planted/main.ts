@@ -1,6 +1,7 @@
 /**
  * `npm run test:planted`: plants defects, and prints for each kind how many failed, asked, and passed. One that passes is
  * a failure of the judge. The arguments are target files, which get a quick run, and histories. `--seed` draws a part.
+ * `--live` plants into the runs themselves, and takes only target files. `--runs` limits its runs for each target.
  */
 import { spawnSync } from "node:child_process";
 import { readdirSync, rmSync } from "node:fs";
@@ -11,6 +12,7 @@ import { readHistory } from "../../recording/read-history.ts";
 import { drawn } from "../ci/part.ts";
 import { recordResult } from "../ci/results.ts";
 import { plantedInto } from "./histories.ts";
+import { type LiveResult, NOT_COVERED, plantLive } from "./live.ts";
 import { type Planted, plantedLines } from "./planted.ts";
 
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
@@ -19,20 +21,58 @@ const TARGETS = ["reference", "examples/payments", "examples/checkout", "example
 );
 /** A seed plants one in so many of the defects of single operations. */
 const PART = 8;
+const LIVE_TARGETS = ["examples/payments", "reference"].map((folder) => join("targets", folder, "target.yaml"));
+/** The runs with a defect, for each target. A seeded part ends with the first defect that was planted. */
+const LIVE_RUNS = { all: 12, part: 3 };
 
-const { values, positionals } = parseArgs({ options: { seed: { type: "string" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { seed: { type: "string" }, live: { type: "boolean" }, runs: { type: "string" } },
+  allowPositionals: true,
+});
 const seed = values.seed === undefined ? null : Number(values.seed);
 const random = randomOf(seed ?? 0);
 const paths = positionals.length > 0 ? positionals : seed === null ? TARGETS : drawn(TARGETS, 1, seed);
 
 const all: Planted[] = [];
-for (const path of paths) {
-  const found: Planted[] = [];
-  for (const history of /\.ya?ml$/.test(path) ? historiesOf(path) : [path])
-    found.push(...plantedInto(await readHistory(history), () => seed === null || random.below(PART) === 0));
-  report(path, found);
-}
+await (values.live ? plantIntoRuns() : plantIntoHistories());
 process.stdout.write(`${plantedLines(all).join("\n")}\n`);
+
+async function plantIntoHistories(): Promise<void> {
+  for (const path of paths) {
+    const found: Planted[] = [];
+    for (const history of /\.ya?ml$/.test(path) ? historiesOf(path) : [path])
+      found.push(...plantedInto(await readHistory(history), () => seed === null || random.below(PART) === 0));
+    report(path, found);
+  }
+}
+
+async function plantIntoRuns(): Promise<void> {
+  process.stdout.write(`${NOT_COVERED}\n`);
+  const isPart = seed !== null && positionals.length === 0;
+  for (const target of positionals.length > 0 ? positionals : LIVE_TARGETS.slice(0, isPart ? 1 : undefined)) {
+    const results = await plantLive({
+      targets: [target],
+      seed: seed ?? 7,
+      runsMax: Number(values.runs ?? LIVE_RUNS[isPart ? "part" : "all"]),
+      directory: join("reports", "latest", "planted", "live"),
+      ...(isPart && { rates: ["often"], plantedMax: 1 }),
+      onResult: (result) => process.stdout.write(`  ${liveLine(result)}\n`),
+    });
+    report(`${target}, live`, results.flatMap(asPlanted));
+  }
+}
+
+function liveLine({ kind, rate, place, reaction, harmed, isProved, note }: LiveResult): string {
+  const result = reaction === null ? "not planted" : `${reaction}, ${harmed} harmed, ${isProved ? "" : "not "}proved`;
+  return `${kind} (${rate}) at ${place}: ${result}${note === undefined ? "" : `; ${note}`}`;
+}
+
+function asPlanted({ kind, target, place, directory, reaction, isExcused }: LiveResult): readonly Planted[] {
+  if (reaction === null) return [];
+  return [
+    { kind, target, place, where: directory, reaction: reaction === "passes" && isExcused ? "excused" : reaction },
+  ];
+}
 
 /** A run in which nothing could be planted has shown nothing. */
 function report(name: string, found: readonly Planted[]): void {
