@@ -1,7 +1,8 @@
 /** How many executions of an operation its write to one place shows. */
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import type { Write } from "../../model/run/writes.ts";
-import { amountOf, type Measure } from "./measures.ts";
+import { type Measure } from "./measures.ts";
+import { amountOf } from "./standard.ts";
 import { hollowRowsOf, reversalsOf, unusualRowsOf } from "./row-states.ts";
 
 /** Without rows that record a failure, and without reversals and the rows that they may take back. */

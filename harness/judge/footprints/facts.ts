@@ -1,12 +1,14 @@
-/** Holds the measures of the samples against the whole run: which of them do clean operations confirm? */
+/** Holds the measures of the samples against the whole run: what else writes there? */
 import { grouped } from "../../core/grouped.ts";
-import { writeOf } from "../../model/run/writes.ts";
-import { provedExecutions, settledAmountOf } from "./executions.ts";
-import { amountOf, idOf, isOfOwnRows, type Measure } from "./measures.ts";
+import { CLEAN_SAMPLES_MIN } from "../../model/run/tolerances.ts";
+import { type Site, writeOf } from "../../model/run/writes.ts";
+import { provedExecutions } from "./executions.ts";
+import { idOf, isOfOwnRows, type Measure } from "./measures.ts";
+import { amountOf } from "./standard.ts";
 import type { Facts } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { type Bookings, booked, type Environment } from "./windows.ts";
-import { isControl, type WrittenUse } from "./written-uses.ts";
+import type { WrittenUse } from "./written-uses.ts";
 
 export interface Evidence {
   readonly environments: readonly Environment[];
@@ -16,6 +18,8 @@ export interface Evidence {
   readonly isQuiet: boolean;
   /** They had not stopped in this table. */
   isBusy(table: string): boolean;
+  /** `tables.count` names it. */
+  isCounted(site: Site): boolean;
   readonly callers: number;
   /** It is a window of a load, which books the changes that name no operation as a whole. */
   readonly isOfLoad?: boolean;
@@ -37,7 +41,7 @@ export function factsOf(
       // A load ties a row before all responses have come, so only a marker is sure to tie it.
       if (evidence.isOfLoad)
         return [id, isTied && same.every(([, one]) => one.traits.has("marker")) ? null : new Map()];
-      return [id, evidence.hasWindows && !isTied ? booked(new Map(same), evidence.environments) : null];
+      return [id, evidence.hasWindows && !isTied ? booked(new Map(same), evidence.environments, evidence.isCounted(same[0][1])) : null];
     }),
   );
   return new Map(
@@ -50,19 +54,16 @@ export function factsOf(
 }
 
 function factsOfOne(
-  given: Measure,
+  measure: Measure,
   all: readonly Measure[],
   bookings: Bookings | null,
   environments: readonly (readonly WrittenUse[])[],
   { isQuiet, isBusy, callers, hasWindows }: Evidence,
 ): Facts {
   const uses = environments.flat();
-  const { traits } = given;
+  const { traits } = measure;
   const isLate = traits.has("late");
-  const isTied = !traits.has("untied") && (traits.size > 0 || uses.some(({ writes }) => writeOf(given, writes)));
-  // A job that names its operation in every sample has no choice: a control without it is lost.
-  const mayBeLeftOut = bookings === null && isTied && !(isLate && traits.has("named"));
-  const measure = mayBeLeftOut && isLeftOut(given, all, uses) ? { ...given, isOptional: true } : given;
+  const isTied = !traits.has("untied") && (traits.size > 0 || uses.some(({ writes }) => writeOf(measure, writes)));
   const isExcess = (use: WrittenUse): boolean =>
     use.isComparable && provedExecutions(measure, writeOf(measure, use.writes)) > 1;
   // A job may write now and then while an operation is retried. The first operation of a caller may create its account.
@@ -74,10 +75,12 @@ function factsOfOne(
   // A library notes tries and results in the row of its job, also for jobs that no sample shows.
   const isOfJobRow =
     all.some((one) => one.table === measure.table && one.traits.has("late-update")) && measure.isOptional;
+  const isSampled = measure.samples >= CLEAN_SAMPLES_MIN;
+  const isSkipped = isSampled && measure.kind === "rows" && traits.has("named");
   const isJobsOwn =
     (isLate || isOfJobRow) &&
-    (isBusy(measure.table) || measure.isOptional || (isOfOwnRows(measure, all) && !traits.has("amount")));
-  const isRestless = isLate && !isQuiet && !given.isOptional && !isOfOwnRows(measure, all);
+    (isBusy(measure.table) || (measure.isOptional && !isSkipped) || (isOfOwnRows(measure, all) && !traits.has("amount")));
+  const isRestless = isLate && !isQuiet && !measure.isOptional && !isOfOwnRows(measure, all);
   return {
     ...measure,
     bookings,
@@ -89,6 +92,8 @@ function factsOfOne(
       (use) => isCleanRefusal(use) && (amountOf(measure, writeOf(measure, use.writes)) !== 0 || bookings?.has(use)),
     ),
     isExceeded: measure.isOptional && measure.kind !== "state" && environments.some(isExceeded),
+    isOfRequests: isTied || isSampled || traits.has("amount"),
+    isUneven: measure.isUneven && isTied,
   };
 }
 
@@ -97,16 +102,5 @@ function isFirst({ attempts: [first] }: WrittenUse, all: readonly WrittenUse[]):
   return !all.some(
     ({ attempts: [other], due: [span] }) =>
       other?.attempt.caller === first?.attempt.caller && span !== undefined && span.until < (first?.invokedAt ?? 0),
-  );
-}
-
-/** A control that left nothing at all may be lost, so it does not show that a write is optional. */
-function isLeftOut(measure: Measure, all: readonly Measure[], uses: readonly WrittenUse[]): boolean {
-  const others = all.filter((one) => one !== measure && !one.isPerAttempt && !one.isOptional);
-  return uses.some(
-    (use) =>
-      isControl(use) &&
-      amountOf(measure, writeOf(measure, use.writes)) === 0 &&
-      others.some((one) => settledAmountOf(one, writeOf(one, use.writes)) !== 0),
   );
 }

@@ -3,7 +3,7 @@
 import type { StageName } from "../../model/run/event.ts";
 import type { Footprints } from "../../model/run/footprint.ts";
 import type { History, RunHistory, ScenarioFacts } from "../../model/run/history.ts";
-import { baseNameOf, type Sample, type TableReading, type TableRules, type Write } from "../../model/run/writes.ts";
+import { baseNameOf, isListed, type Sample, type TableReading, type TableRules, type Write } from "../../model/run/writes.ts";
 import { extended } from "../extended.ts";
 import { factsOf } from "./facts.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";
@@ -107,7 +107,7 @@ function footprintsOf(
     const own = samples.filter((sample) => sample.endpoint === endpoint);
     const sent = environments.flatMap((one) => one.uses.filter(({ endpoints }) => endpoints.join() === endpoint));
     if (!hasEnoughSamples(own)) return [];
-    const found = measuresOf(own, sent, others);
+    const found = measuresOf(own, sent, others, rules);
     return [[endpoint, ofLoad?.varied.includes(endpoint) ? found.map(withAnyAmount) : found] as const];
   });
   const restless = [...(tables?.values() ?? [])].filter(({ quiet, written }) => !quiet && written !== null);
@@ -116,6 +116,7 @@ function footprintsOf(
     hasWindows: untied !== undefined,
     isQuiet: restless.length === 0,
     isBusy: (table) => restless.some(({ busy }) => busy?.includes(table) ?? true),
+    isCounted: (site) => isListed(rules.count, site),
     isOfLoad: ofLoad !== undefined,
     callers: run?.callers.length ?? 1,
   });

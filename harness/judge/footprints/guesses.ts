@@ -38,8 +38,8 @@ export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boo
   return hasSubstance && isWithMain && (!traits.has("key") || sense === "effect");
 }
 
-function mayBeGuessed({ table, column, kind, unit, traits }: Measure): boolean {
-  if (unit === null || traits.has("untied") || traits.has("request")) return false;
+function mayBeGuessed({ table, column, kind, unit, traits, isUneven }: Measure): boolean {
+  if (unit === null || isUneven || traits.has("untied") || traits.has("request")) return false;
   if (["keys", "log", "housekeeping"].includes(senseOfTable(table)) || traits.has("key-columns")) return false;
   return kind !== "sum" || senseOfColumn(column ?? "") !== "bookkeeping";
 }

@@ -1,7 +1,7 @@
 /** The writes of a footprint that follow the response. */
 import type { Tally } from "../../model/run/tally.ts";
 import { baseNameOf, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
-import { amountOf } from "./measures.ts";
+import { amountOf } from "./standard.ts";
 import type { Part } from "./roles.ts";
 import type { WrittenUse } from "./written-uses.ts";
 

@@ -1,26 +1,24 @@
-/** What one clean operation writes to each table and column. The samples show it, and the controls of the run correct it. */
+/** What one clean operation writes to each table and column. The samples show it. */
 import { CLEAN_SAMPLES_MIN, SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import {
+  isListed,
   isRepeatedByRetries,
   nameOfWrite,
   type Sample,
   type SampleWrite,
   type Site,
+  type TableRules,
   type Trait,
-  type Write,
   writeOf,
 } from "../../model/run/writes.ts";
 import { type RowStates, rowStatesOf } from "./row-states.ts";
+import { amountOf, type CleanWrites, type Standard, standardOf } from "./standard.ts";
 import { isControl, type WrittenUse } from "./written-uses.ts";
 
-export interface Measure extends Site, RowStates {
+export interface Measure extends Site, RowStates, Standard {
   readonly name: string;
-  /** What one operation writes. Null: the amount varies, so only its transactions count. */
-  readonly unit: number | null;
-  /** The transactions of one operation. If it is optional, the most that a clean one had. */
-  readonly commits: number;
-  /** Clean operations do not all write it equally often. */
-  readonly isOptional: boolean;
+  /** How many samples wrote it. */
+  readonly samples: number;
   /** Its rows are deleted later, as those of an outbox are. Then inserts count. */
   readonly isTransient: boolean;
   readonly traits: ReadonlySet<Trait>;
@@ -56,22 +54,24 @@ export function measuresOf(
   samples: readonly Sample[],
   uses: readonly WrittenUse[],
   others: readonly Site[],
+  rules?: TableRules,
 ): Measure[] {
   const written = [...samples.filter(({ kind }) => kind !== "other"), ...uses.filter((use) => use.isComparable)];
   const sites = new Map([...written.flatMap(({ writes }) => writes), ...others].map((one) => [idOf(one), one]));
-  const measures = [...sites.values()].map((site) => measureOf(site, samples, uses));
+  const measures = [...sites.values()].map((site) => measureOf(site, samples, uses, rules && answerFor(site, rules)));
   // The rows that an operation inserts stand for what else happens to rows of that table.
   return measures.filter((one) => one.kind === "sum" || !isOfOwnRows(one, measures));
 }
 
-function measureOf({ table, column, kind }: Site, samples: readonly Sample[], uses: readonly WrittenUse[]): Measure {
+function measureOf({ table, column, kind }: Site, samples: readonly Sample[], uses: readonly WrittenUse[], answer: CleanWrites["answer"] = null): Measure {
   const site = { table, kind, ...(column !== undefined && { column }) };
   const writesIn = (wanted: Sample["kind"]) =>
     samples.flatMap((one) => (one.kind === wanted ? [writeOf(site, one.writes)] : []));
   const [once, retried, others] = [writesIn("once"), writesIn("retried"), writesIn("other")];
   const seen = once.filter((one) => one !== undefined);
   const isPerAttempt = isRepeatedByRetries(site, samples);
-  const shown = seen.length < once.length && isPerAttempt ? retried.filter((one) => one !== undefined) : seen;
+  const repeated = retried.filter((one) => one !== undefined);
+  const shown = seen.length === once.length ? seen : isPerAttempt ? repeated : [...seen, ...repeated];
   const traits = new Set(traitsOf(shown));
   // On a busy machine, a quick job can commit before the response of each plain sample is seen.
   const isLateIn = ({ kind: sampled, writes }: Sample): boolean =>
@@ -81,16 +81,18 @@ function measureOf({ table, column, kind }: Site, samples: readonly Sample[], us
   const isTransient = shown.some(({ deleted }) => deleted !== undefined);
   const controls = uses.filter(isControl).flatMap(({ writes }) => writeOf(site, writes) ?? []);
   const [again] = writesIn("again");
-  const usual = usualOf(seen, controls, isTransient, traits);
-  const isOptional = usual === null || seen.length < once.length;
-  const { unit, commits } = isOptional
-    ? { unit: null, commits: Math.max(0, ...[...seen, ...controls].map((one) => one.commits)) }
-    : usual;
-  const stateOf = (one: Write | undefined): string => JSON.stringify([one?.net, one?.states]);
+  const standard = standardOf({ once, retried: isPerAttempt ? [] : retried, controls, traits, isTransient, answer });
+  const { unit, commits } = standard;
+  const stateOf = (one: SampleWrite | undefined): string => JSON.stringify([one?.net, one?.states]);
   return {
     ...site,
     ...rowStatesOf({ ...site, unit, commits }, shown, uses),
-    ...{ name: nameOfWrite(site), unit, commits, isOptional, isTransient, traits, isPerAttempt },
+    ...standard,
+    name: nameOfWrite(site),
+    samples: seen.length + repeated.length,
+    isTransient,
+    traits,
+    isPerAttempt,
     finish: finishOf(once),
     transactions: once[0]?.transactions ?? [],
     isOverwritten: isPerAttempt && kind === "state" && retried.every((one) => stateOf(one) === stateOf(once[0])),
@@ -106,45 +108,16 @@ function finishOf(samples: readonly (SampleWrite | undefined)[]): Measure["finis
   return { updates, states: new Set(samples.flatMap((one) => Object.keys(one?.states ?? {}))) };
 }
 
-/** Null: clean operations disagree on how often they write it. */
-function usualOf(
-  samples: readonly SampleWrite[],
-  controls: readonly Write[],
-  isTransient: boolean,
-  traits: ReadonlySet<Trait>,
-): Pick<Measure, "unit" | "commits"> | null {
-  const commits = Math.min(...samples.map((one) => one.commits));
-  // A background job may have written into the window of a sample.
-  const clean = [...samples.filter((one) => one.commits === commits || traits.has("named")), ...controls];
-  const amounts = clean.map((one) => amountOf({ isTransient }, one));
-  const [unit = 0] = amounts;
-  if (samples.length === 0 || unit === 0) return null;
-  // Two workers may have taken the job of every sample.
-  const doubled = samples.find(({ copies }) => copies !== undefined);
-  if (doubled?.copies !== undefined && traits.has("late") && traits.has("amount"))
-    return { unit: doubled.net / doubled.copies, commits: 1 };
-  if (amounts.every((amount) => isNear(amount, unit))) {
-    return { unit, commits: Math.max(...clean.map((one) => one.commits)) };
-  }
-  if (traits.has("late")) return leastOf(clean, amounts, traits);
-  return clean.some((one) => one.commits !== commits) ? null : { unit: null, commits };
-}
-
-/** Two workers may race for the job of a clean operation too. Null: something else explains the differences. */
-function leastOf(
-  clean: readonly Write[],
-  amounts: readonly number[],
-  traits: ReadonlySet<Trait>,
-): Pick<Measure, "unit" | "commits"> | null {
-  const unit = amounts.reduce((least, amount) => (Math.abs(amount) < Math.abs(least) ? amount : least));
-  const isMultiple = (amount: number): boolean => amount / unit > 0 && isNear(Math.round(amount / unit), amount / unit);
-  if (!traits.has("named") || !traits.has("amount") || !amounts.every(isMultiple)) return null;
-  return { unit, commits: Math.min(...clean.map((one) => one.commits)) };
+/** The name of a table in `count` makes its new rows due, but not each change of an older row. */
+function answerFor(site: Site, { count, sometimes = [] }: TableRules): CleanWrites["answer"] {
+  if (isListed(sometimes, site)) return "sometimes";
+  const ofColumns = count.filter((name) => !isListed([name], { table: site.table }));
+  return isListed(site.kind === "rows" ? count : ofColumns, site) ? "count" : null;
 }
 
 /** For requests whose amounts vary: a sum may follow the amount in any way, as a fee does. So it has no unit. */
 export function withAnyAmount(measure: Measure): Measure {
-  return measure.kind === "sum" ? { ...measure, unit: null } : measure;
+  return { ...measure, copied: null, ...(measure.kind === "sum" && { unit: null }) };
 }
 
 function traitsOf(writes: readonly SampleWrite[]): ReadonlySet<Trait> {
@@ -156,10 +129,6 @@ function traitsOf(writes: readonly SampleWrite[]): ReadonlySet<Trait> {
   return new Set(writes.flatMap(({ traits }) => traits).filter(holds));
 }
 
-export function amountOf({ isTransient }: Pick<Measure, "isTransient">, write: Write | undefined): number {
-  return (write?.net ?? 0) + (isTransient ? (write?.deleted ?? 0) : 0);
-}
-
 /** It changes a table to which every operation adds rows. */
 export function isOfOwnRows({ kind, table }: Measure, all: readonly Measure[]): boolean {
   return kind !== "rows" && all.some((one) => one.kind === "rows" && one.table === table && !one.isOptional);
@@ -168,8 +137,4 @@ export function isOfOwnRows({ kind, table }: Measure, all: readonly Measure[]): 
 /** The samples committed `one` only in transactions that wrote `other` too. */
 export function areTogether(one: Measure, other: Measure): boolean {
   return one.transactions.length > 0 && one.transactions.every((number) => other.transactions.includes(number));
-}
-
-export function isNear(one: number, other: number): boolean {
-  return Math.abs(one - other) <= Math.abs(other) * SUM_TOLERANCE;
 }

@@ -9,7 +9,7 @@ import { senseOfColumn } from "./usual-names.ts";
 import type { Bookings } from "./windows.ts";
 
 /** `query`: `effects` or `totals` reads the table, and decides which of its rows count. */
-export type Role = "effect" | "unclear" | "query" | "key record" | "log" | "varies" | "background" | "ignored";
+export type Role = "effect" | "unclear" | "query" | "key record" | "log" | "background" | "ignored";
 
 export interface Facts extends Measure {
   /** Null: only the changes that name an operation count. */
@@ -24,12 +24,16 @@ export interface Facts extends Measure {
   readonly isWrittenByRefused: boolean;
   /** Of an optional write: an operation with a retry or a fault wrote it more often than any clean one. */
   readonly isExceeded: boolean;
+  /** A tie or several samples show that requests write it. Any job may write while some request is in flight. */
+  readonly isOfRequests: boolean;
 }
 
 export interface Part extends Facts {
   readonly role: Role;
   /** The target file says that it is an effect. */
   readonly isCounted: boolean;
+  /** Only a name or other weak evidence makes it an effect. */
+  readonly isGuessed: boolean;
 }
 
 export interface Footprint {
@@ -40,7 +44,9 @@ export interface Footprint {
 
 /** `mayGuess`: an open question cannot turn this run red, so weaker evidence decides too. */
 export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: boolean): Footprint {
-  const isCounted = (one: Facts): boolean => countsAsEffect(one, rules);
+  // The name of a table stands for its columns too. For its bookkeeping, that only raises a question.
+  const isCounted = (one: Facts): boolean =>
+    isNamedIn(rules, one) || (isCoveredBy(rules, one) && (one.isOptional || senseOfColumn(one.column ?? "") !== "bookkeeping"));
   const isQueried = ({ kind, table }: Measure): boolean => kind !== "sum" && rules.queried.includes(baseNameOf(table));
   const excluded = new Map(all.map((one) => [one, exclusionOf(one, all, rules, mayGuess)]));
   const left = all.filter((one) => excluded.get(one) === null);
@@ -54,29 +60,37 @@ export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: 
     isQueried,
   );
   const roleOf = (one: Facts): Role => {
-    if (!left.includes(one)) return excluded.get(one) ?? "varies";
+    const exclusion = excluded.get(one);
+    if (exclusion) return exclusion;
     if (isCounted(one)) return "effect";
     if (isQueried(one)) return "query";
-    return one === main || isEffect(one, main) || (mayGuess && isLikelyEffect(one, main)) ? "effect" : "unclear";
+    return (one === main && proved.length > 0) || isEffect(one, main) ? "effect" : "unclear";
   };
-  const parts = all.map((one) => ({ ...one, role: roleOf(one), isCounted: isCounted(one) }));
+  const parts = all.map((one): Part => {
+    const role = roleOf(one);
+    const isGuessed = role === "unclear" && mayGuess && (one === main || isLikelyEffect(one, main));
+    return { ...one, role: isGuessed ? "effect" : role, isCounted: isCounted(one), isGuessed };
+  });
   return { parts, main: main && parts[all.indexOf(main)] };
 }
 
-/** The name of a table stands for its columns too, but not for their bookkeeping. That may still raise a question. */
-function countsAsEffect(measure: Facts, { count }: TableRules): boolean {
-  const { table, column } = measure;
-  if (!isListed(count, measure)) return false;
-  const ofColumns = count.filter((name) => !isListed([name], { table }));
-  if (column === undefined || isListed(ofColumns, measure)) return true;
-  return !measure.isOptional && !measure.isByOthers && senseOfColumn(column) !== "bookkeeping";
+/** `count` or `sometimes` has this very table or column. */
+function isNamedIn({ count, sometimes = [] }: TableRules, measure: Facts): boolean {
+  const names = [...count, ...sometimes];
+  const ofColumns = names.filter((name) => !isListed([name], { table: measure.table }));
+  return isListed(measure.column === undefined ? names : ofColumns, measure);
+}
+
+/** It is a column of a listed table. */
+function isCoveredBy({ count, sometimes = [] }: TableRules, measure: Facts): boolean {
+  return !measure.isByOthers && isListed(measure.isOptional ? sometimes : count, measure);
 }
 
 /** Null: it may be an effect. */
 function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules, mayGuess: boolean): Role | null {
-  const isCounted = countsAsEffect(measure, rules);
-  const isColumnCounted = isCounted && measure.column !== undefined && !isListed(rules.count, { table: measure.table });
-  if (!isColumnCounted && isListed(rules.ignore, measure)) return "ignored";
+  const isNamed = isNamedIn(rules, measure);
+  const isCounted = isNamed || isCoveredBy(rules, measure);
+  if (!(isNamed && measure.column !== undefined) && isListed(rules.ignore, measure)) return "ignored";
   // The rows say what the table is, also for its columns.
   const rows = all.find((one) => one.kind === "rows" && one.table === measure.table && !one.isOptional) ?? measure;
   if (!isCounted && !rules.queried.includes(baseNameOf(rows.table))) {
@@ -86,7 +100,8 @@ function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules, m
   }
   if (!isCounted && (measure.isOverwritten || isLog(measure))) return "log";
   if (measure.isBackground && !(isCounted && measure.isBehind)) return "background";
-  return measure.isOptional && !measure.isPerAttempt && !measure.isExceeded ? "varies" : null;
+  const isStray = measure.isOptional && !measure.isOfRequests && !measure.isPerAttempt && !measure.isExceeded;
+  return isStray && !isCounted ? "background" : null;
 }
 
 /** The response names the row. A log may give its id to a response too, but it holds no values of the operation. */

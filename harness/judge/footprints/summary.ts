@@ -31,7 +31,7 @@ export function summaryOf(
       const isRestless = all.some(({ part }) => isListed([name], part) && part.isRestless);
       const why = isRestless
         ? "the work after the responses still wrote to it at the end of the run"
-        : "fault-free operations do not all write the same to it";
+        : "something else writes to it too";
       const what = judged.some((part) => isListed([name], part)) ? "checked only for duplicates" : "not checked";
       return `tables.count: ${name} was ${what}, because ${why}`;
     });
@@ -76,7 +76,7 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
     name,
     harms,
     message,
-    choices: choicesFor([name], rules),
+    choices: choicesFor([name], rules, harms.includes("lost")),
   });
   if (role === "unclear" && isPerAttempt && !main?.isPerAttempt)
     return ask(["twice"], `a retry after a success writes ${name} again`);
@@ -98,6 +98,9 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
       `operations write ${name} after their response, and those writes had not stopped at the end of the run`,
     );
   }
+  const isRare = isOptional && !isPerAttempt;
+  if (!part.isCounted && (isRare ? role === "unclear" : part.isUneven && (role === "unclear" || role === "effect")))
+    return ask(["lost"], `equal requests do not all write the same to ${name}`);
   const mayBeEffect = role === "unclear" || (role === "key record" && part.kind === "rows" && part.traits.has("named"));
   return isBlind && mayBeEffect && !isOptional
     ? ask(["twice", "lost"], `each operation writes ${name}, and nothing shows that this is its effect`)

@@ -4,7 +4,9 @@ import type { Tally } from "../../model/run/tally.ts";
 import { baseNameOf, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
 import { possibleExecutions, provedExecutions, settledAmountOf } from "./executions.ts";
 import { unfinishedAt } from "./late-writes.ts";
-import { amountOf, areTogether, isOfOwnRows } from "./measures.ts";
+import { areTogether, isOfOwnRows } from "./measures.ts";
+import { amountOf } from "./standard.ts";
+import { otherAmountAt } from "./other-amounts.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { rowMayLack } from "./row-writes.ts";
@@ -25,7 +27,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
   const [footprint] = footprints;
   if (footprint === undefined) return [];
   if (!use.isPlain) return context.effects === null ? ofOtherPayloads(use, footprints) : [];
-  const tallies = footprint.parts.flatMap((part): Tally | [] => {
+  const tallies = footprint.parts.flatMap((part): readonly Tally[] => {
     const isMain = part === footprint.main && context.effects === null;
     // An outbox row with the key looks like a key record, unless `records` says what that is.
     const isKeyRecord =
@@ -33,7 +35,9 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       part.kind === "rows" &&
       !part.isPerAttempt &&
       !context.rules.records.includes(baseNameOf(part.table));
-    const isJudged = part.role === "effect" || part.role === "unclear" || (isKeyRecord && use.allowed > 0);
+    // A rare write has its question already, unless retries or faults add to it.
+    const isRare = part.isOptional && !part.isPerAttempt && !part.isExceeded;
+    const isJudged = part.role === "effect" || (part.role === "unclear" && !isRare) || (isKeyRecord && use.allowed > 0);
     if (!isMain && !(isJudged && use.isComparable)) return [];
     const counted = executionsAt(part, use);
     const found = isMain ? counted : besideMain(counted, part, use, footprint, context);
@@ -45,10 +49,12 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const mayCountTries =
       use.mayHaveFailed && part.kind === "sum" && part.unit === 1 && isOfOwnRows(part, footprint.parts);
     const isDoubtful =
-      booking?.isDoubtful || (!isMain && mayCountTries) || (!isMain && isMissing && isUnexplained(part, use));
-    // Whatever a job writes for every clean operation, it must write for this one.
-    const isDue = isLate && isMissing && !part.isPerAttempt && !isKeyRecord;
-    return {
+      booking?.isDoubtful || (!isMain && mayCountTries) || (!isMain && isMissing && mayRightlyLack(part, use, footprint));
+    // What a job writes about every sample, it must write about this operation. A cursor moves once for a whole batch.
+    const isAboutIt = part.kind === "rows" || (part.kind !== "sum" && part.traits.has("named"));
+    const isDue = isLate && isMissing && isAboutIt && !part.isPerAttempt && !part.isUneven && !isKeyRecord;
+    const permit = lineFor(isMissing && !isLate ? "sometimes" : "ignore", context.rules, part.name);
+    const tally = {
       ...siteOf(part, isMain),
       ...range,
       isProof:
@@ -57,8 +63,10 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       ...(isLate && { isLate }),
       amounts: amountsOf(part, use, counted),
       ...(booking && { window: booking.window }),
-      ...(!isMain && !part.isCounted && { permit: lineFor("ignore", context.rules, part.name) }),
+      ...(!isMain && !part.isCounted && { permit }),
     };
+    const isUsual = range.least < 2 && !isMissing && part.role !== "key record" && part.role !== "query";
+    return [tally, ...(isUsual ? otherAmountAt(part, use, footprint, context.rules) : [])];
   });
   return [
     ...tallies,
@@ -105,37 +113,34 @@ function besideMain(
 ): Range {
   const write = writeOf(part, use.writes);
   const ofMain = main && writeOf(main, use.writes);
-  const isWithMain = main !== undefined && part !== main && areTogether(part, main);
   if (isOfOwnRows(part, parts)) {
     // Further rows raise the sums of their table, and the rows decide about that.
     const rows = parts.find(({ kind, table }) => kind === "rows" && table === part.table) ?? part;
     const own = writeOf(rows, use.writes);
     const hasMore = provedExecutions(rows, own) > 1 || unusualRowsOf(rows, own) > 0 || rows.bookings?.has(use);
-    return { least: hasMore || range.least < 2 ? 0 : range.least, most: Infinity };
+    const isWhole = !hasMore && provedExecutions(rows, own) === 1 && use.hasOwnKey;
+    return { least: hasMore || range.least < 2 ? 0 : range.least, most: isWhole ? range.most : Infinity };
   }
   if (part.role === "key record") {
-    // A record may expire. Without a fault, a missing one only shows that its key ties no row.
-    const isMissing = write === undefined && !isWithMain && use.hasOwnKey && use.isDisturbed;
+    // A record may expire, but then it was there.
+    const isMissing = write === undefined && use.hasOwnKey && !part.traits.has("untied") && !part.isTransient;
     return { least: range.least < 2 ? 0 : range.least, most: isMissing ? range.most : Infinity };
   }
   // Each row of the main write has its own lines, also if it failed or if the query leaves it out.
   const all = main?.kind === "rows" && part !== main ? Math.ceil(amountOf(main, ofMain) / (main.unit ?? Infinity)) : 0;
   const others = Math.max(0, all - (effects ?? (main ? provedExecutions(main, ofMain) : 0)));
   const least = part.kind === "rows" || range.least < 2 ? Math.max(0, range.least - others) : range.least;
-  // A transaction cannot commit in part, so the service chose to write less.
-  const isChosen = isWithMain && write?.deleted === undefined;
   const hasOnlyFailed = main && unusualRowsOf(main, ofMain) > 0 && provedExecutions(main, ofMain) === 0;
-  if (!use.hasOwnKey || isChosen || hasOnlyFailed) return { least, most: Infinity };
+  if (!use.hasOwnKey || hasOnlyFailed) return { least, most: Infinity };
   const isPartial =
     part.kind === "rows" && write && write.commits < part.commits && amountOf(part, write) < (part.unit ?? 0);
   return { least, most: isPartial && part.bookings === null ? 0 : range.most };
 }
 
-/** Without a fault, the service may have chosen to write less. A job has no such choice, unless its call has failed. */
-function isUnexplained(part: Part, { isDisturbed, mayHaveFailed, writes }: WrittenUse): boolean {
-  const isGone = writeOf(part, writes)?.deleted !== undefined;
-  if (part.traits.has("late")) return mayHaveFailed || isGone || part.isRestless;
-  return !isDisturbed && (part.isTransient || !isGone);
+/** After a failed call, the service may give up a part. Without a log, a row that comes and goes may not be seen. */
+function mayRightlyLack(part: Part, { isDisturbed, mayHaveFailed, writes }: WrittenUse, { main }: Footprint): boolean {
+  if (part.traits.has("late")) return mayHaveFailed || writeOf(part, writes)?.deleted !== undefined || part.isRestless;
+  return main !== undefined && areTogether(part, main) ? mayHaveFailed : part.isTransient && !isDisturbed;
 }
 
 function amountsOf(part: Part, use: WrittenUse, { least, most }: Range): NonNullable<Tally["amounts"]> {

@@ -1,11 +1,13 @@
 /** The transactions that changed one place and name no operation, each as so many steps of an execution. */
 import { type Site, type Span, type Untied, type Write, writeOf } from "../../model/run/writes.ts";
-import { amountOf, isNear, type Measure } from "./measures.ts";
+import { type Measure } from "./measures.ts";
+import { amountOf, isNear } from "./standard.ts";
 import { unusualRowsOf } from "./row-states.ts";
 
 export interface Step extends Span {
   /** Its amount or its state is not that of an operation. A job may have made it, or a failed attempt. */
   readonly isOdd: boolean;
+  readonly amount: number;
 }
 
 /** `measures`: those of all operations that write there. */
@@ -19,7 +21,7 @@ export function stepsAt(site: Site, measures: readonly Measure[], untied: readon
     for (const span of spans) {
       for (let made = 0; made < Math.abs(count ?? 1); made += 1) {
         if (count !== null && count < 0) undone.push(span);
-        else steps.push({ ...span, isOdd: count === null });
+        else steps.push({ ...span, isOdd: count === null, amount: write.net });
       }
     }
   }

@@ -1,7 +1,8 @@
 /**
  * Books the changes that name no operation. Each needs an operation that was in flight and may still make it, and each
  * acknowledged operation needs its change. What is left over belongs to a window: the operations that could swap with it.
- * A window proves harm only if all windows without a retry or a fault add up. Otherwise a job writes there too.
+ * A window proves harm only if all windows without a retry or a fault add up. Otherwise a job writes there too,
+ * unless the changes follow the amount of the request.
  */
 import { type Span, type Untied, writeOf } from "../../model/run/writes.ts";
 import { possibleExecutions, settledAmountOf } from "./executions.ts";
@@ -22,6 +23,8 @@ export interface Booking {
   readonly lacking: number;
   /** How many operations share the window. */
   readonly window: number;
+  /** Its own change has this amount, which is not the usual one. */
+  readonly odd?: number;
   /** An odd change may explain it. */
   readonly isDoubtful: boolean;
 }
@@ -38,6 +41,8 @@ interface Rule {
   readonly takesOdd: boolean;
   /** A change may come at any time after its operation. */
   readonly isLate: boolean;
+  /** What an operation without a retry or a fault may be blamed for. */
+  readonly blames?: readonly ("surplus" | "lacking")[];
 }
 
 /** The strictest first. */
@@ -46,7 +51,7 @@ const RULES: readonly Rule[] = [false, true].flatMap((isLate) =>
 );
 
 /** `measures`: by operation of the target file, all at one place. Null: no rule fits, so requests do not explain it. */
-export function booked(measures: ReadonlyMap<string, Measure>, environments: readonly Environment[]): Bookings | null {
+export function booked(measures: ReadonlyMap<string, Measure>, environments: readonly Environment[], isCounted: boolean): Bookings | null {
   const all = [...measures.values()];
   const [site] = all;
   if (site === undefined) return null;
@@ -57,14 +62,27 @@ export function booked(measures: ReadonlyMap<string, Measure>, environments: rea
   const isLate = all.some(({ traits }) => traits.has("late"));
   // Any background job would fit a write that may come at any time and that no operation must make.
   const rules = RULES.filter((rule) => (rule.isLate ? all.some((one) => !one.isOptional) : !isLate));
-  for (const rule of rules) {
+  const bookedBy = (rule: Rule): Bookings | null => {
     const bookings = new Map<WrittenUse, Booking>();
     const fits = environments.every((one, index) =>
       new Books(one, measures, steps[index] ?? [], rule, bookings).addUp(),
     );
-    if (fits) return bookings;
+    return fits ? bookings : null;
+  };
+  for (const rule of rules) {
+    const bookings = bookedBy(rule);
+    if (bookings !== null) return bookings;
   }
-  return null;
+  // A job adds changes, but it takes none away, and its changes do not have the amount of our requests.
+  const hasAmount = all.every(({ traits, isOptional }) => traits.has("amount") && !isOptional);
+  if (!hasAmount && !isCounted) return null;
+  const blames = hasAmount ? (["lacking", "surplus"] as const) : (["lacking"] as const);
+  const found = rules.flatMap((rule) => bookedBy({ ...rule, blames }) ?? []);
+  return found.toSorted((one, other) => harmedIn(one) - harmedIn(other))[0] ?? null;
+}
+
+function harmedIn(bookings: Bookings): number {
+  return [...bookings.values()].filter(({ surplus, lacking }) => surplus + lacking > 0).length;
 }
 
 class Books {
@@ -103,10 +121,15 @@ class Books {
   #bookLosses(slots: readonly Slot[]): boolean {
     const pairs = matched(slots, this.#steps);
     return slots.every((slot) => {
-      if (pairs.has(slot)) return true;
+      const step = pairs.get(slot);
+      if (step !== undefined) {
+        if ("isOdd" in step && step.isOdd && this.#measureOf(slot.use)?.kind === "sum")
+          this.#bookings.set(slot.use, { ...this.#bookingOf(slot.use, 1), odd: step.amount });
+        return true;
+      }
       const { members } = windowOf(slot, this.#steps, pairs);
       const uses = [...new Set(members.map(({ use }) => use))];
-      const suspects = uses.filter((use) => !isControl(use));
+      const suspects = this.#rule.blames?.includes("lacking") ? uses : uses.filter((use) => !isControl(use));
       const isSpent = (use: WrittenUse): boolean =>
         (this.#bookings.get(use)?.lacking ?? 0) >= (this.#measureOf(use)?.commits ?? 0);
       return this.#book(suspects.find((use) => !isSpent(use)) ?? suspects[0], "lacking", uses.length);
@@ -122,18 +145,23 @@ class Books {
     return this.#steps.every((step) => {
       if (pairs.has(step) || unknown.some((span) => overlap(span, step))) return true;
       const during = (span: Span) => writers.filter(({ flights }) => flights.some((one) => overlap(one, span)));
+      const isSuspect = (use: WrittenUse): boolean => maySurplus(use) || this.#rule.blames?.includes("surplus") === true;
       const near = during(step);
-      const window = near.some(maySurplus) ? near : during(windowOf(step, slots, pairs));
-      return this.#book(window.filter(maySurplus).sort(bySuspicion(step))[0], "surplus", window.length);
+      const window = near.some(isSuspect) ? near : during(windowOf(step, slots, pairs));
+      return this.#book(window.filter(isSuspect).sort(bySuspicion(step))[0], "surplus", window.length);
     });
   }
 
   #book(use: WrittenUse | undefined, what: "surplus" | "lacking", window: number): boolean {
     if (use === undefined) return false;
-    const isDoubtful = this.#odd.some((step) => overlap(step, spanOf(use)));
-    const before = this.#bookings.get(use) ?? { surplus: 0, lacking: 0, window, isDoubtful };
+    const before = this.#bookingOf(use, window);
     this.#bookings.set(use, { ...before, [what]: before[what] + 1, window: Math.max(window, before.window) });
     return true;
+  }
+
+  #bookingOf(use: WrittenUse, window: number): Booking {
+    const isDoubtful = this.#odd.some((step) => overlap(step, spanOf(use)));
+    return this.#bookings.get(use) ?? { surplus: 0, lacking: 0, window, isDoubtful };
   }
 
   #measureOf({ endpoints }: WrittenUse): Measure | undefined {

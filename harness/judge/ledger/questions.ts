@@ -20,18 +20,26 @@ export interface Doubt {
 
 const DEEDS: Readonly<Partial<Record<Harm, string>>> = { twice: "was written again in", lost: "lacks the write of" };
 
+/** With the harm that a table proves, because that needs no question. */
 export function doubtsIn(history: History): readonly Doubt[] {
   if (history.footprints === undefined) return [];
   return ledgerOf(history).flatMap((entry) =>
-    doubtsOf(entry).map((one) => ({ ...one, scenario: history.scenario.id, attempts: entry.use.attempts.length })),
+    harmsAt(entry, entry.harms.length > 0).map((one) => ({
+      ...one,
+      scenario: history.scenario.id,
+      attempts: entry.use.attempts.length,
+    })),
   );
 }
 
 /** An entry that has a harm needs no further evidence. */
 export function doubtsOf(entry: Entry): readonly Pick<Doubt, "tally" | "harm">[] {
-  if (entry.harms.length > 0) return [];
+  return entry.harms.length > 0 ? [] : harmsAt(entry, false);
+}
+
+function harmsAt(entry: Entry, isProof: boolean): readonly Pick<Doubt, "tally" | "harm">[] {
   return entry.tallies.flatMap((tally) => {
-    if (tally.isProof || tally.source !== "table") return [];
+    if (tally.isProof !== isProof || tally.source !== "table") return [];
     const [harm] = harmsOf({ ...entry, tallies: [{ ...tally, isProof: true }] });
     return harm === undefined ? [] : { tally, harm };
   });
@@ -43,23 +51,27 @@ export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): Ru
   const [reading] = tables?.values() ?? [];
   const { rules } = reading ?? history.scenarios.flatMap(({ related = [] }) => related)[0] ?? {};
   if (watchedTables === undefined || rules === undefined) return history;
-  const found = [...grouped(doubts, ({ tally }) => tally.site)].map(
-    ([name, same]): Question => ({
-      name,
-      harms: same.map(({ harm }) => harm),
-      message: messageOf(same),
-      choices: choicesFor([name], rules),
-    }),
+  const isProved = (name: string, harm: Harm): boolean =>
+    doubts.some((one) => one.tally.isProof && one.tally.site === name && one.harm === harm);
+  const open = doubts.filter(({ tally }) => !tally.isProof);
+  const found = [...grouped(open, ({ tally }) => tally.site)].map(([name, same]): Question => {
+    const harms = same.map(({ harm }) => harm);
+    const mayBeRare = same.some(({ harm, tally }) => harm === "lost" || tally.isOtherAmount);
+    return { name, harms, message: messageOf(same), choices: choicesFor([name], rules, mayBeRare) };
+  });
+  const warnings = joinedQuestions([...found, ...watchedTables.warnings]).filter(
+    ({ name, harms }) => !harms.every((harm) => isProved(name, harm)),
   );
   return {
     ...history,
-    watchedTables: { ...watchedTables, warnings: joinedQuestions([...found, ...watchedTables.warnings]) },
+    watchedTables: { ...watchedTables, warnings },
   };
 }
 
 export function joinedQuestions(questions: readonly Question[]): readonly Question[] {
   return [...grouped(questions, ({ name }) => name).values()].map((same) => ({
     ...same[0],
+    choices: same.reduce((most, { choices }) => (choices.length > most.length ? choices : most), same[0].choices),
     harms: HARM_IDS.filter((harm) => same.some(({ harms }) => harms.includes(harm))),
   }));
 }
@@ -69,7 +81,8 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
   const operations = counted(doubts.filter((one) => one.harm === harm).length, "operation");
   const { what, found, expected, sent = counted(attempts, "attempt"), after = "one success" } = tally.amounts ?? {};
   const example = `${what} is ${found} after ${sent} in ${scenario}, and ${expected} after ${after}`;
-  return `${tally.site} ${DEEDS[harm] ?? "was written despite the refusal of"} ${operations}: ${example}`;
+  const deed = tally.isOtherAmount ? "has another amount in" : DEEDS[harm];
+  return `${tally.site} ${deed ?? "was written despite the refusal of"} ${operations}: ${example}`;
 }
 
 /** With `tables.undecided: inconclusive`, a pass needs an effect that was watched, and no open question. */
@@ -86,7 +99,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const names = warnings.map(({ name }) => name).join(", ");
   return [
     ...(warnings.length > 0
-      ? [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its two lines`]
+      ? [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its lines`]
       : []),
     ...callQuestions(history).map(({ message }) => message),
     ...blindSpots,

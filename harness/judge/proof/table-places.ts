@@ -57,7 +57,7 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
     name: part.name,
     ...(part.kind !== "sum" && part.column === undefined && { amount: amountInWords(part) }),
     excuses,
-    choices: choicesFor([part.name], rules),
+    choices: choicesFor([part.name], rules, true),
     victims: [...byVictim.keys()],
     plant(defect, victims) {
       const hit = victims.flatMap((victim) => byVictim.get(victim) ?? []);

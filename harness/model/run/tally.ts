@@ -10,6 +10,8 @@ export interface Tally {
   readonly isProof: boolean;
   /** It stands for the whole operation, as its order or its charge does. */
   readonly isMain: boolean;
+  /** The write is there, but it is larger or smaller than that of an equal request. */
+  readonly isOtherAmount?: boolean;
   /** Work after the response makes it, so it may still come. */
   readonly isLate?: boolean;
   /** For people: what was measured, its value after one clean request, and its value here. */

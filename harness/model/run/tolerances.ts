@@ -156,6 +156,8 @@ export const UNNAMED_ID_VALUES_MIN = 3;
 export const SUM_TOLERANCE = 1e-6;
 /** A write grows with a number of the request if their factors differ by less than this share. */
 export const SCALE_TOLERANCE = 1e-7;
+/** A sum that grows by a number of the request has its amount from this size on. A counter may do so by chance. */
+export const AMOUNT_MIN = 10;
 /** Two values of `totals` are equal if they differ by at most this share. */
 export const TOTAL_TOLERANCE = 1e-9;
 /** A computed total is rounded to this many digits. A double has 15, and the arithmetic adds noise. */

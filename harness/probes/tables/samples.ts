@@ -4,6 +4,7 @@ import { grouped } from "../../core/grouped.ts";
 import { requestShape } from "../../model/run/footprint.ts";
 import { SCALE_TOLERANCE } from "../../model/run/tolerances.ts";
 import { type Sample, type SampleWrite, type Trait, writeOf } from "../../model/run/writes.ts";
+import { isAmountOf } from "./amounts.ts";
 import { numberOf } from "./cell-values.ts";
 import type { OwnedChange } from "./change-log.ts";
 import { differencesOf, isNow } from "./differences.ts";
@@ -49,7 +50,10 @@ export function samplesOf(
         "late-update": sample.changes.some((change) => change.isLate && one.later?.includes(change)),
         untied: own.every(({ isUntied }) => isUntied),
         stamp: one.write.kind === "state" && own.every((change) => isStamped(change, one.write.column)),
-        amount: other !== undefined && isInProportion(one, other, varied?.factor ?? Number.NaN),
+        amount:
+          other === undefined
+            ? one.kind === "sum" && isAmountOf(sample.attempt, one.net)
+            : isInProportion(one, other, varied?.factor ?? Number.NaN),
       };
       const copies = one.write.kind === "rows" ? copiesAmong(own) : 1;
       return {

@@ -3,6 +3,8 @@
 import { grouped } from "../../core/grouped.ts";
 import { STEP_DIGITS } from "../../model/run/tolerances.ts";
 import { nameOfWrite, type Write } from "../../model/run/writes.ts";
+import type { AmountColumns } from "./amounts.ts";
+import { numberOf } from "./cell-values.ts";
 import type { Commit, OwnedChange, RowChange, TableShape } from "./change-log.ts";
 import { differencesOf } from "./differences.ts";
 import type { Lives } from "./row-lives.ts";
@@ -21,6 +23,8 @@ export interface Knowledge {
   /** The numbers that any update has changed. The sum of any other column follows from its rows. */
   readonly changedColumns: ReadonlySet<string>;
   readonly stateColumns: StateColumns;
+  /** By table: the columns in which new rows copy an amount of the request. Left out: they are not added up. */
+  readonly amountColumns?: AmountColumns;
   readonly lives: Lives;
   /** The updates of a timer are no progress of an operation. */
   isByTimer(update: RowChange): boolean;
@@ -68,7 +72,10 @@ function insertedRows(
   const states = statesOf(table, left, known.stateColumns);
   const write = { table: table.name, kind: "rows", net: left.length, commits: commitsOf(changes) } as const;
   const later = { ...(deleted > 0 && { deleted }), ...(updates.length > 0 && { updates: commitsOf(updates) }) };
-  return [{ write: { ...write, ...later, states }, changes, later: updates }];
+  const columns = known.amountColumns?.get(table.name) ?? [];
+  const copied = changes.flatMap(({ change }) => columns.map((column) => Math.abs(numberOf(change.after?.[column] ?? null) ?? 0)));
+  const amount = columns.length > 0 && { amount: sumOf(copied) };
+  return [{ write: { ...write, ...later, ...amount, states }, changes, later: updates }];
 }
 
 function deletedRows(table: TableShape, all: readonly OwnedChange[]): SummedWrite[] {

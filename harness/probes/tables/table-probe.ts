@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import { LOG_WITHIN_MS } from "../../model/run/tolerances.ts";
 import type { Span, TableReading, Untied, Write } from "../../model/run/writes.ts";
+import { type AmountColumns, amountColumnsIn } from "./amounts.ts";
 import { bytesIn, checkChanges } from "./change-limits.ts";
 import type { ChangeLog, Commit, OwnedChange } from "./change-log.ts";
 import { kindOfWork, type Lateness, latenessOf } from "./lateness.ts";
@@ -30,6 +31,7 @@ export interface Lessons {
   readonly lateness: Lateness;
   readonly timers: ReadonlySet<string>;
   readonly stateColumns: StateColumns;
+  readonly amountColumns: AmountColumns;
   readonly idPlaces: readonly IdPlace[];
 }
 
@@ -130,18 +132,19 @@ export class TableProbe {
       lateness: latenessOf(samples, lives, timers),
       timers,
       stateColumns: stateColumnsOf(samples, commits, lives),
+      amountColumns: amountColumnsIn(samples),
       idPlaces: idPlacesIn(samples),
     };
   }
 
   reading(
-    { stateColumns, idPlaces, timers }: Lessons,
+    { stateColumns, amountColumns, idPlaces, timers }: Lessons,
     { isPublic, spanOf }: ReadingOptions,
   ): Required<Pick<TableReading, "written" | "samples" | "untied" | "setups" | "unstored">> {
     const { names, changedColumns, successes } = this.#shared;
     const { divisions, samples, commits, lives } = this.#view();
     const summed = (changes: readonly OwnedChange[]) =>
-      publicWrites(changes, { changedColumns, stateColumns, lives, isByTimer: timerTest(timers) }, isPublic);
+      publicWrites(changes, { changedColumns, stateColumns, amountColumns, lives, isByTimer: timerTest(timers) }, isPublic);
     const writesOf = (changes: readonly OwnedChange[]): Write[] => summed(changes).map(({ write }) => write);
     const references = [...new Set(divisions.flatMap(({ tied }) => [...tied.keys()]))];
     const operations = references.map((reference) => ({
@@ -208,9 +211,11 @@ export function publicWrites(
   known: Knowledge,
   isPublic: ReadingOptions["isPublic"],
 ): readonly SummedWrite[] {
-  return summedWrites(changes, known).filter(
-    ({ write }) => write.kind !== "sum" || isPublic(String(Math.abs(write.net))),
-  );
+  return summedWrites(changes, known).flatMap((one) => {
+    const { amount, ...write } = one.write;
+    if (write.kind === "sum") return isPublic(String(Math.abs(write.net))) ? one : [];
+    return amount === undefined || isPublic(String(amount)) ? one : { ...one, write };
+  });
 }
 
 export function writtenBy(

@@ -1,0 +1,67 @@
+/** Finds a write that is there, but larger or smaller than that of an equal request. */
+import type { Tally } from "../../model/run/tally.ts";
+import { lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
+import { isOfOwnRows } from "./measures.ts";
+import type { Footprint, Part } from "./roles.ts";
+import { unusualRowsOf } from "./row-states.ts";
+import { amountOf, isNear } from "./standard.ts";
+import { isControl, type WrittenUse } from "./written-uses.ts";
+
+/**
+ * Whole copies too many, or rows too few, are harm where evidence shows an effect. Any other difference may be a discount
+ * or a bonus, so only `tables.count` makes it harm.
+ */
+export function otherAmountAt(part: Part, use: WrittenUse, footprint: Footprint, rules: TableRules): readonly Tally[] {
+  const difference = isSimple(part, use, footprint) ? differenceAt(part, use) : null;
+  if (difference === null) return [];
+  const { what, expected, found, isWhole } = difference;
+  const share = found / expected;
+  return [
+    {
+      source: "table",
+      site: part.name,
+      least: share > 1 ? Math.max(2, Math.floor(share)) : 0,
+      most: share > 1 ? Infinity : 0,
+      isProof: part.isCounted || (isWhole && part.role === "effect" && !part.isGuessed && !use.mayHaveFailed),
+      isMain: false,
+      isOtherAmount: true,
+      ...(part.traits.has("late") && { isLate: true }),
+      amounts: { what, expected: String(expected), found: String(found) },
+      permit: lineFor("sometimes", rules, part.name),
+    },
+  ];
+}
+
+/** One acknowledged execution of the plain request. The rows of a failed attempt bring their own lines and sums. */
+function isSimple(part: Part, use: WrittenUse, { main, parts }: Footprint): boolean {
+  const payload = use.attempts[0]?.attempt.payload;
+  if (!use.isComparable || use.due.length !== 1 || (payload?.kind === "original" && payload.row)) return false;
+  if ((part.isPerAttempt && use.attempts.length > 1) || part.isRestless) return false;
+  const own = isOfOwnRows(part, parts) ? parts.filter(({ kind, table }) => kind === "rows" && table === part.table) : [];
+  return [...own, ...(main?.kind === "rows" && main !== part ? [main] : [])].every(
+    (rows) => rows.unit === null || amountOf(rows, writeOf(rows, use.writes)) <= rows.unit,
+  );
+}
+
+function differenceAt(part: Part, use: WrittenUse) {
+  const { name, kind, unit, copied } = part;
+  const write = writeOf(part, use.writes);
+  const booking = part.bookings?.get(use);
+  // A window adds up the transactions that name no operation.
+  const isPartOfIt = part.bookings !== null && (write?.commits ?? 0) < part.commits;
+  const found = booking?.odd ?? (write === undefined || isPartOfIt ? null : amountOf(part, write));
+  if (unit === null || found === null) return null;
+  if (isNear(found, unit)) {
+    const amount = write?.amount;
+    if (copied === null || amount === undefined || write?.commits !== part.commits || isNear(amount, copied)) return null;
+    return { what: `the amount in the rows of ${name}`, expected: copied, found: amount, isWhole: false };
+  }
+  const isMultiple = found / unit > 1 && isNear(Math.round(found / unit), found / unit);
+  if (kind === "sum")
+    return { what: `the change to ${name}`, expected: unit, found, isWhole: isMultiple && booking === undefined };
+  // After a retry or a fault, a row in another state may record a failure, or reverse another.
+  const hasUnusual = unusualRowsOf(part, write) > 0;
+  if (hasUnusual && found > unit && !isControl(use)) return null;
+  const isWhole = kind === "rows" && (found < unit || (isMultiple && !hasUnusual));
+  return { what: `the number of rows ${kind === "rows" ? "in" : "changed in"} ${name}`, expected: unit, found, isWhole };
+}

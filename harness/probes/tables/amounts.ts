@@ -1,0 +1,52 @@
+/** Recognises the amount of a request in what it writes, without a second request that has another amount. */
+import { grouped } from "../../core/grouped.ts";
+import { AMOUNT_MIN, SCALE_TOLERANCE } from "../../model/run/tolerances.ts";
+import { type Attempt, requestWithoutNames } from "../../model/target/operation.ts";
+import { numberOf } from "./cell-values.ts";
+import type { OwnedChange } from "./change-log.ts";
+
+export type AmountColumns = ReadonlyMap<string, readonly string[]>;
+
+interface Sent {
+  readonly kind: string;
+  readonly attempt: Attempt;
+  readonly changes: readonly OwnedChange[];
+}
+
+/** A whole value in JSON or in a form, and no part of an id or a date. */
+const NUMBER = /(?<=":\s*"?|=)\d+(?:\.\d+)?(?=["\s,}&]|$)/g;
+const CENTS = 100;
+
+/** A service may count in cents what its API counts in whole units, or the other way round. No counter shrinks. */
+export function isAmountOf(attempt: Attempt, change: number): boolean {
+  const size = Math.abs(change);
+  if (size < AMOUNT_MIN && change >= -1) return false;
+  return (requestWithoutNames(attempt).match(NUMBER) ?? []).some((text) =>
+    [1, text.includes(".") ? CENTS : 1 / CENTS].some((scale) => isSame(size, Number(text) * scale)),
+  );
+}
+
+/** The columns in which the new rows of all plain samples have one number of their request. */
+export function amountColumnsIn(samples: readonly Sent[]): AmountColumns {
+  const plain = samples.filter(({ kind }) => kind === "once");
+  const cells = plain.flatMap(({ attempt, changes }) =>
+    changes.flatMap(({ change: { kind, table, after } }) =>
+      Object.entries(kind === "insert" ? (after ?? {}) : {}).map(([column, text]) => ({
+        table: table.name,
+        column,
+        endpoint: attempt.endpoint,
+        size: Math.abs(numberOf(text) ?? 0),
+        attempt,
+      })),
+    ),
+  );
+  const copies = [...grouped(cells, ({ table, column, endpoint }) => `${table}\0${column}\0${endpoint}`).values()].filter(
+    (same) => same.length > 1 && same.every(({ size }) => size === same[0].size) && isAmountOf(same[0].attempt, same[0].size),
+  );
+  const byTable = grouped(copies, ([{ table }]) => table);
+  return new Map([...byTable].map(([table, all]) => [table, [...new Set(all.map(([{ column }]) => column))]]));
+}
+
+function isSame(one: number, other: number): boolean {
+  return Math.abs(one / other - 1) < SCALE_TOLERANCE;
+}
