@@ -54,8 +54,8 @@ export type Problem =
 export interface Preset {
   readonly key: KeyPlace | null;
   readonly keyLengthMax?: number;
-  /** A POST that is safe to repeat uses its key too. */
-  readonly keysEveryPost?: boolean;
+  /** Every POST uses its key, even one that is safe to repeat. On other methods, a key has no effect. */
+  readonly keysOnlyPosts?: boolean;
   /** How long a search does not see a write. */
   readonly searchLagMs?: number;
   /** Each account has its own keys. Default: there is one account. */

@@ -67,7 +67,8 @@ export class StandIn {
     const text = unpacked(request.body, headers["content-encoding"]);
     const fields = bodyFields(text, headers["content-type"] ?? "");
     const handler = handlerOf(this.file, this.announced.over(this.#preset), request, text);
-    const key = (this.keyPlace && valueIn(request, text, fields, this.keyPlace)) || null;
+    const keyPlace = this.#preset.keysOnlyPosts && method !== "POST" ? null : this.keyPlace;
+    const key = (keyPlace && valueIn(request, text, fields, keyPlace)) || null;
     const call = this.#log.add({
       dependency: this.name,
       route: handler?.route ?? routeOf(request),
@@ -83,7 +84,7 @@ export class StandIn {
     try {
       if (handler === null) return { call, reaction: this.#refuse(call, "undeclared") };
       if (handler.unmodelled !== undefined) return { call, reaction: this.#refuseParameter(call, handler.unmodelled) };
-      const usesKey = key !== null && (handler.noun !== null || (method === "POST" && this.#preset.keysEveryPost));
+      const usesKey = key !== null && (handler.noun !== null || this.#preset.keysOnlyPosts);
       if (usesKey && key.length > (this.#preset.keyLengthMax ?? Infinity))
         return { call, reaction: this.#refuseKey(call) };
       const payload = digestOf([method, path, query, [...fields].sort()]);

@@ -3,7 +3,7 @@
 import { grouped } from "../../core/grouped.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import { movesMoney, type OutboundCall, siteOf, standingCalls, unitOf } from "../../model/run/outbound.ts";
+import { movesMoney, type OutboundCall, overwrites, siteOf, standingCalls, unitOf } from "../../model/run/outbound.ts";
 import { areRepeatsExplained } from "./call-repeats.ts";
 import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
 import { oncePerHistory } from "./once.ts";
@@ -88,8 +88,7 @@ function kindOf(history: History, subject: Subject, all: readonly OutboundCall[]
   const { use, calls, effects, allowed, honoursKeys, followsFault } = subject;
   const atMostOnce = history.run.dependencies?.[calls[0].dependency]?.atMostOnce;
   if (effects.length > allowed) {
-    // A second PUT or DELETE with another payload replaces the first.
-    if (effects.every(({ isGuarded, noun }) => isGuarded && noun === "call")) return null;
+    if (effects.every(overwrites)) return null;
     return honoursKeys || atMostOnce || !followsFault ? "twice" : "after-fault";
   }
   if (hasChangedPayload(history, subject)) return "changed-payload";

@@ -57,6 +57,14 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
       };
     }
     case "changed-key": {
+      if (first.route.startsWith("DELETE") && first.key === null && isLockedOut(history, finding))
+        return {
+          harm: "fails-for-good",
+          kind: "refused-despite-effect",
+          message: `${site} took effect for ${reference}, and was refused when the service repeated it, after ${sent}. A provider key has no effect on this call`,
+          expected: "a retry that takes this refusal for a success",
+          actual: "no attempt succeeded",
+        };
       const keys = [...new Set(calls.map(({ key }) => key))];
       const list = excerpt(keys.map((key) => (key === null ? "none" : JSON.stringify(key))).join(", "));
       return {

@@ -10,6 +10,7 @@ import {
   movesMoney,
   type Outbound,
   type OutboundCall,
+  overwrites,
   siteOf,
   standingCalls,
   unitOf,
@@ -112,7 +113,7 @@ function boundsOf(
   const isNeeded = (site: CallSite): boolean => site.due === undefined && (site.isRequired ?? movesMoney(site));
   const isRequired = isDue || [...sites.values()].every(isNeeded);
   return {
-    may: markers === undefined || mayRepeat ? Infinity : may,
+    may: markers === undefined || mayRepeat || overwrites(route) ? Infinity : may,
     must: isRequired ? Math.max(0, must - tied(undefined, "declined")) : 0,
   };
 }

@@ -127,8 +127,18 @@ export function siteOf({ dependency, route }: Route): string {
   return `${route} at ${dependency}`;
 }
 
+/** The noun of a call that sets the terms of a subscription, such as the price of an item. */
+export const NEW_TERMS = "subscription change";
+
+const OF_MONEY = new Set(["charge", "refund", "capture", "transfer", "subscription", "subscription item", NEW_TERMS]);
+
 export function movesMoney({ noun }: { readonly noun: string }): boolean {
-  return noun === "charge" || noun === "refund" || noun === "capture" || noun === "transfer";
+  return OF_MONEY.has(noun);
+}
+
+/** A second call replaces the first, as with a PUT or a DELETE. So it can be missing, and cannot be duplicated. */
+export function overwrites({ noun, isGuarded }: { readonly noun: string; readonly isGuarded?: boolean }): boolean {
+  return noun === NEW_TERMS || (noun === "call" && isGuarded === true);
 }
 
 /** A success without this call is lost, or may be. */

@@ -1,6 +1,6 @@
 /** Measures each object outside the change streams: its calls, its rows in the user's queries, and its read request. */
 import { parseJson, pointerTo } from "../../core/json.ts";
-import { movesMoney, siteOf } from "../../model/run/outbound.ts";
+import { movesMoney, NEW_TERMS, siteOf } from "../../model/run/outbound.ts";
 import { describe, type Outcome } from "../../model/target/operation.ts";
 import { ROW_SOURCES } from "../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../stage.ts";
@@ -16,8 +16,12 @@ const READ = "the read request";
 const READ_BYTES_MAX = 1024 * 1024;
 
 export function measureCalls(watch: ObjectWatch, measures: Measures): void {
+  const terms = new Set<string>();
   for (const { trial, call, isNamed: named, isLate: late } of watch.calls()) {
     if (trial === null || call.noun === null || call.result !== "executed") continue;
+    // To set the same terms again changes nothing.
+    if (call.noun === NEW_TERMS && terms.has(trial.marker + call.digest)) continue;
+    terms.add(trial.marker + call.digest);
     const traits = { named, late, money: movesMoney({ noun: call.noun }) };
     measures.add(trial, { source: "call", kind: "count", place: siteOf(call) }, 1, traits);
     if (call.likeness !== undefined)

@@ -30,7 +30,7 @@ export function stripePreset(file?: DependencyFile): Preset {
   return {
     key: { header: "idempotency-key" },
     keyLengthMax: KEY_LENGTH_MAX,
-    keysEveryPost: true,
+    keysOnlyPosts: true,
     replayHeader: "idempotent-replayed",
     searchLagMs,
     accountOf: accountIn,
@@ -49,10 +49,10 @@ export function stripePreset(file?: DependencyFile): Preset {
         if (isRetrieval && !objects.has(id) && !mayBeSeeded(known, id, file)) throw notFound(known.kind, id);
         return madeBy(known, objects, given, id, injected);
       };
-      const effect = known.effectOf(given);
+      const { variant = "", isChargedNow, ...effect } = known.effectOf(given);
       return {
-        ...{ route, ...effect, execute: () => executed(run) },
-        ...(usesCard(effect.noun) && { decline: () => executed(() => run(GENERIC_DECLINE)) }),
+        ...{ route: route + variant, ...effect, execute: () => executed(run) },
+        ...((usesCard(effect.noun) || isChargedNow) && { decline: () => executed(() => run(GENERIC_DECLINE)) }),
         ...(parameter !== undefined && { unmodelled: parameter }),
         ...(webhook && { news: () => newsOf(objects, webhook) }),
       };
@@ -77,10 +77,10 @@ function madeBy(route: StripeRoute, objects: StripeObjects, given: Params, id: s
 
 function executed(run: () => Made): Executed {
   try {
-    const { object, undoes, isUnpaid } = run();
+    const { object, undoes, isUnpaid, money = object } = run();
     const reply = jsonReply(200, object);
     if (isUnpaid) return { result: "declined", reply };
-    const { id, amount, currency } = object;
+    const [{ id }, { amount, currency }] = [object, money];
     return {
       result: "executed",
       reply,

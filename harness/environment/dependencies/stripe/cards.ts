@@ -39,6 +39,8 @@ export function cardError(decline: Decline, more: Fields = {}): StripeError {
 /** The card with which a customer pays. */
 export const GOOD_CARD = "pm_card_visa";
 
+export const DECLINED_CARD = "pm_card_chargeDeclined";
+
 export const CARD = { brand: "visa", country: "US", exp_month: 12, exp_year: 2099, funding: "credit", last4: "4242" };
 
 export function paymentMethodOf(id: unknown): Fields {

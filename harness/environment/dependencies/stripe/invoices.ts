@@ -1,5 +1,5 @@
 /**
- * The first invoice of a subscription. It has the fields of the API versions before and after 2025-03-31, such as
+ * The invoice for a new subscription, or for new terms. It has the fields of the API versions before and after 2025-03-31, such as
  * `subscription` beside `parent`.
  */
 import { newId } from "../preset.ts";
@@ -15,6 +15,7 @@ export function openInvoice(
   subscription: StripeObject,
   items: readonly Item[],
   period: { readonly start: number; readonly end: number },
+  cause: "creation" | "update" = "creation",
 ): StripeObject {
   const { customer, metadata, currency, latest_invoice } = subscription;
   const id = String(latest_invoice);
@@ -32,11 +33,12 @@ export function openInvoice(
     ...{ amount_due: amount, amount_remaining: amount, subtotal: amount, total: amount },
     ...{ period_start: period.start, period_end: period.start, lines: inlineList(lines, `/v1/invoices/${id}/lines`) },
     ...{ subscription: subscription.id, subscription_details: { metadata } },
+    ...(cause === "update" && { billing_reason: "subscription_update" }),
     parent: { type: "subscription_details", quote_details: null, subscription_details: details },
   };
   const invoice = objects.announce("invoice.created", objects.create("invoice", fields, id));
   if (amount > 0) {
-    const params = { amount, currency, customer, invoice: id, description: "Subscription creation" };
+    const params = { amount, currency, customer, invoice: id, description: `Subscription ${cause}` };
     const { id: payment_intent, client_secret } = createIntent(objects, params, "").object;
     const payment = { id: newId("inpay"), object: "invoice_payment", invoice: id, is_default: true };
     const payments = inlineList([{ ...payment, payment: { type: "payment_intent", payment_intent } }], "");

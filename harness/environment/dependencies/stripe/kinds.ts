@@ -12,6 +12,8 @@ export interface Made {
   readonly undoes?: string;
   /** It was to charge, and waits for the customer instead. */
   readonly isUnpaid?: boolean;
+  /** Has the `amount` and `currency` of the call, if the object does not. */
+  readonly money?: Fields;
 }
 
 export const PREFIXES = {

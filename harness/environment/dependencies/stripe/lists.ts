@@ -17,6 +17,7 @@ export function listOfKind(objects: StripeObjects, kind: Kind, params: Params): 
   const terms = FILTERS.flatMap((name): Term[] =>
     params[name] && params[name] !== "all" ? [[name, params[name]]] : [],
   );
+  const tests = terms.map(testOf);
   const hidesCanceled = kind === "subscription" && params["status"] === undefined;
   const [from, until] = spanIn(params["created"]);
   const limit = limitIn(params);
@@ -26,11 +27,19 @@ export function listOfKind(objects: StripeObjects, kind: Kind, params: Params): 
     const created = Number(object["created"]);
     if (found.length > limit || (before ? created > until : created < from)) break;
     if (hidesCanceled && object["status"] === "canceled") continue;
-    if (created >= from && created <= until && terms.every(([name, value]) => object[name] === value))
-      found.push(object);
+    if (created >= from && created <= until && tests.every((test) => test(object))) found.push(object);
   }
   const data = found.slice(0, limit);
   return { object: "list", url: pathOf(kind), has_more: found.length > limit, data: before ? data.reverse() : data };
+}
+
+/** No subscription expires here, so all that have ended are canceled. The type of an event may have wildcards. */
+function testOf([name, value]: Term): (object: StripeObject) => boolean {
+  if (name === "status" && value === "ended") return ({ status }) => status === "canceled";
+  if (name !== "type") return (object) => object[name] === value;
+  const parts = String(value).split("*");
+  const pattern = new RegExp(`^${parts.map((part) => part.replace(/\W/g, "\\$&")).join(".*")}$`);
+  return ({ type }) => pattern.test(String(type));
 }
 
 export function limitIn({ limit }: Params): number {

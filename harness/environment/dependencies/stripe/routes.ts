@@ -2,6 +2,7 @@
  * The routes of the preset, each with the parameters that it accepts. A parameter is listed only if the preset models it,
  * or if it changes neither the money nor the state of an object, as `return_url` or `radar_options`.
  */
+import { NEW_TERMS } from "../../../model/run/outbound.ts";
 import type { Handler } from "../preset.ts";
 import type { Decline } from "./cards.ts";
 import { captureCharge, createCharge, createRefund } from "./charges.ts";
@@ -12,14 +13,28 @@ import { listOfKind } from "./lists.ts";
 import type { StripeObjects } from "./objects.ts";
 import { booleanOf, type Params } from "./params.ts";
 import { searchOfKind } from "./search.ts";
-import { cancelSubscription, createSubscription, updateSubscription } from "./subscriptions.ts";
+import {
+  addedItems,
+  cancelSubscription,
+  chargesAtOnce,
+  createSubscription,
+  isNote,
+  updateSubscription,
+} from "./subscriptions.ts";
 import { createTransfer, reverseTransfer } from "./transfers.ts";
+
+interface RouteEffect extends Pick<Handler, "noun" | "isGuarded"> {
+  /** Follows the route in its name. Calls that do different things must not be counted together. */
+  readonly variant?: string;
+  /** It pays an invoice with a card, which can be declined. */
+  readonly isChargedNow?: boolean;
+}
 
 export interface StripeRoute {
   readonly kind: Kind;
   /** Beside `expand`. */
   readonly accepted: ReadonlySet<string>;
-  readonly effectOf: (params: Params) => Pick<Handler, "noun" | "isGuarded">;
+  readonly effectOf: (params: Params) => RouteEffect;
   readonly run: (objects: StripeObjects, params: Params, id: string, injected?: Decline) => Made;
 }
 
@@ -58,6 +73,16 @@ const once = (noun: string) => () => ({ noun, isGuarded: true });
 const takesBack = (noun: string) => (params: Params) => ({ noun, isGuarded: params["amount"] === undefined });
 const intentOrCharge = ({ confirm }: Params) => ({ noun: booleanOf(confirm) ? "charge" : "payment intent" });
 const capture = (params: Params) => ({ noun: "capture", isGuarded: booleanOf(params["final_capture"]) !== false });
+const newSubscription = (params: Params) => ({ noun: "subscription", isChargedNow: chargesAtOnce(params) });
+
+/** Stripe refuses a second item with the same `price`. Each `price_data` makes a new price. */
+function subscriptionUpdate(params: Params): RouteEffect {
+  const added = addedItems(params);
+  if (added.length > 0)
+    return { noun: "subscription item", variant: "#new-item", isGuarded: added.some((item) => "price" in item) };
+  const isOnlyNotes = Object.keys(params).every((name) => isNote(name) || ["description", "expand"].includes(name));
+  return isOnlyNotes ? SAFE() : { noun: NEW_TERMS, isGuarded: true };
+}
 
 type Row = readonly [route: string, names: string, effectOf: StripeRoute["effectOf"], run: StripeRoute["run"]];
 
@@ -105,8 +130,8 @@ const ROWS: Partial<Record<Kind, readonly Row[]>> = {
     ...reads("checkout.session", "customer payment_intent subscription status"),
   ],
   subscription: [
-    ["POST *", `${SUBSCRIPTION} customer trial_end trial_period_days`, makes("subscription"), createSubscription],
-    ["POST */{id}", `${SUBSCRIPTION} cancellation_details`, SAFE, updateSubscription],
+    ["POST *", `${SUBSCRIPTION} customer trial_end trial_period_days`, newSubscription, createSubscription],
+    ["POST */{id}", `${SUBSCRIPTION} cancellation_details`, subscriptionUpdate, updateSubscription],
     ["DELETE */{id}", "cancellation_details", once("cancellation"), cancelSubscription],
     ...reads("subscription", "customer status"),
   ],

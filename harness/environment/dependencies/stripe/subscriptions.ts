@@ -1,6 +1,6 @@
 /** The life of a subscription: created with its first invoice, updated, and cancelled. It is never renewed. */
 import { newId } from "../preset.ts";
-import { cardError, declineOf, GOOD_CARD } from "./cards.ts";
+import { cardError, DECLINED_CARD, type Decline, declineOf, GOOD_CARD } from "./cards.ts";
 import { invalid, missing, notFound, refused } from "./errors.ts";
 import { openInvoice, payInvoice } from "./invoices.ts";
 import { type Fields, fieldsFrom, type Made, nowSeconds, type StripeObject } from "./kinds.ts";
@@ -8,21 +8,40 @@ import type { StripeObjects } from "./objects.ts";
 import { booleanOf, type Params, typed, valueAt } from "./params.ts";
 import { DAY_SECONDS, type Item, inlineList, itemOf, itemsIn, periodSecondsOf, totalOf } from "./prices.ts";
 
-export function createSubscription(objects: StripeObjects, params: Params): Made {
+type StoredItem = Item & Fields;
+
+/** A declined first invoice leaves the subscription `incomplete`, and the call succeeds. `injected` is a decline. */
+export function createSubscription(objects: StripeObjects, params: Params, _: string, injected?: Decline): Made {
   if (typeof params["customer"] !== "string") throw missing("customer");
-  const customer = objects.get("customer", params["customer"]);
+  const card = injected === undefined ? cardOf(objects, params) : DECLINED_CARD;
   const items = itemsIn(objects, params, "items", true);
-  if (params["payment_behavior"] === "default_incomplete")
-    return { object: subscribe(objects, params, items, "later") };
-  const card =
-    params["default_payment_method"] ??
-    params["default_source"] ??
+  const money = totalOf(items);
+  const isLater = params["payment_behavior"] === "default_incomplete";
+  if (chargesAtOnce(params) && money.amount > 0) refuseIfDeclined(params, card);
+  const object = subscribe(objects, params, items, isLater ? "later" : { card });
+  return { object, money, isUnpaid: !isLater && object["status"] === "incomplete" };
+}
+
+/** Whether the call that creates a subscription also pays its first invoice. */
+export function chargesAtOnce(params: Params): boolean {
+  return params["payment_behavior"] !== "default_incomplete" && trialEndIn(params, nowSeconds()) === null;
+}
+
+/** `fields`: those of a subscription, or of the call that creates it. */
+function cardOf(objects: StripeObjects, fields: Fields): unknown {
+  const customer = objects.get("customer", String(fields["customer"]));
+  return (
+    fields["default_payment_method"] ??
+    fields["default_source"] ??
     valueAt(customer, "invoice_settings.default_payment_method") ??
     customer["default_source"] ??
-    GOOD_CARD;
+    GOOD_CARD
+  );
+}
+
+function refuseIfDeclined(params: Params, card: unknown): void {
   const decline = declineOf(card);
   if (decline !== undefined && params["payment_behavior"] === "error_if_incomplete") throw cardError(decline);
-  return { object: subscribe(objects, params, items, { card }) };
 }
 
 /** `later`: it stays incomplete until the customer pays its invoice. */
@@ -35,6 +54,7 @@ export function subscribe(
   const [id, start] = [newId("sub"), nowSeconds()];
   const recurring = items.filter(({ price }) => price["type"] === "recurring");
   if (recurring[0] === undefined) throw invalid("items", "A subscription needs at least one recurring price.");
+  refuseRepeatedPrice(items);
   const trial_end = trialEndIn(params, start);
   const end = trial_end ?? start + periodSecondsOf(recurring[0].price);
   const period = { current_period_start: start, current_period_end: end };
@@ -64,19 +84,66 @@ export function activate(objects: StripeObjects, subscription: StripeObject, car
 
 export function updateSubscription(objects: StripeObjects, params: Params, id: string): Made {
   const subscription = objects.get("subscription", id);
-  const isNote = (name: string): boolean => name === "metadata" || name === "cancellation_details";
   if (subscription["status"] === "canceled" && !Object.keys(params).every(isNote))
     throw refused("A canceled subscription can only update its cancellation_details and metadata.");
-  const { cancel_at_period_end: ends, items } = params;
+  const ends = params["cancel_at_period_end"];
+  const items = "items" in params ? changedItems(objects, subscription, changesIn(params)) : undefined;
   const fields = {
     ...fieldsFrom("subscription", params, subscription),
-    ...(items !== undefined && withItems(id, changedItems(objects, subscription, Object.values(Object(items))))),
+    ...(items !== undefined && withItems(id, items)),
     ...(ends !== undefined && {
       cancel_at: ends ? subscription["current_period_end"] : null,
       canceled_at: ends ? (subscription["canceled_at"] ?? nowSeconds()) : null,
     }),
   };
-  return { object: objects.update(subscription, fields) };
+  if (items === undefined || !isBilledAnew(subscription, items))
+    return { object: objects.update(subscription, fields) };
+  const card = cardOf(objects, { ...subscription, ...fields });
+  refuseIfDeclined(params, card);
+  const start = nowSeconds();
+  const end = start + periodSecondsOf(Object(items[0]?.price));
+  const period = { current_period_start: start, current_period_end: end };
+  const data = items.map((item) => ({ ...item, ...period }));
+  const cycle = { ...period, ...withItems(id, data), billing_cycle_anchor: start, latest_invoice: newId("in") };
+  const lines = items.map(({ price, quantity }) => ({ price, quantity }));
+  const invoice = openInvoice(objects, { ...subscription, ...fields, ...cycle }, lines, { start, end }, "update");
+  payInvoice(objects, invoice, card);
+  const status = invoice["paid"] ? "active" : "past_due";
+  return { object: objects.update(subscription, { ...fields, ...cycle, status }), isUnpaid: !invoice["paid"] };
+}
+
+/** These can change even after a cancellation. */
+export function isNote(name: string): boolean {
+  return name === "metadata" || name === "cancellation_details";
+}
+
+/** The items of an update that have no `id`. */
+export function addedItems(params: Params): readonly Params[] {
+  return changesIn(params).filter((change) => !change["id"] && !booleanOf(change["deleted"]));
+}
+
+function changesIn({ items }: Params): readonly Params[] {
+  return Object.values(Object(items)).map(Object);
+}
+
+/** Stripe charges at once if the interval changes, or if a free subscription gets a price. */
+function isBilledAnew(subscription: StripeObject, items: readonly Item[]): boolean {
+  const before = itemsOf(subscription);
+  // The customer of a subscription from seed data is not known, and neither are its prices.
+  if (subscription["status"] !== "active" || subscription["customer"] === null) return false;
+  if (before[0] === undefined || items[0] === undefined) return false;
+  const isNowPaid = totalOf(before).amount === 0 && totalOf(items).amount > 0;
+  return isNowPaid || periodSecondsOf(before[0].price) !== periodSecondsOf(items[0].price);
+}
+
+function refuseRepeatedPrice(items: readonly Item[]): void {
+  const repeated = items.find(({ price }, index) => items.findIndex((one) => one.price.id === price.id) < index);
+  if (repeated !== undefined)
+    throw refused(`Cannot add multiple subscription items with the same plan: ${repeated.price.id}`);
+}
+
+function itemsOf(subscription: StripeObject): readonly StoredItem[] {
+  return Object(subscription["items"]).data;
 }
 
 export function cancelSubscription(objects: StripeObjects, params: Params, id: string): Made {
@@ -96,7 +163,7 @@ function subscriptionItem(subscription: string, item: Item, period: Fields): Fie
   return { ...names, ...period, ...priced(item), metadata: {}, discounts: [] };
 }
 
-function priced({ price, quantity }: Item): Fields {
+function priced({ price, quantity }: Item): StoredItem {
   const { id, currency, product, unit_amount: amount, recurring } = price;
   return { price, quantity, plan: { id, object: "plan", currency, product, amount, ...Object(recurring) } };
 }
@@ -107,20 +174,22 @@ function withItems(id: string, data: readonly Fields[]): Fields {
   return { items, plan: only?.["plan"] ?? null, quantity: only?.["quantity"] ?? null };
 }
 
-/** A change with an `id` alters or deletes that item. Any other adds one. */
-function changedItems(objects: StripeObjects, subscription: StripeObject, changes: readonly unknown[]): Fields[] {
+/** A change with an `id` alters or deletes that item, which may be from seed data. Any other adds one. */
+function changedItems(objects: StripeObjects, subscription: StripeObject, changes: readonly Params[]): StoredItem[] {
   const { current_period_start, current_period_end } = subscription;
-  const items = new Map((Object(subscription["items"]).data as Fields[]).map((item) => [item["id"], item]));
-  for (const change of changes.map((one) => typed(Object(one)))) {
-    const before = items.get(change["id"]);
-    if (booleanOf(change["deleted"])) items.delete(change["id"]);
+  const items = new Map(itemsOf(subscription).map((item) => [item["id"], item]));
+  for (const change of changes.map(typed)) {
+    const id = change["id"] ?? newId("si");
+    const before = items.get(id);
+    if (booleanOf(change["deleted"])) items.delete(id);
     else {
-      const hasPrice = "price" in change || "price_data" in change;
-      const kept = hasPrice ? {} : { price: valueAt(before, "price.id"), quantity: before?.["quantity"] };
+      const keepsPrice = change["id"] && !("price" in change || "price_data" in change);
+      const kept = keepsPrice ? { price: before?.price.id ?? `price_of_${id}`, quantity: before?.quantity } : {};
       const item = itemOf(objects, { ...kept, ...change }, true);
       const made = before ?? subscriptionItem(subscription.id, item, { current_period_start, current_period_end });
-      items.set(made["id"], { ...made, ...priced(item) });
+      items.set(id, { ...made, id, ...priced(item) });
     }
   }
+  refuseRepeatedPrice([...items.values()]);
   return [...items.values()];
 }

@@ -124,6 +124,29 @@ test("a subscription changes its price, and is cancelled once", async () => {
   await expect(subscriptions.cancel(id)).rejects.toMatchObject({ statusCode: 404 });
 });
 
+test("a key has no effect on a cancellation, and lists know `ended` and wildcards", async () => {
+  await using at = await opened();
+  const { subscriptions, events } = at.stripe;
+  const { id } = await subscriptions.create({ customer: "cus_1", items: [{ price: "price_a" }] });
+  const cancel = () => subscriptions.cancel(id, {}, { idempotencyKey: "k" });
+  await cancel();
+  await expect(cancel()).rejects.toMatchObject({ statusCode: 404 });
+  expect((await subscriptions.list({ status: "ended" })).data).toMatchObject([{ id }]);
+  const types = (await events.list({ type: "invoice.*" })).data.map(({ type }) => type);
+  expect(types).toEqual(["invoice.payment_succeeded", "invoice.paid", "invoice.finalized", "invoice.created"]);
+});
+
+test("a subscription takes a price once, and a new interval is charged once", async () => {
+  await using at = await opened();
+  const { subscriptions, invoices } = at.stripe;
+  const { id, items } = await subscriptions.create({ customer: "cus_1", items: [{ price: "price_a" }] });
+  await expect(subscriptions.update(id, { items: [{ price: "price_a" }] })).rejects.toMatchObject({ statusCode: 400 });
+  const price_data = { currency: "usd", product: "p", unit_amount: 9000, recurring: { interval: "year" } } as const;
+  const yearly = () => subscriptions.update(id, { items: [{ id: String(items.data[0]?.id), price_data }] });
+  expect((await yearly()).latest_invoice).toBe((await yearly()).latest_invoice);
+  expect((await invoices.list()).data.map(({ amount_paid }) => amount_paid)).toEqual([9000, 1000]);
+});
+
 test("the preset makes exactly the types that a target file may name", async () => {
   await using at = await opened();
   const { paymentIntents, customers, subscriptions, transfers, refunds, charges, checkout } = at.stripe;
