@@ -92,7 +92,7 @@ export function reconcile(history: History, violations: readonly Violation[]): R
   for (const entry of ledgerOf(history)) {
     const { use, tallies } = entry;
     const harmed = harmClassOf(entry, harms.get(use.reference));
-    const isSeen = tallies.some(({ isProof }) => isProof);
+    const isSeen = tallies.some(({ isProof, source }) => isProof && source !== "response");
     if (harmed === undefined && !isSeen) continue;
     isCounted ||= isSeen;
     if (harmed === undefined && !Number.isFinite(entry.may)) {

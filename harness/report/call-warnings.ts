@@ -2,9 +2,9 @@
 
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
-import { callFindings } from "../judge/evidence/call-findings.ts";
 import { dependencyCallsOf } from "../judge/evidence/calls-of.ts";
 import { isServerError } from "../judge/evidence/responses.ts";
+import { callFindings } from "../judge/ledger/call-findings.ts";
 import { callQuestions, HOW_TO_TIE, safeChoices } from "../judge/ledger/call-questions.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import {
@@ -32,7 +32,8 @@ export interface WatchedCalls {
 export function watchedCalls(history: RunHistory): WatchedCalls {
   const { run, scenarios } = history;
   const processor = run?.books.downstream ? ["processor"] : [];
-  if (run?.dependencies === undefined) return { dependencies: processor, omitted: [], warnings: [] };
+  const questions = callQuestions(history).map((one) => ({ ...one, choices: [...one.choices] }));
+  if (run?.dependencies === undefined) return { dependencies: processor, omitted: [], warnings: questions };
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
   const called = new Set(environments.flatMap((one) => one.called));
   const calls = environments.flatMap((one) => one.calls);
@@ -46,7 +47,7 @@ export function watchedCalls(history: RunHistory): WatchedCalls {
     warnings: [
       ...refused(environments, calls),
       ...untied(calls, scenarios),
-      ...callQuestions(history).map((one) => ({ ...one, choices: [...one.choices] })),
+      ...questions,
       ...missingCallWarnings(scenarios),
       ...repeats(scenarios),
       ...retriedDeclines(scenarios),

@@ -1,11 +1,10 @@
 /** Names the calls that are missing, where that is no failure. */
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
-import { acknowledgementsByReference } from "../judge/evidence/acknowledgement.ts";
-import { dependencyCallsOf, usualSiteOf } from "../judge/evidence/calls-of.ts";
+import { missingCalls } from "../judge/evidence/missing-calls.ts";
 import { type MissingLateCall, missingLateCalls } from "../judge/evidence/missing-late-calls.ts";
 import type { History } from "../model/run/history.ts";
-import { type CallSite, movesMoney, routeListLine, siteOf } from "../model/run/outbound.ts";
+import { routeListLine, siteOf } from "../model/run/outbound.ts";
 import type { Report } from "./report.ts";
 
 type Warning = NonNullable<Report["weakEvidence"]>[number];
@@ -13,7 +12,7 @@ type Missing = Pick<MissingLateCall, "site" | "absence">;
 
 export function missingCallWarnings(scenarios: readonly History[]): readonly Warning[] {
   const found = scenarios.flatMap((history) =>
-    [...missingLateCalls(history), ...droppedCalls(history)].map((one) => ({ ...one, history })),
+    [...missingLateCalls(history), ...missingCalls(history)].map((one) => ({ ...one, history })),
   );
   return [...grouped(found, ({ site, absence }) => `${absence} ${siteOf(site)}`).values()].flatMap((same) => {
     const [{ site, absence, history }] = same;
@@ -51,21 +50,4 @@ function warningOf({ site, absence }: Missing, fact: string, hasLease: boolean):
             line: "work: { comesBackMs: 30000 }",
           });
   }
-}
-
-/** Calls that the response waits for, that move no money, and that were never made after a fault had hit them. */
-function droppedCalls(history: History): readonly Missing[] {
-  if (history.outbound === null || history.faults.length === 0) return [];
-  return [...acknowledgementsByReference(history).keys()].flatMap((reference) =>
-    [...grouped(dependencyCallsOf(history, reference), siteOf).values()].flatMap((calls): Missing | [] => {
-      const site = usualSiteOf(history, calls[0]);
-      if (site === undefined || !isBestEffort(site) || calls.some(({ result }) => result === "declined")) return [];
-      const isMissing = calls.filter(({ result }) => result === "executed").length < site.count;
-      return isMissing && calls.some(({ cut }) => cut === "before") ? { site, absence: "best-effort" } : [];
-    }),
-  );
-}
-
-function isBestEffort(site: CallSite): boolean {
-  return site.isAwaited && site.isRequired === undefined && !movesMoney(site);
 }

@@ -1,5 +1,5 @@
 /** The part of a story that is about one route of a dependency. */
-import { findingOf } from "../judge/evidence/call-findings.ts";
+import { findingOf } from "../judge/ledger/call-findings.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import type { ReportedViolation } from "./report.ts";
 import type { Story } from "./story.ts";

@@ -8,15 +8,8 @@ import { faultReach } from "./fault-reach.ts";
 import { jobOf } from "./jobs.ts";
 import { requestOf } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
-import {
-  endpointOf,
-  hasResponse,
-  isConflict,
-  isKeyRefused,
-  isRejected,
-  isSuccess,
-  withinRetention,
-} from "./responses.ts";
+import { isRemembered } from "./reference-use.ts";
+import { endpointOf, hasResponse, isConflict, isKeyRefused, isRejected, isSuccess } from "./responses.ts";
 import { hasLeftItsKey } from "./slow-machine.ts";
 
 /** How many effects the attempts of one marker may have. */
@@ -51,7 +44,7 @@ function executionsAllowed(history: History, operation: OperationRecord): number
   const { attempts, kinds } = operation;
   const isOneExecution =
     kinds.every(({ key, malformed }) => key !== null && malformed === null) &&
-    withinRetention(history.contract, operation).length === attempts.length;
+    isRemembered(history.contract, operation);
   if (!isOneExecution) return attempts.filter((one) => mayHaveExecuted(history, one)).length;
   return attempts.some((one) => mayHaveExecuted(history, one)) && !isRejectedInTheEnd(history, operation) ? 1 : 0;
 }

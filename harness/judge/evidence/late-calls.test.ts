@@ -5,7 +5,7 @@ import type { CallSite, OutboundCall } from "../../model/run/outbound.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { watchedCalls } from "../../report/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
-import { callFindings } from "./call-findings.ts";
+import { callFindings } from "../ledger/call-findings.ts";
 import { missingLateCalls } from "./missing-late-calls.ts";
 
 const MAIL = { dependency: "mail", route: "DATA", noun: "mail" };

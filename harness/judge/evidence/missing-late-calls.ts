@@ -1,21 +1,22 @@
 /** Finds acknowledged operations without a call that follows the response of a fault-free one. */
 import { grouped } from "../../core/grouped.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import { type CallSite, type Outbound, siteOf } from "../../model/run/outbound.ts";
+import { type CallSite, type Outbound, siteOf, unitOf } from "../../model/run/outbound.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { acknowledgementsByReference } from "./acknowledgement.ts";
 import { dependencyCallsOf } from "./calls-of.ts";
-import { type Absence, absenceOf, type Debt } from "./late-call-absence.ts";
+import { equalOperations, isLikeSamples } from "./equal-operations.ts";
+import { absenceOf, type Debt } from "./late-call-absence.ts";
+import { isThere, type MissingCall } from "./missing-calls.ts";
 import { oncePerHistory } from "./once.ts";
 import { referenceUses } from "./reference-use.ts";
+import { mayHaveUntiedCall } from "./route-calls.ts";
+import { faultsNear } from "./work-doubt.ts";
 
-export interface MissingLateCall {
-  readonly reference: string;
-  readonly site: CallSite;
+export interface MissingLateCall extends MissingCall {
   readonly found: number;
   readonly due: number;
-  readonly absence: Absence;
   /** The calls name no operation. One of this many operations lacks it. */
   readonly among?: number;
 }
@@ -25,8 +26,9 @@ type Owed = MissingLateCall & { readonly from: Micros; readonly scenario: string
 export const missingLateCalls = oncePerHistory((history): readonly MissingLateCall[] => {
   const { outbound, scenario } = history;
   if (outbound?.late === undefined || Object.values(outbound.footprints).flat().every(isLeftOut)) return [];
-  const uncertain = new Set(outbound.uncertain);
-  const named = owedIn(history, true).filter(({ reference }) => !uncertain.has(reference));
+  const named = owedIn(history, true).filter(
+    ({ reference, site }) => !mayHaveUntiedCall(history, reference, siteOf(site)),
+  );
   // A load adds up the calls without a name over all its windows.
   const unnamed = scenario.id === LOAD_SCENARIO ? [] : unmatchedIn(history, outbound);
   return [...named, ...unnamed.filter((one) => one.scenario === scenario.id)];
@@ -50,19 +52,23 @@ function owedIn(history: History, isNamed: boolean): readonly Owed[] {
     return sites.flatMap((site): Owed | [] => {
       if (isLeftOut(site) || site.isNamed !== isNamed) return [];
       const due = site.due ?? 1;
-      const found = calls.filter((call) => call.result === "executed" && siteOf(call) === siteOf(site)).length;
-      if (found >= due) return [];
+      const found = calls.filter((call) => isThere(call) && siteOf(call) === siteOf(site)).length;
+      if (found >= due && !lacksWhatSomeHave(history, site, witness, found)) return [];
       const attempts = [...references].flatMap((one) => uses.get(one)?.attempts ?? []);
       const debt: Debt = { site, calls, attempts, witness };
       const from = Math.min(...attempts.map(({ invokedAt }) => invokedAt));
-      return { reference, site, found, due, absence: absenceOf(history, debt), from, scenario: history.scenario.id };
+      const absence = found < due ? absenceOf(history, debt) : "maybe-optional";
+      return { reference, site, found, due, absence, from, scenario: history.scenario.id };
     });
   });
 }
 
-/** Another request may rightly make other calls. */
-function isLikeSamples({ attempt: { payload, query, condition } }: Recorded): boolean {
-  return (payload.kind === "original" || payload.kind === "spelling") && query === "" && condition === null;
+/** It has the calls that most samples had, and some sample had more. */
+function lacksWhatSomeHave(history: History, site: CallSite, witness: Recorded, found: number): boolean {
+  // The count of the samples includes the calls of their setups, which a load leaves out.
+  if (!site.isNamed || history.scenario.id === LOAD_SCENARIO || !history.outbound?.late?.isSettled) return false;
+  if (found >= unitOf(site, history.run.dependencies?.[site.dependency])) return false;
+  return equalOperations(history).has(witness.attempt.reference) && faultsNear(history, [witness]).length === 0;
 }
 
 const unmatched = new WeakMap<Outbound, readonly Owed[]>();

@@ -18,21 +18,20 @@ export interface ReferenceUse {
   readonly requests: number;
 }
 
-/** Markers none of whose keys can have expired. After expiry, a retry may execute again. */
+/** False if its key may have expired before its last attempt. From then on, a second execution is allowed. */
+export function isRemembered(contract: Contract, group: Pick<OperationRecord, "attempts">): boolean {
+  return withinRetention(contract, group).length === group.attempts.length;
+}
+
+/** Markers none of whose keys can have expired. */
 export const rememberedReferences = oncePerHistory((history): readonly ReferenceUse[] =>
   referenceUses(history).filter(
     ({ operations, attempts, requests }) =>
-      !operations.some((operation) => outlivesRetention(history.contract, operation)) &&
+      operations.every((operation) => isRemembered(history.contract, operation)) &&
       // Operations under one key have one retention.
-      !(requests < operations.length && outlivesRetention(history.contract, { attempts })),
+      (requests >= operations.length || isRemembered(history.contract, { attempts })),
   ),
 );
-
-/** Markers whose keys may have expired. */
-export function forgottenReferences(history: History): readonly ReferenceUse[] {
-  const remembered = new Set(rememberedReferences(history));
-  return referenceUses(history).filter((use) => !remembered.has(use));
-}
 
 /** The skip reason for a check of unexpired markers: all keys expired, or `otherwise`. */
 export function nothingRemembered(history: History, otherwise: string): string {
@@ -100,8 +99,4 @@ function requestsOf(contract: Contract, operations: readonly OperationRecord[]):
 
 function isRefused({ outcome }: Recorded): boolean {
   return outcome.kind === "responded" && outcome.status >= 400 && outcome.status < 500;
-}
-
-function outlivesRetention(contract: Contract, operation: Pick<OperationRecord, "attempts">): boolean {
-  return withinRetention(contract, operation).length < operation.attempts.length;
 }

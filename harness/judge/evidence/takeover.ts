@@ -7,6 +7,8 @@ import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { ownGroups, requestOf } from "./key-scope.ts";
+import { oncePerHistory } from "./once.ts";
+import { isRemembered } from "./reference-use.ts";
 import { isConflict, isMismatch, isSuccess, type RecordedResponse, withinRetention } from "./responses.ts";
 import { countUntil } from "./spans.ts";
 
@@ -48,7 +50,7 @@ interface Reading {
   readonly effects: ReadonlyMap<string, readonly Effect[]>;
 }
 
-export function takeoversOf(history: History): readonly Takeover[] {
+export const takeoversOf = oncePerHistory((history): readonly Takeover[] => {
   const places = windowsByPlace(history.faults);
   if (places.size === 0) return [];
   const readings = history.observations.flatMap(({ at, effects }) => (effects === null ? [] : { at, effects }));
@@ -56,7 +58,7 @@ export function takeoversOf(history: History): readonly Takeover[] {
     const windows = new Set(group.attempts.flatMap((one) => windowsOver(places, one)));
     return [...windows].flatMap((window) => takeoverIn(history, group, window, readings) ?? []);
   });
-}
+});
 
 /**
  * True if the keys of all killed holders were served before their leases can have ended, so that no takeover was
@@ -178,10 +180,10 @@ function lastObserved(readings: readonly Reading[], taker: RecordedResponse, { u
   return last !== undefined && last.at > taker.completedAt ? last : null;
 }
 
-/** True if the pause and all attempts with the key are within retention, so that the key cannot have expired. */
-export function isRemembered({ contract }: History, { group, window }: Takeover): boolean {
+/** The reading during the pause. Null: there is none, or the key may have expired. */
+export function readingOf({ contract }: History, { group, window, observed }: Takeover): Reading | null {
   const [first] = group.attempts;
-  if (first === undefined || contract.retentionMs === "undocumented") return true;
-  const end = first.invokedAt + contract.retentionMs * 1000;
-  return window.until < end && withinRetention(contract, group).length === group.attempts.length;
+  if (first === undefined || contract.retentionMs === "undocumented") return observed;
+  const isInTime = window.until < first.invokedAt + contract.retentionMs * 1000;
+  return isInTime && isRemembered(contract, group) ? observed : null;
 }

@@ -7,6 +7,7 @@ import type { Share } from "../../model/run/footprint.ts";
 import type { History } from "../../model/run/history.ts";
 import {
   type CallSite,
+  mayBeRequired,
   movesMoney,
   type Outbound,
   type OutboundCall,
@@ -55,7 +56,7 @@ export function callShares(history: History): readonly Share[] {
     const unit = Math.max(1, ...all.map((one) => unitOf(one, run.dependencies?.[site.dependency])));
     const isLate = all.every(({ due, isNamed, isRequired }) => due !== undefined && !isNamed && isRequired !== false);
     const isCertain = isLate && outbound.late?.isSettled === true;
-    const proves = { twice: true, lost: isCertain || all.every(({ isAwaited }) => isAwaited) };
+    const proves = { twice: true, lost: isCertain || all.every((one) => one.isAwaited && mayBeRequired(one)) };
     return {
       id: name,
       name,
@@ -93,6 +94,7 @@ function boundsOf(
   const tied = (marker: string | undefined, ...results: string[]): number =>
     byMarker.get(marker)?.filter(({ result }) => results.includes(result)).length ?? 0;
   const elsewhere = new Map(Object.entries(markers ?? {}));
+  const isBestEffort = !isDue && [...sites.values()].every((site) => !site.isRequired && !movesMoney(site));
   let [may, must] = [0, 0];
   for (const history of histories) {
     for (const { reference, attempts, requests } of referenceUses(history)) {
@@ -102,6 +104,8 @@ function boundsOf(
       const executions = acceptanceByReference(history).get(reference)?.allowed ?? requests;
       const acknowledged = acknowledgementsByReference(history).get(reference)?.witnesses.length ?? 0;
       may += Math.max(0, executions * Math.max(...units) - tied(reference, "executed"));
+      // A call that moves no money may be dropped after a fault.
+      if (isBestEffort && history.faults.length > 0) continue;
       must += Math.max(0, acknowledged * Math.min(...endpoints.map(dueAt)) - tied(reference, "executed", "declined"));
     }
     history.putAway();
@@ -110,7 +114,8 @@ function boundsOf(
   for (const [endpoint, count] of elsewhere) may += Math.max(0, count) * unitAt(endpoint);
   const mayRepeat = !facts?.honoursKeys && !facts?.atMostOnce && histories.some(({ faults }) => faults.length > 0);
   // In a run, `missingLateCalls` counts the calls that have `due`.
-  const isNeeded = (site: CallSite): boolean => site.due === undefined && (site.isRequired ?? movesMoney(site));
+  const isNeeded = (site: CallSite): boolean =>
+    site.due === undefined && (site.isRequired ?? (site.isAwaited || movesMoney(site)));
   const isRequired = isDue || [...sites.values()].every(isNeeded);
   return {
     may: markers === undefined || mayRepeat || overwrites(route) ? Infinity : may,

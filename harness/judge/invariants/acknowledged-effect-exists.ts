@@ -48,6 +48,7 @@ function missing({ use, witnesses, must, tallies }: Entry, tally: Tally): Violat
       `${counted(tally.most, noun)} of it in ${where}${windowText(tally)}`,
     expected: counted(must, noun),
     actual: `${counted(tally.most, noun)} in ${place}`,
+    ...(tally.source === "call" && tally.permit !== undefined && { permit: tally.permit }),
   });
 }
 

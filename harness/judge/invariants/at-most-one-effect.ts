@@ -10,11 +10,9 @@ import {
   withoutGroundTruth,
 } from "../../model/run/invariant.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { excerpt, sameBody } from "../../model/target/operation.ts";
-import { groupsWithOwnKey } from "../evidence/key-group.ts";
+import { sameBody } from "../../model/target/operation.ts";
 import { nothingRemembered } from "../evidence/reference-use.ts";
 import { hasResponse, isServerError, isSuccess, name, names, withinRetention } from "../evidence/responses.ts";
-import { severalResults } from "../evidence/result-ids.ts";
 import { isInLastTry } from "../evidence/tries.ts";
 import { isTwice } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
@@ -47,7 +45,7 @@ export const atMostOneEffect = {
           late ??= { ...retriedTooLate(history, entry, tally.least), remedy: "run-again" };
       }
     }
-    const shown = uncountedGroups(history).flatMap((group) => perResult(history, group) ?? []);
+    const shown = ledgerOf(history).flatMap(perResult);
     violations.push(...shown);
     checked += shown.length;
     if (seen === 0 && !effects.known && shown.length === 0) return withoutGroundTruth(effects);
@@ -74,25 +72,17 @@ function perOperation(history: History, { use: { reference, attempts }, may }: E
   });
 }
 
-/** Ground truth decides where there is any. Responses can only accuse, so equal ones count as no check. */
-function uncountedGroups(history: History): readonly KeyGroup[] {
-  const uncounted = ledgerOf(history).filter(({ tallies }) => !tallies.some(({ isProof }) => isProof));
-  if (uncounted.length === 0) return [];
-  const markers = new Set(uncounted.map(({ use }) => use.reference));
-  return groupsWithOwnKey(history).filter(({ kinds }) => kinds.every(({ reference }) => markers.has(reference)));
-}
-
-function perResult(history: History, group: KeyGroup): Violation | null {
-  const results = severalResults(history, group);
-  if (results === null) return null;
-  const { successes, field, values } = results;
-  const place = field || "the body";
-  return violation(successes, {
-    kind: "several-results",
-    harm: "twice",
-    message: `${values.length} different results for the key ${group.key}: ${names(successes)}. They differ in ${place}, which otherwise differs only between operations`,
-    expected: `one value of ${place}`,
-    actual: `${values.slice(0, 2).map(excerpt).join(" and ")}${values.length > 2 ? `, and ${values.length - 2} more` : ""}`,
+function perResult(entry: Entry): readonly Violation[] {
+  const tallies = entry.tallies.filter((tally) => tally.source === "response" && isTwice(tally, entry));
+  return tallies.map(({ least, site, attempts = [], amounts }) => {
+    const successes = entry.use.attempts.filter(({ attempt }) => attempts.includes(attempt.id));
+    return violation(successes, {
+      kind: "several-results",
+      harm: "twice",
+      message: `${least} different results for the key ${successes[0]?.attempt.key}: ${names(successes)}. They differ in ${site}, which otherwise differs only between operations`,
+      expected: amounts?.expected ?? "",
+      actual: amounts?.found ?? "",
+    });
   });
 }
 

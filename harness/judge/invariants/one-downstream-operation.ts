@@ -7,15 +7,17 @@ import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import type { OutboundCall } from "../../model/run/outbound.ts";
-import { callFindings } from "../evidence/call-findings.ts";
-import { callViolations } from "../evidence/call-violations.ts";
-import { chargeCountOf, mainWritesOf } from "../evidence/calls-of.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import { mainWritesOf } from "../evidence/calls-of.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
 import { effectCounter } from "../evidence/effect-counts.ts";
-import { forgottenReferences, nothingRemembered, type ReferenceUse } from "../evidence/reference-use.ts";
-import { endpointOf, firstSuccess, isSuccess, names, withinRetention } from "../evidence/responses.ts";
+import { nothingRemembered, type ReferenceUse } from "../evidence/reference-use.ts";
+import { endpointOf, names } from "../evidence/responses.ts";
+import { callFindings } from "../ledger/call-findings.ts";
+import { callViolations } from "../ledger/call-violations.ts";
 import { isTwice } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
+import { CHARGES } from "../ledger/words.ts";
 
 export const oneDownstreamOperation = {
   id: "one-downstream-operation",
@@ -28,6 +30,10 @@ export const oneDownstreamOperation = {
     let { checked } = callFindings(history);
     for (const entry of ledgerOf(history)) {
       const { use } = entry;
+      for (const tally of entry.tallies.filter(({ site, isMain }) => site === CHARGES && !isMain)) {
+        checked += 1;
+        if (isTwice(tally, entry)) violations.push(chargeWithoutEffect(history, entry, tally));
+      }
       if (!Number.isFinite(entry.may)) continue;
       if (use.attempts.some((one) => endpointOf(history, one).mainCall !== undefined)) continue;
       const calls = mainWritesOf(history, use.reference);
@@ -37,40 +43,21 @@ export const oneDownstreamOperation = {
         severalCharges(entry) ?? severalKeys(use, keepsDeclines(history.contract) ? calls : withoutDeclined(calls));
       if (found !== null) violations.push(found);
     }
-    for (const use of forgottenReferences(history)) {
-      const found = chargeWithoutEffect(history, use);
-      if (found === null) continue;
-      checked += 1;
-      if (found !== "none") violations.push(found);
-    }
     return verdictOf(checked, violations, nothingRemembered(history, "the processor was never called"));
   },
 } as const satisfies Invariant;
 
-/**
- * After the retention, a request may be executed again with a new charge and a new effect. A charge without an effect
- * means that the target deleted the key before it knew of that charge. Null: this cannot be decided.
- */
-function chargeWithoutEffect(history: History, use: ReferenceUse): Violation | "none" | null {
-  const { reference, operations, attempts, requests } = use;
-  const last = attempts.at(-1);
-  const countOf = effectCounter(history);
-  if (countOf === null || last === undefined || !isSuccess(history, last)) return null;
-  // The target knew the outcome in time, so what it stores for a second execution is not checked.
-  const wasKnown = operations.some((operation) => firstSuccess(history, withinRetention(history.contract, operation)));
-  if (wasKnown) return null;
-  const charged = chargeCountOf(history, reference);
-  if (charged <= requests) return null;
-  const effects = countOf(reference);
-  if (charged <= effects) return "none";
+function chargeWithoutEffect(history: History, { use: { reference, attempts } }: Entry, tally: Tally): Violation {
+  const { least: charged, may: due = 1 } = tally;
+  const effects = effectCounter(history)?.(reference) ?? 0;
   return violation(attempts, {
     harm: "twice",
     kind: "charge-without-effect",
-    count: { noun: "charge", found: charged, due: Math.max(effects, requests) },
+    count: { noun: "charge", found: charged, due },
     message:
       `the processor charged ${reference} ${charged} times, but the database has ${counted(effects, "effect")}: no ` +
       `attempt succeeded before its key expired; ${names(attempts)}`,
-    expected: `at most ${counted(Math.max(effects, requests), "charge")}`,
+    expected: `at most ${counted(due, "charge")}`,
     actual: `${charged} charges in the processor's records`,
   });
 }

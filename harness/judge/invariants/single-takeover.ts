@@ -3,10 +3,11 @@ import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { withoutConflicts } from "../evidence/conflict.ts";
-import { referenceUses } from "../evidence/reference-use.ts";
 import { bodyDifference, sayOther } from "../evidence/response-difference.ts";
 import { hasResponse, isMarkedReplay, name, type RecordedResponse } from "../evidence/responses.ts";
-import { isRemembered, leaveNothing, type Takeover, takeoversOf } from "../evidence/takeover.ts";
+import { leaveNothing, readingOf, type Takeover, takeoversOf } from "../evidence/takeover.ts";
+import { isTwice } from "../ledger/harm.ts";
+import { entryOf } from "../ledger/ledger.ts";
 
 export const singleTakeover = {
   id: "single-takeover",
@@ -20,17 +21,14 @@ export const singleTakeover = {
     if (silent !== null) return silent;
     const marksReplays = hasMarkedReplay(history);
     const canCompare = marksReplays || contract.replay.body === "verbatim";
-    // The number of effects that each marker may have.
-    const requests = new Map(referenceUses(history).map((use) => [use.reference, use.requests]));
     const violations: Violation[] = [];
     let checked = 0;
     const takeovers = takeoversOf(history);
     for (const takeover of takeovers) {
-      const readsGroundTruth = takeover.observed !== null && isRemembered(history, takeover);
+      const readsGroundTruth = readingOf(history, takeover) !== null;
       if (!readsGroundTruth && !(canCompare && takeover.successes.length > 1)) continue;
       checked += 1;
-      const found =
-        (readsGroundTruth ? twoEffects(takeover, requests) : null) ?? twoResponses(history, takeover, marksReplays);
+      const found = twoEffects(history, takeover) ?? twoResponses(history, takeover, marksReplays);
       if (found !== null) violations.push(found);
     }
     if (checked === 0 && leaveNothing(history)) {
@@ -52,14 +50,14 @@ export const singleTakeover = {
   },
 } as const satisfies Invariant;
 
-function twoEffects(
-  { group, holders, taker, observed }: Takeover,
-  requests: ReadonlyMap<string, number>,
-): Violation | null {
-  for (const reference of new Set(group.attempts.map(({ attempt }) => attempt.reference))) {
-    const found = observed?.effects.get(reference)?.length ?? 0;
-    const allowed = requests.get(reference) ?? 1;
-    if (found <= allowed) continue;
+function twoEffects(history: History, { group, holders, taker }: Takeover): Violation | null {
+  for (const { reference } of group.kinds) {
+    const entry = entryOf(history, reference);
+    const tally = entry?.tallies.find(
+      ({ source, attempts }) => source === "pause" && attempts?.includes(taker.attempt.id),
+    );
+    if (entry === undefined || tally === undefined || !isTwice(tally, entry)) continue;
+    const [found, allowed] = [tally.least, entry.may];
     return violation([...holders.slice(0, 1), taker], {
       harm: "twice",
       kind: "extra-effect",

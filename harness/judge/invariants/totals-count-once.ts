@@ -29,7 +29,7 @@ export const totalsCountOnce = {
     const violations: Violation[] = [];
     let checked = 0;
     for (const entry of ledgerOf(history)) {
-      const parts = entry.tallies.filter(({ source, isMain }) => source !== "call" && !isMain);
+      const parts = entry.tallies.filter(({ source, isMain }) => (source === "total" || source === "table") && !isMain);
       const wrong = parts.filter((tally) => isWrong(tally, entry));
       const unexplained = wrong.find(({ source, isProof }) => source === "total" && !isProof);
       if (unexplained !== undefined) return runningTotal(entry, unexplained);

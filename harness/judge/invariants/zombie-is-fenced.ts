@@ -5,7 +5,8 @@ import { type Invariant, undocumented, type Violation, verdictOf, violation } fr
 import { withoutConflicts } from "../evidence/conflict.ts";
 import { otherResponse } from "../evidence/response-difference.ts";
 import { hasResponse, isMarkedReplay, isSuccess, name } from "../evidence/responses.ts";
-import { isRemembered, type Takeover, takeoversOf } from "../evidence/takeover.ts";
+import { readingOf, type Takeover, takeoversOf } from "../evidence/takeover.ts";
+import { entryOf } from "../ledger/ledger.ts";
 
 export const zombieIsFenced = {
   id: "zombie-is-fenced",
@@ -23,7 +24,7 @@ export const zombieIsFenced = {
       const counts = effectsOf(history, takeover);
       if (counts === null && !takeover.holders.some(hasResponse)) continue;
       checked += 1;
-      const found = respondedOtherwise(history, takeover) ?? lateEffect(takeover, counts);
+      const found = respondedOtherwise(history, takeover) ?? lateEffect(history, takeover, counts);
       if (found !== null) violations.push(found);
     }
     return verdictOf(checked, violations, "no stalled request resumed after its key was taken over");
@@ -42,9 +43,10 @@ interface Counts {
  * taker's own effect always counts for the pause, because the snapshot may have begun before it was written.
  */
 function effectsOf(history: History, takeover: Takeover): Counts | null {
-  const { group, taker, observed } = takeover;
+  const { group, taker } = takeover;
+  const observed = readingOf(history, takeover);
   const { reference } = taker.attempt;
-  if (!history.effects.known || observed === null || !isRemembered(history, takeover)) return null;
+  if (!history.effects.known || observed === null) return null;
   if (history.operations.filter((operation) => operation.reference === reference).length > 1) return null;
   return {
     during: Math.max(1, observed.effects.get(reference)?.length ?? 0),
@@ -82,7 +84,9 @@ function respondedOtherwise(history: History, { holders, taker, kind }: Takeover
   return null;
 }
 
-function lateEffect({ holders: [holder], taker }: Takeover, counts: Counts | null): Violation | null {
+/** Names the old holder as the cause of a second effect that neither the pause nor a retry accounts for. */
+function lateEffect(history: History, { holders: [holder], taker }: Takeover, counts: Counts | null): Violation | null {
+  if (!entryOf(history, taker.attempt.reference)?.harms.includes("twice")) return null;
   if (counts === null || holder === undefined || counts.final <= counts.during + counts.ofRetries) return null;
   return violation([taker, holder], {
     harm: "twice",

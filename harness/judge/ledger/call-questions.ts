@@ -9,21 +9,27 @@ import {
   dependencyLine,
   mayBeSafe,
   type Outbound,
+  PROCESSOR,
   type Route,
   routeListLine,
   safeLine,
   siteOf,
 } from "../../model/run/outbound.ts";
-import { missingCalls } from "../evidence/missing-calls.ts";
-import { missingLateCalls } from "../evidence/missing-late-calls.ts";
+import { lackedByOthers, type Moved, unequalCallsIn } from "../evidence/unequal-calls.ts";
 import { untiedCalls } from "../evidence/untied-calls.ts";
 
 export const HOW_TO_TIE = "To match them, put ${operation} into a request field that the service copies into this call";
 
 export function callQuestions({ run, scenarios }: RunHistory): readonly Question[] {
-  if (run?.dependencies === undefined) return [];
+  if (run === null || (run.dependencies === undefined && !run.books.downstream)) return [];
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
-  return [...unbalanced(scenarios), ...identical(run.dependencies, environments), ...skipped(scenarios)];
+  const unequal = scenarios.map(unequalCallsIn);
+  return [
+    ...unbalanced(scenarios),
+    ...identical(run.dependencies ?? {}, environments),
+    ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)]),
+    ...otherAmounts(unequal.flatMap(({ moved }) => moved)),
+  ];
 }
 
 function unbalanced(scenarios: readonly History[]): readonly Question[] {
@@ -32,7 +38,7 @@ function unbalanced(scenarios: readonly History[]): readonly Question[] {
     name: siteOf(call),
     harms: [count > may ? "twice" : "lost"],
     message: `${siteOf(call)} executed ${counted(count, "call")} that could not be matched to an operation, expected ${count > may ? `at most ${may}` : `at least ${must}`}. ${HOW_TO_TIE}`,
-    choices: safeChoices(call),
+    choices: count > may ? safeChoices(call) : [optionalChoice(call)],
   }));
 }
 
@@ -51,25 +57,37 @@ function identical(facts: Readonly<Record<string, DependencyFacts>>, environment
   }));
 }
 
-/** A service may record that a second payment has failed, and make it later. Only the owner knows. */
-function skipped(scenarios: readonly History[]): readonly Question[] {
-  const sites = scenarios.flatMap((history) => {
-    const missing = [...missingCalls(history).values()].flat();
-    const late = missingLateCalls(history).flatMap(({ site, absence }) => (absence === "maybe-optional" ? site : []));
-    history.putAway();
-    return [...missing.filter(({ isRequired }) => isRequired === undefined), ...late];
-  });
-  return [...grouped(sites, siteOf).values()].map(([site, ...more]) => {
+/** `sites` has a route once for each operation that lacks its call. */
+function skipped(sites: readonly (Route & { readonly noun: string })[]): readonly Question[] {
+  return [...grouped(sites, siteOf).values()].map(([site, ...more]) => ({
+    name: siteOf(site),
+    harms: ["lost"],
+    message: `${counted(more.length + 1, "operation")} succeeded without the ${site.noun} that a fault-free one makes with ${siteOf(site)}`,
+    choices: neededChoices(site),
+  }));
+}
+
+function otherAmounts(moved: readonly Moved[]): readonly Question[] {
+  return [...grouped(moved, ({ endpoint, call }) => `${endpoint} ${siteOf(call)}`).values()].flatMap((same) => {
+    const [{ call }] = same;
+    const [one, other] = new Set(same.map(({ total }) => total));
+    if (other === undefined) return [];
+    const choice = { when: "if their amounts may differ", line: routeListLine("varyingAmounts", call) };
     return {
-      name: siteOf(site),
-      harms: ["lost"],
-      message: `${counted(more.length + 1, "operation")} succeeded without the ${site.noun} that a fault-free one makes with ${siteOf(site)}`,
-      choices: [
-        { when: "if a success needs it", line: routeListLine("required", site) },
-        { when: "if the service makes this call later", line: routeListLine("optional", site) },
-      ],
+      name: siteOf(call),
+      harms: ["twice", "lost"],
+      message: `equal requests moved different amounts with ${siteOf(call)}, such as ${one} and ${other}`,
+      choices: call.dependency === PROCESSOR ? [] : [choice],
     };
   });
+}
+
+export function neededChoices(site: Route): Question["choices"] {
+  return [{ when: "if a success needs it", line: routeListLine("required", site) }, optionalChoice(site)];
+}
+
+function optionalChoice(site: Route): Question["choices"][number] {
+  return { when: "if only some operations make this call, or make it later", line: routeListLine("optional", site) };
 }
 
 export function safeChoices(call: Route & { readonly noun: string }): Question["choices"] {

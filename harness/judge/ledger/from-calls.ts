@@ -1,10 +1,20 @@
-/** What the processor and the dependencies count of an operation. */
+/**
+ * What the processor and the dependencies count of an operation. The main call stands for the operation. Any other route
+ * has a tally only where it differs from one fault-free execution.
+ */
 import { grouped } from "../../core/grouped.ts";
 import type { History } from "../../model/run/history.ts";
-import { movesMoney, routeListLine, siteOf } from "../../model/run/outbound.ts";
+import {
+  movesMoney,
+  overwrites,
+  routeListLine,
+  siteOf,
+  type Total,
+  totalOfCalls,
+  totalText,
+} from "../../model/run/outbound.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
-import { callFindings } from "../evidence/call-findings.ts";
 import {
   chargeCountOf,
   dependencyCallsOf,
@@ -12,42 +22,50 @@ import {
   mainWritesOf,
   usualSiteOf,
 } from "../evidence/calls-of.ts";
-import { missingCalls } from "../evidence/missing-calls.ts";
-import { missingLateCalls } from "../evidence/missing-late-calls.ts";
+import { effectCounter } from "../evidence/effect-counts.ts";
+import { equalOperations } from "../evidence/equal-operations.ts";
+import { type MissingCall, missingCalls } from "../evidence/missing-calls.ts";
+import { type MissingLateCall, missingLateCalls } from "../evidence/missing-late-calls.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
-import { endpointOf } from "../evidence/responses.ts";
+import { endpointOf, firstSuccess, isSuccess, withinRetention } from "../evidence/responses.ts";
+import { type RouteCalls, routeCallsOf, sharedCallOf, successesAfter } from "../evidence/route-calls.ts";
 import { CHARGES } from "./words.ts";
 
-export function fromCalls(history: History, use: ReferenceUse): readonly Tally[] {
+const PART = { source: "call", least: 0, most: Infinity, isProof: true, isMain: false } as const;
+
+export function fromCalls(history: History, use: ReferenceUse, isRemembered: boolean): readonly Tally[] {
   if (!history.calls.known) return [];
-  const { reference, attempts, requests } = use;
-  const others = [
-    ...(repeatedCalls(history).get(reference) ?? []),
-    ...missingRequired(history, use),
-    ...lostLate(history, use),
-  ];
-  const count = chargeCountOf(history, reference);
-  const askers = acknowledgementsByReference(history).get(reference)?.witnesses ?? attempts;
-  const isRequired = askers.every((one) => endpointOf(history, one).isDownstream);
-  if (!isCertain(history, use, count) || (!isRequired && count === 0)) return others;
-  // A fault-free operation may make its main call several times. `repeatedCalls` knows how often.
-  const hasMainCall = attempts.some((one) => endpointOf(history, one).mainCall !== undefined);
-  const range = { least: hasMainCall ? Math.min(count, requests) : count, most: isRequired ? count : Infinity };
-  const other = hasMainCall ? mainWritesOf(history, reference).find((call) => !movesMoney(call)) : undefined;
+  const routes = routeCallsOf(history, use.reference);
+  const sharing = isRemembered ? routes.filter((route) => sharedCallOf(history, route) !== undefined) : [];
   return [
-    { source: "call", site: other === undefined ? CHARGES : siteOf(other), ...range, isProof: true, isMain: true },
-    ...others,
+    ...(sharing.length > 0 ? [] : mainCall(history, use)),
+    ...routes.flatMap((route) => [...repeats(history, route), ...amount(history, route)]),
+    ...sharing.flatMap((route) => borrowed(history, route)),
+    ...(lostCalls(history).get(use.reference) ?? []).map(absent),
+    ...(isRemembered ? [] : unknownCharges(history, use)),
   ];
 }
 
-/**
- * False if a call without a tie may be its charge, or if it has no charge and needs none. Also false if it used the
- * provider key of another operation, which is a separate violation.
- */
+function mainCall(history: History, use: ReferenceUse): readonly Tally[] {
+  const { reference, attempts, requests } = use;
+  const count = chargeCountOf(history, reference);
+  const askers = acknowledgementsByReference(history).get(reference)?.witnesses ?? attempts;
+  const isRequired = askers.every((one) => endpointOf(history, one).isDownstream);
+  if (!isCertain(history, use, count) || (!isRequired && count === 0)) return [];
+  // A fault-free operation may make its main call several times, so its route counts the repeats.
+  const hasMainCall = attempts.some((one) => endpointOf(history, one).mainCall !== undefined);
+  const range = { least: hasMainCall ? Math.min(count, requests) : count, most: isRequired ? count : Infinity };
+  const other = hasMainCall ? mainWritesOf(history, reference).find((call) => !movesMoney(call)) : undefined;
+  const [main] = askers.flatMap((one) => endpointOf(history, one).mainCall ?? []);
+  const permit = main && count === 0 && { permit: routeListLine("optional", main) };
+  return [{ ...PART, site: other === undefined ? CHARGES : siteOf(other), ...range, isMain: true, ...permit }];
+}
+
+/** False if a call without a tie may be its charge or its refund, or if it has no charge and needs none. */
 function isCertain(history: History, { reference, attempts }: ReferenceUse, count: number): boolean {
   if (history.outbound === null) return true;
-  if (callFindings(history).sharingKeys.has(reference) || nearUntiedCalls(history).has(reference)) return false;
+  if (nearUntiedCalls(history).has(reference)) return false;
   const calls = dependencyCallsOf(history, reference);
   // What an unknown API does is not known: an unusual call may take the main one back, or report a decline.
   const mayBeUndone = calls.some(
@@ -58,44 +76,70 @@ function isCertain(history: History, { reference, attempts }: ReferenceUse, coun
   return !isOptional || count >= new Set(attempts.map(({ attempt }) => attempt.operation)).size;
 }
 
-function missingRequired(history: History, { reference }: ReferenceUse): readonly Tally[] {
-  return (missingCalls(history).get(reference) ?? [])
-    .filter(({ isRequired }) => isRequired)
-    .map((site) => ({ source: "call", site: siteOf(site), least: 0, most: 0, isProof: true, isMain: true }));
+const nearUntiedCalls = oncePerHistory(({ outbound }): ReadonlySet<string> => new Set(outbound?.uncertain));
+
+/** Without keys, a call that a fault interrupts is either repeated or lost. So such a repeat proves no defect. */
+function repeats({ run }: History, { calls, effects, unit, honoursKeys, followsFault }: RouteCalls): readonly Tally[] {
+  if (effects.length <= unit || effects.every(overwrites)) return [];
+  const isProof = honoursKeys || run.dependencies?.[calls[0].dependency]?.atMostOnce || !followsFault;
+  return [{ ...PART, site: siteOf(calls[0]), least: Math.ceil(effects.length / unit), isProof }];
 }
 
-function lostLate(history: History, { reference }: ReferenceUse): readonly Tally[] {
-  return (lostLateCalls(history).get(reference) ?? []).map(({ site, found, due, among }) => ({
-    ...{ source: "call", site: siteOf(site), least: 0, most: 0, isProof: true, isMain: true },
-    calls: { noun: site.noun, found, due },
-    ...(!site.isRequired && { permit: routeListLine("optional", site) }),
-    ...(among !== undefined && { window: among }),
-  }));
+/** The money of one execution, in multiples of what the samples of this caller moved. */
+function amount(history: History, { use, site, effects, unit }: RouteCalls): readonly Tally[] {
+  if (site?.total === undefined || effects.length !== unit) return [];
+  const [usual, found] = [site.total, totalOfCalls(effects)];
+  const witness = equalOperations(history).get(use.reference);
+  if (found === null || witness?.attempt.caller !== usual.caller || totalText(found) === totalText(usual)) return [];
+  const share = shareOf(found, usual);
+  const amounts = { what: "the amount", expected: totalText(usual), found: totalText(found) };
+  const counts = { least: Math.ceil(share), most: Math.floor(share), may: 1 };
+  return [{ ...PART, site: siteOf(site), ...counts, amounts, permit: routeListLine("varyingAmounts", site) }];
 }
 
-const lostLateCalls = oncePerHistory((history) =>
+function shareOf(found: Total, usual: Total): number {
+  return found.currency === usual.currency ? found.sum / usual.sum : 0;
+}
+
+/** A success after a replay names the effect of another operation. */
+function borrowed(history: History, route: RouteCalls): readonly Tally[] {
+  const call = sharedCallOf(history, route);
+  if (call?.result !== "replayed") return [];
+  const unstored = successesAfter(history, route.use, call).map(({ attempt }) => attempt.id);
+  return [{ ...PART, site: siteOf(call), unstored }];
+}
+
+const lostCalls = oncePerHistory((history) =>
   grouped(
-    missingLateCalls(history).filter(({ absence }) => absence === "lost"),
+    [...missingCalls(history), ...missingLateCalls(history)].filter(({ absence }) => absence === "lost"),
     ({ reference }) => reference,
   ),
 );
 
-const nearUntiedCalls = oncePerHistory(({ outbound }): ReadonlySet<string> => new Set(outbound?.uncertain));
+function absent(missing: MissingCall | MissingLateCall): Tally {
+  const { site } = missing;
+  return {
+    ...{ ...PART, site: siteOf(site), most: 0, isMain: true },
+    ...(!site.isRequired && { permit: routeListLine("optional", site) }),
+    ...("due" in missing && { calls: { noun: site.noun, found: missing.found, due: missing.due } }),
+    ...("among" in missing && { window: missing.among }),
+  };
+}
 
-const repeatedCalls = oncePerHistory((history): ReadonlyMap<string, readonly Tally[]> => {
-  const tallies = new Map<string, readonly Tally[]>();
-  for (const { kind, use, calls, effects, allowed } of callFindings(history).findings) {
-    if (kind !== "twice") continue;
-    const count = Math.ceil((effects.length * use.requests) / allowed);
-    const tally = {
-      source: "call",
-      site: siteOf(calls[0]),
-      least: count,
-      most: count,
-      isProof: true,
-      isMain: false,
-    } as const;
-    tallies.set(use.reference, [...(tallies.get(use.reference) ?? []), tally]);
-  }
-  return tallies;
-});
+/**
+ * A new execution after the retention has a new charge and a new effect. A charge without an effect means that the target
+ * deleted the key before it knew of that charge.
+ */
+function unknownCharges(
+  history: History,
+  { reference, operations, attempts, requests }: ReferenceUse,
+): readonly Tally[] {
+  const last = attempts.at(-1);
+  const countOf = effectCounter(history);
+  if (countOf === null || last === undefined || !isSuccess(history, last)) return [];
+  // The target knew the outcome in time, so what it stores for a second execution is not checked.
+  const wasKnown = operations.some((operation) => firstSuccess(history, withinRetention(history.contract, operation)));
+  const least = chargeCountOf(history, reference);
+  if (wasKnown || least <= requests || mainWritesOf(history, reference).every(overwrites)) return [];
+  return [{ ...PART, site: CHARGES, least, may: Math.max(countOf(reference), requests) }];
+}

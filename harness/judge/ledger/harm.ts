@@ -42,8 +42,8 @@ export function harmsOf(account: Account): readonly Harm[] {
   }
 }
 
-export function isTwice({ least }: Tally, { may }: Account): boolean {
-  return least > may;
+export function isTwice(tally: Tally, { may }: Account): boolean {
+  return tally.least > (tally.may ?? may);
 }
 
 /** A success that names a row which does not exist is lost, even if a retry made another row. */

@@ -10,7 +10,9 @@ import { oncePerHistory } from "../evidence/once.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
 import type { WorkDoubt } from "../evidence/work-doubt.ts";
 import { fromCalls } from "./from-calls.ts";
+import { fromPauses } from "./from-pauses.ts";
 import { fromQuery } from "./from-query.ts";
+import { fromResponses } from "./from-responses.ts";
 import { fromTotals } from "./from-totals.ts";
 import { type Account, harmsOf } from "./harm.ts";
 import { withLateWork } from "./late-work.ts";
@@ -55,6 +57,8 @@ export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
   const counted = new Map(
     referenceUses(history).map((use) => [use.reference, talliesOf(history, use, remembered.has(use))]),
   );
+  for (const [reference, tally] of [...fromPauses(history), ...fromResponses(history, counted)])
+    counted.set(reference, [...(counted.get(reference) ?? NONE), tally]);
   const all = referenceUses(history).map((use) => {
     const { witnesses = NONE, references } = acknowledgementsByReference(history).get(use.reference) ?? {};
     const own = counted.get(use.reference) ?? NONE;
@@ -93,7 +97,7 @@ function talliesOf(history: History, use: ReferenceUse, isRemembered: boolean): 
   return [
     ...fromQuery(history, use),
     ...(history.footprints?.tallies.get(use.reference) ?? NONE),
-    ...fromCalls(history, use),
+    ...fromCalls(history, use, isRemembered),
     ...(isRemembered ? fromTotals(history, use) : NONE),
   ];
 }
@@ -114,6 +118,12 @@ function shared(
     return { ...tally, most: [...references].reduce((sum, reference) => sum + mostOf(reference), 0) };
   });
 }
+
+export function entryOf(history: History, reference: string): Entry | undefined {
+  return entriesByMarker(history).get(reference);
+}
+
+const entriesByMarker = oncePerHistory((history) => new Map(ledgerOf(history).map((one) => [one.use.reference, one])));
 
 /** The proof that counts the operation's effect in the database as a whole. */
 export function effectOf({ tallies }: Account): Tally | undefined {

@@ -3,6 +3,7 @@ import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
+import { PROCESSOR } from "../../model/run/outbound.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor } from "../../model/run/writes.ts";
@@ -101,7 +102,8 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
     ...(warnings.length > 0
       ? [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its lines`]
       : []),
-    ...callQuestions(history).map(({ message }) => message),
+    // No line of the target file answers a question about the processor.
+    ...callQuestions(history).flatMap(({ name, message }) => (name.endsWith(PROCESSOR) ? [] : message)),
     ...blindSpots,
     ...(isBlind
       ? ["the run watched no effect: let Idemproof start the database, name it in `tables.on`, or add `effects`"]

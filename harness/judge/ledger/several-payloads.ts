@@ -4,7 +4,7 @@ import type { Harm } from "../../model/target/harm.ts";
 import { effectCounter } from "../evidence/effect-counts.ts";
 import { takesOnePayload } from "../evidence/other-payload.ts";
 import { subjectsOf } from "../evidence/record-and-effect.ts";
-import { withinRetention } from "../evidence/responses.ts";
+import { isRemembered } from "../evidence/reference-use.ts";
 import { harmsOf } from "./harm.ts";
 
 export interface SeveralPayloads {
@@ -20,7 +20,7 @@ export function severalPayloads(history: History): readonly SeveralPayloads[] {
   const countOf = effectCounter(history);
   if (countOf === null || !takesOnePayload(contract)) return [];
   return subjectsOf(history).flatMap(({ group, references }) => {
-    if (references.length < 2 || withinRetention(contract, group).length < group.attempts.length) return [];
+    if (references.length < 2 || !isRemembered(contract, group)) return [];
     const executed = references.filter((reference) => countOf(reference) > 0);
     // The entry of each marker shows several effects of a single payload.
     const count = { least: executed.length, most: executed.length, isProof: true, isMain: true };

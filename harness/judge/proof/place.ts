@@ -22,6 +22,8 @@ export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount">
   /** The lines that answer the question if a defect passes here. */
   readonly choices: Question["choices"];
   readonly victims: readonly Victim[];
+  /** Its writes name no operation, so a defect may show in any scenario of the victim's environment. */
+  readonly isShared?: boolean;
   /** A copy of the record in which each victim has the defect. Null: there is no such defect here. */
   plant(defect: Defect, victims: readonly Victim[]): RunHistory | null;
 }

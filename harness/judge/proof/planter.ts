@@ -1,8 +1,11 @@
 /** Plants a defect into the record of a judged run, and judges the scenarios of its victims again. */
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Reaction } from "../../model/run/proof.ts";
+import { missingCalls } from "../evidence/missing-calls.ts";
+import { missingLateCalls } from "../evidence/missing-late-calls.ts";
 import { type KnownUses, withFootprints } from "../footprints/footprints.ts";
 import { type Judgement, judgeScenarios, type ScenarioVerdict, weight } from "../judge.ts";
+import { callFindings } from "../ledger/call-findings.ts";
 import { callQuestions } from "../ledger/call-questions.ts";
 import { withQuestions } from "../ledger/questions.ts";
 import type { Defect, Place, Victim } from "./place.ts";
@@ -25,7 +28,9 @@ export class Planter {
   outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null {
     const planted = place.plant(defect, victims);
     if (planted === null) return null;
-    const isHit = (_: unknown, index: number): boolean => victims.some(({ scenario }) => scenario === index);
+    const stageAt = (index: number) => planted.scenarios[index]?.scenario.stage;
+    const isHit = (_: unknown, index: number): boolean =>
+      victims.some(({ scenario }) => (place.isShared ? stageAt(scenario) === stageAt(index) : scenario === index));
     const tallied = withFootprints(planted, this.#known);
     const invariants = this.#judgement.invariants.map(({ invariant }) => invariant);
     const before = this.#judgement.scenarios.filter(isHit);
@@ -34,6 +39,7 @@ export class Planter {
       after.some((one, index) => count(one) > count(before[index] ?? one));
     if (hasMore(failuresIn)) return "fails";
     if (hasMore(({ doubts, reasons }) => doubts.length + reasons.length) || this.#asks(tallied, place)) return "asks";
+    if (hasMore(callWarningsIn)) return "asks";
     return hasMore(harmsIn) ? "allowed" : "passes";
   }
 
@@ -45,6 +51,12 @@ export class Planter {
     if (blindSpots.length > (history.watchedTables?.blindSpots.length ?? 0)) return true;
     return [...warnings, ...callQuestions(tallied)].some((one) => one.name === name);
   }
+}
+
+/** The report names each of these, with the line that would make it fail. */
+function callWarningsIn({ history }: ScenarioVerdict): number {
+  const missing = [...missingCalls(history), ...missingLateCalls(history)].filter(({ absence }) => absence !== "lost");
+  return missing.length + callFindings(history).findings.filter(({ kind }) => kind === "after-fault").length;
 }
 
 function failuresIn(verdict: ScenarioVerdict): number {

@@ -2,6 +2,7 @@
 
 import type { Micros } from "../target/operation.ts";
 import type { CallResult } from "./account.ts";
+import { TOTAL_DIGITS } from "./tolerances.ts";
 
 /**
  * `executed` took effect, and `replayed` repeats an earlier result. `declined` is a final decision against the call, and
@@ -77,8 +78,17 @@ export interface CallSite extends Route {
   readonly isRequired?: boolean;
   /** Only after the response: the effects that every operation must have. Left out if the samples did not agree. */
   readonly due?: number;
+  /** The money that each sample moved here, and whose samples they were. Left out if they did not agree. */
+  readonly total?: Total & { readonly caller: string };
+  /** The target file lists it in `varyingAmounts`. */
+  readonly hasVaryingAmounts?: true;
   /** Only without keys: the effects of one operation, by their `likeness`. */
   readonly payloads?: Readonly<Record<string, number>>;
+}
+
+export interface Total {
+  readonly sum: number;
+  readonly currency: string;
 }
 
 /** One call of a fault-free operation, at which a fault can be placed. It may be a read. */
@@ -141,6 +151,18 @@ export function overwrites({ noun, isGuarded }: { readonly noun: string; readonl
   return noun === NEW_TERMS || (noun === "call" && isGuarded === true);
 }
 
+/** Null: there are no calls, one has no amount, or their currencies differ. */
+export function totalOfCalls(calls: readonly { readonly amount?: string | undefined }[]): Total | null {
+  const amounts = calls.map(({ amount = "?" }) => amount.toLowerCase().split(" "));
+  const sum = Number(amounts.reduce((sum, [number]) => sum + Number(number), 0).toPrecision(TOTAL_DIGITS));
+  const [currency, other] = new Set(amounts.map(([, currency]) => currency));
+  return currency === undefined || other !== undefined || Number.isNaN(sum) ? null : { sum, currency };
+}
+
+export function totalText({ sum, currency }: Total): string {
+  return `${sum} ${currency}`;
+}
+
 /** A success without this call is lost, or may be. */
 export function mayBeRequired(site: CallSite): boolean {
   return site.isRequired ?? (site.isAwaited && movesMoney(site));
@@ -186,7 +208,10 @@ export function mayBeSafe({ noun }: { readonly noun: string }): boolean {
   return noun === "call";
 }
 
-export function routeListLine(key: "safe" | "required" | "optional", { dependency, route }: Route): string {
+export function routeListLine(
+  key: "safe" | "required" | "optional" | "varyingAmounts",
+  { dependency, route }: Route,
+): string {
   return dependencyLine(dependency, `${key}: [${JSON.stringify(route)}]`);
 }
 

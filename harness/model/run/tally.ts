@@ -1,11 +1,16 @@
 /** What one source of ground truth saw of one operation at one place. A source only counts; the ledger decides. */
 export interface Tally {
-  readonly source: "query" | "total" | "table" | "call";
+  /** `pause`: the query, read while the holder of a key was paused. `response`: results that differ under one key. */
+  readonly source: "query" | "total" | "table" | "call" | "pause" | "response";
   /** Such as `orders`, `accounts.balance`, or `POST /charges at stripe`. */
   readonly site: string;
   /** How many executions of the operation it proves, and how many it allows. */
   readonly least: number;
   readonly most: number;
+  /** Only if it counts by a measure that no retention changes: how many executions are right by that measure. */
+  readonly may?: number;
+  /** The ids of the attempts that show this count, if only some do. */
+  readonly attempts?: readonly string[];
   /** False: it can only raise a question. */
   readonly isProof: boolean;
   /** It stands for the whole operation, as its order or its charge does. */
@@ -27,7 +32,7 @@ export interface Tally {
   readonly calls?: { readonly noun: string; readonly found: number; readonly due: number };
   /** Only time ties the change to the operation. This many operations share its window. */
   readonly window?: number;
-  /** The ids of attempts whose response names a row that it does not have. */
+  /** The ids of attempts whose response names a row or a call that it does not have. */
   readonly unstored?: readonly string[];
   /** The line of the target file that says that this is no effect. */
   readonly permit?: string;

@@ -19,6 +19,7 @@ export const VIOLATION_KINDS = [
   "missing-call",
   "charge-without-effect",
   "extra-call",
+  "wrong-amount",
   "blind-call",
   "missing-provider-key",
   "changed-provider-key",

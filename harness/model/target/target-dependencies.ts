@@ -98,9 +98,10 @@ const dependency = z.strictObject({
     .array(route)
     .optional()
     .describe(
-      "Routes that an operation must call to succeed, if a fault-free one calls them. Default: its first call that moves money",
+      "Routes that an operation must call to succeed, if a fault-free one calls them. Default: those that move money",
     ),
   optional: z.array(route).optional().describe("Routes without which an operation may still succeed"),
+  varyingAmounts: z.array(route).optional().describe("Routes at which equal requests may move different amounts"),
   searchLagMs: z
     .int()
     .min(0)

@@ -1,9 +1,9 @@
 /** A violation with everything that the history recorded about its key. Repairs are chosen from this alone. */
 
 import { grouped } from "../../core/grouped.ts";
-import { findingOf } from "../../judge/evidence/call-findings.ts";
 import { mainWritesOf } from "../../judge/evidence/calls-of.ts";
 import { isSuccess } from "../../judge/evidence/responses.ts";
+import { findingOf } from "../../judge/ledger/call-findings.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";

@@ -2,7 +2,14 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import { type SettledCall, settledCalls } from "../../environment/dependencies/settled-calls.ts";
-import { type CallPoint, type CallSite, siteOf } from "../../model/run/outbound.ts";
+import {
+  type CallPoint,
+  type CallSite,
+  movesMoney,
+  siteOf,
+  totalOfCalls,
+  totalText,
+} from "../../model/run/outbound.ts";
 
 /** `samples` are markers. Calls of their `setup` count only where they may come after the operation has begun. */
 export function footprintOf({ log, plans }: Dependencies, samples: readonly string[]): readonly CallSite[] {
@@ -28,7 +35,32 @@ export function footprintOf({ log, plans }: Dependencies, samples: readonly stri
     const repeats = count - distinct;
     const payloads = first.call.likeness !== undefined && { payloads: payloadsOf(samples.map(callsOf)) };
     const counts = { count, ...(repeats > 0 && { repeats }), ...payloads };
-    return { dependency, route, noun: noun ?? "call", ...counts, isAwaited, isNamed: own.every(isNamed) };
+    const whole = samples.map(callsOf).filter(({ length }) => length === count);
+    const total = movesMoney({ noun: noun ?? "call" }) && agreedTotal(whole);
+    return { dependency, route, noun: noun ?? "call", ...counts, ...total, isAwaited, isNamed: own.every(isNamed) };
+  });
+}
+
+/** The routes that other operations of the endpoint have written to, without a fault and without taking a call back. */
+export function laterSites({ log }: Dependencies, endpoint: string): readonly CallSite[] {
+  const own = log.calls.filter(({ guess }) => guess?.owner.endpoint === endpoint && !guess.owner.isSetup);
+  const disturbed = new Set(
+    own.flatMap(({ cut, guess }) => (cut || guess?.owner.interruptedAt !== -Infinity ? guess?.owner : [])),
+  );
+  const writes = own.filter(
+    ({ result, made, guess }) => result === "executed" && !made.undoes && !disturbed.has(guess?.owner),
+  );
+  return [...grouped(writes, siteOf).values()].map((calls) => {
+    const { dependency, route, noun } = calls[0];
+    const isAwaited = calls.every((call) => call.isAwaited);
+    return {
+      dependency,
+      route,
+      noun: noun ?? "call",
+      count: 1,
+      isAwaited,
+      isNamed: calls.every((call) => isNamed({ call })),
+    };
   });
 }
 
@@ -57,7 +89,15 @@ export function pointsOf(
   return points.toSorted((one, other) => sinceBegin(one.call) - sinceBegin(other.call)).map(({ point }) => point);
 }
 
-function isNamed({ call: { guess } }: SettledCall): boolean {
+/** One sample cannot show that the amount is always the same. */
+function agreedTotal(samples: readonly (readonly SettledCall[])[]): Pick<CallSite, "total"> {
+  const totals = samples.map((calls) => totalOfCalls(calls.map(({ call }) => call.made)));
+  const [[total], caller] = [totals, samples[0]?.[0]?.tie?.owner.asked?.caller];
+  if (!total || total.sum <= 0 || caller === undefined || totals.length < 2) return {};
+  return totals.every((one) => one && totalText(one) === totalText(total)) ? { total: { ...total, caller } } : {};
+}
+
+function isNamed({ call: { guess } }: Pick<SettledCall, "call">): boolean {
   return guess?.by === "name" || guess?.by === "id";
 }
 

@@ -13,7 +13,7 @@ import {
   siteOf,
 } from "../../model/run/outbound.ts";
 import type { Stage } from "../stage.ts";
-import { footprintOf, pointsOf } from "./call-footprint.ts";
+import { footprintOf, laterSites, pointsOf } from "./call-footprint.ts";
 import { Sampler } from "./call-sampler.ts";
 import { hasLateCalls, learnLateCalls } from "./learn-late-calls.ts";
 
@@ -52,7 +52,10 @@ export async function learnCalls(stage: Stage, scenario = "calls"): Promise<Call
     const plan = planOf(stage, dependencies, endpoint, sites);
     plans.set(endpoint, { ...plan, points, ...(await sampler.secondOperation(endpoint, sites)) });
   }
-  const footprints = () => Object.fromEntries(Object.keys(first).map((endpoint) => [endpoint, sitesOf(endpoint)]));
+  const footprints = () =>
+    Object.fromEntries(
+      Object.keys(first).map((endpoint) => [endpoint, withAnswered(stage, dependencies, endpoint, sitesOf(endpoint))]),
+    );
   if (scenario === "calls") warnOfUncalled(stage, Object.values(footprints()).flat());
   return { sites: all, plans, late: dependencies.plans.late, endedAt: performance.now(), footprints };
 }
@@ -63,11 +66,23 @@ export async function learnCallsAgain(stage: Stage): Promise<CallLesson | null> 
   return dependencies?.plans.late === null && hasLateCalls(dependencies) ? learnCalls(stage, "calls-again") : null;
 }
 
-function marked({ target }: Stage, site: CallSite): CallSite {
-  const { required = [], optional = [] } = target.file.dependencies?.[site.dependency] ?? {};
+/** Adds what the target file says about the route. */
+function marked({ target }: Stage, { total, ...site }: CallSite): CallSite {
+  const { required = [], optional = [], varyingAmounts = [] } = target.file.dependencies?.[site.dependency] ?? {};
   const isAmong = (routes: readonly string[]): boolean => routes.some((route) => covers(route, site.route));
   if (isAmong(optional)) return { ...site, isRequired: false };
-  return isAmong(required) ? { ...site, isRequired: true } : site;
+  const amounts = isAmong(varyingAmounts) ? ({ hasVaryingAmounts: true } as const) : total && { total };
+  return { ...site, ...amounts, ...(isAmong(required) && { isRequired: true }) };
+}
+
+/** The owner's answer also holds for a route that no sample has called. */
+function withAnswered(stage: Stage, dependencies: Dependencies, endpoint: string, sites: readonly CallSite[]) {
+  const files = Object.values(stage.target.file.dependencies ?? {});
+  if (!files.some(({ required, optional }) => required || optional)) return sites;
+  const others = laterSites(dependencies, endpoint).filter(
+    (one) => !sites.some((site) => siteOf(site) === siteOf(one)),
+  );
+  return [...sites, ...others.map((site) => marked(stage, site)).filter(({ isRequired }) => isRequired !== undefined)];
 }
 
 /** A route with a typing error would look checked. */
@@ -76,7 +91,7 @@ function warnOfUncalled({ target }: Stage, sites: readonly CallSite[]): void {
     const called = sites.filter(({ dependency, count }) => dependency === name && count > 0).map(({ route }) => route);
     for (const route of required.filter((one) => !called.some((seen) => covers(one, seen))))
       warn(
-        `dependencies.${name}.required has ${route}, but no fault-free operation wrote there, so it is not checked. They called: ${[...new Set(called)].join(", ") || "nothing"}`,
+        `dependencies.${name}.required has ${route}, but no fault-free operation wrote there, so it is checked only if a later one does. They called: ${[...new Set(called)].join(", ") || "nothing"}`,
       );
   }
 }

@@ -7,7 +7,7 @@ import type { LateTraits } from "../../environment/dependencies/call-plans.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { settledCalls } from "../../environment/dependencies/settled-calls.ts";
-import { siteOf } from "../../model/run/outbound.ts";
+import { movesMoney, siteOf } from "../../model/run/outbound.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
@@ -66,9 +66,14 @@ function lateWrites({ log, plans }: Dependencies): readonly SeenCall[] {
   });
 }
 
-/** What most samples have, and at least one of each caller. */
-function dueAt(site: string, samples: readonly { caller: string; counts: ReadonlyMap<string, number> }[]): number {
+/** What most samples have, and at least one of each caller. Money that any sample moves is due for all. */
+function dueAt(
+  site: string,
+  samples: readonly { caller: string; counts: ReadonlyMap<string, number> }[],
+  isMoney: boolean,
+): number {
   const countsOf = (some: typeof samples) => some.map(({ counts }) => counts.get(site) ?? 0).sort((a, b) => a - b);
+  if (isMoney) return Math.max(...countsOf(samples));
   const ofCallers = [...grouped(samples, ({ caller }) => caller).values()].map((own) => Math.max(...countsOf(own)));
   return Math.min(countsOf(samples)[Math.floor((samples.length - 1) / 2)] ?? 0, ...ofCallers);
 }
@@ -116,7 +121,7 @@ class Rounds {
     for (const [endpoint, samples] of grouped(sent, (one) => one.endpoint)) {
       const counted = samples.map(({ reference, caller }) => ({ caller, counts: this.#countsOf(reference, true) }));
       const sites = new Set(counted.flatMap(({ counts }) => [...counts.keys()]));
-      const due = [...sites].map((site) => [site, dueAt(site, counted)] as const);
+      const due = [...sites].map((site) => [site, dueAt(site, counted, this.#movesMoney(site))] as const);
       const references = samples.map(({ reference }) => reference);
       lessons.set(endpoint, { samples: references, due: new Map(due.filter(([, count]) => count > 0)) });
     }
@@ -155,6 +160,10 @@ class Rounds {
       this.#traits[due.has(site) ? "unnamed" : "background"].add(site);
     for (const call of this.#dependencies.log.calls)
       if (call.noun === null && call.guess?.by === "flight" && !call.isAwaited) this.#traits.unnamed.add(siteOf(call));
+  }
+
+  #movesMoney(site: string): boolean {
+    return this.#dependencies.log.calls.some((call) => siteOf(call) === site && movesMoney({ noun: call.noun ?? "" }));
   }
 
   get #isOnlyEndpoint(): boolean {

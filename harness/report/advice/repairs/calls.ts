@@ -1,8 +1,8 @@
 /** Repairs for calls to dependencies. */
 import { counted } from "../../../core/counted.ts";
-import { type CallFinding, findingOf } from "../../../judge/evidence/call-findings.ts";
 import { callsOf } from "../../../judge/evidence/calls-of.ts";
 import { name } from "../../../judge/evidence/responses.ts";
+import { type CallFinding, findingOf } from "../../../judge/ledger/call-findings.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
@@ -98,7 +98,7 @@ function calledOnReplay(incident: Incident): Evidence | null {
   const [success] = incident.successes.toSorted((one, other) => one.completedAt - other.completedAt);
   if (finding === undefined || success === undefined || (incident.effects?.length ?? 0) > 1) return null;
   const retries = incident.attempts.filter((one) => isBefore(success, one));
-  if (!finding.isAwaited) return afterEachRetry(incident, finding, success, retries);
+  if (!finding.site?.isAwaited) return afterEachRetry(incident, finding, success, retries);
   const retry = retries.find((one) => finding.effects.slice(finding.allowed).some((call) => isDuring(call, one)));
   if (retry === undefined || incident.attempts.some((one) => overlap(one, retry) && !retries.includes(one)))
     return null;
@@ -115,7 +115,7 @@ function calledTogether(incident: Incident): Evidence | null {
   const finding = withoutKeys(incident);
   const [one, other] = finding?.effects ?? [];
   if (finding === undefined || one === undefined || other === undefined) return null;
-  if (!finding.isAwaited || incident.faults.length > 0 || (incident.effects?.length ?? 0) > 1) return null;
+  if (!finding.site?.isAwaited || incident.faults.length > 0 || (incident.effects?.length ?? 0) > 1) return null;
   const first = during(incident, one);
   const second = incident.attempts.find((each) => first && overlap(first, each) && isDuring(other, each));
   if (first === undefined || second === undefined) return null;

@@ -10,10 +10,10 @@ import { invariants } from "../invariants/list.ts";
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";
 import { oneDownstreamOperation } from "../invariants/one-downstream-operation.ts";
 import { judge } from "../judge.ts";
-import { undecidedReasons } from "../ledger/questions.ts";
 import { reconcile } from "../reconciliation.ts";
 import { undeclaredCallReasons, unlessUnmodelled } from "../undeclared-calls.ts";
 import { callFindings } from "./call-findings.ts";
+import { undecidedReasons } from "./questions.ts";
 
 const CHARGE = { dependency: "stripe", route: "POST /v1/charges", noun: "charge" };
 const MAIL = { dependency: "mail", route: "POST /send", noun: "call" };
@@ -46,7 +46,7 @@ function judged(
   const footprints = {
     create: more.sites ?? [
       { ...CHARGE, ...usual },
-      { ...MAIL, ...usual, count: mails },
+      ...(calls.some(({ dependency }) => dependency === "mail") ? [{ ...MAIL, ...usual, count: mails }] : []),
     ],
   };
   const outbound = { calls, footprints, uncertain: [], called: ["stripe", "mail"], refusedHosts: [], ...more };
@@ -229,7 +229,7 @@ const TRANSFER = { ...CHARGE, route: "POST /v1/transfers", noun: "transfer" };
 test.each<[Partial<CallSite>, OutboundCall["result"], string, string[]]>([
   [{ ...MAIL, isRequired: true }, "failed", "fail", []],
   [{ ...MAIL, isRequired: true }, "executed", "pass", []],
-  [MAIL, "failed", "pass", []],
+  [MAIL, "failed", "pass", ["lost"]],
   [{ isRequired: true }, "declined", "fail", []],
   [{}, "failed", "pass", ["lost"]],
   [{}, "executed", "pass", []],

@@ -4,8 +4,11 @@ import type { History, Recorded } from "../../model/run/history.ts";
 import { type Proof, type Violation, violation } from "../../model/run/invariant.ts";
 import { mayBeSafe, safeLine, siteOf } from "../../model/run/outbound.ts";
 import { excerpt } from "../../model/target/operation.ts";
+import { names } from "../evidence/responses.ts";
+import { sharedCallOf } from "../evidence/route-calls.ts";
 import { type CallFinding, callFindings, isLockedOut } from "./call-findings.ts";
-import { names } from "./responses.ts";
+import { harmsOf } from "./harm.ts";
+import { type Entry, entryOf, ledgerOf } from "./ledger.ts";
 
 const VERBS: Readonly<Record<string, string>> = {
   charge: "charged",
@@ -15,11 +18,29 @@ const VERBS: Readonly<Record<string, string>> = {
 };
 
 export function callViolations(history: History): readonly Violation[] {
-  return callFindings(history).findings.flatMap((finding) => {
+  const found = callFindings(history).findings.flatMap((finding) => {
     const proof = proofOf(history, finding);
     const { dependency, route } = finding.calls[0];
     if (proof === null) return [];
     return { ...violation(witnessesOf(finding), proof), call: { dependency, route } };
+  });
+  return [...found, ...(history.outbound === null ? [] : ledgerOf(history).flatMap(wrongAmounts))];
+}
+
+function wrongAmounts(entry: Entry): readonly Violation[] {
+  return entry.tallies.flatMap((tally) => {
+    const { source, site, amounts, permit } = tally;
+    if (source !== "call" || amounts === undefined) return [];
+    const [harm] = harmsOf({ ...entry, tallies: [tally] });
+    if (harm !== "twice" && harm !== "lost") return [];
+    return violation(entry.witnesses, {
+      harm,
+      kind: "wrong-amount",
+      message: `${entry.use.reference} moved ${amounts.found} with ${site}, and equal requests without a fault moved ${amounts.expected}: ${names(entry.witnesses)}`,
+      expected: amounts.expected,
+      actual: amounts.found,
+      ...(permit && { permit }),
+    });
   });
 }
 
@@ -84,12 +105,12 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
         actual: "the provider refused the retry",
       };
     case "shared-key": {
-      const shared =
-        calls.find(({ sharedWith, result }) => sharedWith !== undefined && result !== "in-flight") ?? first;
+      const shared = sharedCallOf(history, finding) ?? first;
       const isReplay = shared.result === "replayed";
       const other = shared.sharedWith === reference ? "another operation with this marker" : shared.sharedWith;
       return {
-        harm: isReplay ? "lost" : "fails-for-good",
+        ...(!isReplay && { harm: "fails-for-good" }),
+        ...(isReplay && entryOf(history, reference)?.harms.includes("lost") && { harm: "lost" }),
         kind: "shared-provider-key",
         message: `${reference} called ${site} with the provider key ${JSON.stringify(excerpt(shared.key ?? ""))}, which ${other} had used, after ${sent}`,
         expected: "a different provider key for each operation",

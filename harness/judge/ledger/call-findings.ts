@@ -1,0 +1,113 @@
+/** Says what is wrong with the calls of an operation to one route. Whether they are too many is for the ledger to say. */
+
+import type { History } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import { type OutboundCall, siteOf } from "../../model/run/outbound.ts";
+import { dependencyCallsOf } from "../evidence/calls-of.ts";
+import { oncePerHistory } from "../evidence/once.ts";
+import { isSuccess } from "../evidence/responses.ts";
+import { type RouteCalls, routeCallsOf, sharedCallOf } from "../evidence/route-calls.ts";
+import { isTwice } from "./harm.ts";
+import { type Entry, ledgerOf } from "./ledger.ts";
+
+export interface CallFinding extends RouteCalls {
+  /**
+   * `twice`: more effects than a fault-free operation has. `after-fault`: the same without keys, where a fault explains
+   * it. `changed-key`: a retry had another provider key. `changed-payload`: it had that key with other parameters.
+   * `shared-key`: it had the key of another operation.
+   */
+  readonly kind: "twice" | "after-fault" | "changed-key" | "changed-payload" | "shared-key";
+  /** The operation's first call that a fault hit, on any route. */
+  readonly cut: OutboundCall | undefined;
+}
+
+export interface CallFindings {
+  /** How many operations had a writing call. */
+  readonly checked: number;
+  readonly findings: readonly CallFinding[];
+}
+
+export const callFindings = oncePerHistory((history): CallFindings => {
+  const findings: CallFinding[] = [];
+  let checked = 0;
+  for (const entry of history.outbound === null ? [] : ledgerOf(history)) {
+    if (!Number.isFinite(entry.may)) continue;
+    const all = dependencyCallsOf(history, entry.use.reference);
+    if (all.some(({ result }) => result !== "read" && result !== "undeclared")) checked += 1;
+    for (const route of routeCallsOf(history, entry.use.reference)) {
+      const kind = kindOf(history, entry, route, all);
+      if (kind !== null) findings.push({ kind, ...route, cut: all.find(({ cut }) => cut !== undefined) });
+    }
+  }
+  return { checked, findings };
+});
+
+/** The finding behind a violation. Undefined: the violation is not about a dependency. */
+export function findingOf(
+  history: History,
+  { call, attempts: [id] }: Pick<Violation, "call" | "attempts">,
+): CallFinding | undefined {
+  if (call === undefined) return undefined;
+  return callFindings(history).findings.find(
+    ({ calls, use }) => siteOf(calls[0]) === siteOf(call) && use.attempts.some(({ attempt }) => attempt.id === id),
+  );
+}
+
+function kindOf(
+  history: History,
+  entry: Entry,
+  route: RouteCalls,
+  all: readonly OutboundCall[],
+): CallFinding["kind"] | null {
+  const { calls, allowed, honoursKeys } = route;
+  const surplus = entry.tallies.find((one) => one.site === siteOf(calls[0]) && !one.amounts && isTwice(one, entry));
+  if (surplus !== undefined) return surplus.isProof ? "twice" : "after-fault";
+  if (hasChangedPayload(history, route)) return "changed-payload";
+  if (honoursKeys && isLockedOut(history, route)) return "changed-key";
+  if (!honoursKeys || calls.some(({ isGuarded }) => isGuarded)) return null;
+  if (sharedCallOf(history, route) !== undefined) return "shared-key";
+  return openKeys(history, calls, all) > allowed ? "changed-key" : null;
+}
+
+/** Its capture took effect, each retry was refused under a new key, and it never succeeded. */
+export function isLockedOut(history: History, { use, calls, effects }: RouteCalls): boolean {
+  const last = calls.at(-1);
+  return (
+    last?.result === "refused" &&
+    last.isGuarded === true &&
+    effects.some(({ key }) => key === null || key !== last.key) &&
+    use.operations.length === 1 &&
+    !use.attempts.some((one) => isSuccess(history, one))
+  );
+}
+
+/** The client repeated one request, its call took effect, and it never succeeded. */
+function hasChangedPayload(history: History, { use: { operations, attempts }, calls, effects }: RouteCalls): boolean {
+  const last = calls.at(-1);
+  return (
+    last?.result === "mismatch" &&
+    effects.some(({ key }) => key === last.key) &&
+    operations.length === 1 &&
+    new Set(attempts.map(({ attempt }) => attempt.request.body)).size === 1 &&
+    !attempts.some((one) => isSuccess(history, one))
+  );
+}
+
+/**
+ * Counts the keys under which the call may have taken effect, as far as the target knew. After a refusal or a decline a
+ * new key is needed, and after a read the target may know that the earlier call did nothing. A search shows that only
+ * if the calls before it are older than its lag.
+ */
+function openKeys({ run }: History, calls: RouteCalls["calls"], all: readonly OutboundCall[]): number {
+  const closed = new Set(calls.filter(({ result }) => ["declined", "refused"].includes(result)).map(({ key }) => key));
+  const open = calls.filter(({ key, result }) =>
+    key === null ? result !== "declined" && result !== "refused" : !closed.has(key),
+  );
+  const keys = new Set(open.map((call) => call.key ?? call));
+  const { dependency, at } = calls[0];
+  const lagMicros = (run.dependencies?.[dependency]?.searchLagMs ?? 0) * 1000;
+  const isStale = (read: OutboundCall): boolean =>
+    read.route.endsWith("/search") && calls.some((call) => call.at < read.at && read.at < call.at + lagMicros);
+  const reads = all.filter((one) => one.result === "read" && !one.cut && one.dependency === dependency && one.at > at);
+  return keys.size - reads.filter((read) => !isStale(read)).length;
+}

@@ -1,0 +1,84 @@
+/** Copies the record of a run with a call too many, a call too few, or a call of another amount. */
+import type { History, RunHistory } from "../../model/run/history.ts";
+import { type OutboundCall, siteOf } from "../../model/run/outbound.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { callsOf } from "../evidence/calls-of.ts";
+import { extended } from "../extended.ts";
+import type { Defect, Victim } from "./place.ts";
+
+export interface CallVictim extends Victim {
+  readonly beganAt: Micros;
+}
+
+/** What stands in the place of each changed call. */
+type Changes = Map<OutboundCall, readonly OutboundCall[]>;
+
+const WRONG_SHARE = 1.5;
+
+/** Null: no victim has a call to `site` that can take the defect. */
+export function withPlantedCalls(
+  recorded: RunHistory,
+  site: string,
+  defect: Defect,
+  victims: readonly CallVictim[],
+): RunHistory | null {
+  const changes: Changes = new Map();
+  const stages = new Set<string>();
+  for (const { scenario, reference, beganAt } of victims) {
+    const history = recorded.scenarios[scenario];
+    if (history === undefined) continue;
+    const isFree = (call: OutboundCall): boolean =>
+      call.result === "executed" && siteOf(call) === site && !changes.has(call);
+    const own = callsOf(history, reference);
+    const call =
+      own.findLast(isFree) ?? history.outbound?.calls.find((one) => !one.tie && one.at >= beganAt && isFree(one));
+    const planted = call && plantedIn(call, defect);
+    if (!planted) continue;
+    changes.set(call, planted);
+    stages.add(history.scenario.stage);
+    // A call that never came has no replays.
+    const isReplay = (one: OutboundCall): boolean =>
+      one.result === "replayed" && siteOf(one) === site && one.key === call.key;
+    if (defect === "missing") for (const one of own.filter(isReplay)) changes.set(one, []);
+  }
+  if (changes.size === 0) return null;
+  const copies = new Map(
+    [...stages].flatMap((stage) =>
+      copiesIn(
+        recorded.scenarios.filter(({ scenario }) => scenario.stage === stage),
+        changes,
+      ),
+    ),
+  );
+  return { ...recorded, scenarios: recorded.scenarios.map((history) => copies.get(history) ?? history) };
+}
+
+function plantedIn(call: OutboundCall, defect: Defect): readonly OutboundCall[] | null {
+  switch (defect) {
+    case "second": {
+      const { cut: _, sharedWith: __, id, key, at, ...same } = call;
+      return [call, { ...same, at: at + 1, key: key && `${key}-again`, ...(id && { id: `${id}-again` }) }];
+    }
+    case "missing":
+      return [];
+    case "wrong-amount": {
+      const [sum, currency] = call.amount?.split(" ") ?? [];
+      return Number(sum) ? [{ ...call, amount: `${Number(sum) * WRONG_SHARE} ${currency}` }] : null;
+    }
+  }
+}
+
+/** The scenarios of one environment share their calls, so all of them get a copy. */
+function copiesIn(histories: readonly History[], changes: Changes): readonly (readonly [History, History])[] {
+  const [first] = histories;
+  if (!first?.calls.known) return [];
+  const changed = (calls: readonly OutboundCall[]) => calls.flatMap((call) => changes.get(call) ?? call);
+  const value = new Map([...first.calls.value].map(([reference, calls]) => [reference, changed(calls)]));
+  const outbound = first.outbound && { ...first.outbound, calls: changed(first.outbound.calls) };
+  const environment: History[] = [];
+  return histories.map((history) => {
+    const copy = extended(history, { calls: { known: true, value }, outbound, environment });
+    environment.push(copy);
+    return [history, copy];
+  });
+}
