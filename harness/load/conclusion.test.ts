@@ -144,3 +144,18 @@ test.each([
   ["rate < 500", "expected > for rate"],
   ["fast", "expected a limit such as"],
 ])("the threshold %s is refused", (text, words) => expect(() => loadThresholdOf(text)).toThrow(words));
+
+test("shards prove a place only as well as the weakest that tried it", () => {
+  const shardWith = (second: string) =>
+    concluded([stepOf(50)], [], { proof: [{ operation: "pay", name: "wallets.balance", second, missing: "fails" }] });
+  const merged = mergedLoad([shardWith("fails"), shardWith("passes"), shardWith("untried")], []);
+  expect(loadTerminal(merged, false, String)).toMatch(/^wallets.balance +\? would pass +would fail$/m);
+  expect(mergedLoad([shardWith("fails"), concluded([stepOf(50)], [], DUPLICATE)], []).proof).toBeUndefined();
+});
+
+test("the last line of a load that watched nothing counts no duplicates", () => {
+  const blind = concluded([stepOf(50)], [], {
+    judged: { operations: 50, duplicated: 0, hasGroundTruth: false, gaps: [] },
+  });
+  expect(loadTerminal(blind, false, String)).toMatch(/\nPASS {2}50 operations checked, no effect watched, .*\n$/);
+});

@@ -4,56 +4,67 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { effectsQuery, ledgersIn } from "../detect/ground-truth/ledger.ts";
+import { effectsQuery, type Ledger, ledgersIn } from "../detect/ground-truth/ledger.ts";
 import { WatchedDatabase } from "../detect/ground-truth/watched-database.ts";
 import { senseOfTable } from "../judge/footprints/usual-names.ts";
 import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
-import { isListed } from "../model/run/writes.ts";
+import { choicesFor, isListed } from "../model/run/writes.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import type { Warning } from "../report/load-watched.ts";
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import { sendAttempt } from "../runner/sending/send-attempt.ts";
 import type { Stage } from "../runner/stage.ts";
+import { rulesOf } from "../runner/tables/table-rules.ts";
 import { mainDatabases } from "../stores/list.ts";
+import type { WrittenRow } from "../stores/written-row.ts";
 import type { OperationMix } from "./traffic/operation-mix.ts";
 
 const LOOK_EVERY_MS = 250;
 
-export type FoundEffects = Extract<TargetFile["effects"], { sql: string }>;
+export interface FoundEffects {
+  readonly effects?: Extract<TargetFile["effects"], { sql: string }>;
+  /** Only a table with the name of a log has the marker. A name may not decide that it holds no effect. */
+  readonly question?: Warning;
+}
 
-/** Null: the file names its own, or no table gets a row with the marker. */
+/** Empty: the file names its own, or no table gets a row with the marker. */
 export async function foundEffects(
   { operations: [{ name }, other], caller }: OperationMix,
   stage: Stage,
-): Promise<FoundEffects | null> {
+): Promise<FoundEffects> {
   const { effects, totals, tables } = stage.target.file;
   const databases = mainDatabases(stage.running.databases).filter(({ store }) => store.sql !== undefined);
   const [main] = databases;
   // With several databases, the effects of other keys may be elsewhere, and would look lost.
   if ((effects ?? totals) !== undefined || tables?.watch === false || main === undefined || databases.length > 1)
-    return null;
+    return {};
   // One table does not show the effects of a mix, and a setup may have written its row.
   const { setup, pending } = stage.target.file.operations[name] ?? {};
-  if ((other ?? setup ?? pending) !== undefined) return null;
+  if ((other ?? setup ?? pending) !== undefined) return {};
   const built = new AttemptBuilder(stage, "find-effects").build({ operation: "plain", endpoint: name, caller });
   const { reference, key, request } = built.attempt;
   const answer = await sendAttempt(stage, built);
-  if (answer.kind !== "responded") return null;
+  if (answer.kind !== "responded") return {};
   // A table that gets a row for each request shows itself by this retry.
   await sendAttempt(stage, built);
   await using database = await WatchedDatabase.open(main.url, stage.signal);
-  const mayBeEffect = (table: string): boolean => {
-    const named = { table: table.replaceAll(/["`]/g, "").replace(/^public\./, "") };
-    if (isListed(tables?.count ?? [], named)) return true;
-    return !isListed(tables?.ignore ?? [], named) && ["effect", "none"].includes(senseOfTable(named.table));
-  };
+  const rules = rulesOf(stage.target.file);
+  const namedAs = (table: string) => ({ table: table.replaceAll(/["`]/g, "").replace(/^public\./, "") });
+  const isEffect = ({ table }: Ledger): boolean =>
+    isListed(rules.count, namedAs(table)) || ["effect", "none"].includes(senseOfTable(namedAs(table).table));
+  const isLeftOut = ({ table }: WrittenRow): boolean =>
+    isListed(rules.ignore, namedAs(table)) && !isListed(rules.count, namedAs(table));
+  const sent = { key: key ?? "", reference, path: request.path, answer };
+  let ledgers: readonly Ledger[] = [];
   for (const end = performance.now() + EFFECT_WITHIN_MS; performance.now() < end; await sleep(LOOK_EVERY_MS)) {
-    const rows = (await database.rowsWith([reference])).filter(({ table }) => mayBeEffect(table));
-    const sent = { key: key ?? "", reference, path: request.path, answer };
-    const [ledger] = ledgersIn(rows, sent, request.body, database.dialect).filter(
-      ({ condition }) => condition === null,
-    );
+    const rows = (await database.rowsWith([reference])).filter((row) => !isLeftOut(row));
+    ledgers = ledgersIn(rows, sent, request.body, database.dialect).filter(({ condition }) => condition === null);
+    const ledger = ledgers.find(isEffect);
     if (ledger !== undefined)
-      return { sql: effectsQuery([{ ...ledger, columns: [] }], database.dialect), on: main.name };
+      return { effects: { sql: effectsQuery([{ ...ledger, columns: [] }], database.dialect), on: main.name } };
   }
-  return null;
+  if (ledgers[0] === undefined) return {};
+  const { table } = namedAs(ledgers[0].table);
+  const message = `each operation adds a row to ${table}, which was not checked, because it may be a log`;
+  return { question: { name: table, harms: ["twice", "lost"], message, choices: [...choicesFor([table], rules)] } };
 }

@@ -46,8 +46,10 @@ function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }:
   const [worst] = violations;
   if (worst === undefined) {
     if (judged.operations === 0) return "No operation could be checked.";
-    const open = weakEvidence.filter(isQuestion).map(({ name }) => name);
-    if (open.length > 0) return `Duplicates in ${all} are undecided: a question about ${open.join(", ")} is open.`;
+    const open = weakEvidence.filter(isQuestion);
+    const harms = open.every((one) => one.harms?.join() === "lost") ? "Losses" : "Duplicates";
+    const names = open.map(({ name }) => name).join(", ");
+    if (open.length > 0) return `${harms} in ${all} are undecided: a question about ${names} is open.`;
     if (judged.gaps.length > 0) return `The check of ${all} is incomplete, so a duplicate may be hidden.`;
     if (!judged.hasGroundTruth) return `No duplicate in the responses of ${all}.`;
     const places = watched === undefined ? [] : placesOf(watched);

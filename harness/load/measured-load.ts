@@ -34,7 +34,8 @@ export function measuredLoad(
 ): MeasuredLoad {
   const { meter, plan, measured } = load;
   const { facts, origin } = ready;
-  const { findings, ...end } = outcome;
+  const { findings: found, ...end } = outcome;
+  const findings = { ...found, weakEvidence: found.weakEvidence.concat(ready.question ?? []) };
   const beganMs = meter.began / 1000;
   const { shape, pace, timeoutMs, mix, lateMicrosMax } = plan;
   const watched = watchedBy(ready, options, findings);
@@ -90,6 +91,7 @@ export function measuredLoad(
     watched,
     ...(findings.weakEvidence.length > 0 && { weakEvidence: [...findings.weakEvidence] }),
     ...(findings.watching && { watching: findings.watching }),
+    ...(findings.proof && { proof: findings.proof }),
     violations: findings.violations.map((violation) => sinceStart(violation, beganMs)),
   };
 }
@@ -110,7 +112,9 @@ function undecidedGaps({ facts }: ReadyTarget, findings: Findings, hasGroundTrut
   const isBlind = !hasGroundTruth && findings.blindSpots.length === 0;
   return [
     ...(names.length > 0
-      ? [`Idemproof cannot tell whether ${names.join(", ")} may repeat: answer each question with one of its lines`]
+      ? [
+          `Idemproof cannot tell whether ${names.join(", ")} may repeat or be missing: answer each question with one of its lines`,
+        ]
       : []),
     ...findings.blindSpots,
     ...(isBlind

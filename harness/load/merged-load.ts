@@ -1,7 +1,7 @@
 /** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
 
 import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
-import { joinedWarnings, joinedWatched } from "../report/load-watched.ts";
+import { joinedProof, joinedWarnings, joinedWatched } from "../report/load-watched.ts";
 import { isChangeLimit } from "./baseline/change-limit.ts";
 import { conclude } from "./conclusion.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
@@ -15,13 +15,14 @@ import { loadThresholdOf } from "./thresholds.ts";
  * missing shard.
  */
 export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps: readonly string[]): LoadReport {
-  const [{ shard: _, ...first }] = reports;
+  const [{ shard: _, proof: _own, ...first }] = reports;
   const named = (report: LoadReport, text: string): string => `shard ${report.shard?.index}: ${text}`;
   const firstText = (of: (report: LoadReport) => string | null): string | null =>
     reports.flatMap((report) => (of(report) === null ? [] : named(report, of(report) ?? "")))[0] ?? null;
   const sum = (of: (report: LoadReport) => number): number => reports.reduce((total, one) => total + of(one), 0);
   const cut = reports.find(({ ending }) => ending !== "done");
   const stepCount = Math.max(...reports.map(({ steps }) => steps.length));
+  const proof = reports.some(({ violations }) => violations.length > 0) ? [] : joinedProof(reports);
   const measured = {
     ...first,
     notes: [...new Set(reports.flatMap(({ notes }) => notes))],
@@ -43,6 +44,7 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
       gaps: reports.flatMap((report) => report.judged.gaps.map((gap) => named(report, gap))),
     },
     ...watchedBy(reports),
+    ...(proof.length > 0 && { proof }),
     violations: combinedViolations(reports.flatMap(({ violations }) => violations)),
     shards: reports.map(({ shard, result, total }, index) => ({ index: shard?.index ?? index + 1, result, total })),
   };

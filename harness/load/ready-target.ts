@@ -22,7 +22,7 @@ import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { STORES } from "../stores/list.ts";
 import type { Deadline } from "./deadline.ts";
 import { FAULT_IDS, type FaultId, usesToxiproxy, waysOf } from "./fault-list.ts";
-import { foundEffects } from "./found-effects.ts";
+import { type FoundEffects, foundEffects } from "./found-effects.ts";
 import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.ts";
 import type { LoadPlan } from "./load-plan.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
@@ -48,6 +48,8 @@ export interface LoadOptions {
 
 export interface ReadyTarget extends AsyncDisposable {
   readonly measured: OperationMix;
+  /** About a table that may hold the effects, if the load watches none. */
+  readonly question: FoundEffects["question"];
   /** Its URLs are those of the replicas, then those of the baseline. */
   readonly stage: Stage;
   readonly facts: RunFacts;
@@ -144,7 +146,7 @@ async function checkedTarget(
   opened: Stage,
   { plan, version, command, backends }: LoadOptions,
   check: CheckUndisturbed,
-): Promise<Pick<ReadyTarget, "measured" | "stage" | "facts" | "watch">> {
+): Promise<Pick<ReadyTarget, "measured" | "stage" | "facts" | "watch" | "question">> {
   const {
     caller,
     target: { file },
@@ -156,9 +158,10 @@ async function checkedTarget(
   const { contract } = found.stages[0].target;
   const notes = [...found.notes];
   const baseline = plan.shape.mode === "connections" ? given.baseline : null;
-  const effects =
-    calibration !== null ? null : await foundEffects(given, { ...opened, target: { ...given.target, contract } });
-  if (effects !== null) notes.push(`the target file names no \`effects\`, so the load checked only: ${effects.sql}`);
+  const { effects, question }: FoundEffects =
+    calibration !== null ? {} : await foundEffects(given, { ...opened, target: { ...given.target, contract } });
+  if (effects !== undefined)
+    notes.push(`the target file names no \`effects\`, so the load checked only: ${effects.sql}`);
   const target = { ...given.target, contract, file: { ...file, ...(effects && { effects }) } };
   const measured = { ...given, baseline, target };
   const { urls, baselineUrls } = opened.running;
@@ -190,7 +193,13 @@ async function checkedTarget(
     stage.running.processor !== null && given.operations.some(({ name }) => all.endpoints[name]?.isDownstream);
   const watch = plan.watches ? watchSettingsOf(alone, file, backends, calibration) : null;
   if (watch === null) opened.running.dependencies?.thread?.handOver(null);
-  return { measured, stage, watch, facts: { ...all, endpoints, books: { ...all.books, records: false, downstream } } };
+  return {
+    measured,
+    stage,
+    watch,
+    question,
+    facts: { ...all, endpoints, books: { ...all.books, records: false, downstream } },
+  };
 }
 
 function possibleFaults(wanted: LoadPlan["faults"], running: RunningTarget): readonly FaultId[] {

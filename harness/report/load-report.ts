@@ -6,6 +6,7 @@ import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { HARM_IDS } from "../model/target/harm.ts";
 import { benchSchema, PACES } from "./bench-report.ts";
 import { baselineSchema } from "./load-baseline.ts";
+import { proofSchema } from "./proof.ts";
 import { warningSchema, watchedSchema } from "./watched.ts";
 
 const percentiles = z.strictObject({
@@ -195,6 +196,8 @@ export const loadSchema = z.strictObject({
   weakEvidence: z.array(warningSchema).optional(),
   /** What watching cost the database: how many changed rows were read, and how long a session took for that. */
   watching: z.strictObject({ changes: z.int(), readMs: z.number() }).optional(),
+  /** What a planted defect would do to this load. Left out after a violation, and by older releases. */
+  proof: proofSchema.optional(),
   /** The worst harm first. */
   violations: z.array(violation),
   thresholds: z.array(

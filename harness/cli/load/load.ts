@@ -110,7 +110,9 @@ async function load(path: string | undefined, options: Options): Promise<number>
       printLoad(concluded, directory, json === true);
     },
   }).finally(progress.end);
+  // A later signal must not contradict the last line.
+  const code = signal.aborted && report.result !== "pass" ? exitCodes.interrupted : exitCodeOf(report.result);
   await writeJobSummary(loadMarkdown(report));
   setTimeout(() => process.exit(), LEFTOVERS_MS).unref();
-  return signal.aborted ? exitCodes.interrupted : exitCodeOf(report.result);
+  return code;
 }

@@ -54,6 +54,7 @@ describe.concurrent("a load without an effects query", { timeout: 240_000 }, () 
     const { code, report } = await overloaded({ EFFECT: "credit", ...SQLITE });
     expect([code, report.reasons, report.watched?.tables]).toEqual([0, [], ["accounts", "orders"]]);
     expect(report.total.shed).toBeGreaterThan(0);
+    expect(report.proof).toContainEqual(expect.objectContaining({ name: "orders", second: "fails" }));
     expect(report.headline[1]).toMatch(/^No duplicate in \d+ operations, in 2 tables\.$/);
   });
 

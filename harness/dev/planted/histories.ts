@@ -1,9 +1,9 @@
 /** Plants defects into the history of a run: at each place, in each scenario, and into many operations at once. */
 import { grouped } from "../../core/grouped.ts";
 import { invariants } from "../../judge/invariants/list.ts";
-import { type Judgement, judge } from "../../judge/judge.ts";
-import type { Defect, Place, Victim } from "../../judge/proof/place.ts";
-import { Planter } from "../../judge/proof/planter.ts";
+import { judge } from "../../judge/judge.ts";
+import type { Defect, Victim } from "../../judge/proof/place.ts";
+import { type AnyPlanter, Planter } from "../../judge/proof/planter.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Planted } from "./planted.ts";
 
@@ -21,7 +21,17 @@ const EVERY = 3;
 /** `isDrawn` chooses among the defects of single operations. */
 export function plantedInto(recorded: RunHistory, isDrawn: () => boolean = () => true): readonly Planted[] {
   const judgement = judge(recorded, invariants);
-  const planter = new Planter(recorded, judgement);
+  // A real application may fail without our help. A planted defect would then change nothing.
+  const isUnharmed = ({ scenario }: Victim): boolean => judgement.scenarios[scenario]?.result === "pass";
+  return plantedBy(new Planter(recorded, judgement), recorded, isUnharmed, isDrawn);
+}
+
+export function plantedBy(
+  planter: AnyPlanter,
+  recorded: RunHistory,
+  isUnharmed: (victim: Victim) => boolean = () => true,
+  isDrawn: () => boolean = () => true,
+): readonly Planted[] {
   return planter.places.flatMap((place) => {
     const plant = (kind: string, defect: Defect, victims: readonly Victim[], where: string): Planted | [] => {
       const reaction = victims.length === 0 ? null : planter.outcomeOf(place, defect, victims);
@@ -36,7 +46,7 @@ export function plantedInto(recorded: RunHistory, isDrawn: () => boolean = () =>
         reaction: isExcused ? "excused" : reaction,
       };
     };
-    const victims = unharmed(place, judgement);
+    const victims = place.victims.filter(isUnharmed);
     const kinds = grouped(victims, ({ scenario, isRetried }) => `${scenario} ${isRetried}`);
     const often = victims.filter((_, index) => index % EVERY === 0);
     return [
@@ -49,9 +59,4 @@ export function plantedInto(recorded: RunHistory, isDrawn: () => boolean = () =>
       ...OFTEN.flatMap(([defect, kind]) => plant(kind, defect, often, `${often.length} operations`)),
     ];
   });
-}
-
-/** A real application may fail without our help. A planted defect would then change nothing. */
-function unharmed({ victims }: Place, { scenarios }: Judgement): readonly Victim[] {
-  return victims.filter(({ scenario }) => scenarios[scenario]?.result === "pass");
 }

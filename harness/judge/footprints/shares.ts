@@ -5,9 +5,9 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import { writeOf } from "../../model/run/writes.ts";
-import { areTogether, idOf, isOfOwnRows } from "./measures.ts";
+import { idOf, isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
-import { rowMayLack } from "./row-writes.ts";
+import { hasRow, rowMayLack } from "./row-writes.ts";
 import { slotsOf } from "./windows.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
@@ -57,6 +57,7 @@ export function sharesOf(
       mayLack,
       unit,
       isMain,
+      isLate: judged.some(({ part }) => part.traits.has("late")),
       isTied,
       isNamed: must === 0,
       proves,
@@ -64,9 +65,10 @@ export function sharesOf(
   });
 }
 
-/** Further rows raise the sums of their table, and the rows decide about that. */
+/** Further rows raise the sums of their table, and the rows decide about that. A write of `sometimes` has only a limit. */
 function isJudged(part: Part, { parts }: Footprint): boolean {
-  return (part.role === "effect" || part.role === "unclear") && !part.isOptional && !isOfOwnRows(part, parts);
+  const hasLimit = !part.isOptional || (part.isCounted && part.commits > 0);
+  return (part.role === "effect" || part.role === "unclear") && hasLimit && !isOfOwnRows(part, parts);
 }
 
 /**
@@ -86,10 +88,9 @@ function mayHaveReached({ writes }: WrittenUse, part: Part, { parts }: Footprint
   return traces.length === 0 || traces.some((one) => (writeOf(one, writes)?.net ?? 0) !== 0);
 }
 
-/** Without a fault, or within the transaction of the main write, a missing write may be the service's choice. */
+/** Equal requests have equal effects. A job may still owe its write after a failure, and a row of `data` is no equal request. */
 function provesLoss(part: Part, { main }: Footprint, uses: readonly WrittenUse[]): boolean {
   if (part.isCounted || part === main) return true;
-  if (part.role !== "effect" || part.traits.has("late") || (main !== undefined && areTogether(part, main)))
-    return false;
-  return uses.some(({ isDisturbed }) => isDisturbed);
+  const isAwaited = part.traits.has("late") && uses.some(({ isDisturbed }) => isDisturbed);
+  return part.role === "effect" && !isAwaited && !uses.some(hasRow);
 }

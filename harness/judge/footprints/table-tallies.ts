@@ -9,7 +9,7 @@ import { amountOf } from "./standard.ts";
 import { otherAmountAt } from "./other-amounts.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
-import { rowMayLack } from "./row-writes.ts";
+import { hasRow, rowMayLack } from "./row-writes.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
 export interface Context {
@@ -43,6 +43,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const found = isMain ? counted : besideMain(counted, part, use, footprint, context);
     const range = rowMayLack(use, part, footprint) ? { ...found, most: Infinity } : found;
     const booking = part.bookings?.get(use);
+    const mayDiffer = range.most < use.due.length && part !== footprint.main && hasRow(use);
     const isLate = part.traits.has("late");
     const isMissing = range.most < use.due.length;
     // A column of its own row may count the tries of a call that has failed.
@@ -59,7 +60,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       ...range,
       isProof:
         (part.isCounted && !(isMissing && part.isRestless)) ||
-        ((isMain || part.role === "effect" || isDue) && !isDoubtful),
+        ((isMain || part.role === "effect" || isDue) && !isDoubtful && !mayDiffer),
       ...(isLate && { isLate }),
       amounts: amountsOf(part, use, counted),
       ...(booking && { window: booking.window }),

@@ -14,6 +14,9 @@ import { placesOf } from "./places.ts";
 /** `allowed`: the judge found it, and the target file lets it pass. */
 export type Outcome = Reaction | "allowed";
 
+/** That of a run, or that of a load. */
+export type AnyPlanter = Pick<Planter, "places" | "outcomeOf">;
+
 export class Planter {
   readonly places: readonly Place[];
   readonly #judgement: Judgement;

@@ -4,7 +4,7 @@ import type { RunHistory } from "../../model/run/history.ts";
 import type { ControlResult, PlaceProof } from "../../model/run/proof.ts";
 import type { Judgement } from "../judge.ts";
 import type { Place, Victim } from "./place.ts";
-import { Planter } from "./planter.ts";
+import { type AnyPlanter, Planter } from "./planter.ts";
 
 /** Each planted defect judges a scenario again, and a benchmark may have millions of requests in one. */
 const ATTEMPTS_MAX = 100_000;
@@ -19,16 +19,22 @@ export function withProof(recorded: RunHistory, judgement: Judgement): Judgement
     const note = `no defects were planted, because the history has more than ${ATTEMPTS_MAX} requests`;
     return { ...judgement, history: { ...history, notes: [...history.notes, note] } };
   }
-  const planter = new Planter(recorded, judgement);
-  const rows = planter.places.map((place) => ({ place, row: rowOf(planter, place, recorded) }));
-  const unproved = rows.flatMap(({ place, row }) => questionOf(row, place) ?? []);
-  const proved = { ...judgement, proof: rows.map(({ row }) => row), unproved };
+  const { proof, unproved } = proofBy(new Planter(recorded, judgement), recorded);
+  const proved = { ...judgement, proof, unproved };
   if (unproved.length === 0 || history.run?.undecided === undefined) return proved;
   const reasons = [...judgement.reasons, ...new Set(unproved.map(({ message }) => message))];
   return { ...proved, result: "inconclusive", reasons };
 }
 
-function rowOf(planter: Planter, place: Place, recorded: RunHistory): PlaceProof {
+export function proofBy(planter: AnyPlanter, recorded: RunHistory): Required<Pick<Judgement, "proof" | "unproved">> {
+  const rows = planter.places.map((place) => ({ place, row: rowOf(planter, place, recorded) }));
+  return {
+    proof: rows.map(({ row }) => row),
+    unproved: rows.flatMap(({ place, row }) => questionOf(row, place) ?? []),
+  };
+}
+
+function rowOf(planter: AnyPlanter, place: Place, recorded: RunHistory): PlaceProof {
   const { operation, name, amount, excuses } = place;
   const resultOf = (control: Control): ControlResult => {
     const victim = victimFor(control, place.victims, recorded);

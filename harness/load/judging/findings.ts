@@ -28,6 +28,8 @@ export interface Findings extends Omit<JudgedLoad, "hasGroundTruth"> {
   readonly blindSpots: readonly string[];
   /** Only for a whole load that watched. */
   readonly watching?: LoadReport["watching"];
+  /** Only for a whole load without a violation. */
+  readonly proof?: LoadReport["proof"];
 }
 
 export const NO_FINDINGS: Findings = {
@@ -81,28 +83,6 @@ export function gapOf(reason: string): Findings {
 /** Something that was not watched, or not judged. */
 export function omission(sentence: string): Findings {
   return { ...NO_FINDINGS, watched: { ...NOTHING_WATCHED, omitted: [sentence] } };
-}
-
-/** Second effects that came after their windows had passed. */
-export function lateDuplicates(markers: readonly string[], statement: string, atMs: number): Findings {
-  const [first] = markers;
-  if (first === undefined) return NO_FINDINGS;
-  const violation: LoadViolation = {
-    invariant: "at-most-one-effect",
-    statement,
-    kind: "extra-effect",
-    harm: "twice",
-    count: markers.length,
-    atMs,
-    message: `${first} took effect again, long after its last request. With --keep-history, its requests stay in the folder windows`,
-    expected: "at most 1 effect",
-    actual: "several effects",
-    key: null,
-    attempts: [],
-    history: null,
-    page: null,
-  };
-  return { ...NO_FINDINGS, duplicated: markers.length, violations: [violation], violatedAtMs: [atMs] };
 }
 
 /** For a load in which a missing effect proves nothing. `gap` says why. */

@@ -20,6 +20,7 @@ export interface Observed {
 
 export class JudgedWindow {
   readonly number: number;
+  readonly path: string;
   readonly closedAt: Micros;
   /** Of its requests, without the reading. */
   readonly bytes: number;
@@ -28,7 +29,6 @@ export class JudgedWindow {
   isFinal = false;
   /** How many effects and totals its latest reading had. */
   rows = 0;
-  readonly #path: string;
   #digest = "";
   /** Of the events with its tables and calls, which follow its requests. */
   #watchedBytes = 0;
@@ -37,8 +37,8 @@ export class JudgedWindow {
 
   constructor(directory: string, number: number, closedAt: Micros) {
     this.number = number;
-    this.#path = join(directory, historyOfWindow(number));
-    this.bytes = statSync(this.#path).size;
+    this.path = join(directory, historyOfWindow(number));
+    this.bytes = statSync(this.path).size;
     this.closedAt = closedAt;
   }
 
@@ -58,9 +58,9 @@ export class JudgedWindow {
     const middle = linesOf(watched ?? []);
     if (watched !== null) this.#watchedBytes = Buffer.byteLength(middle);
     // The thread may be ended at any `await`, and the file must not lose its reading.
-    truncateSync(this.#path, this.bytes + (watched === null ? this.#watchedBytes : 0));
-    appendFileSync(this.#path, middle + end);
-    this.verdict = await verdictOfWindow(this.#path, historyOfWindow(this.number));
+    truncateSync(this.path, this.bytes + (watched === null ? this.#watchedBytes : 0));
+    appendFileSync(this.path, middle + end);
+    this.verdict = await verdictOfWindow(this.path, historyOfWindow(this.number));
     if (observed === null) return false;
     const { reading, at } = observed;
     if (this.verdict.duplicated > 0 && this.#duplicates.length === 0) {
@@ -83,11 +83,11 @@ export class JudgedWindow {
   }
 
   async #storedEnd(): Promise<string> {
-    return (await readFile(this.#path)).toString("utf8", this.bytes + this.#watchedBytes);
+    return (await readFile(this.path)).toString("utf8", this.bytes + this.#watchedBytes);
   }
 
   remove(): Promise<void> {
-    return rm(dirname(this.#path), { recursive: true, force: true });
+    return rm(dirname(this.path), { recursive: true, force: true });
   }
 }
 

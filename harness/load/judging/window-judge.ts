@@ -5,7 +5,6 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { watchWallClock } from "../../environment/wall-clock.ts";
-import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
 import type { StageName } from "../../model/run/event.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import {
@@ -18,11 +17,14 @@ import {
   WINDOW_KEPT_MICROS,
 } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
+import { withLoadProof } from "../proof/load-proof.ts";
+import { Conservation } from "../watching/conservation.ts";
 import { LoadWatch } from "../watching/load-watch.ts";
-import { type LoadOutcome, withWatchFindings } from "../watching/watch-findings.ts";
+import { findingsAt, type LoadOutcome, withWatchFindings } from "../watching/watch-findings.ts";
 import type { WatchSettings } from "../watching/watch-settings.ts";
+import { retiredFindings } from "./account-findings.ts";
 import { EffectReader, type EffectSources } from "./effect-reader.ts";
-import { type Findings, gapOf, lateDuplicates, together, withoutLosses, withoutOpenLosses } from "./findings.ts";
+import { type Findings, gapOf, NO_FINDINGS, together, withoutLosses, withoutOpenLosses } from "./findings.ts";
 import { collectGarbage } from "./garbage.ts";
 import type { Activity, FromJudge, JudgeEnding } from "./judge-messages.ts";
 import { JudgedWindow, type Observed, rowsIn } from "./judged-window.ts";
@@ -157,15 +159,13 @@ export class WindowJudge implements AsyncDisposable {
     const { quietMs, doubt } = await this.#judgeUntilQuiet();
     this.#turnTo("effects");
     const late = windows.hasRetired ? await this.#reader.duplicatesIn((one) => windows.isRetired(one)) : [];
-    const ofLate =
-      typeof late === "string"
-        ? gapOf(unreadable(late))
-        : lateDuplicates(late, atMostOneEffect.statement, this.now() / 1000);
+    const ofLate = typeof late === "string" ? gapOf(unreadable(late)) : retiredFindings(late, this.now() / 1000);
     const ofReading = quietMs === null ? [gapOf(unreadable(this.#failure ?? ""))] : [];
     const findings = this.#withWatch([ofLate, ...ofReading].reduce(together, windows.findings), quietMs);
     this.#tell({ type: "judged", findings, windows: [] });
     this.#turnTo("judging");
     await windows.retire(windows.beyondBudget);
+    if (findings.violations.length === 0) return await this.#withProof(findings, quietMs);
     if (!hasLosses(findings)) return findings;
     if (doubt !== null) return withoutOpenLosses(findings, doubt);
     const conservation = this.#watch?.parts.conservation;
@@ -178,6 +178,18 @@ export class WindowJudge implements AsyncDisposable {
   #withWatch(findings: Findings, quietMs: number | null): Findings {
     const watch = this.#watch;
     return watch === null ? findings : withWatchFindings(findings, watch, { run: this.#settings.run, quietMs });
+  }
+
+  async #withProof(findings: Findings, quietMs: number | null): Promise<Findings> {
+    const { at = Infinity, isHurried = false } = this.ending ?? {};
+    if (quietMs === null || isHurried || (at - this.now()) / 1000 < CONCLUDE_MS) return findings;
+    const watch = this.#watch;
+    const outcome = { run: this.#settings.run, quietMs, isLimited: findings.limited > 0 };
+    return await withLoadProof(findings, this.#windows.live, {
+      conservation: watch?.parts.conservation ?? new Conservation(),
+      endedAt: this.now(),
+      findingsAt: (conservation, id) => (watch === null ? NO_FINDINGS : findingsAt(conservation, id, watch, outcome)),
+    });
   }
 
   /** Only the deadline ends it while the service works on. A missing effect is waited for also in a hurry. */

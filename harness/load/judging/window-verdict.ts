@@ -5,6 +5,7 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { type Finding, judge, weight } from "../../judge/judge.ts";
 import { undeclaredCallReasons } from "../../judge/undeclared-calls.ts";
 import type { Share } from "../../model/run/footprint.ts";
+import type { RunHistory } from "../../model/run/history.ts";
 import { describe } from "../../model/target/operation.ts";
 import { readHistory } from "../../recording/read-history.ts";
 import type { LoadViolation } from "../../report/load-report.ts";
@@ -32,7 +33,7 @@ export async function verdictOfWindow(path: string, history: string): Promise<Wi
   const isDoubtful = scenario.result === "fail" && judgement.result !== "fail";
   const reasons = isDoubtful || judgement.history.damage.length > 0 ? judgement.reasons : [];
   const { watched = NOTHING_WATCHED, weakEvidence = [] } = watchedIn(judgement);
-  const { shares = [], blindSpots = [] } = judgement.history.watchedTables ?? {};
+  const { blindSpots = [] } = judgement.history.watchedTables ?? {};
   const gaps = [
     ...reasons,
     ...undeclaredCallReasons(judgement.history),
@@ -51,8 +52,13 @@ export async function verdictOfWindow(path: string, history: string): Promise<Wi
       /\d+ operation/.test(one.message) ? { ...one, message: `${one.message} (in ${history})` } : one,
     ),
     blindSpots,
-    shares: [...shares, ...callShares(scenario.history)],
+    shares: sharesIn(judgement.history),
   };
+}
+
+/** `window`: with its footprints. */
+export function sharesIn(window: RunHistory): readonly Share[] {
+  return [...(window.watchedTables?.shares ?? []), ...window.scenarios.flatMap(callShares)];
 }
 
 interface Reported {

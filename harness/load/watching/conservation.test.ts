@@ -35,7 +35,9 @@ function balanceOf(windows: readonly Window[], steps: readonly Steps[], { takesO
     const window = { openedAt: second * SECOND, shares: [share], suspects, interrupted: NOBODY };
     conservation.setWindow(second, window, flights ?? (retried > 0 ? [{ from: 0, until: Infinity }] : []));
   }
-  return conservation.balanceAt("balance", { takesOdd, shards });
+  const balance = conservation.balanceAt("balance", { takesOdd, shards });
+  const { peak, share, seen } = balance;
+  return { ...balance, surplus: peak.steps - peak.may, lacking: Math.max(0, share.must - seen) };
 }
 
 describe("changes that name no operation", () => {

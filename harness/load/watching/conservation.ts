@@ -37,8 +37,11 @@ export interface Balance {
   readonly share: Share;
   /** The changes that were counted. */
   readonly steps: number;
-  readonly surplus: number;
-  readonly lacking: number;
+  /** How many stood, and how many the operations could have made, when the changes were furthest ahead. */
+  readonly peak: { readonly steps: number; readonly may: number };
+  /** The changes that may be those of operations, and how many of them are odd. */
+  readonly seen: number;
+  readonly odd: number;
   /** How many operations of unknown outcome did not use their share. Each can hide one surplus. */
   readonly unused: number;
   /** When the first surplus came. */
@@ -93,6 +96,15 @@ export class Conservation {
     }
   }
 
+  /** For planting defects. */
+  copy(): Conservation {
+    const copy = new Conservation();
+    copy.interruptedAt = this.interruptedAt;
+    for (const [place, seconds] of this.#places) copy.#places.set(place, structuredClone(seconds));
+    for (const [number, window] of this.#windows) copy.#windows.set(number, window);
+    return copy;
+  }
+
   /** How many changes of this kind all places have. */
   total(kind: StepKind, places: readonly string[]): number {
     return sum(places, (place) => sum([...(this.#places.get(place)?.values() ?? [])], (one) => one[kind]));
@@ -103,25 +115,31 @@ export class Conservation {
     return [...new Set([...this.#windows.values()].flatMap(({ shares }) => shares.map(({ id }) => id)))];
   }
 
+  /** With the sums of all windows. `place`: one of `places`. */
+  shareAt(place: string): Share {
+    return joined([...this.#windows.values()].flatMap(({ shares }) => shares.filter(({ id }) => id === place)));
+  }
+
   /** Call it when all windows are set, with one of `places`. */
   balanceAt(place: string, { takesOdd, shards }: Counting): Balance {
     const windows = [...this.#windows.values()].sort((one, other) => one.openedAt - other.openedAt);
     const shares = windows.map(({ shares: all }) => all.find(({ id }) => id === place));
-    const share = joined(shares.filter((one) => one !== undefined));
+    const share = this.shareAt(place);
     const seconds = [...(this.#places.get(place)?.values() ?? [])].sort((one, other) => one.until - other.until);
     const stepsIn = ({ usual, odd, late }: Second): number => late + (share.isTied ? 0 : usual + (takesOdd ? odd : 0));
     const undone = this.total("undone", [place]);
-    let [steps, may, surplus, at, next] = [0, 0, 0, Infinity, 0];
+    let [steps, may, at, next] = [0, 0, Infinity, 0];
+    let peak = { steps, may };
     for (const second of seconds) {
       // A window that did not judge this place sets no limit.
       for (; (windows[next]?.openedAt ?? Infinity) <= second.until; next += 1)
         may += (shares[next]?.may ?? Infinity) * shards;
       steps += stepsIn(second);
       if (steps - undone > may) at = Math.min(at, second.until);
-      surplus = Math.max(surplus, steps - undone - may);
+      if (steps - undone - may >= peak.steps - peak.may) peak = { steps: steps - undone, may };
     }
     const seen = sum(seconds, ({ usual, odd, unknown, late }) => usual + odd + unknown + late);
-    const executions = Math.ceil(surplus / share.unit);
+    const executions = Math.ceil((peak.steps - peak.may) / share.unit);
     const [suspects, interrupted] = (["suspects", "interrupted"] as const).map((which) => ({
       operations: shards * sum(windows, (one) => one[which].operations),
       executions: shards * sum(windows, (one) => one[which].executions),
@@ -137,8 +155,9 @@ export class Conservation {
     return {
       share,
       steps,
-      surplus,
-      lacking: Math.max(0, share.must - (share.mayLack ?? 0) - seen),
+      peak,
+      seen,
+      odd: sum(seconds, (one) => one.odd),
       unused: share.isTied
         ? 0
         : Math.floor(

@@ -139,7 +139,9 @@ export class StreamedTables implements AttemptListener {
         if (measures === undefined || (isRemoval && measures.some(({ isTransient }) => isTransient))) continue;
         const [found, steps] = isRemoval ? (["undone", 1] as const) : stepsOf(write, measures, commit);
         const kind = found === "undone" && write.kind === "sum" && this.#parts.sent.hasBothSigns ? "odd" : found;
-        conservation.count(place, kind === "usual" && isLate ? "late" : kind, span, steps);
+        // One update may add the amounts of several equal requests.
+        const merged = kind === "odd" && this.#parts.sent.varied.size === 0 ? stepCountOf(write, measures, true) : null;
+        conservation.count(place, kind === "usual" && isLate ? "late" : kind, span, Math.max(steps, merged ?? 0));
         if (kind === "usual" && steps > 0) this.#parts.noteWork(place, span.until);
       }
     }

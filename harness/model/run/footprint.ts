@@ -66,12 +66,14 @@ export interface Share {
   /** How many they must and may still make, beside those that name them. */
   readonly must: number;
   readonly may: number;
-  /** So many of `must` belong to rows of `data` that may rightly write nothing here. */
+  /** So many of `must` may rightly be missing: the target file says so, or their row of `data` has an amount of zero. */
   readonly mayLack?: number;
   /** How many one execution makes. */
   readonly unit: number;
   /** It shows the operation's effect as a whole. */
   readonly isMain: boolean;
+  /** Work after the response makes it. */
+  readonly isLate?: boolean;
   /** Each change of an operation has its marker. Any other change there is a job's. */
   readonly isTied: boolean;
   /** Operations without a retry or a fault make none that lacks their name. */

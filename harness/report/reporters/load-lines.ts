@@ -82,10 +82,13 @@ export function disruptionText({ label, atMs, recovery, recoveryMs }: Disruption
 }
 
 /** `waitedMs`: how long the command took. Default: the length of the traffic. */
-export function summaryText({ total, judged }: LoadReport, waitedMs?: number): string {
+export function summaryText({ total, judged, violations }: LoadReport, waitedMs?: number): string {
+  const lost = Math.max(0, ...violations.map(({ harm, count }) => (harm === "lost" ? count : 0)));
+  const isBlind = !judged.hasGroundTruth && judged.duplicated === 0;
   const parts = [
     `${countText(judged.operations)} operations checked`,
-    `${countText(judged.duplicated)} duplicated`,
+    isBlind ? "no effect watched" : `${countText(judged.duplicated)} duplicated`,
+    ...(lost > 0 ? [`${countText(lost)} lost`] : []),
     `${countText(total.requests)} requests`,
     waitedMs === undefined ? `${Math.round(total.durationMs / 1000)} s of traffic` : `${Math.round(waitedMs / 1000)} s`,
   ];

@@ -7,6 +7,8 @@ import { disruptionText, operationTable, passingShard, stepTable, summaryText } 
 import { countText } from "./load-words.ts";
 import { cell } from "./markdown-cell.ts";
 import { printable } from "./printable.ts";
+import { proofMarkdown } from "./proof-markdown.ts";
+import { proofBlocks } from "./proof-table.ts";
 
 export function loadMarkdown(given: LoadReport): string {
   const report = printable(given);
@@ -17,6 +19,7 @@ export function loadMarkdown(given: LoadReport): string {
     [`## Load on ${cell(report.target)}: ${shard === null ? report.result : `shard ${shard} found no violation`}`],
     [`**${cell(report.headline.join(" "))}**`],
     list(watchedLines(report)),
+    proofMarkdown(proofBlocks(report.proof ?? [])).slice(0, -1),
     list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),
     list(report.reasons.slice(report.violations.length)),
     table(stepTable(report)),

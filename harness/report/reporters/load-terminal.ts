@@ -8,6 +8,8 @@ import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import { countText, thresholdText } from "./load-words.ts";
 import { printable } from "./printable.ts";
+import { proofBlocks } from "./proof-table.ts";
+import { proofLines } from "./proof-terminal.ts";
 import { type Colors, mark, paint } from "./terminal-style.ts";
 
 const STATES = {
@@ -35,6 +37,7 @@ export function loadTerminal(
   const { result, violations, thresholds, disruptions, notes } = report;
   const blocks = [
     [colors.bold(report.headline.join(" ")), ...watchedLines(report)],
+    proofLines(proofBlocks(report.proof ?? []), colors),
     aligned(stepTable(report)),
     aligned(operationTable(report)),
     baselineLines(report, colors),

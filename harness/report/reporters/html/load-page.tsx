@@ -7,6 +7,7 @@ import { machineText } from "../bench-words.ts";
 import { counted } from "../counted.ts";
 import { passingShard } from "../load-lines.ts";
 import { LOAD_INTERRUPTED } from "../load-words.ts";
+import { proofBlocks } from "../proof-table.ts";
 import { clockText } from "./chart-axis.ts";
 import { CHART_STYLE } from "./chart-style.ts";
 import { documentOf } from "./document.tsx";
@@ -20,6 +21,7 @@ import { PeakChart, ThroughputChart } from "./load-throughput.tsx";
 import { LatencyChart, RateChart } from "./load-time-charts.tsx";
 import { LoadViolations } from "./load-violations.tsx";
 import { dateText, Facts, Notes, Reasons, ResultTop, sentence } from "./page-parts.tsx";
+import { Proof } from "./proof.tsx";
 import { readable } from "./readable.ts";
 
 const TEXT_CHARACTERS_MAX = 4_000;
@@ -52,6 +54,7 @@ export function loadPage(given: LoadReport): string {
           <Summary report={report} />
           <Reasons reasons={reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)} />
           <Charts report={report} />
+          <Proof blocks={proofBlocks(report.proof ?? [])} />
           <Notes
             notes={[...watchedLines(report).map(asSentence), ...doubtLines(report), ...report.notes.map(asSentence)]}
           />

@@ -1,0 +1,67 @@
+/** Plants defects into what a load judges: each of its windows, and the balance of the changes that name no operation. */
+import { spawnSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { withFootprints } from "../../judge/footprints/footprints.ts";
+import { sharesIn } from "../../load/judging/window-verdict.ts";
+import { type Balances, LoadPlanter } from "../../load/proof/load-planter.ts";
+import { WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
+import { Conservation } from "../../load/watching/conservation.ts";
+import { placeFindings } from "../../load/watching/place-findings.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import { readHistory } from "../../recording/read-history.ts";
+import { loadSchema } from "../../report/load-report.ts";
+import { plantedBy } from "./histories.ts";
+import type { Planted } from "./planted.ts";
+
+const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
+/** Two windows. A late generator does not matter here. */
+const SHORT_LOAD = "--rate 30 --duration 7s --lateness 60s --keep-history".split(" ");
+const NOBODY = { operations: 0, executions: 0, retries: 0 };
+
+/** `path`: a target file, which gets a short load, or the folder of a load's reports. Empty: the load failed. */
+export async function plantedIntoLoad(path: string, seed = 7): Promise<readonly Planted[]> {
+  const folder = /\.ya?ml$/.test(path) ? afterLoad(path, seed) : path;
+  const file = join(folder, "load.json");
+  if (!existsSync(file) || loadSchema.parse(JSON.parse(readFileSync(file, "utf8"))).violations.length > 0) return [];
+  const names = readdirSync(join(folder, WINDOWS_FOLDER)).sort();
+  const windows = await Promise.all(
+    names.map((name) => readHistory(join(folder, WINDOWS_FOLDER, name, "history.ndjson"))),
+  );
+  const balances = balancesOf(windows);
+  return windows.flatMap((window) => plantedBy(new LoadPlanter(window, balances), window));
+}
+
+function afterLoad(target: string, seed: number): string {
+  const folder = join("reports", "latest", "planted", `load-${target.replaceAll(/\W+/g, "-")}`);
+  rmSync(folder, { recursive: true, force: true });
+  const args = [MAIN, "load", target, ...SHORT_LOAD, "--seed", String(seed), "--report-dir", folder];
+  spawnSync(process.execPath, args, { stdio: ["ignore", "ignore", "inherit"] });
+  return folder;
+}
+
+/** A load does not keep the changes that name no operation. It has not failed, so each that was due is put back. */
+function balancesOf(windows: readonly RunHistory[]): Balances {
+  const conservation = new Conservation();
+  for (const [index, window] of windows.entries()) {
+    const shares = sharesIn(withFootprints(window));
+    for (const { id, must, may, site } of shares)
+      conservation.count(id, "usual", { from: index, until: index }, site === null && may < Infinity ? may : must);
+    conservation.setWindow(index + 1, { openedAt: index, shares, suspects: NOBODY, interrupted: NOBODY }, []);
+  }
+  const run = windows[0]?.run;
+  if (!run) throw new Error("the load has no window");
+  const readings = windows.flatMap(({ tables }) => [...(tables?.values() ?? [])]);
+  const facts = {
+    run,
+    rules: readings[0]?.rules ?? { count: [], ignore: [], queried: [], records: [] },
+    shard: { index: 1, count: 1 },
+    endedAt: windows.length,
+    isVaried: readings.some(({ ofLoad }) => ofLoad?.varied.length),
+    isCrowded: false,
+    isBusy: false,
+    hasWaited: true,
+    isLimited: false,
+  };
+  return { conservation, endedAt: facts.endedAt, findingsAt: (planted, id) => placeFindings(planted, id, facts) };
+}

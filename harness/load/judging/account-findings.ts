@@ -1,0 +1,78 @@
+/**
+ * Turns accounts that span the windows of a load into findings. `harmsOf` decides: with the proofs it gives a violation,
+ * and with all tallies a question.
+ */
+import { acknowledgedEffectExists } from "../../judge/invariants/acknowledged-effect-exists.ts";
+import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
+import { oneDownstreamOperation } from "../../judge/invariants/one-downstream-operation.ts";
+import { totalsCountOnce } from "../../judge/invariants/totals-count-once.ts";
+import { type Account, harmsOf } from "../../judge/ledger/harm.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import type { Harm } from "../../model/target/harm.ts";
+import type { LoadViolation } from "../../report/load-report.ts";
+import { type Findings, NO_FINDINGS } from "./findings.ts";
+
+export interface LoadAccount extends Account {
+  readonly tallies: readonly [Tally];
+  /** For the report, if it shows harm. `count`: in how many operations. */
+  readonly evidence: Pick<LoadViolation, "message" | "expected" | "actual" | "count" | "atMs">;
+}
+
+export interface Decision {
+  readonly account: LoadAccount;
+  readonly harm: Harm;
+  /** False: it only raises a question. */
+  readonly isProved: boolean;
+}
+
+/** The first account that proves harm, or else the first that raises a question. Undefined: all add up. */
+export function decisionOn(accounts: readonly LoadAccount[]): Decision | undefined {
+  const found = accounts.flatMap((account) => {
+    const [harm] = harmsOf({ ...account, tallies: account.tallies.map((one) => ({ ...one, isProof: true })) });
+    return harm === undefined ? [] : { account, harm, isProved: harmsOf(account).includes(harm) };
+  });
+  return found.find(({ isProved }) => isProved) ?? found[0];
+}
+
+export function violationOf({ account: { tallies, evidence }, harm }: Decision): Findings {
+  const [{ source, isMain }] = tallies;
+  const [{ id, statement }, kind] =
+    VIOLATED[harm === "twice" ? harm : "lost"][source === "call" ? source : isMain ? "main" : "part"];
+  const unnamed = { key: null, attempts: [], history: null, page: null };
+  return {
+    ...NO_FINDINGS,
+    duplicated: harm === "twice" ? evidence.count : 0,
+    violations: [{ invariant: id, statement, kind, harm, ...evidence, ...unnamed }],
+    violatedAtMs: [evidence.atMs],
+  };
+}
+
+const VIOLATED = {
+  twice: {
+    main: [atMostOneEffect, "extra-effect"],
+    part: [totalsCountOnce, "wrong-total"],
+    call: [oneDownstreamOperation, "extra-call"],
+  },
+  lost: {
+    main: [acknowledgedEffectExists, "missing-effect"],
+    part: [totalsCountOnce, "wrong-total"],
+    call: [acknowledgedEffectExists, "missing-call"],
+  },
+} as const;
+
+/** `markers`: the operations of retired windows for which `effects` now has at least two rows. */
+export function retiredFindings(markers: readonly string[], atMs: number): Findings {
+  const { length: count } = markers;
+  const message = `${markers[0]} took effect again, long after its last request. With --keep-history, its requests stay in the folder windows`;
+  const tally: Tally = {
+    source: "query",
+    site: "effects",
+    least: 2 * count,
+    most: Infinity,
+    isProof: true,
+    isMain: true,
+  };
+  const evidence = { message, expected: "at most 1 effect", actual: "several effects", count, atMs };
+  const decision = decisionOn([{ told: "open", must: 0, may: count, accepted: 0, tallies: [tally], evidence }]);
+  return decision === undefined ? NO_FINDINGS : violationOf(decision);
+}

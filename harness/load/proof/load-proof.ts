@@ -1,0 +1,32 @@
+/** A load shows the proof of a run: a second and a missing write at each place, planted into one window. */
+import { proofBy } from "../../judge/proof/proof.ts";
+import { type Findings, NO_FINDINGS, omission, together } from "../judging/findings.ts";
+import type { JudgedWindow } from "../judging/judged-window.ts";
+import { type Balances, LoadPlanter } from "./load-planter.ts";
+import { EXCERPT_KEYS_MAX, excerptOf } from "./window-excerpt.ts";
+
+/** `windows`: those that are still on disk, oldest first. */
+export async function withLoadProof(
+  findings: Findings,
+  windows: readonly JudgedWindow[],
+  balances: Balances,
+): Promise<Findings> {
+  // An early window has seen the least overload.
+  const sizeOf = ({ verdict }: JudgedWindow): number => Math.min(verdict?.operations ?? 0, 2 * EXCERPT_KEYS_MAX);
+  const [window] = windows.filter(sizeOf).toSorted((one, other) => sizeOf(other) - sizeOf(one));
+  if (window === undefined) return findings;
+  const excerpt = await excerptOf(window.path);
+  const { proof, unproved } = proofBy(new LoadPlanter(excerpt, balances), excerpt);
+  const { conservation } = balances;
+  const shares = conservation.places.map((id) => conservation.shareAt(id));
+  const remarks = unproved.map((question) =>
+    // No line of the target file helps here.
+    shares.some(
+      ({ id, name, must, may }) =>
+        name === question.name && may > must && (must > 0 || conservation.total("usual", [id]) > 0),
+    )
+      ? omission(`${question.message}, because the outcome of some requests is unknown`)
+      : { ...NO_FINDINGS, weakEvidence: [{ ...question, harms: [...question.harms], choices: [...question.choices] }] },
+  );
+  return { ...findings, ...remarks.reduce(together, findings), ...(proof.length > 0 && { proof: [...proof] }) };
+}

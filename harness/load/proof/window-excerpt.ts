@@ -1,0 +1,27 @@
+/** A short history from the file of a window. Each planted defect judges it again, and a whole window would take too long. */
+import { readFile } from "node:fs/promises";
+import type { Event } from "../../model/run/event.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import { HistoryBuilder } from "../../recording/history-builder.ts";
+
+/** For each operation of the target file. With the default mix, some of them have a retry. */
+export const EXCERPT_KEYS_MAX = 50;
+
+/** It has the first keys with all their attempts, and every other event. */
+export async function excerptOf(path: string): Promise<RunHistory> {
+  const builder = new HistoryBuilder();
+  const [keys, attempts, counts] = [new Set<string>(), new Set<string>(), new Map<string, number>()];
+  for (const line of (await readFile(path, "utf8")).trimEnd().split("\n")) {
+    const event = JSON.parse(line) as Event;
+    if (event.type === "invoked") {
+      const { id, key, reference, endpoint } = event.attempt;
+      const count = (counts.get(endpoint) ?? 0) + Number(!keys.has(key ?? reference));
+      if (count > EXCERPT_KEYS_MAX) continue;
+      counts.set(endpoint, count);
+      keys.add(key ?? reference);
+      attempts.add(id);
+    }
+    if (event.type !== "completed" || attempts.has(event.attemptId)) builder.add(event);
+  }
+  return builder.build([], false);
+}

@@ -1,0 +1,144 @@
+/** Keeps the accounts of a table, a column, or a route for a whole load, and words what the ledger makes of them. */
+import { counted } from "../../core/counted.ts";
+import { HOW_TO_TIE } from "../../judge/ledger/call-questions.ts";
+import type { RunFacts } from "../../model/run/event.ts";
+import type { Share } from "../../model/run/footprint.ts";
+import type { Shard } from "../../model/run/shard.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import { choicesFor, type TableRules } from "../../model/run/writes.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { countText } from "../../report/reporters/load-words.ts";
+import { type Decision, decisionOn, type LoadAccount, violationOf } from "../judging/account-findings.ts";
+import { type Findings, gapOf, NO_FINDINGS, omission } from "../judging/findings.ts";
+import type { Balance, Conservation } from "./conservation.ts";
+
+/** What the watch knows of a place, beside its numbers. */
+export interface PlaceFacts {
+  readonly run: Pick<RunFacts, "contract" | "books">;
+  readonly rules: TableRules;
+  readonly shard: Shard;
+  readonly endedAt: Micros;
+  /** The requests have varying values. */
+  readonly isVaried: boolean;
+  /** Setups or jobs write there too. */
+  readonly isCrowded: boolean;
+  /** Its changes had not stopped when the load ended. */
+  readonly isBusy: boolean;
+  /** The load has waited for late work. */
+  readonly hasWaited: boolean;
+  /** The windows have shown harm that the target file documents. */
+  readonly isLimited: boolean;
+}
+
+export function placeFindings(conservation: Conservation, id: string, facts: PlaceFacts): Findings {
+  const { isVaried, shard, run } = facts;
+  const balanceOf = (takesOdd: boolean): Balance => conservation.balanceAt(id, { takesOdd, shards: shard.count });
+  const [strict, loose] = [balanceOf(false), balanceOf(true)];
+  // An odd row may record a failure. An odd amount is that of another request.
+  const balance = isVaried && strict.share.site?.kind === "sum" ? loose : strict;
+  const { share, seen, odd, steps, unused, at } = balance;
+  const isAlone = balance.isExplained && !facts.isCrowded && !facts.isBusy;
+  const mayCome = share.isLate === true && (facts.isBusy || !facts.hasWaited);
+  // A request with other values may have nothing to write there.
+  const provesLoss = share.proves.lost && !mayCome && (share.isCounted || !isVaried);
+  const decision = decisionOn([
+    ceilingOf(balance, facts, share.proves.twice && isAlone),
+    floorOf(share, seen, facts, provesLoss),
+    ...(isVaried ? [ceilingOf(loose, facts, false)] : []),
+    // Equal requests change a sum by equal amounts.
+    ...(!isVaried && share.site?.kind === "sum"
+      ? [floorOf(share, seen - odd, facts, false, " by the usual amount")]
+      : []),
+  ]);
+  if (decision === undefined) {
+    if (steps === 0 || unused === 0) return NO_FINDINGS;
+    const hidden = share.may === Infinity ? "any number of them" : `up to ${countText(unused)}`;
+    return omission(
+      `${changesTo(share)} name no operation, and the outcome of some requests is unknown: ${hidden} may be repeats`,
+    );
+  }
+  if (!decision.isProved) return questionOf(decision, share, facts.rules, isAlone);
+  if (decision.harm === "lost") return violationOf(decision);
+  const { retentionMs } = run.contract;
+  const { count } = decision.account.evidence;
+  if (retentionMs !== "undocumented" && at >= conservation.interruptedAt + retentionMs * 1000) {
+    return gapOf(
+      `${surplusText(balance)}. A request may have waited in the service for longer than the retention of ${retentionMs} ms. Start the target with a longer retention (\`load.env\`), and name it in \`load.retentionMs\``,
+    );
+  }
+  return facts.isLimited || count === 0 ? { ...NO_FINDINGS, limited: count } : violationOf(decision);
+}
+
+/** The changes may never outnumber what the operations begun so far may make. */
+function ceilingOf(balance: Balance, facts: PlaceFacts, isProof: boolean): LoadAccount {
+  const { share, peak, operations, at } = balance;
+  const { index, count: shards } = facts.shard;
+  const estimate = `. So retries took effect again, in about ${counted(operations, "operation")}. That count is an estimate, because these ${nounOf(share)}s name no operation`;
+  return {
+    ...accountOf(share, facts, { least: peak.steps, most: Infinity, isProof }),
+    may: peak.may,
+    evidence: {
+      message: surplusText(balance) + (isProof ? estimate : ""),
+      expected: `at most ${changesTo(share, peak.may)}`,
+      actual: changesTo(share, peak.steps),
+      // Each shard sees all of them, and reports its part.
+      count: Math.floor((operations + shards - index) / shards),
+      atMs: at / 1000,
+    },
+  };
+}
+
+/** In the end, the changes must cover what the acknowledged operations must make. */
+function floorOf(share: Share, seen: number, facts: PlaceFacts, isProof: boolean, how = ""): LoadAccount {
+  const must = share.must - (share.mayLack ?? 0);
+  return {
+    ...accountOf(share, facts, { least: 0, most: seen, isProof }),
+    must,
+    evidence: {
+      message: `the acknowledged operations lack ${changesTo(share, must - seen)}${how}`,
+      expected: changesTo(share, must),
+      actual: changesTo(share, seen),
+      count: Math.ceil((must - seen) / share.unit),
+      atMs: facts.endedAt / 1000,
+    },
+  };
+}
+
+function accountOf(
+  { name, site, isMain }: Share,
+  { run }: PlaceFacts,
+  counts: Pick<Tally, "least" | "most" | "isProof">,
+): Omit<LoadAccount, "evidence"> {
+  const source = site === null ? "call" : "table";
+  const tally = { source, site: name, isMain: isMain && !run.books.effects, ...counts } as const;
+  return { told: "success", must: 0, may: Infinity, accepted: 0, tallies: [tally] };
+}
+
+function questionOf({ account, harm }: Decision, share: Share, rules: TableRules, isAlone: boolean): Findings {
+  const { name, site, isCounted } = share;
+  const isUncountable = harm === "twice" && !isAlone;
+  const message = isUncountable
+    ? `each request ${nounOf(share)}s ${name}, and so does something else, so ${changesTo(share)} could not be counted`
+    : account.evidence.message;
+  // The target file has given its answer already.
+  if (isCounted) return gapOf(`tables.count: ${message}`);
+  const question =
+    site === null
+      ? { message: `${message}. ${HOW_TO_TIE}`, choices: [] }
+      : { message, choices: [...choicesFor([name], rules, harm === "lost")] };
+  return { ...NO_FINDINGS, weakEvidence: [{ name, harms: isUncountable ? [harm, "lost"] : [harm], ...question }] };
+}
+
+function surplusText({ share, peak }: Balance): string {
+  return `found ${changesTo(share, peak.steps)}, but the operations that were sent can make at most ${countText(peak.may)}`;
+}
+
+/** Such as `2 changes to wallets.balance`. */
+function changesTo(share: Share, count?: number): string {
+  const number = count === undefined ? "" : `${countText(count)} `;
+  return `${number}${nounOf(share)}${count === 1 ? "" : "s"} to ${share.name}`;
+}
+
+function nounOf({ site }: Share): string {
+  return site === null ? "call" : "change";
+}
