@@ -13,7 +13,7 @@ const REPLAYED = { "idempotency-replayed": "true" };
 const CHARGE = { dependency: "stripe", route: "POST /v1/charges", noun: "charge" };
 const MAIL = { dependency: "mail", route: "POST /send", noun: "call" };
 
-function mostly<Value>(usual: Value, ...others: readonly Value[]): fc.Arbitrary<Value> {
+export function mostly<Value>(usual: Value, ...others: readonly Value[]): fc.Arbitrary<Value> {
   return fc.oneof({ weight: 7, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) });
 }
 

@@ -58,8 +58,22 @@ test("two messages about one fact must not add the same thing in the clean order
 
 test("they may add different things, and count their versions", () => {
   expect(verdictOf([{}, rows("mails", "texts", "a"), rows("mails", "texts", "a", "b")])).toBe("fine");
-  expect(verdictOf([{}, rows("entries", "kind", "held"), rows("entries", "kind", "held", "settled")])).toBe("fine");
   expect(verdictOf([1, 2, 3].map((version) => order("paid", { "orders.version": version })))).toBe("fine");
+});
+
+test("rows that differ in a text raise a question, unless the text only says who wrote them", () => {
+  const twoRows = (column: string) => [{}, rows("entries", column, "a"), rows("entries", column, "a", "b")];
+  expect(verdictOf(twoRows("kind"))).toBe("question");
+  expect(verdictOf(twoRows("source"))).toBe("twice");
+});
+
+test("an amount that is added twice fails under any name, also if the history has only its hash", () => {
+  const wallet = (value: number | string): Values => ({ "orders.amount": 900, wallets: 1, "wallets.token": value });
+  expect(verdictOf([{}, wallet(900), wallet(1800)])).toBe("twice");
+  // These are the hashes of 900 and 1800.
+  expect(verdictOf([{}, wallet("#bdc5d8a4"), wallet("#e49ec846")])).toBe("twice");
+  expect(verdictOf([{}, wallet("#00000001"), wallet("#00000002")])).toBe("question");
+  expect(verdictOf([{}, wallet(1), wallet(2)])).toBe("question");
 });
 
 test("a seat with the id of its event looks like an inbox, so the owner is asked", () => {
@@ -74,9 +88,14 @@ test("another timing must end in the same state", () => {
   expect(verdictOf(clean, ["at-once", order("paid", credits(2))])).toBe("twice");
 });
 
-test("a row may show which message made it, and a skipped event may leave no history", () => {
+test("a row may show which message made it, or have the wrong state", () => {
   const byApi = order("paid", { "orders.source": "api" });
-  expect(verdictOf([byApi, byApi, byApi], ["early", order("paid", { "orders.source": "webhook" })])).toBe("fine");
-  const history = [{}, rows("changes", "status", "new"), rows("changes", "status", "new", "active")];
-  expect(verdictOf(history, ["order", rows("changes", "status", "active")])).toBe("fine");
+  expect(verdictOf([byApi, byApi, byApi], ["early", order("paid", { "orders.source": "webhook" })])).toBe("question");
+  expect(verdictOf([byApi, byApi, byApi], ["early", { ...byApi, ...order("open") }])).toBe("lost");
+});
+
+test("a skipped event may leave no history, but a repeated one may not", () => {
+  const history = [["new"], ["new", "due"], ["new", "due", "paid"]].map((all) => rows("changes", "status", ...all));
+  expect(verdictOf(history, ["order", rows("changes", "status", "new", "paid")])).toBe("fine");
+  expect(verdictOf(history, ["repeat", rows("changes", "status", "new", "paid")])).toBe("question");
 });

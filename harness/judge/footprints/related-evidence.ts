@@ -1,51 +1,78 @@
-/** What the clean trials of a group show about each measure: is it stable, and is it an effect, a log, or undecided? */
-
-import { grouped } from "../../core/grouped.ts";
+/** What the clean trials of a group and the target file show about each measure. No name of a table or a column counts here. */
 import type { RelatedGroup, RelatedMeasure, RelatedTrait, RelatedTrial } from "../../model/run/related.ts";
-import { TOTAL_DIGITS } from "../../model/run/tolerances.ts";
+import { VERSION_STEP_MAX } from "../../model/run/tolerances.ts";
 import { isListed } from "../../model/run/writes.ts";
-import { senseOfColumn, senseOfTable } from "./usual-names.ts";
+import { withAmounts } from "./related-amounts.ts";
+import { type Standards, standardsOf } from "./related-standards.ts";
+import type { Role } from "./roles.ts";
 
 export type Value = number | string | undefined;
 
-export interface Known extends RelatedMeasure {
-  readonly name: string;
+/** A measure without its names. */
+export interface Known extends Pick<RelatedMeasure, "source" | "kind"> {
   /** The owner has said that it is an effect, or it is no table. */
   readonly isCounted: boolean;
+  /** `tables.count` names this very column. */
+  readonly isCountedColumn: boolean;
+  readonly isSometimes: boolean;
+  /** Equal clean trials differ in it. */
+  readonly isVarying: boolean;
   has(trait: RelatedTrait): boolean;
 }
 
+export interface Site extends RelatedMeasure {
+  readonly name: string;
+}
+
+/** What the rules get. They cannot read a name, so no name can hide a difference. */
+export type Evidence = Omit<GroupEvidence, "siteOf" | "group">;
+
 export class GroupEvidence {
   readonly group: RelatedGroup;
-  /** The measures that are equal in clean trials, and that the messages change. */
+  readonly members: readonly string[];
+  readonly trials: readonly RelatedTrial[];
+  readonly sameFacts: RelatedGroup["sameFacts"];
+  /** The measures that the messages change, without ids and times. */
+  readonly changed: readonly Known[];
+  /** Those of them that the file does not ignore. */
   readonly measures: readonly Known[];
-  /** Counts that differ between equal clean trials. */
-  readonly unstable: readonly string[];
   /** For each route, what its calls said. */
   readonly #texts: readonly Known[];
-  readonly #all: readonly Known[];
-  readonly #clean: ReadonlyMap<string, readonly RelatedTrial[]>;
+  readonly #sites: ReadonlyMap<Known, Site>;
+  readonly #standards: Standards;
 
-  constructor(group: RelatedGroup) {
-    this.group = group;
-    const clean = group.trials.filter(({ kind }) => kind === "clean");
-    this.#clean = grouped(clean, ({ sent }) => sent.join(" "));
-    this.#all = Object.entries(group.measures).map(([name, measure]) => this.#known(name, measure));
-    // With jobs, members that follow each other may race. That is a finding, and no reason to drop a measure.
-    const pairs = [...this.#clean.values()].filter(([one]) => group.kind === "inOrder" || (one?.sent.length ?? 0) < 2);
-    const isStable = (measure: Known): boolean =>
-      pairs.every((same) => new Set(same.map((trial) => this.valueOf(measure, trial))).size === 1);
-    const isChanged = (measure: Known): boolean =>
-      new Set(group.trials.map((trial) => this.valueOf(measure, trial))).size > 1;
-    const watched = this.#all.filter((one) => !(one.source === "table" && isListed(group.rules.ignore, siteOf(one))));
-    const stable = watched.filter((one) => isStable(one) && isChanged(one));
-    this.#texts = stable.filter(({ source, kind }) => source === "call" && kind === "value");
-    this.measures = stable.filter((one) => !this.#texts.includes(one));
-    this.unstable = watched.filter((one) => one.kind === "count" && !isStable(one)).map(({ name }) => name);
+  constructor(recorded: RelatedGroup) {
+    const group = withAmounts(recorded);
+    [this.group, this.members, this.trials, this.sameFacts] = [group, group.members, group.trials, group.sameFacts];
+    this.#standards = standardsOf(group);
+    const sites = Object.entries(group.measures).map(([name, measure]) => ({ ...measure, name }));
+    this.#sites = new Map(sites.map((site) => [this.#known(site), site]));
+    const changed = [...this.#sites].flatMap(([one, { name }]) => {
+      const isChanged = new Set(group.trials.map((trial) => this.valueOf(one, trial))).size > 1;
+      return isChanged && !this.#standards.noise.has(name) ? one : [];
+    });
+    this.#texts = changed.filter(({ source, kind }) => source === "call" && kind === "value");
+    this.changed = changed.filter((one) => !this.#texts.includes(one));
+    this.measures = this.changed.filter((one) => !isIn(group.rules.ignore, this.siteOf(one)));
   }
 
-  valueOf({ name, kind }: Known, { values }: RelatedTrial): Value {
-    return values[name] ?? (kind === "value" ? undefined : 0);
+  siteOf(measure: Known): Site {
+    const site = this.#sites.get(measure);
+    if (site === undefined) throw new Error("the measure belongs to another group");
+    return site;
+  }
+
+  /** Only the roles `effect` and `unclear` are compared. */
+  roleOf(measure: Known): { readonly role: Role; readonly seen: string } {
+    if (!this.measures.includes(measure)) return { role: "ignored", seen: "ignored by the file" };
+    const excuse = measure.isCounted ? null : this.#excuseOf(measure);
+    if (excuse !== null) return { role: "log", seen: excuse };
+    const seen = measure.isVarying ? "it differs between equal clean trials" : "it is equal in clean trials";
+    return { role: this.mayBeLog(measure) ? "unclear" : "effect", seen };
+  }
+
+  valueOf(measure: Known, { values }: RelatedTrial): Value {
+    return values[this.siteOf(measure).name] ?? (measure.kind === "value" ? undefined : 0);
   }
 
   /** What the messages of a trial have added. */
@@ -54,22 +81,29 @@ export class GroupEvidence {
       const value = one && this.valueOf(measure, one);
       return typeof value === "number" ? value : 0;
     };
-    return Number((numberIn(trial) - numberIn(this.clean([]))).toPrecision(TOTAL_DIGITS));
+    return Number((numberIn(trial) - numberIn(this.clean([]))).toPrecision(12));
+  }
+
+  isLarger(measure: Known, trial: RelatedTrial, other: RelatedTrial): boolean {
+    return Math.abs(this.gainOf(measure, trial)) > Math.abs(this.gainOf(measure, other));
   }
 
   clean(sent: readonly string[]): RelatedTrial | undefined {
-    return this.#clean.get(sent.join(" "))?.[0];
+    return this.#standards.clean.get(sent.join(" "));
   }
 
-  /** The declared order, if both of its trials agree on this measure. */
+  /** The declared order, if its trials agree on this measure. Of two counts or sums, the larger one. */
   declaredFor(measure: Known): RelatedTrial | undefined {
-    const same = this.#clean.get(this.group.members.join(" ")) ?? [];
-    return new Set(same.map((trial) => this.valueOf(measure, trial))).size === 1 ? same[0] : undefined;
+    const same = this.trials.filter(({ kind, sent }) => kind === "clean" && sent.join() === this.members.join());
+    const isAgreed = new Set(same.map((trial) => this.valueOf(measure, trial))).size === 1;
+    const largest = same.find((one) => !same.some((other) => this.isLarger(measure, other, one)));
+    return isAgreed || measure.kind !== "value" ? largest : undefined;
   }
 
   /** For a `value`: the count of its rows. */
   rowsOf(measure: Known): Known | undefined {
-    return measure.kind === "value" ? this.#all.find(({ name }) => name === measure.place) : undefined;
+    const { place } = this.siteOf(measure);
+    return measure.kind === "value" ? [...this.#sites].find(([, { name }]) => name === place)?.[0] : undefined;
   }
 
   /** For a `count`: the values of its rows that can be compared. */
@@ -85,30 +119,22 @@ export class GroupEvidence {
 
   /** Does each call of the trial say something else, as a welcome mail and a receipt do? Money is never excused. */
   areOtherCalls(measure: Known, trial: RelatedTrial): boolean {
-    const texts = this.#texts.find(({ place }) => place === measure.place);
+    const texts = this.#texts.find((one) => this.rowsOf(one) === measure);
     if (texts === undefined || measure.has("money")) return false;
     return new Set(String(this.valueOf(texts, trial)).split(", ")).size === this.valueOf(measure, trial);
   }
 
-  /** Why a measure is no effect. Null: nothing shows that. */
-  excuseOf(measure: Known): string | null {
-    const rows = this.rowsOf(measure) ?? measure;
-    if (measure.isCounted) return null;
-    if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
-    if (this.#isBareInbox(rows) && this.#hasOtherEffect(rows)) return "it holds only the id and the type of each event";
-    if (measure.has("envelope") && this.#hasOwnState()) return "it repeats the last event, and the state is compared";
-    // Two tables that both look like a queue must not excuse each other. A row of the setup is no job.
-    const isLateWork = (one: Known): boolean => {
-      const own = this.rowsOf(one) ?? one;
-      return one.place !== measure.place && (own.has("consumed") ? !this.measures.includes(own) : own.has("late"));
-    };
-    const isQueue = measure.has("consumed") && (this.group.kind === "same" || this.grows(measure));
-    return isQueue && this.measures.some(isLateWork) ? "later work takes its rows, and that work is compared" : null;
+  /** Did the trial make any call to the dependency of this route? */
+  hasCallBeside(route: Known, trial: RelatedTrial): boolean {
+    const dependencyOf = (one: Known): string => this.siteOf(one).place.replace(/.* at /, "");
+    return this.measures.some(
+      (one) => one.source === "call" && dependencyOf(one) === dependencyOf(route) && this.gainOf(one, trial) > 0,
+    );
   }
 
   /** What each member adds in the declared order. */
   stepsOf(measure: Known): readonly number[] {
-    const gains = this.group.members.map((_, index, all) => {
+    const gains = this.members.map((_, index, all) => {
       const trial = this.clean(all.slice(0, index + 1));
       return trial === undefined ? 0 : this.gainOf(measure, trial);
     });
@@ -122,72 +148,97 @@ export class GroupEvidence {
     return steps.every(fits) && steps.filter((step) => step > 0).length > 1;
   }
 
+  /** It is a number that only takes small steps upwards. */
+  mayBeVersion(measure: Known): boolean {
+    const isNumber = this.trials.some((trial) => typeof this.valueOf(measure, trial) === "number");
+    const isSmall = this.stepsOf(measure).every((step) => step >= 0 && step <= VERSION_STEP_MAX);
+    return measure.kind !== "count" && isNumber && isSmall;
+  }
+
+  /** It moves money, or its rows hold a number that is no count of events. */
+  hasAmount(measure: Known): boolean {
+    const isAmount = (one: Known): boolean =>
+      !one.has("envelope") && this.stepsOf(one).some((step) => Math.abs(step) > VERSION_STEP_MAX);
+    return measure.has("money") || (measure.kind === "count" ? this.columnsOf(measure) : [measure]).some(isAmount);
+  }
+
   /** Could a log or an inbox look like this? */
   mayBeLog(measure: Known): boolean {
-    const rows = this.rowsOf(measure) ?? measure;
-    const sense = senseOfTable(measure.place);
     if (measure.isCounted) return false;
-    if (measure.has("envelope") || this.isNamedAsLog(measure)) return true;
-    if (measure.kind !== "count") return !measure.has("hours") && this.isBookkeeping(measure);
-    if (rows.has("message-id") || rows.has("consumed") || (rows.has("late") && !rows.has("named"))) return true;
-    return sense === "maybe-log" && this.#hasOtherEffect(rows);
+    if (measure.kind !== "count") return measure.has("envelope");
+    return measure.has("message-id") || measure.has("consumed") || (measure.has("late") && !measure.has("named"));
   }
 
-  isNamedAsLog({ place }: Known): boolean {
-    return ["keys", "log", "housekeeping"].includes(senseOfTable(place));
+  /** Does another table, call, or query show what the members do? */
+  hasOtherEffect(measure: Known): boolean {
+    return this.#elsewhere(measure).some((one) => {
+      const rows = this.rowsOf(one) ?? one;
+      return !isBareInbox(rows) && !this.#isWrittenByAnyEvent(rows);
+    });
   }
 
-  isBookkeeping(measure: Known): boolean {
-    const isNumber = this.group.trials.some((trial) => typeof this.valueOf(measure, trial) === "number");
-    const isTime =
-      measure.has("hours") || this.group.trials.some((trial) => Number(this.valueOf(measure, trial)) > 1e9);
-    return isNumber && !isTime && senseOfColumn(measure.column ?? "") === "bookkeeping";
-  }
-
-  /** Its name, or that of one of its columns, says that it is about money or goods. */
-  isQuantity({ place, column, kind }: Known): boolean {
-    const columns = this.#all.filter((one) => one.place === place && (kind === "count" || one.column === column));
-    return senseOfTable(place) === "effect" || columns.some((one) => senseOfColumn(one.column ?? "") === "quantity");
+  /** Why a measure is no effect. Null: nothing shows that. */
+  #excuseOf(measure: Known): string | null {
+    const rows = this.rowsOf(measure) ?? measure;
+    if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
+    if (isBareInbox(rows) && this.hasOtherEffect(rows)) return "it holds only the id and the type of each event";
+    if (measure.has("envelope") && this.#hasOwnState()) return "it repeats the last event, and the state is compared";
+    // Two tables that both look like a queue must not excuse each other. A row of the setup is no job.
+    const isLateWork = (one: Known): boolean => {
+      const own = this.rowsOf(one) ?? one;
+      return own.has("consumed") ? !this.measures.includes(own) : own.has("late");
+    };
+    const isQueue = measure.has("consumed") && (this.group.kind === "same" || this.grows(measure));
+    const isTaken = isQueue && this.#elsewhere(measure).some(isLateWork);
+    return isTaken ? "later work takes its rows, and that work is compared" : null;
   }
 
   /** Does a later event change a value that is not a part of its envelope? */
   #hasOwnState(): boolean {
-    const [first, last] = [this.clean(this.group.members.slice(0, 1)), this.clean(this.group.members)];
+    const [first, last] = [this.clean(this.members.slice(0, 1)), this.clean(this.members)];
     if (first === undefined || last === undefined) return false;
     const isState = (one: Known): boolean =>
-      one.kind === "value" && !one.has("envelope") && !this.isBookkeeping(one) && this.haveSameRows(one, first, last);
+      one.kind === "value" && !one.has("envelope") && !this.mayBeVersion(one) && this.haveSameRows(one, first, last);
     return this.measures.some((one) => isState(one) && this.valueOf(one, first) !== this.valueOf(one, last));
-  }
-
-  #isBareInbox(rows: Known): boolean {
-    return rows.has("message-id") && !rows.has("substance");
-  }
-
-  #hasOtherEffect({ place }: Known): boolean {
-    return this.measures.some((one) => {
-      const rows = this.rowsOf(one) ?? one;
-      return one.place !== place && !this.#isBareInbox(rows) && !this.#isWrittenByAnyEvent(rows);
-    });
   }
 
   /** A receiver that never looks at the type does everything for such an event. Then the trial shows nothing. */
   #isWrittenByAnyEvent(measure: Known): boolean {
-    return this.group.trials.some((trial) => {
+    return this.trials.some((trial) => {
       if (trial.kind !== "unknown-type" || measure.isCounted || this.gainOf(measure, trial) === 0) return false;
-      const plain = this.clean(trial.sent) ?? this.clean(this.group.members);
+      const plain = this.clean(trial.sent) ?? this.clean(this.members);
       const differs = (one: Known): boolean =>
-        one.place !== measure.place && plain !== undefined && this.valueOf(one, plain) !== this.valueOf(one, trial);
-      return this.#isBareInbox(measure) || this.measures.some((one) => differs(one) && !one.has("envelope"));
+        plain !== undefined && !one.isVarying && this.valueOf(one, plain) !== this.valueOf(one, trial);
+      return isBareInbox(measure) || this.#elsewhere(measure).some((one) => differs(one) && !one.has("envelope"));
     });
   }
 
-  #known(name: string, measure: RelatedMeasure): Known {
-    const { count } = this.group.rules;
-    const isCounted = measure.source !== "table" || isListed(count, siteOf(measure));
-    return { ...measure, name, isCounted, has: (trait) => measure.traits.includes(trait) };
+  #elsewhere(measure: Known): readonly Known[] {
+    return this.measures.filter((one) => this.siteOf(one).place !== this.siteOf(measure).place);
+  }
+
+  #known(site: Site): Known {
+    const { source, kind, traits, name, place } = site;
+    const { count, sometimes = [] } = this.group.rules;
+    const isColumnIn = (names: readonly string[]): boolean =>
+      names.some((one) => isIn([one], site) && !isListed([one], { table: place }));
+    return {
+      source,
+      kind,
+      isCounted: source !== "table" || isIn(count, site),
+      isCountedColumn: isColumnIn(count),
+      // A row that is only sometimes there must still have the right values.
+      isSometimes: kind === "value" ? isColumnIn(sometimes) : isIn(sometimes, site),
+      isVarying: this.#standards.varying.has(name),
+      has: (trait) => traits.includes(trait),
+    };
   }
 }
 
-function siteOf({ place, column }: RelatedMeasure): { readonly table: string; readonly column?: string } {
-  return { table: place, ...(column !== undefined && { column }) };
+function isBareInbox(rows: Known): boolean {
+  return rows.has("message-id") && !rows.has("substance");
+}
+
+function isIn(names: readonly string[], { source, place, column }: Site): boolean {
+  return source === "table" && isListed(names, { table: place, ...(column !== undefined && { column }) });
 }

@@ -1,4 +1,4 @@
-/** Classifies tables and columns by their usual names. A name can turn a question into a failure or back, and never into a pass. */
+/** Classifies tables and columns by their usual names. A name may only turn a question into a failure. */
 import { baseNameOf } from "../../model/run/writes.ts";
 
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);

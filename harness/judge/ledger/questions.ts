@@ -40,7 +40,7 @@ export function doubtsOf(entry: Entry): readonly Pick<Doubt, "tally" | "harm">[]
 
 function harmsAt(entry: Entry, isProof: boolean): readonly Pick<Doubt, "tally" | "harm">[] {
   return entry.tallies.flatMap((tally) => {
-    if (tally.isProof !== isProof || tally.source !== "table") return [];
+    if (tally.isProof !== isProof || (tally.source !== "table" && !tally.choices)) return [];
     const [harm] = harmsOf({ ...entry, tallies: [{ ...tally, isProof: true }] });
     return harm === undefined ? [] : { tally, harm };
   });
@@ -58,7 +58,7 @@ export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): Ru
   const found = [...grouped(open, ({ tally }) => tally.site)].map(([name, same]): Question => {
     const harms = same.map(({ harm }) => harm);
     const mayBeRare = same.some(({ harm, tally }) => harm === "lost" || tally.isOtherAmount);
-    return { name, harms, message: messageOf(same), choices: choicesFor([name], rules, mayBeRare) };
+    return { name, harms, message: messageOf(same), choices: same[0].tally.choices ?? choicesFor([name], rules, mayBeRare) };
   });
   const warnings = joinedQuestions([...found, ...watchedTables.warnings]).filter(
     ({ name, harms }) => !harms.every((harm) => isProved(name, harm)),

@@ -13,6 +13,9 @@ export interface RelatedEntry extends Account {
   readonly trial: RelatedTrial;
 }
 
+/** One execution is what the clean trials leave behind. */
+export const ONCE: Account = { told: "success", must: 1, may: 1, accepted: 0, tallies: [] };
+
 export const relatedEntriesOf = oncePerHistory((history: History): readonly RelatedEntry[] => {
   const uses = new Map(referenceUses(history).map((use) => [use.reference, use]));
   return (history.related ?? []).flatMap((group) =>
@@ -20,8 +23,7 @@ export const relatedEntriesOf = oncePerHistory((history: History): readonly Rela
       const [use, tallies] = [uses.get(trial.reference), history.footprints?.tallies.get(trial.reference)];
       if (use === undefined || tallies === undefined) return [];
       // Equal timestamps leave the order open, so no state is harm.
-      const [must, may] = trial.kind === "equal-times" ? [0, Infinity] : [1, 1];
-      const account = { told: "success", must, may, accepted: 0, tallies } as const;
+      const account = { ...ONCE, ...(trial.kind === "equal-times" && { must: 0, may: Infinity }), tallies };
       return { ...account, use, group, trial, harms: harmsOf(account) };
     }),
   );

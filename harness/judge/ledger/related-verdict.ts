@@ -3,7 +3,8 @@ import type { History } from "../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { GroupKind } from "../../model/target/related.ts";
-import { type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
+import { isLost, isTwice } from "./harm.ts";
+import { ONCE, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 
 const OTHERS_NAMED_MAX = 3;
 
@@ -26,7 +27,13 @@ export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes 
 }
 
 function accuse({ group, trial, tallies, harms: [harm], use }: RelatedEntry): Violation | null {
-  const isWrong = ({ isProof, least }: Tally): boolean => isProof && (harm === "twice" ? least > 1 : least === 0);
+  const isWrong = (tally: Tally): boolean => tally.isProof && (harm === "twice" ? isTwice : isLost)(tally, ONCE);
+  // A state says more than a count, unless something was made twice. The user's own sources come first.
+  const rankOf = ({ site, source }: Tally): number => {
+    const isTelling =
+      harm === "twice" ? group.measures[site]?.kind === "count" : typeof trial.values[site] === "string";
+    return (isTelling ? 0 : 2) + Number(source === "table");
+  };
   const [worst, ...others] = tallies.filter(isWrong).sort((one, other) => rankOf(one) - rankOf(other));
   if (worst?.amounts === undefined) return null;
   const { what, found, expected, after } = worst.amounts;
@@ -44,10 +51,4 @@ function accuse({ group, trial, tallies, harms: [harm], use }: RelatedEntry): Vi
     }),
     key: null,
   };
-}
-
-/** A state says more than a count, unless something was made twice. The user's own sources come first. */
-function rankOf({ source, amounts, least }: Tally): number {
-  const isTelling = least > 1 ? amounts?.what.startsWith("the number") : amounts?.found.startsWith('"');
-  return (isTelling ? 0 : 2) + Number(source === "table");
 }

@@ -2,11 +2,12 @@
 import type { RunHistory } from "../../model/run/history.ts";
 import type { KnownUses } from "../footprints/footprints.ts";
 import { callPlaces } from "./call-places.ts";
+import { groupPlaces } from "./group-places.ts";
 import type { Place, PlaceFinder } from "./place.ts";
 import { queryPlaces } from "./query-places.ts";
 import { tablePlaces } from "./table-places.ts";
 
 export function placesOf(recorded: RunHistory, tallied: RunHistory, known: KnownUses): readonly Place[] {
-  const finders: readonly PlaceFinder[] = [queryPlaces, callPlaces, (history) => tablePlaces(history, known)];
+  const finders: readonly PlaceFinder[] = [queryPlaces, callPlaces, (history) => tablePlaces(history, known), groupPlaces];
   return finders.flatMap((find) => find(recorded, tallied));
 }

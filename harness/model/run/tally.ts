@@ -36,4 +36,6 @@ export interface Tally {
   readonly unstored?: readonly string[];
   /** The line of the target file that says that this is no effect. */
   readonly permit?: string;
+  /** For related messages: the lines that answer a question about it. */
+  readonly choices?: readonly { readonly when: string; readonly line: string }[];
 }

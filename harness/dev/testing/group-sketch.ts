@@ -1,0 +1,45 @@
+/** Builds groups of related messages for tests, from what each trial left behind. */
+import type { Event } from "../../model/run/event.ts";
+import type { RelatedGroup, RelatedTrial, TrialKind } from "../../model/run/related.ts";
+import { HistorySketch, SCENARIO } from "./history-builder.ts";
+
+/** `members`: their names, joined by spaces. */
+export type TrialSketch = readonly [kind: TrialKind, members: string, values: RelatedTrial["values"]];
+
+export function groupOf(
+  facts: Pick<RelatedGroup, "kind" | "measures"> & Partial<RelatedGroup>,
+  trials: readonly TrialSketch[],
+): RelatedGroup {
+  return {
+    name: "group",
+    members: ["a", "b"],
+    rules: { count: [], ignore: [], queried: [], records: [] },
+    tables: ["some"],
+    dependencies: [],
+    queries: [],
+    ignoredFields: null,
+    omitted: [],
+    obstacles: [],
+    isQuiet: true,
+    ...facts,
+    trials: trials.map(([kind, words, values], index) => ({
+      reference: `object-${index}`,
+      kind,
+      sent: words.split(" ").filter(Boolean),
+      words,
+      values,
+      refused: {},
+      isUnfinished: false,
+    })),
+  };
+}
+
+/** A run of this group alone. */
+export function eventsOfGroup(group: RelatedGroup): readonly Event[] {
+  const sketch = new HistorySketch().withoutGroundTruth();
+  for (const { reference } of group.trials) sketch.attempt({ operation: reference, key: null }, 0, 20);
+  return sketch
+    .events()
+    .map((event): Event => (event.type === "run" ? { ...event, run: { ...event.run, isRelated: true } } : event))
+    .toSpliced(-2, 0, { type: "related", at: 30_000, scenario: SCENARIO, group });
+}

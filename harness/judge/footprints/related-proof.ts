@@ -1,0 +1,74 @@
+/**
+ * Is a difference a failure, or a question? The evidence and the target file come first. This is the only place where the
+ * judge of groups reads a name, and it cannot remove a difference.
+ */
+import type { RelatedTrial } from "../../model/run/related.ts";
+import { EPOCH_SECONDS_MIN } from "../../model/run/tolerances.ts";
+import type { Evidence, GroupEvidence, Known } from "./related-evidence.ts";
+import type { Difference } from "./related-rules.ts";
+import { senseOfColumn, senseOfTable } from "./usual-names.ts";
+
+const STATE = /status|state/i;
+/** Rows that differ in such a column record different things. */
+const SORT = /status|state|kind|type|object|direction|account|template|subject|action|name/i;
+/** Such a column may only say which message did the work. */
+const ORIGIN = /source|origin|via|channel|trigger|(_b|B)y$/;
+
+export function isProof(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, found: Difference): boolean {
+  if (measure.isVarying) return isUsualEffect(evidence, measure);
+  return isEvident(evidence, measure, trial, found) || isNamedAsEffect(evidence, measure, found);
+}
+
+/** A bonus for every tenth order differs between equal trials too, but it is rare. */
+function isUsualEffect(evidence: Evidence, measure: Known): boolean {
+  if (measure.isCounted && measure.source !== "call" && measure.source !== "read") return true;
+  const whole = evidence.trials.filter(({ sent }) => new Set(sent).size === evidence.members.length);
+  const due = evidence.clean(evidence.members);
+  const usual = whole.filter((one) => due && evidence.valueOf(measure, one) === evidence.valueOf(measure, due));
+  const isUsual = due !== undefined && evidence.gainOf(measure, due) !== 0 && 2 * usual.length > whole.length;
+  return isUsual && evidence.hasAmount(measure) && !evidence.mayBeLog(measure);
+}
+
+function isEvident(evidence: Evidence, measure: Known, trial: RelatedTrial, found: Difference): boolean {
+  const { due, needs, columns = [] } = found;
+  if (measure.isCountedColumn) return true;
+  // The name of a table stands for its columns too, but not for their bookkeeping.
+  if (measure.isCounted) return columns.length === 0 && needs !== "state-name" && !evidence.mayBeVersion(measure);
+  if (needs !== "plain-name" || measure.kind === "count" || mayBePerDelivery(evidence, measure, trial, due))
+    return false;
+  const surplus = evidence.gainOf(measure, trial) - evidence.gainOf(measure, due);
+  const isWholeStep = surplus !== 0 && evidence.stepsOf(measure).some((step) => Math.abs(step) === Math.abs(surplus));
+  return isWholeStep && evidence.hasAmount(measure);
+}
+
+/** A quota may charge for each delivery, unless each repeated message was repeated without a charge in another trial. */
+function mayBePerDelivery(evidence: Evidence, measure: Known, trial: RelatedTrial, due: RelatedTrial): boolean {
+  const repeatedIn = ({ sent }: RelatedTrial) => sent.filter((member, at) => sent.indexOf(member) < at);
+  const right = evidence.trials.filter((one) => evidence.valueOf(measure, one) === evidence.valueOf(measure, due));
+  return repeatedIn(trial).some((member) => !right.some((one) => repeatedIn(one).includes(member)));
+}
+
+function isNamedAsEffect(evidence: GroupEvidence, measure: Known, { needs, columns = [] }: Difference): boolean {
+  const nameOf = (one: Known): string => evidence.siteOf(one).column ?? "";
+  const table = senseOfTable(evidence.siteOf(measure).place);
+  const numbers = measure.kind === "count" ? evidence.columnsOf(measure) : [measure];
+  const isQuantity = table === "effect" || numbers.some((one) => senseOfColumn(nameOf(one)) === "quantity");
+  if (isNamedAsBookkeeping(evidence, measure) || columns.some((one) => SORT.test(nameOf(one)))) return false;
+  if (!measure.isCounted && (measure.has("envelope") || ["keys", "log", "housekeeping"].includes(table))) return false;
+  if (needs === "state-name") return STATE.test(nameOf(measure)) || isQuantity;
+  if (measure.isCounted) return true;
+  if (needs === "answer" || (evidence.mayBeLog(measure) && !(isQuantity && evidence.sameFacts))) return false;
+  if (isQuantity) return columns.length < 2;
+  if (needs === "quantity-name" || (evidence.sameFacts && ORIGIN.test(nameOf(measure)))) return false;
+  const mayBeLog = table === "maybe-log" && measure.kind === "count" && evidence.hasOtherEffect(measure);
+  return !mayBeLog && columns.every((one) => ORIGIN.test(nameOf(one)));
+}
+
+/** A time such as `expires_at` is a state. */
+function isNamedAsBookkeeping(evidence: GroupEvidence, measure: Known): boolean {
+  const numbers = evidence.trials
+    .map((trial) => evidence.valueOf(measure, trial))
+    .filter((one) => typeof one === "number");
+  const isTime = measure.has("hours") || numbers.some((one) => one > EPOCH_SECONDS_MIN);
+  return numbers.length > 0 && !isTime && senseOfColumn(evidence.siteOf(measure).column ?? "") === "bookkeeping";
+}

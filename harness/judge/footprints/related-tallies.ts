@@ -1,0 +1,133 @@
+/** Counts the executions of each trial of a group. One execution is what the clean trials leave behind. */
+import type { Question } from "../../model/run/footprint.ts";
+import { safeLine } from "../../model/run/outbound.ts";
+import type { RelatedTrial } from "../../model/run/related.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import { choicesFor, lineFor } from "../../model/run/writes.ts";
+import { flowDifference } from "./flow-rules.ts";
+import { isHashed } from "./related-amounts.ts";
+import type { GroupEvidence, Known } from "./related-evidence.ts";
+import { isProof } from "./related-proof.ts";
+import { type Difference, inOrderDifference, sameFactDifference, twinDifference } from "./related-rules.ts";
+
+/** By the marker of each trial that is judged. */
+export function talliesOf(evidence: GroupEvidence): ReadonlyMap<string, readonly Tally[]> {
+  const trials = evidence.trials.filter((trial) => isJudged(evidence, trial));
+  const byMeasure = comparedIn(evidence).map((measure) => {
+    const tallies = trials.map((trial) => tallyOf(evidence, measure, trial));
+    // If the clean order of a flow fails, it is no standard for the others.
+    const isWrong =
+      evidence.sameFacts &&
+      !measure.isVarying &&
+      trials.some(({ kind }, at) => kind === "clean" && isFailure(tallies[at]));
+    return tallies.map((tally, at) => (isWrong && trials[at]?.kind !== "clean" ? [] : [tally]));
+  });
+  return new Map(trials.map(({ reference }, at) => [reference, byMeasure.flatMap((tallies) => tallies[at] ?? [])]));
+}
+
+export function comparedIn(evidence: GroupEvidence): readonly Known[] {
+  return evidence.measures.filter((measure) => evidence.roleOf(measure).role !== "log");
+}
+
+/** A clean trial is judged if it has two messages about one fact, or differs from its twin. */
+export function isJudged(evidence: GroupEvidence, trial: RelatedTrial): boolean {
+  if (trial.kind !== "clean") return trial.kind !== "unknown-type";
+  return hasOneFactTwice(evidence, trial) || evidence.measures.some((one) => twinDifference(evidence, one, trial));
+}
+
+/** The lines that answer a question about a measure. */
+export function answersFor(evidence: GroupEvidence, measure: Known): Question["choices"] {
+  const { name, rules, ignoredFields } = evidence.group;
+  const site = evidence.siteOf(measure);
+  if (measure.source === "table") return choicesFor([site.name], rules, measure.isVarying && !measure.isSometimes);
+  const [, route, dependency] = /(.*) at (.*)/.exec(site.place) ?? [];
+  if (measure.source === "call" && route && dependency && !measure.has("money"))
+    return [{ when: "if this call is no effect", line: safeLine({ route, dependency }) }];
+  const field = `${/ at (.*)/.exec(site.place)?.[1] ?? ""}${site.column ?? ""}`;
+  if (measure.source !== "read" || !field.startsWith("/")) return [];
+  return [
+    {
+      when: "if it is no state",
+      line: `related.${name}.read.ignore: [${[...(ignoredFields ?? []), field].join(", ")}]`,
+    },
+  ];
+}
+
+function hasOneFactTwice({ group }: GroupEvidence, { sent }: RelatedTrial): boolean {
+  return (group.kind === "same" || group.sameFacts !== undefined) && sent.length > 1;
+}
+
+function isFailure(tally: Tally | undefined): boolean {
+  return tally?.isProof === true && tally.least !== 1;
+}
+
+function tallyOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): Tally {
+  const source = measure.source === "read" ? "query" : measure.source;
+  const place = { source, site: evidence.siteOf(measure).name, isMain: false } as const;
+  const difference = differenceOf(evidence, measure, trial);
+  if (difference === null) return { ...place, least: 1, most: 1, isProof: true };
+  const executions = executionsOf(evidence, measure, trial, difference);
+  // An effect has two rows that differ. Only the owner knows whether that column makes them two things.
+  const [asked = measure] = measure.isCounted ? (difference.columns ?? []) : [];
+  const permit = permitOf(evidence, measure, executions);
+  return {
+    ...place,
+    least: executions,
+    most: executions,
+    isProof: measure.isSometimes || isProof(evidence, measure, trial, difference),
+    amounts: amountsOf(evidence, measure, trial, difference),
+    choices: answersFor(evidence, asked),
+    ...(permit && { permit }),
+  };
+}
+
+function differenceOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): Difference | null {
+  const rule = evidence.sameFacts
+    ? flowDifference
+    : evidence.group.kind === "same"
+      ? sameFactDifference
+      : inOrderDifference;
+  const isRuled = trial.kind !== "clean" || hasOneFactTwice(evidence, trial);
+  const found = (isRuled ? rule(evidence, measure, trial) : null) ?? twinDifference(evidence, measure, trial);
+  if (!measure.isSometimes) return found;
+  // The clean trials may all lack it. Then the trial that has least of it shows one write.
+  const writers = evidence.trials.filter((one) => evidence.gainOf(measure, one) !== 0);
+  const least = writers.find((one) => !writers.some((other) => evidence.isLarger(measure, one, other)));
+  if (least === undefined || !evidence.isLarger(measure, trial, least)) return null;
+  if (found && evidence.gainOf(measure, found.due) !== 0)
+    return evidence.isLarger(measure, trial, found.due) ? { due: found.due, needs: "answer" } : null;
+  const whole = evidence.clean(evidence.members);
+  return whole && evidence.gainOf(measure, whole) !== 0 ? null : { due: least, needs: "answer" };
+}
+
+/** A part of an execution is none, and a surplus has begun another. A state is either the due one or not. */
+function executionsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, found: Difference): number {
+  const [gain = 0, unit = 0] = [trial, found.due].map((one) => Math.abs(evidence.gainOf(measure, one)));
+  if (found.isState || gain <= unit) return 0;
+  return unit === 0 ? 2 : Math.ceil(gain / unit);
+}
+
+function amountsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, { due }: Difference) {
+  const { source, kind, name, place } = evidence.siteOf(measure);
+  const textOf = (one: RelatedTrial): string => {
+    const value = evidence.valueOf(measure, one);
+    if (typeof value === "number") return `${value}${measure.has("hours") ? " hours from now" : ""}`;
+    return value === undefined ? "empty" : isHashed(value) ? `a text with the hash ${value}` : `"${value}"`;
+  };
+  const things = source === "call" ? "calls to" : source === "read" ? "items in" : "rows in";
+  const what = kind === "count" ? `the number of ${things} ${place}` : kind === "step" ? `the change of ${name}` : name;
+  const isTwin = trial.kind === "clean" && trial.words === due.words;
+  return {
+    what,
+    found: textOf(trial),
+    expected: textOf(due),
+    sent: trial.words,
+    after: isTwin ? "an equal trial" : due.sent.length === 1 ? `${due.words} alone` : due.words,
+  };
+}
+
+function permitOf(evidence: GroupEvidence, measure: Known, executions: number): string | undefined {
+  if (measure.source !== "table") return measure.source === "read" ? answersFor(evidence, measure)[0]?.line : undefined;
+  const list = measure.isVarying && executions === 0 ? "sometimes" : "ignore";
+  return lineFor(list, evidence.group.rules, evidence.siteOf(measure).name);
+}

@@ -1,0 +1,116 @@
+/** The rows, sums, and calls of each group of related messages, as places for planted defects. */
+import { counted } from "../../core/counted.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
+import { extended } from "../extended.ts";
+import { mayLack } from "../footprints/flow-rules.ts";
+import { GroupEvidence, type Known } from "../footprints/related-evidence.ts";
+import { followsEvents, hasStaleEvents, mayBeSkipped } from "../footprints/related-rules.ts";
+import { answersFor } from "../footprints/related-tallies.ts";
+import type { Defect, Place, Victim } from "./place.ts";
+
+/** The share of one write that a defect adds. */
+const SHARES = { second: 1, missing: -1, "wrong-amount": 0.5 };
+
+export function groupPlaces(recorded: RunHistory): readonly Place[] {
+  return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
+    related.flatMap((group) => {
+      const evidence = new GroupEvidence(group);
+      return evidence.changed.flatMap((measure): Place | [] => {
+        const unit = unitOf(evidence, measure);
+        if (unit === 0) return [];
+        const trials = victimsOf(evidence, measure);
+        const noun = { call: "call", read: "item", table: "row", query: "row", total: "row" }[measure.source];
+        return {
+          operation: group.name,
+          name: evidence.siteOf(measure).name,
+          ...(measure.kind === "count" && unit > 0 && { amount: counted(unit, noun) }),
+          excuses: excusesOf(evidence, measure, trials),
+          choices: answersFor(evidence, measure),
+          victims: trials.map(({ reference, sent }) => ({
+            scenario,
+            reference,
+            isRetried: new Set(sent).size < sent.length,
+            isDisturbed: false,
+          })),
+          plant(defect, victims) {
+            const changed = planted(evidence, measure, defect, victims);
+            const groups = changed && related.map((one) => (one === group ? changed : one));
+            const scenarios = recorded.scenarios.map((one, at) =>
+              groups && at === scenario ? extended(one, { related: groups }) : one,
+            );
+            return groups && { ...recorded, scenarios };
+          },
+        };
+      });
+    }),
+  );
+}
+
+/** What one message adds. 0: it is no place, such as a state, or a column that is only written with its row. */
+function unitOf(evidence: GroupEvidence, measure: Known): number {
+  const { group, members } = evidence;
+  const stepsOf = (one: Known): readonly number[] =>
+    group.kind === "same"
+      ? members.flatMap((member) => evidence.clean([member]) ?? []).map((trial) => evidence.gainOf(one, trial))
+      : evidence.stepsOf(one);
+  const rows = evidence.rowsOf(measure);
+  const steps = stepsOf(measure).filter((step, at) => step !== 0 && !(rows && stepsOf(rows)[at]));
+  return measure.has("envelope") && rows ? 0 : (steps.at(-1) ?? 0);
+}
+
+/** The trials that got all members, and ended like the declared order. In some, another order may explain a defect. */
+function victimsOf(evidence: GroupEvidence, measure: Known): readonly RelatedTrial[] {
+  const { group, members, sameFacts } = evidence;
+  const due = evidence.clean(members);
+  const maySkip = (trial: RelatedTrial): boolean =>
+    group.kind === "same"
+      ? trial.kind !== "repeat" &&
+        due !== undefined &&
+        evidence.gainOf(measure, due) > 1 &&
+        evidence.areOtherCalls(measure, due)
+      : (hasStaleEvents(evidence, trial) && followsEvents(evidence, measure)) ||
+        (sameFacts !== undefined && mayLack(evidence, measure, trial));
+  return evidence.trials.filter(
+    (trial) =>
+      !["clean", "unknown-type", "equal-times"].includes(trial.kind) &&
+      new Set(trial.sent).size === members.length &&
+      !trial.isUnfinished &&
+      !maySkip(trial) &&
+      due !== undefined &&
+      evidence.haveSameRows(measure, due, trial) &&
+      evidence.valueOf(measure, trial) === evidence.valueOf(measure, due),
+  );
+}
+
+function excusesOf(evidence: GroupEvidence, measure: Known, [trial]: readonly RelatedTrial[]): Place["excuses"] {
+  const { role, seen } = evidence.roleOf(measure);
+  if (role === "log" || role === "ignored") return { second: seen, missing: seen, "wrong-amount": seen };
+  if (measure.isSometimes) return { missing: "allowed by the file" };
+  if (evidence.group.kind !== "same" || trial === undefined) return {};
+  const alone = evidence.members.flatMap((member) => evidence.clean([member]) ?? []);
+  const writers = alone.filter((one) => evidence.gainOf(measure, one) !== 0);
+  const isOptional =
+    writers.length < alone.length && writers.some((one) => mayBeSkipped(evidence, measure, trial, one));
+  return isOptional ? { missing: "only some members write it, and another may come first" } : {};
+}
+
+/** A wrong amount of rows is in their column with an amount. */
+function planted(
+  evidence: GroupEvidence,
+  place: Known,
+  defect: Defect,
+  victims: readonly Victim[],
+): RelatedGroup | null {
+  const isInColumn = defect === "wrong-amount" && place.kind === "count";
+  const measure = isInColumn ? evidence.columnsOf(place).find((one) => evidence.hasAmount(one)) : place;
+  if (measure === undefined) return null;
+  const { name } = evidence.siteOf(measure);
+  const trials = evidence.trials.map((trial) => {
+    if (!victims.some(({ reference }) => reference === trial.reference)) return trial;
+    const unit = isInColumn ? evidence.gainOf(measure, trial) : unitOf(evidence, measure);
+    const value = Number(evidence.valueOf(measure, trial)) + SHARES[defect] * unit;
+    return { ...trial, values: { ...trial.values, [name]: value } };
+  });
+  return { ...evidence.group, trials };
+}
