@@ -16,10 +16,11 @@ import { ViolationWatch } from "./early-stop.ts";
 import { type RunOptions, run } from "./engine.ts";
 import { engineOptionsOf } from "./engine-options.ts";
 import { ExploreBudget } from "./explore-budget.ts";
-import { type FinishedRun, finish, type Observer } from "./finished-run.ts";
+import { type FinishedRun, finish, type PartObserver } from "./finished-run.ts";
 import { forInterleavings, runInterleavingAgain } from "./interleaving-again.ts";
 import { withoutGroups } from "./part-scenarios.ts";
 import { withRepeatCalls } from "./repeat-calls.ts";
+import { type Observer, runParts } from "./run-parts.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "./shards/begin-shard.ts";
@@ -27,6 +28,7 @@ import { withTasks } from "./shards/explored-tasks.ts";
 import { asShard, finishIdle } from "./shards/idle-shard.ts";
 import { filesOf, hashOf } from "./shards/shard-plan.ts";
 import type { TargetParts } from "./target-parts.ts";
+import type { WholeRun } from "./whole-run.ts";
 
 const BUDGET_MS = 20_000;
 /** A held request waits for the whole of the other one, which takes seconds in a large application. */
@@ -44,11 +46,12 @@ export interface ExploreChoices extends EnvironmentChoices, Omit<ShardChoices, "
 }
 
 /** Explores the first part. */
-export async function exploreTarget(
-  parts: TargetParts,
-  choices: ExploreChoices,
-  observer: Observer,
-): Promise<FinishedRun> {
+export function exploreTarget(parts: TargetParts, choices: ExploreChoices, observer: Observer): Promise<WholeRun> {
+  const explore = (_: unknown, ofPart: PartObserver): Promise<FinishedRun> => exploreFirst(parts, choices, ofPart);
+  return runParts({ parts: [parts[0]], directory: resolve(choices.reportDir), run: explore }, observer);
+}
+
+async function exploreFirst(parts: TargetParts, choices: ExploreChoices, observer: PartObserver): Promise<FinishedRun> {
   const [part, ...others] = withoutGroups(parts, "explore");
   const { target } = part;
   const { signal, progress } = observer;

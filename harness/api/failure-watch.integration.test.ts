@@ -57,7 +57,7 @@ test("a shard that bails fails the merge, and leaves out the deliveries", async 
   const { api, command, cwd } = await project({ deliveries: { paid } });
   api.isBroken = true;
   expect(await command(...RUN, "--bail", "--shard", "1/1", "--report-dir", "shard")).toMatchObject({ code: 1 });
-  expect(await readFile(join(cwd, "shard", "report.json"), "utf8")).toContain("the deliveries were not tested");
+  expect(await readFile(join(cwd, "shard", "report.md"), "utf8")).toContain("deliveries] not tested: --bail");
   expect((await command("merge", "shard")).code).toBe(1);
 });
 

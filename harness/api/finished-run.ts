@@ -1,10 +1,11 @@
-/** The end of a run: its result for the caller, and the files that it leaves. */
+/** The end of one part of a run: its result for the caller, and the files that it leaves. */
 
 import type { Judgement } from "../judge/judge.ts";
 import type { Result } from "../model/run/invariant.ts";
 import { storiesOf } from "../report/make-story.ts";
 import type { Report } from "../report/report.ts";
 import { resultOf } from "../report/reporters/known-text.ts";
+import type { Story } from "../report/story.ts";
 import { withoutPass } from "../report/without-pass.ts";
 import type { Progress } from "../runner/progress.ts";
 import { keepFailures } from "./open-failures.ts";
@@ -17,22 +18,24 @@ export interface FinishedRun {
   readonly directory: string;
   /** The verdict after `--known` and `--fail-on-limits`. It is `pass` for a shard that had nothing to check. */
   readonly result: Result;
+  /** Only for a merge, whose stories come from the histories of several shards. */
+  readonly stories?: readonly Story[];
 }
 
-/** How the command line or the API follows a run. */
-export interface Observer {
+/** How a run follows one of its parts. */
+export interface PartObserver {
   readonly signal: AbortSignal;
   readonly progress: Progress;
   /** Called when the reports are saved. Also called if they cannot be, so that a full disk does not hide the result. */
-  readonly onJudged?: (finished: FinishedRun) => void;
-  readonly onSaved?: (finished: FinishedRun) => Promise<void>;
+  readonly onJudged: (finished: FinishedRun) => void;
+  readonly onSaved: (finished: FinishedRun) => Promise<void>;
 }
 
-export async function finish(found: FinishedRun, observer: Observer): Promise<FinishedRun> {
-  const { signal, progress, onJudged = () => undefined, onSaved } = observer;
+export async function finish(found: FinishedRun, observer: PartObserver): Promise<FinishedRun> {
+  const { signal, progress, onJudged, onSaved } = observer;
   progress.step("writing the reports");
   const finished = await saveThenShow(found, { signal, withoutPass: asInterrupted, save, show: onJudged });
-  await onSaved?.(finished);
+  await onSaved(finished);
   return finished;
 }
 
@@ -50,11 +53,4 @@ async function save({ report, judgement, directory }: FinishedRun): Promise<void
 export function concluded(found: Report, failOnLimits: boolean | undefined): Pick<FinishedRun, "report" | "result"> {
   const report: Report = failOnLimits && found.limits !== undefined ? { ...found, failsOnLimits: true } : found;
   return { report, result: resultOf(report) };
-}
-
-const WORST_FIRST = ["fail", "inconclusive", "skip", "pass"] as const;
-
-/** Several runs pass together only if each passes. */
-export function worstOf(results: readonly Result[]): Result {
-  return WORST_FIRST.find((result) => results.includes(result)) ?? "inconclusive";
 }

@@ -53,7 +53,10 @@ export async function load(target: string | URL | Target, options: LoadOptions =
   return call({ name: "load", target: checkedTarget(target), choices: checkedLoadOptions(options) }, options);
 }
 
-/** Judges the history.ndjson of an earlier run again. It sends nothing, and writes reports only with `reportDir`. */
+/**
+ * Judges the history.ndjson of an earlier run again, or all parts in its report folder. It sends nothing, and writes
+ * reports only with `reportDir`.
+ */
 export async function check(history: string | URL, options: CheckOptions = {}): Promise<Omit<Report, "reportDir">> {
   const path = checkedPath("history", history, "the path of a history.ndjson");
   return call({ name: "check", path, choices: checkedOptions("check", options) }, options);

@@ -21,7 +21,7 @@ export async function lastPage(): Promise<string | null> {
   const inner = await Promise.all(
     FOLDERS.map(async (folder) => (await readdir(folder).catch(() => [])).map((name) => join(folder, name))),
   );
-  // A run writes the page of its deliveries after its own, which stays the one to open.
+  // The page of a run covers all its parts, so the page of a part is never the one to open.
   const others = inner.flat().filter((folder) => dirname(folder) !== FOLDERS[0] || /(load|bench|replay)$/.test(folder));
   return newestPageIn([...(remembered ? [remembered] : []), ...FOLDERS, ...others]);
 }

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { joinedReport } from "../report/join-reports.ts";
 import { expect, test } from "vitest";
 import { FIXTURES } from "../dev/testing/released-files.ts";
 import { comparedWith } from "../report/known.ts";
@@ -15,18 +16,29 @@ const part = (report: Report, directory = "/out") => ({
   result: report.known?.result ?? report.verdict,
 });
 
-test("failing deliveries fail the call, and the message names their cause and their report", () => {
-  const report = returnedReport([part(pass), part(fail, "/out/deliveries")]);
+function returned(parts: readonly ReturnType<typeof part>[]): ReturnType<typeof returnedReport> {
+  const [first, second] = parts.map(({ report }) => report);
+  const planned = [
+    { name: "operations", folder: "", report: first },
+    { name: "deliveries", folder: "deliveries", report: second },
+  ] as const;
+  return returnedReport(parts, second === undefined && first ? first : joinedReport(planned, ""));
+}
+
+test("failing deliveries fail the call, and the message names their cause and the one page", () => {
+  const report = returned([part(pass), part(fail, "/out/deliveries")]);
   expect(report).toMatchObject({ verdict: "fail", passed: false });
   const result = matcherResult(report, {}, false);
   expect(result.pass).toBe(false);
   expect(result.message()).toContain(fail.invariants.flatMap(({ violations }) => violations)[0]?.message);
-  expect(result.message()).toContain("/out/deliveries/report.html");
+  expect(result.message()).toContain("[deliveries] ");
+  expect(result.message().match(/\S+report\.html/g)).toEqual(["/out/report.html"]);
+  expect(report.summary?.twice.state).toBe("broken");
 });
 
 test.each([false, true])("an inconclusive part fails the test (under .not: %s)", (isNot) => {
   for (const parts of [[part(inconclusive)], [part(pass), part(inconclusive)]]) {
-    const result = matcherResult(returnedReport(parts), {}, isNot);
+    const result = matcherResult(returned(parts), {}, isNot);
     expect(result.pass).toBe(isNot);
     expect(result.message()).toContain("the run was inconclusive");
   }
@@ -34,10 +46,10 @@ test.each([false, true])("an inconclusive part fails the test (under .not: %s)",
 
 test("known violations pass, and do not hide new ones in the deliveries", () => {
   const known = part({ ...fail, known: comparedWith(fail, [fail]) }, "/known");
-  expect(returnedReport([known])).toMatchObject({ verdict: "fail", passed: true });
-  const report = returnedReport([known, part({ ...fail, known: comparedWith(fail, [pass]) }, "/new")]);
+  expect(returned([known])).toMatchObject({ verdict: "fail", passed: true });
+  const report = returned([known, part({ ...fail, known: comparedWith(fail, [pass]) }, "/new")]);
   expect(report).toMatchObject({ known: { result: "fail" }, passed: false });
-  expect(matcherResult(report, {}, false).message()).toContain("/new/report.html");
+  expect(matcherResult(report, {}, false).message()).toContain("[deliveries] ");
 });
 
 test("a limit that fails the call changes its verdict, and the message quotes it", () => {
@@ -50,13 +62,13 @@ test("a limit that fails the call changes its verdict, and the message quotes it
     scenario: "a",
     message: "b",
   } as const;
-  const report = returnedReport([{ ...part({ ...pass, limits: [limit] }), result: "fail" }]);
+  const report = returned([{ ...part({ ...pass, limits: [limit] }), result: "fail" }]);
   expect(report).toMatchObject({ verdict: "fail", passed: false });
   expect(matcherResult(report, { failOnLimits: true }, false).message()).toContain('"no locks" (README)');
 });
 
 test("a new violation that the report does not list is named too", () => {
   const known = { result: "fail" as const, new: [{ invariant: "at-most-one-effect", scenario: "late" }], fixed: [] };
-  const report = returnedReport([part({ ...fail, known })]);
+  const report = returned([part({ ...fail, known })]);
   expect(matcherResult(report, {}, false).message()).toContain("at-most-one-effect in late");
 });

@@ -20,44 +20,43 @@ export function matcherResult(
     message: () =>
       [`expected ${report.target} ${isNot ? "not " : ""}to be idempotent, but ${but}`, ...lines].join("\n  "),
   });
-  if (report.passed) return told(true, "it passed", parts.map(pageLine));
+  if (report.passed) return told(true, "it passed", [pageLine(report)]);
   if ((report.known?.result ?? report.verdict) === "fail") {
     const found = [
-      ...parts.map(causeLines),
+      ...parts.map((part, index) => causeLines(part, report.whole?.parts[index]?.name)),
       ...parts.map(unlistedLines),
       ...(failOnLimits ? parts.map(limitLines) : []),
     ];
-    return told(false, "it failed", found.find((lines) => lines !== null) ?? parts.map(pageLine));
+    return told(false, "it failed", [...(found.find((lines) => lines !== null) ?? []), pageLine(report)]);
   }
   // Vitest fails the test if `pass` equals `isNot`. An inconclusive run proves neither claim.
   const reasons = [...new Set(parts.flatMap(reasonsOf))].slice(0, REASONS_MAX);
-  return told(isNot, "the run was inconclusive", [...reasons, ...parts.map(pageLine)]);
+  return told(isNot, "the run was inconclusive", [...reasons, pageLine(report)]);
 }
 
-function causeLines(report: Report): readonly string[] | null {
+function causeLines(report: Report, part: string | undefined): readonly string[] | null {
   const [cause] = failingCauses(report);
   if (cause === undefined) return null;
   const { title, lead } = cause;
   return [
-    `${title} (${lead.invariant} in ${lead.scenario})`,
+    `${part === undefined ? "" : `[${part}] `}${title} (${lead.invariant} in ${lead.scenario})`,
     lead.message,
     `expected  ${lead.expected}`,
     `actual    ${lead.actual}`,
     ...(lead.advice ? [`repair    ${lead.advice.title}`, `how       ${lead.advice.text}`] : []),
     `rerun     ${lead.repeat}`,
-    pageLine(report),
   ];
 }
 
 /** A report lists only the first violations of an invariant, and all of these may be known. */
 function unlistedLines(report: Report): readonly string[] | null {
   const [defect] = report.known?.new ?? [];
-  return defect === undefined ? null : [`New: ${defect.invariant} in ${defect.scenario}`, pageLine(report)];
+  return defect === undefined ? null : [`New: ${defect.invariant} in ${defect.scenario}`];
 }
 
 function limitLines(report: Report): readonly string[] | null {
   const [limit] = report.limits ?? [];
-  return limit === undefined ? null : [`A documented limit: ${limitText(limit)}`, limit.message, pageLine(report)];
+  return limit === undefined ? null : [`A documented limit: ${limitText(limit)}`, limit.message];
 }
 
 /** Skipped scenarios are a reason only if no other one ran. */

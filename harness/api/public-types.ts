@@ -22,7 +22,7 @@ export interface Target extends DeepReadonly<Omit<Written, "contract">> {
   readonly contract?: string | DeepReadonly<Written["contract"]>;
 }
 
-/** The fields of report.json, and a few more. `verdict` and `known.result` cover `deliveries` and `failOnLimits` too. */
+/** The fields of report.json, and a few more. `verdict`, `summary`, and `known.result` cover all parts. */
 export interface Report extends SavedReport {
   /** Whether the command line would exit with 0. Never true for an inconclusive result. */
   passed: boolean;

@@ -1,5 +1,6 @@
 /** What a replay runs: a violation in a report, with the scenario, the target, and the settings of its run. */
 
+import { dirname, join } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { isDescribedAsIn, type ReplaySettings } from "../model/run/replay-settings.ts";
@@ -7,6 +8,7 @@ import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { batchScenario } from "../plan/sequence-batch.ts";
 import type { Report, ReportedViolation } from "../report/report.ts";
+import { splitId } from "../report/report-parts.ts";
 import { version } from "./package.ts";
 import { readReport, violationIn } from "./report-file.ts";
 import { loadScenarios } from "./scenarios.ts";
@@ -23,7 +25,10 @@ export interface RecordedViolation {
 }
 
 /** Throws a `usage` failure when this version cannot run the same plans again. */
-export async function recordedViolation(path: string, id: string, again: GivenAgain): Promise<RecordedViolation> {
+export async function recordedViolation(given: string, named: string, again: GivenAgain): Promise<RecordedViolation> {
+  // The page of a run with several parts puts the folder of a part before the id.
+  const [folder, id] = splitId(named);
+  const path = folder === "" ? given : join(dirname(given), folder, "report.json");
   const report = await readReport(path);
   const violation = violationIn(report, path, id);
   const { recipe } = report;

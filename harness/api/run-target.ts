@@ -16,21 +16,22 @@ import { runAll } from "../runner/running-order.ts";
 import { type RunningEnvironments, run } from "./engine.ts";
 import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
 import { FailureWatch } from "./failure-watch.ts";
-import { concluded, type FinishedRun, finish, type Observer } from "./finished-run.ts";
+import { concluded, type FinishedRun, finish, type PartObserver } from "./finished-run.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { checkHosts } from "./hosts.ts";
 import { knownFiles, withKnown } from "./known-reports.ts";
 import { partsWithScenarios, scenariosOfPart } from "./part-scenarios.ts";
 import { runCall, withRepeatCalls } from "./repeat-calls.ts";
+import { type Observer, runParts } from "./run-parts.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "./shards/begin-shard.ts";
 import { asShard, finishIdle } from "./shards/idle-shard.ts";
 import { filesOf, hashOf, listSetting, type ShardPlan } from "./shards/shard-plan.ts";
 import type { TargetPart, TargetParts } from "./target-parts.ts";
+import type { WholeRun } from "./whole-run.ts";
 
 const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the final check";
-const LEFT_OUT = "were not tested, because --bail ended the run at its first failure";
 
 export interface RunChoices extends EngineChoices, ShardChoices {
   readonly only?: readonly string[];
@@ -47,8 +48,10 @@ export interface RunChoices extends EngineChoices, ShardChoices {
 
 export interface RunObserver extends Observer {
   /** Called after a failure, while the databases and replicas still run. They stop when it has resolved. */
-  readonly inspect?: (finished: FinishedRun, copies: RunningEnvironments) => Promise<void>;
+  readonly inspect?: ((finished: FinishedRun, copies: RunningEnvironments) => Promise<void>) | undefined;
 }
+
+type Inspecting = PartObserver & Pick<RunObserver, "inspect">;
 
 interface Work {
   readonly scenarios: readonly Scenario[];
@@ -59,32 +62,26 @@ interface Work {
 
 interface BegunWork extends Work {
   readonly known: KnownFile[] | undefined;
-  /** The parts that follow this one. */
-  readonly later: readonly TargetPart[];
   readonly shard: ShardStart | undefined;
 }
 
-/** One for each part. After an abort, or a failure with `bail`, the remaining parts are missing. */
-export async function runTarget(
-  all: TargetParts,
-  given: RunChoices,
-  observer: RunObserver,
-): Promise<readonly FinishedRun[]> {
+export async function runTarget(all: TargetParts, given: RunChoices, observer: RunObserver): Promise<WholeRun> {
   const choices = withSharedSeed(given);
   const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known) };
   const parts = partsWithScenarios(all, work.scenarios);
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
   const shard = await beginRunShard(parts, work, choices);
-  const finished: FinishedRun[] = [];
-  for (const part of parts) {
-    const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - finished.length) };
-    const later = parts.slice(finished.length + 1);
+  const { inspect } = observer;
+  const runOne = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> => {
+    const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - parts.indexOf(part)) };
     const scenarios = scenariosOfPart(part.target, work.scenarios);
-    const one = await runPart(part, { ...work, scenarios, size, shard, later }, choices, observer);
-    finished.push(one);
-    if (observer.signal.aborted || (choices.bail && one.result === "fail")) break;
-  }
-  return finished;
+    return runPart(part, { ...work, scenarios, size, shard }, choices, { ...ofPart, inspect });
+  };
+  const endsAfter = ({ result }: FinishedRun, { target }: TargetPart): string | null => {
+    const flag = choices.bail ? "--bail" : inspect && target.file.start && "--keep";
+    return flag && result === "fail" ? `${flag} ended the run at its first failure` : null;
+  };
+  return await runParts({ parts, directory: resolve(choices.reportDir), run: runOne, endsAfter }, observer);
 }
 
 async function beginRunShard(
@@ -156,7 +153,7 @@ async function runPart(
   part: TargetPart,
   work: BegunWork,
   choices: RunChoices,
-  observer: RunObserver,
+  observer: Inspecting,
 ): Promise<FinishedRun> {
   const { scenarios, size, shard } = work;
   const directory = resolve(choices.reportDir, part.folder ?? "");
@@ -175,7 +172,7 @@ async function runOnce(
   part: TargetPart & { readonly directory: string },
   work: BegunWork,
   choices: RunChoices,
-  observer: RunObserver,
+  observer: Inspecting,
 ): Promise<FinishedRun | null> {
   const { scenarios, size, known, shard } = work;
   const { signal, progress, inspect } = observer;
@@ -187,11 +184,7 @@ async function runOnce(
     const called = part.source === null ? withRepeatCalls(found, (id) => runCall(choices, size.seed, id)) : found;
     const { report, result } = concluded(called, failOnLimits);
     if (watch.bail?.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
-    const ofBail = [
-      ...(watch.bail?.aborted ? [] : [CERTAIN_AT_THE_END]),
-      ...work.later.map(({ target }) => `the ${target.isRelated ? "related messages" : "deliveries"} ${LEFT_OUT}`),
-    ];
-    const notes = [...report.notes, ...(bail && result === "fail" ? ofBail : [])];
+    const notes = [...report.notes, ...(bail && result === "fail" && !watch.bail?.aborted ? [CERTAIN_AT_THE_END] : [])];
     return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);
   };
   let finished: FinishedRun | null | undefined;

@@ -21,10 +21,15 @@ export async function saveReports(
   await saveReportsWith(report, directory, await pageOf(report, judgement, history));
 }
 
-export async function saveReportsWith(report: Report, directory: string, page: string): Promise<void> {
+export async function saveReportsWith(
+  report: Report,
+  directory: string,
+  page: string,
+  json = jsonReport(report),
+): Promise<void> {
   const { junitReport } = await import("../report/reporters/junit.ts");
   await writeReportFiles(directory, {
-    "report.json": jsonReport(report),
+    "report.json": json,
     "junit.xml": junitReport(report),
     "report.md": markdownReport(report),
     [PAGE]: page,

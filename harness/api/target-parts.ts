@@ -1,7 +1,9 @@
 /** A target can have deliveries and related messages beside its operations. They have other rules, so each part gets its own run. */
+
 import { Failure } from "../core/fail.ts";
 import type { Source } from "../model/run/replay-settings.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
+import type { PartFolder } from "../report/whole.ts";
 import { parseTarget } from "../target-file/target-file.ts";
 import { chosenTarget, warnAbout } from "./chosen-target.ts";
 import type { DirectOptions } from "./direct-target.ts";
@@ -13,7 +15,7 @@ export interface TargetPart {
   /** Where a replay finds the target. Null for an object: any value in it may be a secret, so it is never stored. */
   readonly source: Source | null;
   /** Where its reports go, inside the report folder. */
-  readonly folder?: string;
+  readonly folder?: PartFolder;
 }
 
 export type TargetParts = readonly [TargetPart, ...TargetPart[]];

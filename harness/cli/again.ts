@@ -1,4 +1,6 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
+
+import { colorsOf } from "../report/reporters/terminal-style.ts";
 import { join } from "node:path";
 import { Command } from "commander";
 import type { EnvironmentChoices } from "../api/backends.ts";
@@ -7,15 +9,19 @@ import { recordedViolation } from "../api/recorded-violation.ts";
 import { readReport } from "../api/report-file.ts";
 import type { GivenAgain } from "../api/target-source.ts";
 import { escaped, escapedLines } from "../core/escaped.ts";
+import { exitCodeOf, exitCodes } from "../core/exit.ts";
 import { Failure } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";
+import { worstOf } from "../model/run/invariant.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
+import { lastLine } from "../report/reporters/last-line.ts";
+import { PART_NAMES } from "../report/whole.ts";
 import { debugFailure } from "./again-keep.ts";
-import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { collect, several, upTo } from "./options/options.ts";
+import { hasColor } from "./output/color.ts";
 import { repeatsOf } from "./repeats.ts";
 
 /** Enough repeats to reproduce a race on most machines. */
@@ -77,8 +83,21 @@ async function replayOpen(target: string | undefined, options: Options): Promise
       if (outcome.result === "pass") await closeFailure(directory, failure);
     }
   }
-  if (results.length === 0) process.stdout.write("no failure is open\n");
-  return exitCodeOf(results.includes("fail") ? "fail" : results.includes("inconclusive") ? "inconclusive" : "pass");
+  const exitCode = results.length === 0 ? exitCodes.pass : exitCodeOf(worstOf(results));
+  process.stdout.write(`${results.length === 0 ? "no failure is open" : countsLine(results, exitCode)}\n`);
+  return exitCode;
+}
+
+/** The last failure may be fixed while an earlier one is not. */
+function countsLine(results: readonly Outcome["result"][], exitCode: number): string {
+  const count = (result: Outcome["result"]): number => results.filter((one) => one === result).length;
+  const figures = `${count("pass")} fixed, ${count("fail")} failed again, ${count("inconclusive")} cannot tell`;
+  return lastLine({ verdict: worstOf(results) }, exitCode, figures, colorsOf(hasColor()));
+}
+
+/** The later parts of a target file have their part after its name. */
+function isOfTarget(name: string, target: string | undefined): boolean {
+  return target === undefined || name === target || PART_NAMES.some((part) => name === `${target}-${part}`);
 }
 
 async function keepOpen(target: string | undefined, options: Options): Promise<number> {
@@ -88,9 +107,12 @@ async function keepOpen(target: string | undefined, options: Options): Promise<n
   );
   const named = await Promise.all(open.map(async (one) => ({ ...one, target: (await readReport(one.path)).target })));
   // `again --keep shop` names a target.
-  const chosen = named.find(
-    (one) => (target ?? one.target) === one.target && [true, one.violation, one.target].includes(keep ?? true),
+  const fitting = named.filter(
+    (one) =>
+      isOfTarget(one.target, target) &&
+      (typeof keep !== "string" || keep === one.violation || isOfTarget(one.target, keep)),
   );
+  const chosen = fitting.find((one) => one.target === target) ?? fitting[0];
   if (chosen === undefined) {
     const wanted = [target, keep].filter((word) => typeof word === "string").join(" ");
     const others = [...new Set(named.map((one) => `again ${shellWord(one.target)} --keep ${one.violation}`))];
@@ -116,7 +138,7 @@ async function outcomeOf(
   try {
     const { header, times } = options;
     const replay = await recordedViolation(path, violation, header === undefined ? {} : { header });
-    if (target !== undefined && replay.report.target !== target) return null;
+    if (!isOfTarget(replay.report.target, target)) return null;
     const reportDir = join(".idemproof", "again");
     await using _ = await ReportDirectory.claim(reportDir);
     const repeats = await repeatsOf(replay, { ...options, times, reportDir, endsAtFailure: true }, signal);

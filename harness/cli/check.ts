@@ -1,15 +1,21 @@
 /** `idemproof check <history.ndjson>`: judges a stored history again, with the invariants of this version. */
 
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { Command } from "commander";
 import { knownReports } from "../api/known-reports.ts";
+import { ownCommand } from "../api/own-command.ts";
+import { historyAt, partsBeside, saveStoredWhole, storedWhole } from "../api/stored-parts.ts";
 import { storedRun } from "../api/stored-run.ts";
+import { escaped } from "../core/escaped.ts";
+import { exitCodeOf } from "../core/exit.ts";
+import { shellWord } from "../core/shell-word.ts";
 import { resultOf } from "../report/reporters/known-text.ts";
-import { exitCodeOf } from "./exit.ts";
 import { seeSignals } from "./interruption.ts";
 import { collect, folderPath } from "./options/options.ts";
 import { progressOn } from "./output/progress.ts";
+import { reportFailure } from "./output/report-failure.ts";
 import { printReport, writeReports } from "./output/run-reports.ts";
+import { showVerdict } from "./output/verdict.ts";
 
 interface Options {
   readonly known?: readonly string[];
@@ -19,22 +25,43 @@ interface Options {
 
 export function checkCommand(): Command {
   return new Command("check")
-    .argument("<history>", "a history.ndjson of an earlier run")
+    .argument("<history>", "a history.ndjson of an earlier run, or its report folder for all its parts")
     .option("--known <file>", "accept the failures in this report.json or `idemproof known` file (repeatable)", collect)
     .option("--json", "print report.json instead of the readable report")
     .option("--report-dir <path>", "also write the reports to this folder", folderPath)
-    .action(async (path: string, options: Options) => {
-      const compared = await knownReports(options.known);
-      const progress = progressOn(process.stderr);
-      const { report: found, judgement } = await storedRun(path, progress).finally(progress.end);
-      const report = compared(found);
-      const directory = options.reportDir === undefined ? null : resolve(options.reportDir);
-      try {
-        await (directory === null ? seeSignals() : writeReports(report, judgement, directory, path));
-      } finally {
-        // A full disk must not hide the result.
-        printReport(report, judgement, { json: options.json, directory });
-      }
-      process.exitCode = exitCodeOf(resultOf(report));
-    });
+    .action(check);
+}
+
+async function check(given: string, { known, json, reportDir }: Options): Promise<void> {
+  const compared = await knownReports(known);
+  const progress = progressOn(process.stderr);
+  const directory = reportDir === undefined ? null : resolve(reportDir);
+  const whole = await storedWhole(given, progress, compared).finally(progress.end);
+  if (whole !== null) {
+    const saving = directory === null ? seeSignals() : saveStoredWhole(whole, directory);
+    return showVerdict(
+      await saving.then(
+        () => whole,
+        (error: unknown) => ({ ...whole, error }),
+      ),
+      { json, directory },
+    );
+  }
+  const path = historyAt(given);
+  const { report: found, judgement } = await storedRun(path, progress).finally(progress.end);
+  const report = compared(found);
+  const notice = await otherPartsNotice(path);
+  const saving = directory === null ? seeSignals() : writeReports(report, judgement, directory, path);
+  // A full disk must not hide the result.
+  const exitCode = await saving.then(() => exitCodeOf(resultOf(report)), reportFailure);
+  printReport(report, judgement, { json, directory, notice, exitCode });
+  process.exitCode = exitCode;
+}
+
+async function otherPartsNotice(history: string): Promise<string | null> {
+  const [first] = await partsBeside(history);
+  if (first === undefined) return null;
+  return escaped(
+    `note: this history has only the part ${first.name}. For all parts: ${ownCommand("check")} ${shellWord(dirname(history))}`,
+  );
 }

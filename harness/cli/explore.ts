@@ -2,19 +2,17 @@
  * `idemproof explore [target]`: runs every interleaving of two requests, and repeats the first one that fails.
  */
 
+import { resolve } from "node:path";
 import { Command } from "commander";
 import { type ExploreChoices, exploreTarget } from "../api/explore-target.ts";
 import { partsAt } from "../api/target-parts.ts";
-import { exploredReport } from "../report/reporters/explored.ts";
-import { isIdleShard } from "../report/shard-report.ts";
-import { exitCodeOf } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { durationMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { progressOn } from "./output/progress.ts";
-import { printReport, showOnGitHub, terminalOptions } from "./output/run-reports.ts";
+import { showVerdict } from "./output/verdict.ts";
 
 interface Options extends ExploreChoices {
   readonly budget?: number;
@@ -34,25 +32,20 @@ export function exploreCommand(): Command {
     )
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
     .option("--json", "print report.json instead of the readable report")
-    .action(async (path: string | undefined, options: Options) => {
-      process.exitCode = await explore(path, options);
-    });
+    .action(explore);
 }
 
-async function explore(path: string | undefined, options: Options): Promise<number> {
+async function explore(path: string | undefined, options: Options): Promise<void> {
   const parts = await partsAt(path);
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const choices = { ...options, budgetMs: options.budget };
-  const { result } = await exploreTarget(parts, choices, {
+  await exploreTarget(parts, choices, {
     signal,
     progress,
-    onJudged: ({ report, judgement, directory }) => {
+    onJudged: (whole) => {
       progress.end();
-      if (options.json || isIdleShard(report)) printReport(report, judgement, { json: options.json, directory });
-      else process.stdout.write(exploredReport(report, terminalOptions(judgement, directory)));
+      return showVerdict(whole, { json: options.json, directory: resolve(options.reportDir), isExplored: true });
     },
-    onSaved: ({ report }) => showOnGitHub(report),
   }).finally(progress.end);
-  return exitCodeOf(result);
 }

@@ -1,17 +1,17 @@
 /** `idemproof fuzz [target]`: runs generated sequences of requests and faults, and shrinks the first one that fails. */
+
+import { resolve } from "node:path";
 import { Command } from "commander";
-import { worstOf } from "../api/finished-run.ts";
 import { type FuzzChoices, fuzzTarget } from "../api/fuzz/fuzz-target.ts";
 import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run-size.ts";
 import { partsAt } from "../api/target-parts.ts";
-import { exitCodeOf } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { durationMs, upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath, several, upTo } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { progressOn } from "./output/progress.ts";
-import { printReport, showOnGitHub } from "./output/run-reports.ts";
+import { showVerdict } from "./output/verdict.ts";
 
 interface Options extends FuzzChoices {
   readonly budget?: number;
@@ -44,24 +44,20 @@ export function fuzzCommand(): Command {
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--report-dir <path>", "the folder for the history and the reports", folderPath, "reports/latest")
     .option("--json", "print report.json instead of the readable report")
-    .action(async (path: string | undefined, options: Options) => {
-      process.exitCode = await fuzz(path, options);
-    });
+    .action(fuzz);
 }
 
-async function fuzz(path: string | undefined, { budget, timeout, json, ...options }: Options): Promise<number> {
+async function fuzz(path: string | undefined, { budget, timeout, json, ...options }: Options): Promise<void> {
   const parts = await partsAt(path);
   const progress = progressOn(process.stderr);
   const signal = interruption();
   const choices = { ...options, budgetMs: budget, ...(timeout !== undefined && { timeoutMs: timeout }) };
-  const finished = await fuzzTarget(parts, choices, {
+  await fuzzTarget(parts, choices, {
     signal,
     progress,
-    onJudged: ({ report, judgement, directory }) => {
+    onJudged: (whole) => {
       progress.end();
-      printReport(report, judgement, { json, directory });
+      return showVerdict(whole, { json, directory: resolve(options.reportDir) });
     },
-    onSaved: ({ report }) => showOnGitHub(report),
   }).finally(progress.end);
-  return exitCodeOf(worstOf(finished.map(({ result }) => result)));
 }

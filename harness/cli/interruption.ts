@@ -8,8 +8,8 @@ import { setMaxListeners } from "node:events";
 import { closeSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
+import { exitCodes } from "../core/exit.ts";
 import { allStopped } from "../runner/wind-down.ts";
-import { exitCodes } from "./exit.ts";
 import { OVERDUE, SAME_SIGNAL_MS, SIGNALS, type ToWatchdog, WIND_DOWN_MS } from "./interruption-rules.ts";
 
 const controller = new AbortController();

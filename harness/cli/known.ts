@@ -1,13 +1,30 @@
 /** `idemproof known <report.json...>`: prints the failures of reports as a short file for `--known`. */
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { Command } from "commander";
 import { readKnown } from "../api/report-file.ts";
+import { warn } from "../core/warning.ts";
 import { knownFileOf } from "../report/known.ts";
-import { knownFileText } from "../report/known-file.ts";
+import { type KnownFile, knownFileText } from "../report/known-file.ts";
+import type { Report } from "../report/report.ts";
 
 export function knownCommand(): Command {
   return new Command("known")
     .argument("<reports...>", "the report.json of one or more runs, or files that this command printed")
     .action(async (paths: readonly string[]) => {
-      process.stdout.write(knownFileText(knownFileOf(await Promise.all(paths.map(readKnown)))));
+      process.stdout.write(knownFileText(knownFileOf((await Promise.all(paths.map(withOtherParts))).flat())));
     });
+}
+
+/** The first report of a target file with several parts stands for all of them. */
+async function withOtherParts(path: string): Promise<readonly (Report | KnownFile)[]> {
+  const first = await readKnown(path);
+  const parts = ("verdict" in first && first.whole?.parts) || [];
+  const others = parts.flatMap(({ name, folder }) => {
+    const other = join(dirname(path), folder, "report.json");
+    if (folder === "") return [];
+    if (!existsSync(other)) warn(`the failures of the part ${name} are left out, because ${other} does not exist`);
+    return existsSync(other) ? other : [];
+  });
+  return [first, ...(await Promise.all(others.map(readKnown)))];
 }

@@ -1,21 +1,19 @@
 /** `idemproof merge <folders…>`: joins the shards of one run into one report with one exit code. */
-import { join, resolve } from "node:path";
+
+import { resolve } from "node:path";
 import { Command } from "commander";
-import { worstOf } from "../api/finished-run.ts";
 import { type FoundShards, findShards } from "../api/merge/find-shards.ts";
 import { mergeLoads } from "../api/merge/merge-loads.ts";
 import { mergeRuns } from "../api/merge/merge-runs.ts";
 import type { MergeChoices } from "../api/merge/output.ts";
-import { PAGE } from "../api/save-reports.ts";
-import { exploredReport } from "../report/reporters/explored.ts";
+import { exitCodeOf } from "../core/exit.ts";
 import { loadMarkdown } from "../report/reporters/load-markdown.ts";
-import { exitCodeOf } from "./exit.ts";
 import { collect, folderPath } from "./options/options.ts";
 import { writeJobSummary } from "./output/job-summary.ts";
 import { printLoad } from "./output/load-report.ts";
 import { openPage } from "./output/open-page.ts";
 import { progressOn } from "./output/progress.ts";
-import { printFolder, printReport, showOnGitHub, terminalOptions } from "./output/run-reports.ts";
+import { showVerdict } from "./output/verdict.ts";
 
 interface Options extends MergeChoices {
   readonly json?: boolean;
@@ -33,35 +31,30 @@ export function mergeCommand(): Command {
     .option("--open", "open the merged report in the browser")
     .action(async (folders: readonly string[], options: Options) => {
       const shards = await findShards(folders);
-      process.exitCode = await (shards[0].mark.command === "load" ? printLoads : printRuns)(shards, options);
+      await (shards[0].mark.command === "load" ? printLoads : printRuns)(shards, options);
     });
 }
 
-async function printLoads(shards: FoundShards, options: Options): Promise<number> {
+async function printLoads(shards: FoundShards, options: Options): Promise<void> {
   const report = await mergeLoads(shards, options, (found, directory) => printLoad(found, directory, !!options.json));
   await writeJobSummary(loadMarkdown(report));
   if (options.open) await openPage(resolve(options.reportDir, "load.html"));
-  return exitCodeOf(report.result);
+  process.exitCode = exitCodeOf(report.result);
 }
 
-async function printRuns(shards: FoundShards, options: Options): Promise<number> {
-  const { json } = options;
+async function printRuns(shards: FoundShards, options: Options): Promise<void> {
+  const { json, open } = options;
   const { command, settings } = shards[0].mark;
   const isNarrowed = "--only" in settings || "--except" in settings;
   const progress = progressOn(process.stderr);
-  const merged = await mergeRuns(shards, options, {
+  const directory = resolve(options.reportDir);
+  await mergeRuns(shards, options, {
+    // A merge starts nothing, so a signal ends it at once.
+    signal: new AbortController().signal,
     progress,
-    onJudged: ({ report, judgement, directory, result, stories }) => {
+    onJudged: (whole) => {
       progress.end();
-      if (command !== "explore" || json)
-        printReport(report, judgement, { json, directory, result, stories, isNarrowed });
-      else process.stdout.write(exploredReport(report, terminalOptions(judgement, directory)));
-    },
-    onSaved: async ({ report, directory }) => {
-      await showOnGitHub(report);
-      printFolder({ json, directory });
-      if (options.open) await openPage(join(directory, PAGE));
+      return showVerdict(whole, { json, directory, isNarrowed, open, isExplored: command === "explore" });
     },
   }).finally(progress.end);
-  return exitCodeOf(worstOf(merged.map(({ result }) => result)));
 }

@@ -1,8 +1,8 @@
 /** The command line. Each command has its own file. This one loads it, and turns errors into exit codes. */
 import { Command, CommanderError } from "commander";
 import { version } from "../api/package.ts";
+import { exitCodes } from "../core/exit.ts";
 import { COMMANDS } from "./commands.ts";
-import { exitCodes } from "./exit.ts";
 
 const program = new Command("idemproof")
   .description("Tests whether an HTTP API keeps the promise of its idempotency keys")

@@ -6,12 +6,12 @@ import { type RunOptions, run } from "../api/engine.ts";
 import { engineOptionsOf } from "../api/engine-options.ts";
 import { hasOtherStatements, runInterleavingAgain, whyNotRun } from "../api/interleaving-again.ts";
 import type { RecordedViolation } from "../api/recorded-violation.ts";
+import { prefixed } from "../api/run-parts.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { reportOf } from "../report/make-report.ts";
 import { countOf, type Repeat, repeatIn } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
-import type { Progress } from "../runner/progress.ts";
 import { progressOn } from "./output/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
 
@@ -112,11 +112,4 @@ export function runOptionsOf(
   const { source, size, timeoutMs } = recipe;
   const runOptions = engineOptionsOf({ target, source }, { ...options, timeoutMs }, { ...given, size });
   return { ...runOptions, command: report.command };
-}
-
-function prefixed(words: string, { step, scenario }: Progress): Progress {
-  return {
-    step: (text, withinMs) => step(words + text, withinMs),
-    scenario: (number, of, title) => scenario(number, of, words + title),
-  };
 }

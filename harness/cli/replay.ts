@@ -7,10 +7,10 @@ import { type RecordedViolation, recordedViolation } from "../api/recorded-viola
 import { shownPath } from "../api/shown-path.ts";
 import type { GivenAgain } from "../api/target-source.ts";
 import { escaped } from "../core/escaped.ts";
+import { exitCodeOf } from "../core/exit.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { interleavingTitle } from "../report/reporters/interleaving-text.ts";
-import { exitCodeOf } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { collect, folderPath, several, upTo } from "./options/options.ts";

@@ -1,6 +1,5 @@
 /** `idemproof report [history]`: opens the last report, or writes report.html for any recorded history. */
 
-import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { Command } from "commander";
@@ -41,11 +40,20 @@ async function existingPage(reportDir: string | undefined): Promise<string> {
 
 async function writtenPage(given: string, reportDir: string | undefined): Promise<string> {
   const [{ pageOf }, { storedRun }] = await Promise.all([import("../api/page.ts"), import("../api/stored-run.ts")]);
-  const path = existsSync(join(given, "history.ndjson")) ? join(given, "history.ndjson") : given;
+  const { historyAt, partsBeside, storedWhole } = await import("../api/stored-parts.ts");
+  const { pageOfWhole } = await import("../api/whole-run.ts");
+  const path = historyAt(given);
   const progress = progressOn(process.stderr);
-  const { report, judgement } = await storedRun(path, progress).finally(progress.end);
+  const pageOfHistory = async (): Promise<string> => {
+    // The page beside the history of a first part covers all parts.
+    const whole = (await partsBeside(path)).length > 0 ? await storedWhole(dirname(path), progress) : null;
+    if (whole !== null) return pageOfWhole(whole);
+    const { report, judgement } = await storedRun(path, progress);
+    return pageOf(report, judgement, path);
+  };
+  const page = await pageOfHistory().finally(progress.end);
   const directory = resolve(reportDir ?? (await folderOf(path)));
-  await writeReportFiles(directory, { [PAGE]: await pageOf(report, judgement, path) });
+  await writeReportFiles(directory, { [PAGE]: page });
   return join(directory, PAGE);
 }
 

@@ -1,14 +1,11 @@
 /** `idemproof run [target.yaml]`: runs the scenarios, judges what happened, and writes the reports. */
 
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import type { DirectOptions } from "../api/direct-target.ts";
-import { worstOf } from "../api/finished-run.ts";
 import { TIMEOUT_MS_MAX } from "../api/run-size.ts";
 import { outlinesOf, type RunChoices, runTarget } from "../api/run-target.ts";
-import { PAGE } from "../api/save-reports.ts";
 import { partsAt } from "../api/target-parts.ts";
-import { exitCodeOf, exitCodes } from "./exit.ts";
 import { interruption } from "./interruption.ts";
 import { keepUntilStopped } from "./keep.ts";
 import { budgetOf } from "./options/budget.ts";
@@ -16,10 +13,9 @@ import { upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { addSizeOptions, collect, folderPath, several } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
-import { openPage } from "./output/open-page.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { progressOn } from "./output/progress.ts";
-import { printFolder, printReport, showOnGitHub } from "./output/run-reports.ts";
+import { showVerdict } from "./output/verdict.ts";
 
 interface Options extends RunChoices, DirectOptions {
   readonly budget?: number;
@@ -80,40 +76,38 @@ export function runCommand(): Command {
       "--contract <id>",
       "with --url: the contract that the target must keep; neutral checks only for harm (default: strict)",
     )
-    .action(async (path: string | undefined, options: Options) => {
-      process.exitCode = await runAndPrint(path, options);
-    });
+    .action(runAndPrint);
 }
 
-async function runAndPrint(path: string | undefined, options: Options): Promise<number> {
+async function runAndPrint(path: string | undefined, options: Options): Promise<void> {
   const { json = false } = options;
   const parts = await partsAt(path, options);
   const minimise = options.minimise && options.minimize ? undefined : false;
   const choices = { ...options, minimise, budgetMs: options.budget, timeoutMs: options.timeout };
   if (options.dryRun) {
     for (const outline of await outlinesOf(parts, choices)) process.stdout.write(outlineText(outline, json));
-    return exitCodes.pass;
+    return;
   }
   const progress = progressOn(process.stderr);
   const signal = interruption();
-  const finished = await runTarget(parts, choices, {
+  await runTarget(parts, choices, {
     signal,
     progress,
-    onJudged: ({ report, judgement, directory, result }) => {
+    onJudged: (whole) => {
       progress.end();
       const isNarrowed = Boolean(options.only ?? options.except);
       const isStrictByDefault = options.url !== undefined && options.contract === undefined;
-      const notice = isStrictByDefault && result === "fail" ? STRICT_BY_DEFAULT : null;
-      printReport(report, judgement, { json, directory, result, isNarrowed, notice });
-    },
-    onSaved: async ({ report, directory }) => {
-      await showOnGitHub(report);
-      printFolder({ json, directory });
-      if (options.open) await openPage(join(directory, PAGE));
+      const notice = isStrictByDefault && whole.result === "fail" ? STRICT_BY_DEFAULT : null;
+      return showVerdict(whole, {
+        json,
+        directory: resolve(options.reportDir),
+        isNarrowed,
+        notice,
+        open: options.open,
+      });
     },
     ...(options.keep && {
       inspect: ({ judgement, directory }, copies) => keepUntilStopped(judgement, copies, directory, signal),
     }),
   }).finally(progress.end);
-  return exitCodeOf(worstOf(finished.map(({ result }) => result)));
 }

@@ -9,14 +9,15 @@ import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
+import { proofSchema } from "./proof.ts";
 import { reportedRecipe } from "./reported-recipe.ts";
 import { reportedTrace } from "./reported-trace.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { mergedShards } from "./shard-report.ts";
-import { proofSchema } from "./proof.ts";
 import { summarySchema } from "./summary.ts";
 import { TRIGGERS } from "./trigger.ts";
 import { warningSchema, watchedSchema } from "./watched.ts";
+import { wholeSchema } from "./whole.ts";
 
 /** Further violations of an invariant are only counted, unless they lead a cause. */
 export const VIOLATIONS_LISTED_MAX = 10;
@@ -309,6 +310,8 @@ export const reportSchema = z.strictObject({
   shard: shardStartSchema.optional(),
   /** Only for `merge`. */
   shards: mergedShards.optional(),
+  /** Only in the first report of a target file with several parts. The other fields cover the first part alone. */
+  whole: wholeSchema.optional(),
   /** The comparison with earlier reports (`--known`). */
   known: z
     .strictObject({

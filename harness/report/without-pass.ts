@@ -7,11 +7,12 @@ const INTERRUPTED = "the command was interrupted before its end";
 
 export function withoutPass(report: Report): Report {
   if (resultOf(report) !== "pass") return report;
-  const { verdict, known, reasons } = report;
+  const { verdict, known, reasons, whole } = report;
   return {
     ...report,
     verdict: verdict === "pass" ? "inconclusive" : verdict,
     reasons: [...reasons, INTERRUPTED],
+    ...(whole && { whole: { ...whole, result: "inconclusive" } }),
     ...(known && { known: { ...known, result: "inconclusive" } }),
   };
 }

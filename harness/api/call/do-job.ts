@@ -1,8 +1,9 @@
 /** Does the job of a call with the functions that the command line uses. It loads only the code of that job. */
 import { randomUUID } from "node:crypto";
 import { join, resolve } from "node:path";
-import type { Observer } from "../finished-run.ts";
+import type { Observer } from "../run-parts.ts";
 import { saveReports } from "../save-reports.ts";
+import type { WholeRun } from "../whole-run.ts";
 import type { Choices, Job, JobReport } from "./messages.ts";
 import { returnedReport } from "./returned-report.ts";
 
@@ -22,19 +23,31 @@ export async function doJob(job: Job, observer: Observer): Promise<JobReport> {
   const choices = { ...job.choices, reportDir };
   if (job.name === "run") {
     const { runTarget } = await import("../run-target.ts");
-    return returnedReport(await runTarget(parts, choices, observer));
+    return returned(await runTarget(parts, choices, observer));
   }
   if (job.name === "fuzz") {
     const { fuzzTarget } = await import("../fuzz/fuzz-target.ts");
-    return returnedReport(await fuzzTarget(parts, choices, observer));
+    return returned(await fuzzTarget(parts, choices, observer));
   }
   const { exploreTarget } = await import("../explore-target.ts");
-  return returnedReport([await exploreTarget(parts, choices, observer)]);
+  return returned(await exploreTarget(parts, choices, observer));
 }
 
-async function check(path: string, { reportDir }: Choices, { progress }: Observer): Promise<JobReport> {
+function returned({ parts, report, error }: WholeRun): JobReport {
+  if (error !== undefined) throw error;
+  return returnedReport(parts, report);
+}
+
+async function check(given: string, { reportDir }: Choices, { progress }: Observer): Promise<JobReport> {
   const { storedRun } = await import("../stored-run.ts");
+  const { historyAt, saveStoredWhole, storedWhole } = await import("../stored-parts.ts");
   progress.step("judging");
+  const whole = await storedWhole(given, {});
+  if (whole !== null) {
+    if (reportDir !== undefined) await saveStoredWhole(whole, resolve(reportDir));
+    return returned(whole);
+  }
+  const path = historyAt(given);
   const { report, judgement } = await storedRun(path);
   if (reportDir !== undefined) await saveReports(report, judgement, resolve(reportDir), path);
   return { ...report, passed: report.verdict === "pass", warnings: [] };
@@ -50,7 +63,7 @@ async function merge(folders: readonly string[], given: Choices, observer: Obser
     return { ...report, passed: report.result === "pass", reportDir: resolve(choices.reportDir), warnings: [] };
   }
   const { mergeRuns } = await import("../merge/merge-runs.ts");
-  return returnedReport(await mergeRuns(shards, choices, observer));
+  return returned(await mergeRuns(shards, choices, observer));
 }
 
 /** The names sort by time. */

@@ -1,22 +1,29 @@
 /** The report that a call returns. No field of it says "pass" where the command line would exit with another code than 0. */
-import { type FinishedRun, worstOf } from "../finished-run.ts";
+import { worstOf } from "../../model/run/invariant.ts";
+import type { FinishedRun } from "../finished-run.ts";
 import type { Report } from "../public-types.ts";
+import type { WholeRun } from "../whole-run.ts";
 
 type Part = Omit<FinishedRun, "judgement">;
 
-export function returnedReport(parts: readonly Part[]): Report {
+/** `joined` gives the fields that cover all parts. */
+export function returnedReport(parts: readonly Part[], joined: WholeRun["report"]): Report {
   const [first, ...others] = parts.map(reportOfPart);
   if (first === undefined) throw new Error("a call has at least one run");
-  if (others.length === 0) return first;
-  const result = worstOf(parts.map((part) => part.result));
-  const named = others.map((one) => [one.watched?.groups ? "related" : "deliveries", one] as const);
-  const reasons = named.flatMap(([name, { verdict }]) =>
+  const { whole, summary } = joined;
+  if (whole === undefined) return first;
+  const untested = whole.parts.slice(parts.length).map(() => "inconclusive" as const);
+  const result = worstOf([...parts.map((part) => part.result), ...untested]);
+  const named = others.map((one, index) => [whole.parts[index + 1]?.name, one] as const);
+  const verdicts = named.flatMap(([name, { verdict }]) =>
     verdict === "pass" ? [] : `the ${name === "related" ? "related messages" : name} have the verdict ${verdict}`,
   );
   return {
     ...first,
-    verdict: worstOf([first, ...others].map(({ verdict }) => verdict)),
-    reasons: [...first.reasons, ...reasons],
+    verdict: worstOf([first.verdict, ...others.map(({ verdict }) => verdict), ...untested]),
+    reasons: [...first.reasons, ...verdicts],
+    summary,
+    whole,
     ...(first.known && { known: { ...first.known, result } }),
     passed: result === "pass",
     ...Object.fromEntries(named),

@@ -6,14 +6,16 @@ import { type ShardStart, shardText } from "../../model/run/shard.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { type EngineChoices, engineOptionsOf } from "../engine-options.ts";
-import { type FinishedRun, finish, type Observer } from "../finished-run.ts";
+import { type FinishedRun, finish, type PartObserver } from "../finished-run.ts";
 import { checkHosts } from "../hosts.ts";
 import { withoutGroups } from "../part-scenarios.ts";
 import { withRepeatCalls } from "../repeat-calls.ts";
+import { type Observer, runParts } from "../run-parts.ts";
 import { sizeOf } from "../run-size.ts";
 import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
 import { filesOf } from "../shards/shard-plan.ts";
 import type { TargetPart, TargetParts } from "../target-parts.ts";
+import type { WholeRun } from "../whole-run.ts";
 import { warnOfUnfaultedWork } from "../work-warning.ts";
 import { fuzzRun } from "./fuzz-run.ts";
 
@@ -25,12 +27,8 @@ export interface FuzzChoices extends EngineChoices, ShardChoices {
   readonly reportDir: string;
 }
 
-/** The parts share a given budget. After an abort, the remaining parts are missing. */
-export async function fuzzTarget(
-  all: TargetParts,
-  given: FuzzChoices,
-  observer: Observer,
-): Promise<readonly FinishedRun[]> {
+/** The parts share a given budget. */
+export async function fuzzTarget(all: TargetParts, given: FuzzChoices, observer: Observer): Promise<WholeRun> {
   const parts = withoutGroups(all, "fuzz");
   warnOfUnfaultedWork(parts[0].target, "fuzz");
   const choices = withSharedSeed(given);
@@ -47,18 +45,16 @@ export async function fuzzTarget(
     files: filesOf(parts),
     plan: { parts: parts.map(({ folder = "" }) => ({ folder })) },
   });
-  const finished: FinishedRun[] = [];
-  for (const part of parts) {
-    finished.push(await fuzzPart(part, { ...choices, shard, budgetMs: budgetMs && budgetMs / parts.length }, observer));
-    if (observer.signal.aborted) break;
-  }
-  return finished;
+  // The report names one seed for all parts.
+  const shared = { ...choices, shard, seed: sizeOf(choices).seed, budgetMs: budgetMs && budgetMs / parts.length };
+  const run = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> => fuzzPart(part, shared, ofPart);
+  return await runParts({ parts, directory: resolve(choices.reportDir), run }, observer);
 }
 
 async function fuzzPart(
   part: TargetPart,
   choices: FuzzChoices & { readonly shard: ShardStart | undefined },
-  observer: Observer,
+  observer: PartObserver,
 ): Promise<FinishedRun> {
   const { signal, progress } = observer;
   const directory = resolve(choices.reportDir, part.folder ?? "");

@@ -15,7 +15,7 @@ import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
 import type { LoadReport } from "../../report/load-report.ts";
 import { LOAD_INTERRUPTED } from "../../report/reporters/load-words.ts";
 import { backendsOf } from "../backends.ts";
-import type { Observer } from "../finished-run.ts";
+import type { Observer } from "../run-parts.ts";
 import { checkHosts } from "../hosts.ts";
 import { ownCommand } from "../own-command.ts";
 import { version } from "../package.ts";

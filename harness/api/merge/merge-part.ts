@@ -23,8 +23,7 @@ import { type JudgedStart, judgedStart } from "./judged-start.ts";
 import { notesOf, withScenarios, withViolationsOfShards } from "./merged-report.ts";
 import { missingIndexes, missingReasons, shardsNotes } from "./shard-texts.ts";
 
-export interface MergedRun extends FinishedRun {
-  /** They come from the histories of several shards. */
+interface MergedRun extends FinishedRun {
   readonly stories: readonly Story[];
 }
 

@@ -1,29 +1,22 @@
 /** What `idemproof merge` and `merge()` do with the shards of `run`, `explore`, and `fuzz`. */
+
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { emptyOf, RUN_FILES } from "../../recording/report-directory.ts";
 import { SHARD_FILE } from "../../recording/shard-folder.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
-import type { Observer } from "../finished-run.ts";
+import type { PartObserver } from "../finished-run.ts";
 import { knownFiles } from "../known-reports.ts";
+import { type Observer, runParts } from "../run-parts.ts";
 import { saveReportsWith } from "../save-reports.ts";
 import { type ShardPlan, shardPlanSchema } from "../shards/shard-plan.ts";
 import { shownPath } from "../shown-path.ts";
+import type { WholeRun } from "../whole-run.ts";
 import type { FoundShards } from "./find-shards.ts";
-import { type MergedRun, mergePart } from "./merge-part.ts";
+import { mergePart } from "./merge-part.ts";
 import { claimOutput, type MergeChoices } from "./output.ts";
 
-interface MergeObserver extends Pick<Observer, "progress"> {
-  readonly onJudged?: (merged: MergedRun) => void;
-  readonly onSaved?: (merged: MergedRun) => Promise<void>;
-}
-
-/** One for each part of the target. */
-export async function mergeRuns(
-  shards: FoundShards,
-  choices: MergeChoices,
-  { progress, onJudged, onSaved }: MergeObserver,
-): Promise<readonly MergedRun[]> {
+export async function mergeRuns(shards: FoundShards, choices: MergeChoices, observer: Observer): Promise<WholeRun> {
   if (choices.baseline !== undefined)
     throw new Failure(
       "usage",
@@ -31,21 +24,19 @@ export async function mergeRuns(
     );
   const plan = await planOf(shards, choices);
   await using output = await claimOutput(choices.reportDir);
-  const merged: MergedRun[] = [];
-  for (const part of plan.parts) {
+  const run = async (
+    part: ShardPlan["parts"][number],
+    { progress, onJudged, onSaved }: PartObserver,
+  ): Promise<void> => {
     const directory = join(output.path, part.folder);
     await emptyOf(directory, RUN_FILES);
     progress.step("judging");
     const one = await mergePart(shards, part, plan, { directory, progress });
-    try {
-      await saveReportsWith(one.report, directory, htmlReport(one.report, one.stories));
-    } finally {
-      onJudged?.(one);
-    }
-    await onSaved?.(one);
-    merged.push(one);
-  }
-  return merged;
+    onJudged(one);
+    await saveReportsWith(one.report, directory, htmlReport(one.report, one.stories));
+    await onSaved(one);
+  };
+  return await runParts({ parts: plan.parts, directory: output.path, run }, observer);
 }
 
 async function planOf([{ directory, mark }]: FoundShards, choices: MergeChoices): Promise<ShardPlan> {

@@ -6,7 +6,7 @@ import type { Target } from "../../model/target/target.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../../report/make-report.ts";
 import { isIdleShard } from "../../report/shard-report.ts";
-import { type FinishedRun, finish, type Observer } from "../finished-run.ts";
+import { type FinishedRun, finish, type PartObserver } from "../finished-run.ts";
 import { version } from "../package.ts";
 
 interface Idle {
@@ -17,7 +17,7 @@ interface Idle {
 }
 
 /** For a shard without tasks. It starts nothing, and writes reports without scenarios. */
-export function finishIdle({ target, shard, seed, directory }: Idle, observer: Observer): Promise<FinishedRun> {
+export function finishIdle({ target, shard, seed, directory }: Idle, observer: PartObserver): Promise<FinishedRun> {
   const judgement: Judgement = { ...judge(historyOf([]), invariants), result: "skip", reasons: [] };
   const facts = { target: target.file.name, contract: target.contract.id, startedAt: new Date().toISOString() };
   const report = { ...reportOf(judgement), ...facts, seed, version, shard };

@@ -1,4 +1,5 @@
 /** What `shard.json` of `run`, `explore`, and `fuzz` tells `merge`: who runs what, and what counts as a failure. */
+import { PART_NAMES } from "../../report/whole.ts";
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { z } from "zod";
@@ -13,7 +14,7 @@ export const shardPlanSchema = z.object({
     .array(
       z.object({
         /** Inside the folder of the shard. Empty for the first part. */
-        folder: z.string().regex(/^\w*$/),
+        folder: z.enum(["", ...PART_NAMES]),
         /** The tasks of each shard. Left out by `fuzz`, where every shard has work. */
         division: z.array(z.array(task).readonly()).readonly().optional(),
       }),

@@ -8,6 +8,7 @@ import { version } from "../../api/package.ts";
 import { saveReports } from "../../api/save-reports.ts";
 import { saveThenShow } from "../../api/save-then-show.ts";
 import { storedRun } from "../../api/stored-run.ts";
+import { exitCodeOf } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
 import { suggestions } from "../../core/nearest-name.ts";
 import { UNDISTURBED } from "../../model/client/client-history.ts";
@@ -15,10 +16,9 @@ import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../recording/r
 import type { Report } from "../../report/report.ts";
 import { withoutPass } from "../../report/without-pass.ts";
 import { type ClientRunner, type ClientRunOptions, runClientScenarios } from "../../runner/client/run-client.ts";
-import { exitCodeOf } from "../exit.ts";
 import { interruption } from "../interruption.ts";
 import { progressOn } from "../output/progress.ts";
-import { printFolder, printReport, showOnGitHub } from "../output/run-reports.ts";
+import { printReport, showOnGitHub } from "../output/run-reports.ts";
 import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 
 /** Returns the exit code. */
@@ -43,7 +43,6 @@ export async function runProgram(whole: ClientRunner, chosen: ChosenProgram, opt
     show: (found) => printReport(found, null, { json: options.json, directory }),
   });
   await showOnGitHub(report);
-  printFolder({ json: options.json, directory });
   return exitCodeOf(report.known?.result ?? report.verdict);
 }
 

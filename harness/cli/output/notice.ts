@@ -29,8 +29,8 @@ function withoutPassword(word: string): string {
 }
 
 /** Puts the notice, and `more`, above the last line of a readable report. */
-export function withNotice(report: string, more: string | null = null): string {
-  const lines = [notice, more].flatMap((line) => (line === null ? [] : `${line}\n`));
+export function withNotice(report: string, ...more: readonly (string | null | undefined)[]): string {
+  const lines = [notice, ...more].flatMap((line) => (line ? `${line}\n` : []));
   const last = report.lastIndexOf("\n", report.length - 2) + 1;
   return report.slice(0, last) + lines.join("") + report.slice(last);
 }

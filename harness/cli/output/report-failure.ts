@@ -2,9 +2,9 @@
 
 import { bugText } from "../../core/bug.ts";
 import { escapedLines } from "../../core/escaped.ts";
+import { exitCodes } from "../../core/exit.ts";
 import { Failure, type FailureCode } from "../../core/fail.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { exitCodes } from "../exit.ts";
 
 const BY_FAILURE: Record<FailureCode, number> = {
   usage: exitCodes.usage,
@@ -15,17 +15,22 @@ const BY_FAILURE: Record<FailureCode, number> = {
 
 /** Prints the error. Only a bug in Idemproof comes with a stack, since the user cannot correct it. */
 export function reportFailure(error: unknown): number {
-  if (error instanceof Failure) {
-    const prefix = error.code === "unavailable" ? "skipped: " : "";
-    console.error(`idemproof: ${prefix}${safe(error.message)}`);
-    return BY_FAILURE[error.code];
-  }
-  if (error instanceof Error && error.name === "AbortError") {
-    console.error("idemproof: interrupted");
-    return exitCodes.interrupted;
-  }
-  console.error(`idemproof: ${safe(bugText(error))}`);
-  return exitCodes.harness;
+  console.error(`idemproof: ${safe(textOf(error))}`);
+  return exitCodeOfError(error);
+}
+
+export function exitCodeOfError(error: unknown): number {
+  if (error instanceof Failure) return BY_FAILURE[error.code];
+  return isAbort(error) ? exitCodes.interrupted : exitCodes.harness;
+}
+
+function textOf(error: unknown): string {
+  if (error instanceof Failure) return `${error.code === "unavailable" ? "skipped: " : ""}${error.message}`;
+  return isAbort(error) ? "interrupted" : bugText(error);
+}
+
+function isAbort(error: unknown): boolean {
+  return error instanceof Error && error.name === "AbortError";
 }
 
 /** A message may quote a response or a log. */

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { PAGE, saveReports } from "../../api/save-reports.ts";
 import { shownPath } from "../../api/shown-path.ts";
+import { exitCodes } from "../../core/exit.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { storiesOf } from "../../report/make-story.ts";
 import type { Report } from "../../report/report.ts";
@@ -17,7 +18,7 @@ import { writeJobSummary } from "./job-summary.ts";
 import { withNotice } from "./notice.ts";
 import { isVerbose } from "./verbose.ts";
 
-interface Printing extends Pick<TerminalOptions, "result" | "isNarrowed" | "stories"> {
+export interface Printing extends Pick<TerminalOptions, "isNarrowed" | "exitCode"> {
   readonly json?: boolean | undefined;
   /** A line for the place above the verdict. */
   readonly notice?: string | null;
@@ -26,23 +27,20 @@ interface Printing extends Pick<TerminalOptions, "result" | "isNarrowed" | "stor
 }
 
 export function printReport(report: Report, judgement: Judgement | null, printing: Printing): void {
+  if (printing.json) return void process.stdout.write(jsonReport(report));
+  const stories = judgement && { stories: storiesOf(judgement, report) };
   process.stdout.write(
-    printing.json ? jsonReport(report) : withNotice(readable(report, judgement, printing), printing.notice),
+    readableReport(report, { ...printing, ...stories, ...terminalOptions(judgement, printing.directory) }),
   );
 }
 
-function readable(report: Report, judgement: Judgement | null, printing: Printing): string {
-  if (isIdleShard(report)) return idleShardLine(report.shard);
-  return (isVerbose() ? terminalReport : briefReport)(report, {
-    ...printing,
-    ...(judgement && { stories: printing.stories ?? storiesOf(judgement, report) }),
-    ...terminalOptions(judgement, printing.directory),
-  });
-}
-
-/** The brief report names report.html itself, and ends with its summary. */
-export function printFolder({ json, directory }: Printing & { readonly directory: string }): void {
-  if (!json && isVerbose()) process.stdout.write(`reports in ${shownPath(directory)}\n`);
+export function readableReport(report: Report, options: Printing & TerminalOptions): string {
+  const { directory, notice, exitCode = exitCodes.pass } = options;
+  if (isIdleShard(report) && exitCode === exitCodes.pass) return idleShardLine(report.shard);
+  const text = (isVerbose() ? terminalReport : briefReport)(report, options);
+  // The brief report names report.html itself.
+  const folder = isVerbose() && directory !== null ? `reports in ${shownPath(directory)}` : null;
+  return withNotice(text, notice, folder);
 }
 
 export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {
@@ -69,6 +67,10 @@ export async function writeReports(
 /** Does nothing outside GitHub Actions. */
 export async function showOnGitHub(report: Report): Promise<void> {
   await writeJobSummary(markdownReport(report));
+  annotate(report);
+}
+
+export function annotate(report: Report): void {
   // On stderr, because stdout may be JSON. GitHub reads both.
   if (process.env["GITHUB_ACTIONS"] === "true") for (const line of annotationsOf(report)) console.error(line);
 }

@@ -7,6 +7,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { SEED_MAX } from "../../api/run-size.ts";
 import type { ZooTarget } from "../../api/targets.ts";
+import { exitCodes } from "../../core/exit.ts";
 import {
   type CatchCount,
   type InvariantCount,
@@ -18,7 +19,6 @@ import {
   targetCount,
 } from "../../report/catch-count.ts";
 import { differenceOf, type NotRun, wrongRepairOf } from "../../report/kill-matrix.ts";
-import { exitCodes } from "../exit.ts";
 import { asNotRun, judged, notRunRow, REFERENCE, type ZooRunOptions } from "./zoo-run.ts";
 
 interface SeedsOptions extends ZooRunOptions {

@@ -2,8 +2,9 @@
  * Prints a judged run in every format, reads the output as a user does, and lists where the views tell different
  * stories. It takes the violations from the judgement, and not from the summary that the views share.
  */
-import { exitCodeOf } from "../../cli/exit.ts";
+
 import { strict } from "../../contracts/strict.ts";
+import { exitCodeOf } from "../../core/exit.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { clientGuide } from "../../report/client-guide.ts";

@@ -115,6 +115,13 @@ export function combine(results: readonly Result[]): Result {
   return "skip";
 }
 
+const WORST_FIRST = ["fail", "inconclusive", "skip", "pass"] as const;
+
+/** Several runs pass together only if each passes. */
+export function worstOf(results: readonly Result[]): Result {
+  return WORST_FIRST.find((result) => results.includes(result)) ?? "inconclusive";
+}
+
 /** The verdict on `checked` samples. Zero samples give a skip, with `nothing` as its reason. */
 export function verdictOf(checked: number, violations: readonly Violation[], nothing: string): Verdict {
   const [first, ...others] = violations;

@@ -1,9 +1,11 @@
 /** The report of `explore` for the terminal: how many interleavings were run, and what failed. */
 
 import pc from "picocolors";
+import { exitCodeOf } from "../../core/exit.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
 import { caseText, scenariosRunText } from "./interleaving-text.ts";
+import { resultOf } from "./known-text.ts";
 import { lastLine, timeText, type Waited } from "./last-line.ts";
 import { printable } from "./printable.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
@@ -14,6 +16,7 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const orders = report.orders ?? [];
+  const { exitCode = exitCodeOf(resultOf(report)) } = options;
   const head = [
     colors.bold(`idemproof explore ${report.target}`),
     ...report.notes.map((note) => colors.yellow(`note: ${note}`)),
@@ -21,7 +24,7 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
   // If the first pair of requests cannot use the store proxy, the other pairs cannot use it either.
   const [why] = report.scenarios.every(({ verdict }) => verdict === "skip") ? (report.scenarios[0]?.reasons ?? []) : [];
   if (why !== undefined)
-    return `${[...head, `${report.verdict.toUpperCase()}  no interleaving was run: ${why}`].join("\n")}\n`;
+    return `${[...head, lastLine(report, exitCode, `no interleaving was run: ${why}`, colors)].join("\n")}\n`;
   const lines = [
     ...head,
     "",
@@ -42,7 +45,7 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
     ...[...report.reasons, ...inconclusiveReason(report, report.verdict)].map((reason) =>
       colors.yellow(reasonLine(reason, report.verdict)),
     ),
-    lastLine(report, report.verdict, figuresOf(report, options), colors),
+    lastLine(report, exitCode, figuresOf(report, options), colors),
   ];
   return `${lines.join("\n")}\n`;
 }

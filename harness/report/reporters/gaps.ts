@@ -2,6 +2,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
+import { fromParts, isJoined, type JoinedReport, reportsIn, textsFromParts } from "../report-parts.ts";
 import { counted } from "./counted.ts";
 import { fewNames } from "./few-names.ts";
 import { type Evidence, usesOtherDatabase } from "./gap-evidence.ts";
@@ -38,6 +39,7 @@ type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Evidence;
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
 
 export function gapsOf(checks: Checks): Gaps {
+  if (isJoined(checks)) return gapsOfParts(checks);
   const { scenarios, invariants, watched } = checks;
   // A scenario that passed has a reason only if it skipped its main check.
   const skipped = withoutImplied(
@@ -72,6 +74,27 @@ export function gapsOf(checks: Checks): Gaps {
     ],
     skips,
   };
+}
+
+/** Each part has its own reasons to skip. */
+function gapsOfParts(report: JoinedReport): Gaps {
+  const all = reportsIn(report).map(gapsOf);
+  const ranked = fromParts(report, (part) => gapsOf(part).ranked, gapIn).toSorted(
+    (one, other) => other.rank - one.rank,
+  );
+  const skips = { quick: 0, leftOut: 0, inapplicable: 0, undescribed: 0, impossible: 0 };
+  for (const name of Object.keys(skips) as SkipClass[]) for (const gaps of all) skips[name] += gaps.skips[name];
+  return {
+    inconclusive: textsFromParts(report, (part) => gapsOf(part).inconclusive),
+    ranked,
+    unchecked: ranked.map(gapText),
+    inapplicable: textsFromParts(report, (part) => gapsOf(part).inapplicable),
+    skips,
+  };
+}
+
+export function gapIn(gap: Gap, prefix: string): Gap {
+  return { ...gap, topic: prefix + gap.topic };
 }
 
 export function gapText({ topic, fix }: Gap): string {

@@ -11,6 +11,7 @@ import { storyLines } from "./failure-text.ts";
 import { type Case, junitXml, type Suite } from "./junit-xml.ts";
 import { resultOf, stateOf } from "./known-text.ts";
 import { nextSteps } from "./next-steps.ts";
+import { partsLines } from "./parts-text.ts";
 import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
 import { proofLines } from "./proof-terminal.ts";
@@ -93,6 +94,7 @@ function summaryCases(report: Report): readonly Case[] {
     ...summaryRows(report).map(({ state, label, text }) => caseOf(`no ${label}`, state, [text])),
     ...questionsOf(report).map((one) => caseOf(`question: ${one.name}`, "inconclusive", questionLines(one))),
     caseOf("what was watched", "pass", [
+      ...partsLines(report),
       watchedText(report),
       `keys: ${countsText(report)}`,
       ...proofLines(proofOfRun(report)),

@@ -5,7 +5,11 @@ import { counted } from "./counted.ts";
 type Known = NonNullable<Report["known"]>;
 
 /** The verdict that the reports show. It decides the exit code. Known failures do not count. */
-export function resultOf({ known, verdict, failsOnLimits }: Report): Report["verdict"] {
+export function resultOf({
+  known,
+  verdict,
+  failsOnLimits,
+}: Pick<Report, "known" | "verdict" | "failsOnLimits">): Report["verdict"] {
   return failsOnLimits ? "fail" : (known?.result ?? verdict);
 }
 

@@ -1,6 +1,9 @@
 /** The last line of a report on the terminal. Scripts read it, so its start and its end keep their form. */
+
+import { exitCodes } from "../../core/exit.ts";
 import type { Report } from "../report.ts";
 import { MERGE_DECIDES, shardFinding } from "../shard-report.ts";
+import { resultOf } from "./known-text.ts";
 import { type Colors, paint } from "./terminal-style.ts";
 
 export interface Waited {
@@ -8,12 +11,35 @@ export interface Waited {
   readonly waitedMs?: number | undefined;
 }
 
+export interface Ending extends Waited {
+  /** Default: the exit code that the report alone gives. */
+  readonly exitCode?: number;
+}
+
 export function timeText({ durationMs }: { readonly durationMs: number }, { waitedMs = durationMs }: Waited): string {
   return `${(waitedMs / 1000).toFixed(1)} s`;
 }
 
-export function lastLine(report: Report, result: Report["verdict"], figures: string, colors: Colors): string {
-  if (result !== "pass" || report.shard === undefined)
-    return `${paint(result, colors)(colors.bold(result.toUpperCase()))}  ${figures}`;
-  return `${colors.bold("SHARD")} ${shardFinding(report.shard, report)}: ${figures}; ${MERGE_DECIDES}`;
+/** Its first word follows from the exit code. After Ctrl-C, a failure that was found stays a failure. */
+export function lastLine(
+  report: Pick<Report, "verdict" | "shard" | "known" | "failsOnLimits">,
+  exitCode: number,
+  figures: string,
+  colors: Colors,
+): string {
+  const line = (word: string, state: Report["verdict"], text = figures): string =>
+    `${paint(state, colors)(colors.bold(word))}  ${text}`;
+  switch (exitCode) {
+    case exitCodes.pass:
+      if (report.shard === undefined) return line("PASS", "pass");
+      return `${colors.bold("SHARD")} ${shardFinding(report.shard, report)}: ${figures}; ${MERGE_DECIDES}`;
+    case exitCodes.violated:
+      return line("FAIL", "fail");
+    case exitCodes.inconclusive:
+      return line("INCONCLUSIVE", "inconclusive");
+    case exitCodes.interrupted:
+      return resultOf(report) === "fail" ? line("FAIL", "fail") : line("INCONCLUSIVE", "inconclusive");
+    default:
+      return line("ERROR", "fail", `an error ended the command; until then ${figures}`);
+  }
 }

@@ -1,6 +1,7 @@
 /** The report for pull requests and job summaries. */
 
 import type { Report } from "../report.ts";
+import { textsFromParts } from "../report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../shard-report.ts";
 import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
@@ -9,6 +10,7 @@ import { knownLines, resultOf, stateOf } from "./known-text.ts";
 import { causeMarkdown } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
 import { nextSteps } from "./next-steps.ts";
+import { partsLines } from "./parts-text.ts";
 import { printable } from "./printable.ts";
 import { proofMarkdown } from "./proof-markdown.ts";
 import { proofOfRun } from "./proof-table.ts";
@@ -18,7 +20,7 @@ import { remarksOf, remarkText } from "./remarks.ts";
 import { shownFailure } from "./shown-failure.ts";
 import { skipCountLines } from "./skip-counts.ts";
 import { summaryRows } from "./summary-rows.ts";
-import { limitText, permitText, sentence, toldCauses } from "./told-causes.ts";
+import { limitText, partPrefix, permitText, sentence, toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
 const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖" };
@@ -34,6 +36,7 @@ export function markdownReport(given: Report): string {
     ...proofMarkdown(proofOfRun(report)),
     `**${cell(sentence(watchedText(report)))}.**`,
     "",
+    ...partsLines(report).map((line) => `- ${line}`),
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
     ...knownLines(report).map((line) => `- ${cell(line)}`),
     ...openScenarios(report),
@@ -43,7 +46,7 @@ export function markdownReport(given: Report): string {
       .map((line) => `- ${cell(line)}`),
     ...report.notes.map((note) => `- note: ${cell(note)}`),
     "",
-    ...race(report.race),
+    ...textsFromParts(report, (part) => race(part.race)).flatMap((line) => [cell(line), ""]),
     ...keys(report),
     ...gaps(report),
     "| Invariant | Verdict | Checked | |",
@@ -132,7 +135,6 @@ function race(found: Report["race"]): string[] {
     found.medianArrivalSpreadMicros === null ? "" : `, arrived within ${found.medianArrivalSpreadMicros} µs`;
   return [
     `${counted(found.bursts, "burst")}, ${found.overlapped} overlapped. Medians: released within ${found.medianReleaseSpreadMicros} µs${arrival}, ${found.medianInFlight} in flight.`,
-    "",
   ];
 }
 
@@ -150,7 +152,7 @@ function failures(report: Report): string[] {
     const { title, others, isAdvice, isKnown } = cause;
     const permit = permitText(shownFailure(cause));
     return [
-      `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${title}`,
+      `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${title}`,
       "",
       ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
       ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),

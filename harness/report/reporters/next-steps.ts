@@ -1,7 +1,9 @@
 /** The few steps that would add most to a run without a failure, ranked by what the run saw the service do. */
+
 import type { Report } from "../report.ts";
+import { fromParts } from "../report-parts.ts";
 import { RANKS } from "./gap-topics.ts";
-import { type Gap, gapsOf, gapText } from "./gaps.ts";
+import { type Gap, gapIn, gapsOf, gapText } from "./gaps.ts";
 
 const STEPS_MAX = 3;
 
@@ -11,7 +13,8 @@ const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [leadSteps, r
 /** `isNarrowed`: the user chose only some scenarios. */
 export function nextSteps(report: Report, isNarrowed = false): readonly string[] {
   const narrowed = { topic: "the other scenarios", fix: "run without --only and --except", rank: RANKS.leftOut };
-  return [...gapsOf(report).ranked, ...(isNarrowed ? [narrowed] : []), ...PROPOSALS.flatMap((of) => of(report))]
+  const proposed = fromParts(report, (part) => PROPOSALS.flatMap((of) => of(part)), gapIn);
+  return [...gapsOf(report).ranked, ...(isNarrowed ? [narrowed] : []), ...proposed]
     .filter(({ rank }) => rank > RANKS.optional)
     .sort((one, other) => other.rank - one.rank)
     .slice(0, STEPS_MAX)

@@ -1,7 +1,9 @@
 /** The proof of a run or a load in words: a block for each operation, and a row for each place. */
+
 import { grouped } from "../../core/grouped.ts";
 import type { ProofRow } from "../proof.ts";
 import type { Report } from "../report.ts";
+import { isJoined } from "../report-parts.ts";
 import { resultOf } from "./known-text.ts";
 
 export interface ProofBlock {
@@ -30,9 +32,18 @@ export function proofBlocks(rows: readonly ProofRow[], groups: readonly string[]
 /** A run that fails shows its causes instead. */
 export function proofOfRun(report: Report): readonly ProofBlock[] {
   if (resultOf(report) === "fail") return [];
+  if (!isJoined(report)) return blocksOfPart(report);
+  return report.parts.flatMap((part) => {
+    const { proof = [] } = part.report;
+    if (part.name !== "deliveries") return blocksOfPart(part.report);
+    return proofBlocks(proof.map((row) => ({ ...row, operation: `delivery of ${row.operation}` })));
+  });
+}
+
+function blocksOfPart({ proof = [], watched }: Report): readonly ProofBlock[] {
   return proofBlocks(
-    report.proof ?? [],
-    report.watched?.groups?.map(({ name }) => name),
+    proof,
+    watched?.groups?.map(({ name }) => name),
   );
 }
 

@@ -1,6 +1,10 @@
 /** The final state of the keys, in words: one line of counts, and one line for each key that cannot be resolved. */
+
 import type { Report } from "../report.ts";
+import { isJoined, reportsIn } from "../report-parts.ts";
 import { counted } from "./counted.ts";
+import { isUnproved } from "./proof-table.ts";
+import { isResponsesOnly } from "./watched-text.ts";
 
 type Reconciled = Report["reconciliation"];
 
@@ -15,20 +19,35 @@ const WORDS: Readonly<Record<Exclude<keyof Reconciled["counts"], "exactly-once">
   undecided: "undecided",
 };
 
-/** These are shown even if they are zero: they say what did not go wrong. */
+/** For a run that cannot say how often an operation took effect. */
+const UNPROVED_WORDS = { ...WORDS, refused: "refused", "resolved-unknown": "with an unknown outcome" };
+
+/** If the run has proved them, these are shown even if they are zero: they say what did not go wrong. */
 const ALWAYS = ["duplicated", "lost"];
 
-export function countsText({ reconciliation, summary, watched }: Report): string {
-  const { counts, notCompared, reason } = reconciliation;
+export function countsText(report: Report): string {
+  const { counts, notCompared, reason } = report.reconciliation;
   if (reason !== null) return `not reconciled: ${reason}`;
-  const words = Object.entries(WORDS).flatMap(([name, text]) => {
+  const isCertain = isProved(report);
+  const words = Object.entries(isCertain ? WORDS : UNPROVED_WORDS).flatMap(([name, text]) => {
     const count = counts[name as keyof typeof WORDS] ?? 0;
-    return count > 0 || ALWAYS.includes(name) ? `${count} ${text}` : [];
+    return count > 0 || (isCertain && ALWAYS.includes(name)) ? `${count} ${text}` : [];
   });
-  const isOpen = [summary?.twice, summary?.lost].some((one) => one?.state === "inconclusive" || one?.questions.length);
   // Without its noun, the count reads like an HTTP status.
-  const once = `${counted(counts["exactly-once"], watched?.groups ? "object" : "operation")} ${isOpen ? "had one effect as far as the run could decide" : "took effect exactly once"}`;
+  const noun = report.watched?.groups && !isJoined(report) ? "object" : "operation";
+  const once = `${counted(counts["exactly-once"], noun)} ${isCertain ? "took effect exactly once" : "without a finding"}`;
   return [once, ...words, ...(notCompared > 0 ? [`${notCompared} reused after they had expired`] : [])].join(", ");
+}
+
+/** Only then may a line say "exactly once" or "0 lost": the run watched effects, and would have noticed a defect in them. */
+export function isProved(report: Report): boolean {
+  return reportsIn(report).every((part) => {
+    const { summary, proof = [] } = part;
+    const isOpen = [summary?.twice, summary?.lost].some(
+      (one) => one?.state === "inconclusive" || one?.state === "unchecked" || one?.questions.length,
+    );
+    return !isResponsesOnly(part) && !isOpen && !proof.some(isUnproved);
+  });
 }
 
 export function knownText({ lastAnswer, effects, charges, record }: Reconciled["unresolved"][number]): string {

@@ -6,6 +6,7 @@ import { interleavingRemarks } from "../interleaving-remarks.ts";
 import { loadRemarks } from "../load-remarks.ts";
 import { repeatRemarks } from "../repeat-remarks.ts";
 import type { Report } from "../report.ts";
+import { fromParts } from "../report-parts.ts";
 import { searchRemarks } from "../sequence-report.ts";
 import { fewNames } from "./few-names.ts";
 import { isQuestion } from "./questions.ts";
@@ -66,7 +67,11 @@ export function unjudgedRemarks({ watched }: Pick<Report, "watched">): readonly 
 }
 
 export function remarksOf(report: Report): readonly Remark[] {
-  return SOURCES.flatMap((source) => source(report));
+  return fromParts(
+    report,
+    (part) => SOURCES.flatMap((source) => source(part)),
+    (remark, prefix) => ({ ...remark, text: prefix + remark.text }),
+  );
 }
 
 const PREFIXES = {

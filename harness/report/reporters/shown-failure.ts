@@ -1,6 +1,8 @@
 /** The violation by which every format explains a cause, and the commands that repeat it. */
+
 import { shellWord } from "../../core/shell-word.ts";
 import type { ReportedViolation } from "../report.ts";
+import { splitId } from "../report-parts.ts";
 import type { ToldCause } from "./told-causes.ts";
 
 export type Line = readonly [label: string, text: string];
@@ -32,7 +34,7 @@ export function requirementText({ recipe, lead: { requirement } }: ToldCause): s
 /** `target`: its name. Null: `again` does not know the violation. */
 export function commandLines({ id, repeat, replay }: ReportedViolation, target: string | null): readonly Line[] {
   const [, program] = /^(.*?) replay /.exec(replay) ?? [];
-  const debug = program && target && `${program} again ${shellWord(target)} --keep ${id}`;
+  const debug = program && target && `${program} again ${shellWord(target)} --keep ${splitId(id)[1]}`;
   return [
     ...(debug ? [["debug", debug] as const] : []),
     ...(replay === "" ? [] : [["replay", replay] as const]),

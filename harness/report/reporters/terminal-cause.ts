@@ -9,7 +9,15 @@ import { storyLines } from "./failure-text.ts";
 import { headlineOf } from "./html/headline.ts";
 import { commandLines, type Line, requirementText, shownFailure } from "./shown-failure.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
-import { limitText, permitText, plainHeadline, standingText, type ToldCause, toldCauses } from "./told-causes.ts";
+import {
+  limitText,
+  partPrefix,
+  permitText,
+  plainHeadline,
+  standingText,
+  type ToldCause,
+  toldCauses,
+} from "./told-causes.ts";
 
 export interface CauseOptions {
   /** Names of each caller's headers. The curl commands need their values. */
@@ -26,7 +34,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
   const labelled = (lines: readonly Line[]): string[] => lines.map(([label, text]) => `    ${label.padEnd(9)} ${text}`);
   const story = storyLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
   return [
-    colors.bold(headline(cause, options)),
+    colors.bold(partPrefix(cause) + headline(cause, options)),
     `${markOf(cause, colors)} ${shown.invariant}  ${title}${standingText(cause)}`,
     `    ${shown.message}`,
     ...labelled([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)]),
@@ -47,7 +55,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
 
 export function causeLine(cause: ToldCause, options: CauseOptions, colors: Colors): string {
   const { id, scenario } = cause.lead;
-  return `${markOf(cause, colors)} ${headline(cause, options)}${standingText(cause)}: ${id} in ${scenario}`;
+  return `${markOf(cause, colors)} ${partPrefix(cause)}${headline(cause, options)}${standingText(cause)}: ${id} in ${scenario}`;
 }
 
 export function limitLines({ limits = [] }: Report, colors: Colors): readonly string[] {

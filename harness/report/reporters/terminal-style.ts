@@ -1,8 +1,12 @@
 /** The marks and colours of verdicts. */
-import type pc from "picocolors";
+import pc from "picocolors";
 import type { Report } from "../report.ts";
 
 export type Colors = ReturnType<typeof pc.createColors>;
+
+export function colorsOf(hasColor: boolean): Colors {
+  return pc.createColors(hasColor);
+}
 
 export const MARKS = { pass: "✓", fail: "✗", inconclusive: "?", skip: "–", known: "!" };
 

@@ -1,12 +1,15 @@
 /** The lines that both forms of the terminal report share: the title, the harms, the keys, and the verdict. */
 
+import { exitCodeOf } from "../../core/exit.ts";
 import type { Report } from "../report.ts";
+import { isJoined } from "../report-parts.ts";
 import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
 import { stateOf } from "./known-text.ts";
-import { lastLine, timeText, type Waited } from "./last-line.ts";
+import { type Ending, lastLine, timeText } from "./last-line.ts";
 import { nextSteps } from "./next-steps.ts";
+import { partsLines } from "./parts-text.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsText, knownText } from "./reconciled-keys.ts";
 import { summaryRows } from "./summary-rows.ts";
@@ -39,7 +42,7 @@ export function keyLines(report: Report, colors: Colors): string[] {
   const shown = unresolved.slice(0, UNRESOLVED_SHOWN_MAX);
   const more = counts["unresolved-unknown"] - shown.length;
   return [
-    `${watched?.groups ? "objects" : "keys"}: ${countsText(report)}`,
+    `${watched?.groups && !isJoined(report) ? "objects" : "keys"}: ${countsText(report)}`,
     ...shown.map(
       (one) =>
         `  ${colors.yellow(`${MARKS.inconclusive} ${one.reference}`)} in ${one.scenario}, key ${one.key ?? "none"}: ${knownText(one)}`,
@@ -70,7 +73,7 @@ export function reasonLine(reason: string, result: Verdict | null): string {
 
 const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
-export function summaryLines(report: Report, result: Verdict, waited: Waited, colors: Colors): string[] {
+export function summaryLines(report: Report, result: Verdict, ending: Ending, colors: Colors): string[] {
   const count = (verdict: Verdict): number =>
     report.invariants.filter((invariant) => invariant.verdict === verdict).length;
   const broken = report.invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
@@ -87,15 +90,16 @@ export function summaryLines(report: Report, result: Verdict, waited: Waited, co
   });
   const known = broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
   const scope = isResponsesOnly(report) ? "; judged responses only" : "";
-  const figures = `${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, waited)}`;
+  const figures = `${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
   const byLimit: readonly string[] =
     result === (report.known?.result ?? report.verdict)
       ? []
       : ["a documented limit was seen, and --fail-on-limits is set"];
   return [
+    ...partsLines(report),
     ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
       colors.yellow(reasonLine(reason, byLimit.includes(reason) ? null : result)),
     ),
-    lastLine(report, result, figures, colors),
+    lastLine(report, ending.exitCode ?? exitCodeOf(result), figures, colors),
   ];
 }

@@ -2,11 +2,12 @@
 
 import pc from "picocolors";
 import type { Report } from "../report.ts";
+import { textsFromParts } from "../report-parts.ts";
 import { counted } from "./counted.ts";
 import { foldedSkips } from "./folded-skips.ts";
 import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf, stateOf } from "./known-text.ts";
-import type { Waited } from "./last-line.ts";
+import type { Ending } from "./last-line.ts";
 import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
 import { proofLines } from "./proof-terminal.ts";
@@ -20,7 +21,7 @@ import { watchedText } from "./watched-text.ts";
 /** A longer reason is shown once, and later lines refer to the first scenario that has it. */
 const REPEATED_CHARACTERS_MAX = 80;
 
-export interface TerminalOptions extends CauseOptions, Waited {
+export interface TerminalOptions extends CauseOptions, Ending {
   readonly color: boolean;
   /** What decides the exit code. Default: the verdict after `--known`. */
   readonly result?: Report["verdict"] | undefined;
@@ -49,9 +50,9 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
 }
 
 function head(report: Report, colors: Colors): string[] {
-  const { race, notes } = report;
+  const { notes } = report;
   const lines = [titleLine(report, colors), watchedText(report)];
-  if (race) lines.push(raceLine(race));
+  lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));
   lines.push(...remarksOf(report).map(remarkText));
   for (const note of notes) lines.push(colors.yellow(`note: ${note}`));
   return [...lines, ""];
@@ -75,7 +76,7 @@ function scenarios(report: Report, colors: Colors): string[] {
           : shownOnce(reasons[0] ?? "", id, shownAt);
     return `  ${mark(stateOf(report, verdict, "scenario", id), colors)} ${id.padEnd(width(report.scenarios))}  ${colors.dim(why)}`;
   });
-  const skips = foldedSkips(report).map((line) => `  ${mark("skip", colors)} ${colors.dim(line)}`);
+  const skips = textsFromParts(report, foldedSkips).map((line) => `  ${mark("skip", colors)} ${colors.dim(line)}`);
   return [colors.bold("Scenarios"), ...lines, ...skips, ""];
 }
 

@@ -1,6 +1,8 @@
 /** What is wrong, in the order in which people should read it: harm, then broken promises, then recommendations. */
+
 import { HARMS, type Harm } from "../../model/target/harm.ts";
 import type { Report, ReportedViolation } from "../report.ts";
+import { isJoined } from "../report-parts.ts";
 
 type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
 
@@ -18,13 +20,25 @@ export interface ToldCause extends Minimising {
   readonly scenarios: readonly string[];
   /** The name by which `again` knows it. Null: `again` keeps only the failures that fail a run. */
   readonly target: string | null;
+  /** Only for a target file with several parts. */
+  readonly part?: string;
 }
 
 export function toldCauses(report: Report): readonly ToldCause[] {
+  const told = isJoined(report)
+    ? report.parts
+        .flatMap((part) => causesOf(part.report).map((cause) => ({ ...cause, part: part.name })))
+        .sort((one, other) => Number(one.lead.harm === undefined) - Number(other.lead.harm === undefined))
+    : causesOf(report);
+  const rankOf = (cause: ToldCause): number => (cause.isAdvice ? 2 : Number(cause.isKnown));
+  return told.sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+function causesOf(report: Report): ToldCause[] {
   const byId = new Map(report.invariants.flatMap(({ violations }) => violations.map((one) => [one.id, one] as const)));
   const invariants = new Map(report.invariants.map((one) => [one.id, one]));
   const causes = report.causes ?? byInvariant(report);
-  const told = causes.flatMap(({ harm, violation, consequences, scenarios, repair: _, ...minimising }): ToldCause[] => {
+  return causes.flatMap(({ harm, violation, consequences, scenarios, repair: _, ...minimising }): ToldCause[] => {
     const lead = byId.get(violation);
     const invariant = lead && invariants.get(lead.invariant);
     if (lead === undefined || invariant === undefined) return [];
@@ -42,8 +56,6 @@ export function toldCauses(report: Report): readonly ToldCause[] {
       },
     ];
   });
-  const rankOf = (cause: ToldCause): number => (cause.isAdvice ? 2 : Number(cause.isKnown));
-  return told.sort((one, other) => rankOf(one) - rankOf(other));
 }
 
 /** A queue has no client, and a message gets no response. */
@@ -60,6 +72,11 @@ function isKnown({ known }: Report, { invariant, scenario }: ReportedViolation):
 /** Follows the title of a cause that does not fail the run. */
 export function standingText(cause: ToldCause): string {
   return cause.isAdvice ? " (a recommendation)" : cause.isKnown ? " (known)" : "";
+}
+
+/** Precedes the headline of a cause. */
+export function partPrefix({ part }: ToldCause): string {
+  return part === undefined ? "" : `[${part}] `;
 }
 
 /** The headline for a client, whose causes have no story. */

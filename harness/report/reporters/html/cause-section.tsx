@@ -5,7 +5,7 @@ import type { Story } from "../../story.ts";
 import { triggerLines } from "../advice-lines.ts";
 import { counted } from "../counted.ts";
 import { commandLines, shownFailure } from "../shown-failure.ts";
-import { standingText, type ToldCause } from "../told-causes.ts";
+import { partPrefix, standingText, type ToldCause } from "../told-causes.ts";
 import { Consequences } from "./consequences.tsx";
 import { Counts } from "./counts.tsx";
 import { Evidence } from "./evidence.tsx";
@@ -41,7 +41,7 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
     <section class={isFirst ? "cause first" : "cause"} id={lead.id} aria-labelledby={`${lead.id}-says`}>
       <div class="head">
         <div>
-          <Title id={`${lead.id}-says`}>{headlineOf(shown, story)}</Title>
+          <Title id={`${lead.id}-says`}>{partPrefix(cause) + headlineOf(shown, story)}</Title>
           <Lead violation={shown} story={story} />
         </div>
         <Counts violation={shown} story={story} />

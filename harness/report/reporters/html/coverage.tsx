@@ -1,9 +1,11 @@
 /** The limits of a run: its warnings, what it could not check, and what does not apply. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { gapsOf } from "../gaps.ts";
 import { knownLines } from "../known-text.ts";
 import { nextSteps } from "../next-steps.ts";
+import { partsLines } from "../parts-text.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
 import { skipCountLines } from "../skip-counts.ts";
 import { sentence } from "../told-causes.ts";
@@ -34,7 +36,9 @@ export function Coverage({ report }: { report: Report }): VNode {
 }
 
 export function Remarks({ report }: { report: Report }): VNode | null {
-  return <Facts facts={[...knownLines(report), ...remarksOf(report).map(remarkText)]} />;
+  return (
+    <Facts facts={[...partsLines(report).map(sentence), ...knownLines(report), ...remarksOf(report).map(remarkText)]} />
+  );
 }
 
 export function Facts({ facts }: { facts: readonly string[] }): VNode | null {

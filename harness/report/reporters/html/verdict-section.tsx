@@ -2,11 +2,13 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
+import { textsFromParts } from "../../report-parts.ts";
 import { shardFinding } from "../../shard-report.ts";
 import { counted } from "../counted.ts";
 import { scenariosRunText } from "../interleaving-text.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { questionsOf } from "../questions.ts";
+import { isProved } from "../reconciled-keys.ts";
 import { sentence } from "../told-causes.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Facts, Remarks } from "./coverage.tsx";
@@ -57,7 +59,7 @@ function headlineOf(report: Report): string {
   if (questionsOf(report).length > 0) return "No violation was found, but a question is open";
   if (limits.length > 0) return "The only harm that was found is a documented limit";
   const isCounted = summary?.twice.state === "held" && summary.lost.state === "held" && reason === null;
-  if (!isCounted || counts["exactly-once"] === 0) return "Every promise that was checked is kept";
+  if (!isCounted || !isProved(report) || counts["exactly-once"] === 0) return "Every promise that was checked is kept";
   return `${counted(counts["exactly-once"], "operation")} took effect exactly once`;
 }
 
@@ -69,8 +71,8 @@ function leadOf({ verdict, invariants, attempts, scenarios }: Report): string {
 }
 
 function provedBy(report: Report): readonly string[] {
-  const { race } = report;
-  const bursts =
-    race === null ? [] : [`${race.overlapped} of ${counted(race.bursts, "burst")} of equal requests overlapped.`];
+  const bursts = textsFromParts(report, ({ race }) =>
+    race === null ? [] : [`${race.overlapped} of ${counted(race.bursts, "burst")} of equal requests overlapped.`],
+  );
   return [`${sentence(watchedText(report))}.`, ...bursts];
 }

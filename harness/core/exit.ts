@@ -1,5 +1,4 @@
 /** Exit codes. */
-import type { Result } from "../model/run/invariant.ts";
 
 export const exitCodes = {
   pass: 0,
@@ -13,7 +12,7 @@ export const exitCodes = {
 } as const;
 
 /** `missed` is the result of a bench that missed a threshold. */
-const BY_RESULT: Record<Result | "missed", number> = {
+const BY_RESULT = {
   pass: exitCodes.pass,
   fail: exitCodes.violated,
   inconclusive: exitCodes.inconclusive,

@@ -1,0 +1,53 @@
+/** The end of a command that judges the parts of a target: one exit code, and one report whose last line has it. */
+import { join } from "node:path";
+import { PAGE } from "../../api/save-reports.ts";
+import { storiesOfWhole, type WholeRun } from "../../api/whole-run.ts";
+import { exitCodeOf, exitCodes } from "../../core/exit.ts";
+import { exploredReport } from "../../report/reporters/explored.ts";
+import { jsonReport } from "../../report/reporters/json.ts";
+import { markdownReport } from "../../report/reporters/markdown.ts";
+import { isIdleShard } from "../../report/shard-report.ts";
+import { expectSignal } from "../interruption.ts";
+import { writeJobSummary } from "./job-summary.ts";
+import { openPage } from "./open-page.ts";
+import { exitCodeOfError, reportFailure } from "./report-failure.ts";
+import { annotate, type Printing, readableReport, terminalOptions } from "./run-reports.ts";
+
+interface Showing extends Pick<Printing, "json" | "directory" | "isNarrowed" | "notice"> {
+  readonly isExplored?: boolean;
+  readonly open?: boolean | undefined;
+}
+
+/** Sets the exit code too. */
+export async function showVerdict(whole: WholeRun, showing: Showing): Promise<void> {
+  const { directory, json, open } = showing;
+  if (whole.error !== undefined) reportFailure(whole.error);
+  if (directory !== null) annotate(whole.report);
+  process.stdout.write(
+    json ? whole.parts.map(({ report }) => jsonReport(report)).join("") : verdictText(whole, showing),
+  );
+  process.exitCode = exitCodeOfWhole(whole);
+  // From here on, a signal would make the exit code contradict the last line.
+  expectSignal();
+  if (directory === null) return;
+  await writeJobSummary(markdownReport(whole.report));
+  if (open) await openPage(join(directory, PAGE));
+}
+
+/** An error decides, unless it only leaves a part undecided beside a failure. */
+export function exitCodeOfWhole({ result, error }: WholeRun): number {
+  const code = error === undefined ? exitCodeOf(result) : exitCodeOfError(error);
+  return result === "fail" && code === exitCodes.inconclusive ? exitCodes.violated : code;
+}
+
+export function verdictText(whole: WholeRun, showing: Showing): string {
+  const { report, result, parts } = whole;
+  const headers = parts.map(({ judgement }) => judgement.history.run?.callerHeaders);
+  const options = {
+    ...terminalOptions(null, showing.directory),
+    callerHeaders: Object.assign({}, ...headers.toReversed()),
+    exitCode: exitCodeOfWhole(whole),
+  };
+  if (showing.isExplored && !isIdleShard(report)) return exploredReport(report, options);
+  return readableReport(report, { ...showing, ...options, result, stories: storiesOfWhole(whole) });
+}
