@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { joinedReport } from "../report/join-reports.ts";
 import { expect, test } from "vitest";
 import { FIXTURES } from "../dev/testing/released-files.ts";
+import { joinedReport } from "../report/join-reports.ts";
 import { comparedWith } from "../report/known.ts";
 import type { Report } from "../report/report.ts";
 import { returnedReport } from "./call/returned-report.ts";

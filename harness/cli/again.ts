@@ -1,6 +1,5 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
 
-import { colorsOf } from "../report/reporters/terminal-style.ts";
 import { join } from "node:path";
 import { Command } from "commander";
 import type { EnvironmentChoices } from "../api/backends.ts";
@@ -16,6 +15,7 @@ import { worstOf } from "../model/run/invariant.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { lastLine } from "../report/reporters/last-line.ts";
+import { colorsOf } from "../report/reporters/terminal-style.ts";
 import { PART_NAMES } from "../report/whole.ts";
 import { debugFailure } from "./again-keep.ts";
 import { interruption } from "./interruption.ts";

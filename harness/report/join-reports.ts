@@ -35,7 +35,12 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     folder,
     result: report === undefined ? ("untested" as const) : resultOf(report),
   }));
-  const base: JoinedReport = { ...(reports[0] ?? first), target: first.target, parts, whole: { result: resultBy(resultOf), parts: results } };
+  const base: JoinedReport = {
+    ...(reports[0] ?? first),
+    target: first.target,
+    parts,
+    whole: { result: resultBy(resultOf), parts: results },
+  };
   const sum = (of: (report: Report) => number): number => reports.reduce((total, one) => total + of(one), 0);
   const notTested = untested.length === 0 ? [] : [`[${untested.join(", ")}] not tested: ${whyUntested}`];
   const summaries = planned

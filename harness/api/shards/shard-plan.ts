@@ -1,10 +1,11 @@
 /** What `shard.json` of `run`, `explore`, and `fuzz` tells `merge`: who runs what, and what counts as a failure. */
-import { PART_NAMES } from "../../report/whole.ts";
+
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { z } from "zod";
 import { RUN_FILES } from "../../recording/report-directory.ts";
 import { knownFileSchema } from "../../report/known-file.ts";
+import { PART_NAMES } from "../../report/whole.ts";
 import type { TargetParts } from "../target-parts.ts";
 
 const task = z.object({ scenario: z.string(), operation: z.string().optional() });

@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
 import { expect, test } from "vitest";
 import { returnedReport } from "../../api/call/returned-report.ts";
 import type { FinishedRun } from "../../api/finished-run.ts";
@@ -7,6 +6,7 @@ import { storedRun } from "../../api/stored-run.ts";
 import { type WholeRun, wholeOf } from "../../api/whole-run.ts";
 import { Failure } from "../../core/fail.ts";
 import { FIXTURES } from "../../dev/testing/released-files.ts";
+import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
 import { comparedWith } from "../../report/known.ts";
 import type { Report } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";

@@ -46,8 +46,7 @@ export function severalResults(history: History, group: KeyGroup): SeveralResult
       results.push({ success, ids });
   }
   const field = fields.find(
-    (one) =>
-      results.every(({ ids }) => ids.has(one)) && results.length >= (isIdName(one) ? 2 : UNNAMED_ID_VALUES_MIN),
+    (one) => results.every(({ ids }) => ids.has(one)) && results.length >= (isIdName(one) ? 2 : UNNAMED_ID_VALUES_MIN),
   );
   if (field === undefined) return null;
   return {

@@ -1,9 +1,9 @@
 /** How many executions of an operation its write to one place shows. */
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import type { Write } from "../../model/run/writes.ts";
-import { type Measure } from "./measures.ts";
-import { amountOf } from "./standard.ts";
+import type { Measure } from "./measures.ts";
 import { hollowRowsOf, reversalsOf, unusualRowsOf } from "./row-states.ts";
+import { amountOf } from "./standard.ts";
 
 /** Without rows that record a failure, and without reversals and the rows that they may take back. */
 export function settledAmountOf(measure: Measure, write: Write | undefined): number {

@@ -4,9 +4,9 @@ import { CLEAN_SAMPLES_MIN } from "../../model/run/tolerances.ts";
 import { type Site, writeOf } from "../../model/run/writes.ts";
 import { provedExecutions } from "./executions.ts";
 import { idOf, isOfOwnRows, type Measure } from "./measures.ts";
-import { amountOf } from "./standard.ts";
 import type { Facts } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
+import { amountOf } from "./standard.ts";
 import { type Bookings, booked, type Environment } from "./windows.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
@@ -41,7 +41,12 @@ export function factsOf(
       // A load ties a row before all responses have come, so only a marker is sure to tie it.
       if (evidence.isOfLoad)
         return [id, isTied && same.every(([, one]) => one.traits.has("marker")) ? null : new Map()];
-      return [id, evidence.hasWindows && !isTied ? booked(new Map(same), evidence.environments, evidence.isCounted(same[0][1])) : null];
+      return [
+        id,
+        evidence.hasWindows && !isTied
+          ? booked(new Map(same), evidence.environments, evidence.isCounted(same[0][1]))
+          : null,
+      ];
     }),
   );
   return new Map(
@@ -79,7 +84,9 @@ function factsOfOne(
   const isSkipped = isSampled && measure.kind === "rows" && traits.has("named");
   const isJobsOwn =
     (isLate || isOfJobRow) &&
-    (isBusy(measure.table) || (measure.isOptional && !isSkipped) || (isOfOwnRows(measure, all) && !traits.has("amount")));
+    (isBusy(measure.table) ||
+      (measure.isOptional && !isSkipped) ||
+      (isOfOwnRows(measure, all) && !traits.has("amount")));
   const isRestless = isLate && !isQuiet && !measure.isOptional && !isOfOwnRows(measure, all);
   return {
     ...measure,

@@ -3,7 +3,14 @@
 import type { StageName } from "../../model/run/event.ts";
 import type { Footprints } from "../../model/run/footprint.ts";
 import type { History, RunHistory, ScenarioFacts } from "../../model/run/history.ts";
-import { baseNameOf, isListed, type Sample, type TableReading, type TableRules, type Write } from "../../model/run/writes.ts";
+import {
+  baseNameOf,
+  isListed,
+  type Sample,
+  type TableReading,
+  type TableRules,
+  type Write,
+} from "../../model/run/writes.ts";
 import { extended } from "../extended.ts";
 import { factsOf } from "./facts.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";

@@ -1,8 +1,8 @@
 /** The writes of a footprint that follow the response. */
 import type { Tally } from "../../model/run/tally.ts";
 import { baseNameOf, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
-import { amountOf } from "./standard.ts";
 import type { Part } from "./roles.ts";
+import { amountOf } from "./standard.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
 /** A query may read a row that a job inserts, or select the rows that a job has moved on. */

@@ -63,7 +63,12 @@ export function measuresOf(
   return measures.filter((one) => one.kind === "sum" || !isOfOwnRows(one, measures));
 }
 
-function measureOf({ table, column, kind }: Site, samples: readonly Sample[], uses: readonly WrittenUse[], answer: CleanWrites["answer"] = null): Measure {
+function measureOf(
+  { table, column, kind }: Site,
+  samples: readonly Sample[],
+  uses: readonly WrittenUse[],
+  answer: CleanWrites["answer"] = null,
+): Measure {
   const site = { table, kind, ...(column !== undefined && { column }) };
   const writesIn = (wanted: Sample["kind"]) =>
     samples.flatMap((one) => (one.kind === wanted ? [writeOf(site, one.writes)] : []));

@@ -37,7 +37,9 @@ function isSimple(part: Part, use: WrittenUse, { main, parts }: Footprint): bool
   const payload = use.attempts[0]?.attempt.payload;
   if (!use.isComparable || use.due.length !== 1 || (payload?.kind === "original" && payload.row)) return false;
   if ((part.isPerAttempt && use.attempts.length > 1) || part.isRestless) return false;
-  const own = isOfOwnRows(part, parts) ? parts.filter(({ kind, table }) => kind === "rows" && table === part.table) : [];
+  const own = isOfOwnRows(part, parts)
+    ? parts.filter(({ kind, table }) => kind === "rows" && table === part.table)
+    : [];
   return [...own, ...(main?.kind === "rows" && main !== part ? [main] : [])].every(
     (rows) => rows.unit === null || amountOf(rows, writeOf(rows, use.writes)) <= rows.unit,
   );
@@ -53,7 +55,8 @@ function differenceAt(part: Part, use: WrittenUse) {
   if (unit === null || found === null) return null;
   if (isNear(found, unit)) {
     const amount = write?.amount;
-    if (copied === null || amount === undefined || write?.commits !== part.commits || isNear(amount, copied)) return null;
+    if (copied === null || amount === undefined || write?.commits !== part.commits || isNear(amount, copied))
+      return null;
     return { what: `the amount in the rows of ${name}`, expected: copied, found: amount, isWhole: false };
   }
   const isMultiple = found / unit > 1 && isNear(Math.round(found / unit), found / unit);
@@ -63,5 +66,10 @@ function differenceAt(part: Part, use: WrittenUse) {
   const hasUnusual = unusualRowsOf(part, write) > 0;
   if (hasUnusual && found > unit && !isControl(use)) return null;
   const isWhole = kind === "rows" && (found < unit || (isMultiple && !hasUnusual));
-  return { what: `the number of rows ${kind === "rows" ? "in" : "changed in"} ${name}`, expected: unit, found, isWhole };
+  return {
+    what: `the number of rows ${kind === "rows" ? "in" : "changed in"} ${name}`,
+    expected: unit,
+    found,
+    isWhole,
+  };
 }

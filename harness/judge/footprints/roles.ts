@@ -46,7 +46,8 @@ export interface Footprint {
 export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: boolean): Footprint {
   // The name of a table stands for its columns too. For its bookkeeping, that only raises a question.
   const isCounted = (one: Facts): boolean =>
-    isNamedIn(rules, one) || (isCoveredBy(rules, one) && (one.isOptional || senseOfColumn(one.column ?? "") !== "bookkeeping"));
+    isNamedIn(rules, one) ||
+    (isCoveredBy(rules, one) && (one.isOptional || senseOfColumn(one.column ?? "") !== "bookkeeping"));
   const isQueried = ({ kind, table }: Measure): boolean => kind !== "sum" && rules.queried.includes(baseNameOf(table));
   const excluded = new Map(all.map((one) => [one, exclusionOf(one, all, rules, mayGuess)]));
   const left = all.filter((one) => excluded.get(one) === null);

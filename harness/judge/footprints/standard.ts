@@ -41,7 +41,8 @@ export function standardOf(clean: CleanWrites): Standard {
   const usual = isDue ? usualOf(shown, clean) : null;
   if (usual !== null) {
     const meets = (one: Write | undefined): boolean =>
-      one?.commits === usual.commits && (usual.unit === null ? one.kind === "sum" : isNear(amountOf(clean, one), usual.unit));
+      one?.commits === usual.commits &&
+      (usual.unit === null ? one.kind === "sum" : isNear(amountOf(clean, one), usual.unit));
     const amounts = new Set(shown.flatMap((one) => (meets(one) ? [one.amount ?? null] : [])));
     const copied = amounts.size === 1 ? ([...amounts][0] ?? null) : null;
     return { ...usual, copied, isOptional: false, isUneven: ![...once, ...retried].every(meets) };
@@ -52,7 +53,10 @@ export function standardOf(clean: CleanWrites): Standard {
 }
 
 /** Null: the writes agree on nothing. */
-function usualOf(writes: readonly (Write & Partial<SampleWrite>)[], clean: CleanWrites): Pick<Standard, "unit" | "commits"> | null {
+function usualOf(
+  writes: readonly (Write & Partial<SampleWrite>)[],
+  clean: CleanWrites,
+): Pick<Standard, "unit" | "commits"> | null {
   const { traits, answer } = clean;
   const commits = Math.min(...writes.map((one) => one.commits));
   // A background job may have written into the window of a sample, and a sample may have taken effect twice.
@@ -67,7 +71,9 @@ function usualOf(writes: readonly (Write & Partial<SampleWrite>)[], clean: Clean
   // Beside one exception, the usual amount still counts. With `count`, the owner could not allow that exception.
   const hasMajority = byAmount.length === 2 && 2 * next.length < amounts.length && answer === null;
   if (byAmount.length === 1 || hasMajority) {
-    const same = writes.filter((one) => isNear(amountOf(clean, one), unit) && (traits.has("named") || one.commits === commits));
+    const same = writes.filter(
+      (one) => isNear(amountOf(clean, one), unit) && (traits.has("named") || one.commits === commits),
+    );
     return { unit, commits: Math.max(...same.map((one) => one.commits)) };
   }
   return traits.has("late") && !traits.has("amount") ? null : { unit: null, commits };

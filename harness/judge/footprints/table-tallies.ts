@@ -5,11 +5,11 @@ import { baseNameOf, lineFor, type TableRules, writeOf } from "../../model/run/w
 import { possibleExecutions, provedExecutions, settledAmountOf } from "./executions.ts";
 import { unfinishedAt } from "./late-writes.ts";
 import { areTogether, isOfOwnRows } from "./measures.ts";
-import { amountOf } from "./standard.ts";
 import { otherAmountAt } from "./other-amounts.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { hasRow, rowMayLack } from "./row-writes.ts";
+import { amountOf } from "./standard.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
 export interface Context {
@@ -50,7 +50,9 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const mayCountTries =
       use.mayHaveFailed && part.kind === "sum" && part.unit === 1 && isOfOwnRows(part, footprint.parts);
     const isDoubtful =
-      booking?.isDoubtful || (!isMain && mayCountTries) || (!isMain && isMissing && mayRightlyLack(part, use, footprint));
+      booking?.isDoubtful ||
+      (!isMain && mayCountTries) ||
+      (!isMain && isMissing && mayRightlyLack(part, use, footprint));
     // What a job writes about every sample, it must write about this operation. A cursor moves once for a whole batch.
     const isAboutIt = part.kind === "rows" || (part.kind !== "sum" && part.traits.has("named"));
     const isDue = isLate && isMissing && isAboutIt && !part.isPerAttempt && !part.isUneven && !isKeyRecord;

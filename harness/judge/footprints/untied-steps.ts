@@ -1,8 +1,8 @@
 /** The transactions that changed one place and name no operation, each as so many steps of an execution. */
 import { type Site, type Span, type Untied, type Write, writeOf } from "../../model/run/writes.ts";
-import { type Measure } from "./measures.ts";
-import { amountOf, isNear } from "./standard.ts";
+import type { Measure } from "./measures.ts";
 import { unusualRowsOf } from "./row-states.ts";
+import { amountOf, isNear } from "./standard.ts";
 
 export interface Step extends Span {
   /** Its amount or its state is not that of an operation. A job may have made it, or a failed attempt. */

@@ -51,7 +51,11 @@ const RULES: readonly Rule[] = [false, true].flatMap((isLate) =>
 );
 
 /** `measures`: by operation of the target file, all at one place. Null: no rule fits, so requests do not explain it. */
-export function booked(measures: ReadonlyMap<string, Measure>, environments: readonly Environment[], isCounted: boolean): Bookings | null {
+export function booked(
+  measures: ReadonlyMap<string, Measure>,
+  environments: readonly Environment[],
+  isCounted: boolean,
+): Bookings | null {
   const all = [...measures.values()];
   const [site] = all;
   if (site === undefined) return null;
@@ -145,7 +149,8 @@ class Books {
     return this.#steps.every((step) => {
       if (pairs.has(step) || unknown.some((span) => overlap(span, step))) return true;
       const during = (span: Span) => writers.filter(({ flights }) => flights.some((one) => overlap(one, span)));
-      const isSuspect = (use: WrittenUse): boolean => maySurplus(use) || this.#rule.blames?.includes("surplus") === true;
+      const isSuspect = (use: WrittenUse): boolean =>
+        maySurplus(use) || this.#rule.blames?.includes("surplus") === true;
       const near = during(step);
       const window = near.some(isSuspect) ? near : during(windowOf(step, slots, pairs));
       return this.#book(window.filter(isSuspect).sort(bySuspicion(step))[0], "surplus", window.length);

@@ -58,7 +58,12 @@ export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): Ru
   const found = [...grouped(open, ({ tally }) => tally.site)].map(([name, same]): Question => {
     const harms = same.map(({ harm }) => harm);
     const mayBeRare = same.some(({ harm, tally }) => harm === "lost" || tally.isOtherAmount);
-    return { name, harms, message: messageOf(same), choices: same[0].tally.choices ?? choicesFor([name], rules, mayBeRare) };
+    return {
+      name,
+      harms,
+      message: messageOf(same),
+      choices: same[0].tally.choices ?? choicesFor([name], rules, mayBeRare),
+    };
   });
   const warnings = joinedQuestions([...found, ...watchedTables.warnings]).filter(
     ({ name, harms }) => !harms.every((harm) => isProved(name, harm)),

@@ -8,6 +8,11 @@ import { queryPlaces } from "./query-places.ts";
 import { tablePlaces } from "./table-places.ts";
 
 export function placesOf(recorded: RunHistory, tallied: RunHistory, known: KnownUses): readonly Place[] {
-  const finders: readonly PlaceFinder[] = [queryPlaces, callPlaces, (history) => tablePlaces(history, known), groupPlaces];
+  const finders: readonly PlaceFinder[] = [
+    queryPlaces,
+    callPlaces,
+    (history) => tablePlaces(history, known),
+    groupPlaces,
+  ];
   return finders.flatMap((find) => find(recorded, tallied));
 }

@@ -40,8 +40,11 @@ export function amountColumnsIn(samples: readonly Sent[]): AmountColumns {
       })),
     ),
   );
-  const copies = [...grouped(cells, ({ table, column, endpoint }) => `${table}\0${column}\0${endpoint}`).values()].filter(
-    (same) => same.length > 1 && same.every(({ size }) => size === same[0].size) && isAmountOf(same[0].attempt, same[0].size),
+  const copies = [
+    ...grouped(cells, ({ table, column, endpoint }) => `${table}\0${column}\0${endpoint}`).values(),
+  ].filter(
+    (same) =>
+      same.length > 1 && same.every(({ size }) => size === same[0].size) && isAmountOf(same[0].attempt, same[0].size),
   );
   const byTable = grouped(copies, ([{ table }]) => table);
   return new Map([...byTable].map(([table, all]) => [table, [...new Set(all.map(([{ column }]) => column))]]));

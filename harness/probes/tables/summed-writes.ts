@@ -73,7 +73,9 @@ function insertedRows(
   const write = { table: table.name, kind: "rows", net: left.length, commits: commitsOf(changes) } as const;
   const later = { ...(deleted > 0 && { deleted }), ...(updates.length > 0 && { updates: commitsOf(updates) }) };
   const columns = known.amountColumns?.get(table.name) ?? [];
-  const copied = changes.flatMap(({ change }) => columns.map((column) => Math.abs(numberOf(change.after?.[column] ?? null) ?? 0)));
+  const copied = changes.flatMap(({ change }) =>
+    columns.map((column) => Math.abs(numberOf(change.after?.[column] ?? null) ?? 0)),
+  );
   const amount = columns.length > 0 && { amount: sumOf(copied) };
   return [{ write: { ...write, ...later, ...amount, states }, changes, later: updates }];
 }

@@ -144,7 +144,11 @@ export class TableProbe {
     const { names, changedColumns, successes } = this.#shared;
     const { divisions, samples, commits, lives } = this.#view();
     const summed = (changes: readonly OwnedChange[]) =>
-      publicWrites(changes, { changedColumns, stateColumns, amountColumns, lives, isByTimer: timerTest(timers) }, isPublic);
+      publicWrites(
+        changes,
+        { changedColumns, stateColumns, amountColumns, lives, isByTimer: timerTest(timers) },
+        isPublic,
+      );
     const writesOf = (changes: readonly OwnedChange[]): Write[] => summed(changes).map(({ write }) => write);
     const references = [...new Set(divisions.flatMap(({ tied }) => [...tied.keys()]))];
     const operations = references.map((reference) => ({
