@@ -12,7 +12,7 @@ const FORBIDDEN = [
   ["scenarios", "node:fs"],
   ["harness/core", "../model/run/event.ts"],
   ["harness/model/run", "../../environment/environment.ts"],
-  ["harness/api", "../../core/exit.ts"],
+  ["harness/api", "../cli/program.ts"],
   ["harness/judge/invariants", "../../environment/environment.ts"],
   ["harness/judge", "../../environment/environment.ts"],
   ["harness/runner", "../../judge/judge.ts"],
