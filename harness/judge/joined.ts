@@ -5,6 +5,7 @@ import { combine, type Invariant } from "../model/run/invariant.ts";
 import { invariantsOfRun } from "./applicable.ts";
 import { type Judgement, overall, type ScenarioVerdict } from "./judge.ts";
 import { joinedQuestions } from "./ledger/questions.ts";
+import { joinedProof } from "./proof/joined-proof.ts";
 import { runReasons } from "./run-reasons.ts";
 import { concludeSearch } from "./search.ts";
 import { joinedExperiments } from "./trials.ts";
@@ -18,10 +19,12 @@ export interface Joining {
   readonly reasons: readonly string[];
   /** A failed scenario is not enough: the judge doubts it if its environment failed too. */
   readonly hasFailed: boolean;
+  /** What the defects that each shard planted have shown. */
+  readonly proofs: readonly Pick<Judgement, "proof" | "unproved">[];
 }
 
 export function joined(
-  { histories, scenarios, hasFailed, ...given }: Joining,
+  { histories, scenarios, hasFailed, proofs, ...given }: Joining,
   invariants: readonly Invariant[],
 ): Judgement {
   const whole = joinedHistory(histories, scenarios);
@@ -33,6 +36,11 @@ export function joined(
     reasons,
     scenarios,
     invariants: invariantsOfRun(whole.run, invariants).map((invariant) => overall(invariant, scenarios)),
+    ...(!hasFailed &&
+      proofs.some(({ proof }) => proof !== undefined) && {
+        proof: joinedProof(proofs.flatMap(({ proof = [] }) => proof)),
+        unproved: joinedQuestions(proofs.flatMap(({ unproved = [] }) => unproved)),
+      }),
   };
 }
 

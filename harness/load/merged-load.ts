@@ -1,7 +1,8 @@
 /** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
 
+import { joinedProof } from "../judge/proof/joined-proof.ts";
 import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
-import { joinedProof, joinedWarnings, joinedWatched } from "../report/load-watched.ts";
+import { joinedWarnings, joinedWatched } from "../report/load-watched.ts";
 import { isChangeLimit } from "./baseline/change-limit.ts";
 import { conclude } from "./conclusion.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
@@ -22,7 +23,9 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
   const sum = (of: (report: LoadReport) => number): number => reports.reduce((total, one) => total + of(one), 0);
   const cut = reports.find(({ ending }) => ending !== "done");
   const stepCount = Math.max(...reports.map(({ steps }) => steps.length));
-  const proof = reports.some(({ violations }) => violations.length > 0) ? [] : joinedProof(reports);
+  const proof = reports.some(({ violations }) => violations.length > 0)
+    ? []
+    : joinedProof(reports.flatMap(({ proof = [] }) => proof));
   const measured = {
     ...first,
     notes: [...new Set(reports.flatMap(({ notes }) => notes))],

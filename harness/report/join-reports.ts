@@ -2,10 +2,12 @@
 import { grouped } from "../core/grouped.ts";
 import { together } from "../judge/reconciliation.ts";
 import { worstOf } from "../model/run/invariant.ts";
+import { withFewQuestions } from "./few-questions.ts";
 import { joinedSummary } from "./join-summaries.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import { idIn, type JoinedReport, textsFromParts } from "./report-parts.ts";
 import { resultOf } from "./reporters/known-text.ts";
+import type { Warning } from "./reporters/questions.ts";
 import { isIdleShard } from "./shard-report.ts";
 import { sourcesOf } from "./sources.ts";
 import type { PartFolder, PartName } from "./whole.ts";
@@ -47,6 +49,7 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     .filter(({ report }) => report === undefined || busy.length === 0 || !isIdleShard(report))
     .map(({ name, folder, report }) => ({ name, folder, summary: report?.summary }));
   const { unresolved, ...counts } = together(parts.map(reconciliationOf));
+  const watched = joinedWatched(reports);
   return {
     ...base,
     verdict: resultBy(({ verdict }) => verdict),
@@ -55,11 +58,9 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     ending: reports.find(({ ending }) => ending !== "done")?.ending ?? "done",
     durationMs: sum(({ durationMs }) => durationMs),
     attempts: sum(({ attempts }) => attempts),
-    watched: joinedWatched(reports),
+    watched,
     proof: reports.flatMap(({ proof = [] }) => proof),
-    weakEvidence: parts.flatMap(({ name, report: { weakEvidence = [] } }) =>
-      weakEvidence.map((one) => ({ ...one, message: `[${name}] ${one.message}` })),
-    ),
+    weakEvidence: withFewQuestions(parts.flatMap(namedWarnings), watched),
     notes: textsFromParts(base, ({ notes }) => notes),
     reconciliation: { ...counts, unresolved: [...unresolved] },
     scenarios: parts.flatMap(({ folder, report }) =>
@@ -95,6 +96,12 @@ function withJoinedIds(part: TestedPart): TestedPart {
   }));
   const invariants = report.invariants.map((one) => ({ ...one, violations: one.violations.map(renamed) }));
   return { ...part, report: { ...report, causes, invariants } };
+}
+
+function namedWarnings({ name, report: { weakEvidence = [] } }: TestedPart): readonly Warning[] {
+  return weakEvidence
+    .flatMap((one) => one.joins ?? one)
+    .map((one) => ({ ...one, message: `[${name}] ${one.message}` }));
 }
 
 function inFolder<Item extends { readonly scenario: string }>(folder: string, items: readonly Item[] = []): Item[] {

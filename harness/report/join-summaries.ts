@@ -38,7 +38,8 @@ function joinedResult(results: readonly PartResult[]): SummaryResult {
   if (state === "partial" || (state === "held" && worst.length < results.length))
     return { state: "partial", ...found, reason: whereChecked(results) };
   const reason = worst.flatMap(({ name, reason }) => (reason === undefined ? [] : `[${name}] ${reason}`)).join("; ");
-  return { state, ...found, ...(reason !== "" && { reason }) };
+  const isUnproved = worst.some((result) => result.isUnproved);
+  return { state, ...found, ...(reason !== "" && { reason }), ...(isUnproved && { isUnproved }) };
 }
 
 /** Follows the words "none found". */

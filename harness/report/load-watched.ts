@@ -1,7 +1,5 @@
 /** What a load watched: how the parts of a load add up, and how its reports say it. */
-import { grouped } from "../core/grouped.ts";
 import type { LoadReport } from "./load-report.ts";
-import type { ProofRow } from "./proof.ts";
 import { counted } from "./reporters/counted.ts";
 import { countText } from "./reporters/load-words.ts";
 import { isQuestion, questionLines } from "./reporters/questions.ts";
@@ -33,21 +31,6 @@ export function joinedWatched(one: Watched, other: Watched): Watched {
 export function joinedWarnings(all: readonly Warning[]): Warning[] {
   return distinct(all, ({ name, message }) => name ?? message.replaceAll(/\d+|(?<=\w)s\b/g, ""));
 }
-
-/** For shards. A place is only as proved as in the weakest shard that tried it. */
-export function joinedProof(reports: readonly LoadReport[]): ProofRow[] {
-  const rows = reports.flatMap(({ proof = [] }) => proof);
-  return [...grouped(rows, ({ operation, name, amount }) => `${operation}\0${name}\0${amount}`).values()].map(
-    (same) => {
-      const weakest = (control: "second" | "missing"): ProofRow["second"] =>
-        WEAKEST_FIRST.find((result) => same.some((row) => row[control] === result)) ?? "untried";
-      const row = same.find(({ excuse }) => excuse !== undefined) ?? same[0];
-      return { ...row, second: weakest("second"), missing: weakest("missing") };
-    },
-  );
-}
-
-const WEAKEST_FIRST = ["passes", "excused", "asks", "fails"] as const;
 
 /** For a headline. Such as `2 tables`, `stripe`, `the effects query`. */
 export function placesOf({ tables, dependencies, queries }: Watched): readonly string[] {

@@ -7,6 +7,7 @@ import type { ScenarioFacts } from "../model/run/history.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { failuresOf, reportedLimits } from "./causes.ts";
 import { excusedIn } from "./excused.ts";
+import { withFewQuestions } from "./few-questions.ts";
 import { foundIn } from "./found.ts";
 import { searchIn, withSequence } from "./make-sequence-report.ts";
 import { summaryOf } from "./make-summary.ts";
@@ -21,7 +22,12 @@ export function reportOf(judgement: Judgement): Report {
   const report = withTraces(withoutSummary(judgement), judgement.history);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
   const blindSpot = judgement.history.watchedTables?.blindSpots[0];
-  return { ...report, summary: summaryOf(report, { found: foundIn(judgement), abandoned, blindSpot }) };
+  const { weakEvidence, watched } = report;
+  return {
+    ...report,
+    ...(weakEvidence && { weakEvidence: withFewQuestions(weakEvidence, watched) }),
+    summary: summaryOf(report, { found: foundIn(judgement), abandoned, blindSpot, proof: judgement.proof }),
+  };
 }
 
 function withoutSummary(judgement: Judgement): Report {

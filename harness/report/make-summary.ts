@@ -1,6 +1,7 @@
 /** Decides the result for each harm: was it found, is a question open about it, and could the run have seen it? */
 import { counted } from "../core/counted.ts";
 import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant.ts";
+import type { PlaceProof } from "../model/run/proof.ts";
 import type { Harm } from "../model/target/harm.ts";
 import type { Found } from "./found.ts";
 import type { Report } from "./report.ts";
@@ -16,9 +17,11 @@ export interface Seen {
   readonly abandoned?: string | undefined;
   /** Why an effect could not be counted. */
   readonly blindSpot?: string | undefined;
+  /** Left out if the run planted no defects, as after a failure. */
+  readonly proof?: readonly PlaceProof[] | undefined;
 }
 
-type Finding = Pick<SummaryResult, "state" | "reason"> & Partial<Pick<SummaryResult, "scenarios">>;
+type Finding = Pick<SummaryResult, "state" | "reason"> & Partial<Pick<SummaryResult, "scenarios" | "isUnproved">>;
 
 const OF_GROUPS = ["same-fact-counts-once", "any-order-same-state"] as const;
 
@@ -34,9 +37,8 @@ const LOOKED_FOR_BY: Readonly<Record<Harm, readonly InvariantId[]>> = {
 export function summaryOf(report: Report, seen: Seen): Summary {
   const ofHarm = (harm: Harm | undefined): Seen["found"] => seen.found.filter((one) => one.violation.harm === harm);
   const resultOf = (harm: Harm): SummaryResult => {
-    const questions = (report.weakEvidence ?? []).flatMap(({ name, harms }) =>
-      name !== undefined && harms?.includes(harm) ? name : [],
-    );
+    const open = (report.weakEvidence ?? []).filter(({ harms }) => harms?.includes(harm));
+    const questions = [...new Set(open.flatMap(({ name }) => name ?? []))];
     const undecided: Finding | null =
       questions.length === 0 ? null : { state: "inconclusive", reason: `a question is open: ${questions.join(", ")}` };
     const finding = foundResult(ofHarm(harm), report) ?? undecided ?? withoutHarm(harm, report, seen);
@@ -81,7 +83,8 @@ export function cleanResult(ids: readonly string[], report: Report, { abandoned 
 
 function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
   const clean = cleanResult(LOOKED_FOR_BY[harm], report, seen);
-  if (harm === "twice" || harm === "lost") return clean.state === "held" ? ofEffects(harm, report, seen) : clean;
+  if (harm === "twice" || harm === "lost")
+    return clean.state === "held" ? ifProved(harm, ofEffects(harm, report, seen), seen) : clean;
   if (
     clean.state !== "inconclusive" &&
     harm === "wrong-answer" &&
@@ -97,6 +100,14 @@ function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
     !seen.found.some(({ violation }) => violation.kind === "several-results")
     ? { state: "partial", reason: "for retries; other callers and payloads not checked" }
     : clean;
+}
+
+/** A tick needs a place at which a planted defect fails the run. */
+function ifProved(harm: "twice" | "lost", finding: Finding, { proof }: Seen): Finding {
+  const control = harm === "twice" ? "second" : "missing";
+  const isTick = finding.state === "held" || finding.state === "partial";
+  if (!isTick || proof === undefined || proof.some((place) => place[control] === "fails")) return finding;
+  return { state: "unchecked", reason: `no ${control} write that the run planted would fail it`, isUnproved: true };
 }
 
 /** Only a place that was watched can show that no effect is doubled or missing. */

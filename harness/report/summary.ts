@@ -12,10 +12,12 @@ const resultSchema = z.strictObject({
   state: z.enum(["broken", "advice", "limit", "held", "partial", "inconclusive", "unchecked"]),
   /** The scenarios that show it. */
   scenarios: z.array(z.string()),
-  /** The names of the open questions about it, as in `weakEvidence`. */
+  /** The names of the open questions about it, as in `weakEvidence` and its `joins`. */
   questions: z.array(z.string()),
   /** For `partial`, `inconclusive`, and `unchecked`. */
   reason: z.string().optional(),
+  /** For `unchecked`: the run found none, but a planted defect would not have failed it either. */
+  isUnproved: z.literal(true).optional(),
 });
 
 export const summarySchema = z.strictObject({

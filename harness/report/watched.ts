@@ -39,7 +39,7 @@ export const watchedSchema = z.strictObject({
     .optional(),
 });
 
-export const warningSchema = z.strictObject({
+const singleWarningSchema = z.strictObject({
   /** The table or column in question. Left out for other warnings, and by older releases. */
   name: z.string().optional(),
   /** The harms that stay undecided until the target file settles the question. Left out: none. */
@@ -47,4 +47,11 @@ export const warningSchema = z.strictObject({
   message: z.string(),
   /** Each line of the target file resolves the warning in one way. `when` reads like "if it is a log". */
   choices: z.array(z.strictObject({ when: z.string(), line: z.string() })),
+});
+
+export const warningSchema = singleWarningSchema.extend({
+  joins: z
+    .array(singleWarningSchema)
+    .optional()
+    .describe("If this question stands for several: each of them. `name` is that of the first"),
 });

@@ -4,7 +4,7 @@ import { isMap } from "./file-value.ts";
 /** The line wins over the same key in the nested form. Only keys at the top are read in this way. */
 export function withDottedKeys(input: unknown): unknown {
   if (!isMap(input)) return input;
-  const dotted = Object.entries(input).filter(([name]) => /^(tables|contract)(\.\w[\w-]*)+$/.test(name));
+  const dotted = Object.entries(input).filter(([name]) => /^(tables|contract|related)(\.\w[\w-]*)+$/.test(name));
   const others = Object.fromEntries(Object.entries(input).filter(([name]) => dotted.every(([one]) => one !== name)));
   return dotted.reduce<unknown>((file, [name, value]) => withValue(file, name.split("."), value), others);
 }

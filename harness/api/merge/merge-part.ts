@@ -87,7 +87,9 @@ function judgementOf(starts: readonly JudgedStart[], scenarios: readonly Counted
   const failed = starts.filter(({ judgement }) => judgement?.result === "fail");
   const histories = [...new Set([...failed, ...best])].flatMap(({ judgement }) => judgement?.history ?? []);
   const hasFailed = failed.length + lost.length > 0;
-  return joined({ histories, scenarios: scenarios.map(({ verdict }) => verdict), reasons, hasFailed }, invariants);
+  const proofs = best.flatMap(({ judgement }) => judgement ?? []);
+  const verdicts = scenarios.map(({ verdict }) => verdict);
+  return joined({ histories, scenarios: verdicts, reasons, hasFailed, proofs }, invariants);
 }
 
 /** The scenarios that a missing or killed shard has not reached. */

@@ -1,6 +1,7 @@
 /** The reports of a bench: one is printed, and all are written beside the histories. */
 
 import { writeReportFiles } from "../../api/save-reports.ts";
+import { shownPath } from "../../api/shown-path.ts";
 import { type BenchReport, benchSchema } from "../../report/bench-report.ts";
 import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
 import { differencesPlot, percentilesPlot } from "../../report/reporters/bench-plots.ts";
@@ -8,9 +9,12 @@ import { benchTerminal } from "../../report/reporters/bench-terminal.ts";
 import { benchPage } from "../../report/reporters/html/bench-page.tsx";
 import { storagePlot } from "../../report/reporters/storage-plot.ts";
 import { hasColor } from "../output/color.ts";
+import { withNotice } from "../output/notice.ts";
 
-export function printBench(report: BenchReport, asJson: boolean): void {
-  process.stdout.write(asJson ? jsonOf(report) : benchTerminal(report, hasColor(), { waitedMs: performance.now() }));
+export function printBench(report: BenchReport, asJson: boolean, directory: string): void {
+  if (asJson) return void process.stdout.write(jsonOf(report));
+  const text = benchTerminal(report, hasColor(), { waitedMs: performance.now() });
+  process.stdout.write(withNotice(text, `reports in ${shownPath(directory)}`));
 }
 
 export async function writeBench(report: BenchReport, directory: string): Promise<void> {

@@ -66,10 +66,9 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     signal,
     withoutPass: benchWithoutPass,
     save: (found) => writeBench(found, directory),
-    show: (found) => printBench(found, options.json === true),
+    show: (found) => printBench(found, options.json === true, directory),
   });
   await writeJobSummary(benchMarkdown(report));
-  if (!options.json) process.stdout.write(`reports in ${relative(process.cwd(), directory) || "."}\n`);
   return exitCodeOf(report.result);
 }
 

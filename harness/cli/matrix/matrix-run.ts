@@ -5,6 +5,7 @@ import { version } from "../../api/package.ts";
 import { Failure } from "../../core/fail.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { type Judgement, judge } from "../../judge/judge.ts";
+import { withProof } from "../../judge/proof/proof.ts";
 import { isDescribedAsIn } from "../../model/run/replay-settings.ts";
 import { readHistory } from "../../recording/read-history.ts";
 import type { RunSize } from "../../runner/plan-context.ts";
@@ -40,6 +41,6 @@ async function storedRun({ target, path }: NamedTarget, options: MatrixRunOption
     [{ kind: "file", path }, size, options.timeoutMs, new Set(options.scenarios.map(({ id }) => id))],
   );
   if (!isSame || !isDescribedAsIn(replaySettings, target)) return null;
-  const judgement = judge(history, invariants);
+  const judgement = withProof(history, judge(history, invariants));
   return judgement.result === "inconclusive" ? null : judgement;
 }

@@ -102,7 +102,9 @@ function newViolations(report: Report, clean: Report) {
 function questionsOf({ weakEvidence = [], reasons, scenarios }: Report): readonly { id: string; text: string }[] {
   const undecided = [...reasons, ...scenarios.flatMap((one) => (one.verdict === "inconclusive" ? one.reasons : []))];
   return [
-    ...weakEvidence.map(({ name, harms, message }) => ({ id: `${name ?? message} ${harms}`, text: name ?? message })),
+    ...weakEvidence
+      .flatMap((one) => one.joins ?? one)
+      .map(({ name, harms, message }) => ({ id: `${name ?? message} ${harms}`, text: name ?? message })),
     ...undecided.map((text) => ({ id: text, text })),
   ];
 }

@@ -1,26 +1,31 @@
 /** Answers the open questions of a run as the author of the service would. */
 import type { Report } from "../../report/report.ts";
+import { singleQuestions } from "../../report/reporters/questions.ts";
 import type { Axes } from "./axes.ts";
 import { blueprintOf } from "./service/blueprint.ts";
 import { namerOf } from "./service/names.ts";
 
-/** The lists `tables.count` and `tables.ignore`. */
+/** The lists `tables.count`, `tables.ignore`, and `tables.sometimes`. */
 export interface Answers {
   readonly count: readonly string[];
   readonly ignore: readonly string[];
+  /** Left out if it is empty, because an earlier build does not know it. */
+  readonly sometimes?: readonly string[];
 }
 
 /** The tables and columns that a report asks about. */
 export function questionsOf({ weakEvidence = [] }: Pick<Report, "weakEvidence">): readonly string[] {
-  return weakEvidence.flatMap(({ name, harms }) => (name !== undefined && harms !== undefined ? [name] : []));
+  return [...new Set(singleQuestions(weakEvidence).flatMap(({ name }) => name ?? []))];
 }
 
 export function answersTo(questions: readonly string[], axes: Axes): Answers {
   const { parts } = blueprintOf(axes);
-  const isEffect = (question: string): boolean =>
-    parts.some(({ effects = [] }) => effects.some((name) => isAbout(question, name, axes))) &&
-    !parts.some(({ logs = [] }) => logs.some((name) => isAbout(question, name, axes)));
-  return { count: questions.filter(isEffect), ignore: questions.filter((question) => !isEffect(question)) };
+  const namedBy = (list: "effects" | "logs" | "sometimes"): readonly string[] =>
+    questions.filter((question) => parts.some((part) => part[list]?.some((name) => isAbout(question, name, axes))));
+  const sometimes = namedBy("sometimes");
+  const count = namedBy("effects").filter((question) => !namedBy("logs").includes(question));
+  const ignore = questions.filter((question) => !count.includes(question) && !sometimes.includes(question));
+  return { count, ignore, ...(sometimes.length > 0 && { sometimes }) };
 }
 
 export function isAboutRequestLog(question: string, axes: Axes): boolean {

@@ -56,8 +56,11 @@ export const AXES = {
 /** It is never drawn. A service with this axis also gets related messages, and its run tests only those. */
 const RELATED = ["right", "two-events", "page-race", "stale-overwrites"] as const;
 
+/** It is never drawn. A service with this axis gives a bonus to some of its orders. */
+const RARE = ["tenth", "half"] as const;
+
 export type Axis = keyof typeof AXES;
-type Values = typeof AXES & { readonly RELATED?: typeof RELATED };
+type Values = typeof AXES & { readonly RELATED?: typeof RELATED; readonly RARE?: typeof RARE };
 export type Axes = { readonly [Name in keyof Values]: NonNullable<Values[Name]>[number] };
 
 /** Reads `SHAPE=balance,DEFECT=none`. */
@@ -66,7 +69,7 @@ export function parseAxes(text: string): Partial<Axes> {
   return Object.fromEntries(
     pairs.map((pair) => {
       const [axis = "", value = ""] = pair.split("=");
-      const all = { ...AXES, RELATED };
+      const all = { ...AXES, RELATED, RARE };
       if (!Object.hasOwn(all, axis)) throw new Error(`found ${axis}, expected one of: ${Object.keys(all).join(" ")}`);
       const values: readonly string[] = all[axis as Axis];
       if (!values.includes(value)) throw new Error(`found ${pair}, expected one of: ${values.join(" ")}`);

@@ -86,6 +86,18 @@ describe("answers", () => {
     expect(answersTo([...count, ...ignore], axes)).toEqual({ count, ignore });
   });
 
+  test("list a write that is rare by design in tables.sometimes, also if its question is joined to another", () => {
+    const one = (name: string) => ({ name, harms: ["lost" as const], message: "", choices: [] });
+    const questions = questionsOf({
+      weakEvidence: [{ ...one("audit_log"), joins: ["audit_log", "bonuses"].map(one) }],
+    });
+    expect(answersTo(questions, { ...PLAIN, RARE: "tenth" })).toEqual({
+      count: [],
+      ignore: ["audit_log"],
+      sometimes: ["bonuses"],
+    });
+  });
+
   test("are given only to warnings with a name and harms, and change only the rules of a history", () => {
     const warning = { message: "", choices: [] };
     expect(questionsOf({ weakEvidence: [warning, { ...warning, name: "fees", harms: ["twice"] }] })).toEqual(["fees"]);

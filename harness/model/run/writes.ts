@@ -152,7 +152,11 @@ export function lineFor(
   ...added: readonly string[]
 ): string {
   const names = [...new Set([...(rules[list] ?? []), ...added])];
-  return `tables.${list}: [${names.map((one) => (/^[\w.]+$/.test(one) ? one : JSON.stringify(one))).join(", ")}]`;
+  return `tables.${list}: [${names.map(listItem).join(", ")}]`;
+}
+
+export function listItem(name: string): string {
+  return /^[\w.]+$/.test(name) ? name : JSON.stringify(name);
 }
 
 /** The lines that answer a question about writes. `mayLack`: the question is also about a missing write. */

@@ -15,6 +15,7 @@ import {
   machineText,
   measuredIn,
   millis,
+  NO_PROOF,
   NOTHING,
   ratioText,
   SHOWN_QUANTILES,
@@ -37,7 +38,9 @@ const MARKS = { met: "✓", missed: "✗", unknown: "?" };
 export function benchMarkdown(report: BenchReport): string {
   const remarks = [
     ...report.reasons.map((reason) => `because ${reason}`),
-    ...report.targets.flatMap(unseenIn).map((unseen) => `but ${unseen}`),
+    ...[...report.targets.flatMap(unseenIn), ...(report.result === "pass" ? [NO_PROOF] : [])].map(
+      (unseen) => `but ${unseen}`,
+    ),
   ];
   const lines = [
     `# What idempotency keys cost: ${report.targets.map(({ target }) => target).join(", ")}`,

@@ -16,6 +16,7 @@ import {
   loadText,
   measuredIn,
   millis,
+  NO_PROOF,
   NOTHING,
   ratioText,
   SHOWN_QUANTILES,
@@ -179,7 +180,9 @@ function summary(report: BenchReport, waited: Waited, colors: Colors): string[] 
   const attempts = targets.reduce((sum, target) => sum + target.attempts, 0);
   return [
     ...reasons.map((reason) => colors.yellow(`because ${reason}`)),
-    ...targets.flatMap(unseenIn).map((unseen) => colors.yellow(`but ${unseen}`)),
+    ...[...targets.flatMap(unseenIn), ...(result === "pass" ? [NO_PROOF] : [])].map((unseen) =>
+      colors.yellow(`but ${unseen}`),
+    ),
     `${paint(colors.bold(result.toUpperCase()))}  ${countOf(attempts)} attempts recorded and judged in ${timeText(report, waited)}`,
   ];
 }

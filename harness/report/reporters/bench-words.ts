@@ -120,6 +120,8 @@ export function costsIn(target: BenchTarget): readonly Cost[] {
   return COSTS.filter((cost) => countedIn(target).some(({ costs }) => costs?.[cost] !== undefined));
 }
 
+export const NO_PROOF = "a bench plants no defects: `idemproof run` shows which ones Idemproof would notice";
+
 /** What this bench did not check or could not measure. It is shown with every verdict. */
 export function unseenIn(measured: BenchTarget): string[] {
   const { target, booksNote, classes } = measured;

@@ -8,9 +8,11 @@ import { caseText, scenariosRunText } from "./interleaving-text.ts";
 import { resultOf } from "./known-text.ts";
 import { lastLine, timeText, type Waited } from "./last-line.ts";
 import { printable } from "./printable.ts";
+import { proofOfRun } from "./proof-table.ts";
+import { briefProofLines } from "./proof-terminal.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { failures, type TerminalOptions } from "./terminal.ts";
-import { inconclusiveReason, reasonLine } from "./terminal-summary.ts";
+import { inconclusiveReason, openQuestionLines, reasonLine } from "./terminal-summary.ts";
 
 export function exploredReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
@@ -39,6 +41,8 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
       ];
     }),
     ...failures(report, options, colors),
+    ...briefProofLines(proofOfRun(report), colors),
+    ...openQuestionLines(report, colors),
     ...remarksOf(report)
       .filter(({ kind }) => kind !== "detail")
       .map(remarkText),

@@ -1,7 +1,7 @@
 /** The open questions of a run: writes that are harm if they are effects. Every format prints each of them in full. */
 import type { Report } from "../report.ts";
 
-type Warning = NonNullable<Report["weakEvidence"]>[number];
+export type Warning = NonNullable<Report["weakEvidence"]>[number];
 
 export function isQuestion({ name, harms }: Warning): boolean {
   return name !== undefined && harms !== undefined;
@@ -9,6 +9,11 @@ export function isQuestion({ name, harms }: Warning): boolean {
 
 export function questionsOf({ weakEvidence = [] }: Report): readonly Warning[] {
   return weakEvidence.filter(isQuestion);
+}
+
+/** The questions as they were before they were joined: each about one place. */
+export function singleQuestions(warnings: readonly Warning[] = []): readonly Warning[] {
+  return warnings.filter(isQuestion).flatMap((one) => one.joins ?? one);
 }
 
 /** The question, and below it each line of the target file that settles it. */

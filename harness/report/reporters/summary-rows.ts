@@ -5,6 +5,7 @@ import type { Report } from "../report.ts";
 import type { Summary, SummaryResult } from "../summary.ts";
 import { counted } from "./counted.ts";
 import { fewNames } from "./few-names.ts";
+import { resultOf } from "./known-text.ts";
 
 export interface SummaryRow {
   readonly id: keyof Summary;
@@ -23,6 +24,9 @@ const LABELS: Readonly<Record<keyof Summary, string>> = {
   promises: "broken promises",
 };
 
+/** The questions themselves have all names. */
+const QUESTIONS_NAMED_MAX = 5;
+
 export function summaryRows(report: Report): readonly SummaryRow[] {
   const { summary } = report;
   if (summary === undefined) return [];
@@ -35,15 +39,12 @@ type Words = Pick<SummaryRow, "state" | "text">;
 
 function withQuestions({ questions, scenarios }: SummaryResult, { state, text }: Words): Words {
   if (questions.length === 0) return { state, text };
-  const open = `undecided: ${questions.join(", ")}`;
+  const open = `undecided: ${fewNames(questions, QUESTIONS_NAMED_MAX)}`;
   return { state: state === "fail" ? state : "inconclusive", text: scenarios.length === 0 ? open : `${text}; ${open}` };
 }
 
-function wordsOf(
-  id: keyof Summary,
-  { state, scenarios, reason }: SummaryResult,
-  { known, watched, failsOnLimits, invariants }: Report,
-): Words {
+function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: SummaryResult, report: Report): Words {
+  const { known, watched, failsOnLimits, invariants } = report;
   // A broken promise may be listed only as a part of another cause, so the row names it.
   const promises = invariants
     .filter(
@@ -55,10 +56,11 @@ function wordsOf(
   const found = `found in ${counted(scenarios.length, "scenario")}${state === "broken" ? which : ""}`;
   switch (state) {
     case "held":
-      return { state: "pass", text: "none found" };
+      return { state: "pass", text: `none found${withoutProof(id, report)}` };
     case "partial":
-      return { state: "pass", text: `none found ${reason}` };
+      return { state: "pass", text: `none found ${reason}${withoutProof(id, report)}` };
     case "unchecked": {
+      if (isUnproved) return { state: "skip", text: `not proved: ${reason}` };
       const isMoot = id === "wrong-answer" && watched?.isReceiver;
       return { state: "skip", text: isMoot ? "does not apply to webhooks and queues" : "not checked" };
     }
@@ -73,4 +75,10 @@ function wordsOf(
       return isKnown ? { state: "known", text: `${found}; known` } : { state: "fail", text: found };
     }
   }
+}
+
+/** A run with a failure plants no defects. It can still pass, if the failure is known. */
+function withoutProof(id: keyof Summary, report: Report): string {
+  const isAccepted = report.verdict === "fail" && resultOf(report) !== "fail";
+  return isAccepted && (id === "twice" || id === "lost") ? "; a known failure kept the run from planting defects" : "";
 }

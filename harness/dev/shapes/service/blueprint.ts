@@ -4,6 +4,7 @@ import type { Part } from "./part.ts";
 import { FAILURES } from "./parts/failures.ts";
 import { MECHANISMS } from "./parts/mechanisms.ts";
 import { NOISES } from "./parts/noises.ts";
+import { rareOf } from "./parts/rare.ts";
 import { SHAPES } from "./parts/shapes.ts";
 import { SIDES } from "./parts/sides.ts";
 import { workerOf } from "./parts/workers.ts";
@@ -25,8 +26,9 @@ export function blueprintOf(axes: Axes) {
   const mechanism = MECHANISMS[axes.MECHANISM](tables, shape);
   const failures = FAILURES[axes.FAILURES](tables, shape);
   const noise = NOISES[axes.NOISE](tables, shape);
+  const rare = rareOf(tables);
   const worker = workerOf(tables);
   const related = relatedOf(tables);
-  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise, worker, related];
-  return { axes, dialect: tables.dialect, shape, side, mechanism, failures, noise, worker, related, parts };
+  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise, rare, worker, related];
+  return { axes, dialect: tables.dialect, shape, side, mechanism, failures, noise, rare, worker, related, parts };
 }

@@ -62,6 +62,7 @@ async function execute(service: Service, order: Order, respond: (response: Respo
       if (DEFECT !== "enqueue-before-commit" && DEFECT !== "enqueue-after-commit")
         await worker.enqueue?.(query, order, count);
       await noise.inTransaction?.(query);
+      await service.rare.apply?.(query, order);
       if (DEFECT !== "key-after-commit") await mechanism.complete?.(query, order, id);
       if (DEFECT === "respond-before-commit") {
         respond(success(service, order, id));

@@ -64,6 +64,7 @@ const WORDS: Readonly<Record<string, readonly [string, string?]>> = {
   credits: ["gutschriften", "credit_log"],
   plans: ["abos", "plan_events"],
   step: ["schritt"],
+  bonuses: ["praemien", "bonus_log"],
 };
 
 export function namerOf(style: Axes["NAMES"]): (sql: string) => string {

@@ -42,6 +42,8 @@ export interface Part {
   readonly schema?: readonly string[];
   /** Its business writes, such as `{orders}` or `{users}.{points}`. A user would list them in `tables.count`. */
   readonly effects?: readonly string[];
+  /** Business writes that only some orders make. A user would list them in `tables.sometimes`. */
+  readonly sometimes?: readonly string[];
   /** Columns that it adds to a business table, and that are not business writes. */
   readonly logs?: readonly string[];
   /** Runs in the background of each replica. */

@@ -1,0 +1,55 @@
+/** Joins the open questions of a run, so that its owner gets one for each table, and five at most. */
+import { grouped } from "../core/grouped.ts";
+import { HARM_IDS } from "../model/target/harm.ts";
+import { joinedChoices, settingsOf } from "./joined-choices.ts";
+import type { Report } from "./report.ts";
+import { isQuestion, singleQuestions, type Warning } from "./reporters/questions.ts";
+
+const QUESTIONS_MAX = 5;
+
+type Topic = readonly [Warning, ...Warning[]];
+
+/** The most important question comes first, and the other warnings come last. The result may be joined again. */
+export function withFewQuestions(warnings: readonly Warning[], watched: Report["watched"]): Warning[] {
+  const { tables = [], footprints = [] } = watched ?? {};
+  const isOfBackground = ({ name }: Warning): number =>
+    Number(footprints.some((one) => one.name === name && one.role === "background"));
+  const ranked = singleQuestions(warnings).toSorted((one, other) => isOfBackground(one) - isOfBackground(other));
+  let topics: readonly Topic[] = [...grouped(ranked, (one) => subjectOf(one, tables)).values()];
+  while (topics.length > QUESTIONS_MAX) topics = withOneFewer(topics);
+  return [...topics.map(joinedQuestion), ...warnings.filter((one) => !isQuestion(one))];
+}
+
+function isAboutTable({ choices }: Warning): boolean {
+  return choices.some(({ line }) => line.startsWith("tables."));
+}
+
+/** The table of a column. Other places stand for themselves. */
+function subjectOf(question: Warning, tables: readonly string[]): string {
+  const { name = "" } = question;
+  if (!isAboutTable(question) || tables.includes(name)) return name;
+  return name.replace(/\/.*/s, "").replace(/\.[^.]*$/, "");
+}
+
+/** Joins the last two topics that one line can answer. Only if there are none, it joins the last two of any kind. */
+function withOneFewer(topics: readonly Topic[]): readonly Topic[] {
+  const kindOf = (topic: Topic): string => (isAboutTable(topic[0]) ? "tables" : settingsOf(topic).join("\n"));
+  const [alike] = [...grouped(topics, kindOf).values()].sort((one, other) => other.length - one.length);
+  const [kept, added] = (alike !== undefined && alike.length > 1 ? alike : topics).slice(-2);
+  if (kept === undefined || added === undefined) throw new Error("two topics are needed to join them");
+  return [...topics.filter((one) => one !== kept && one !== added), [...kept, ...added]];
+}
+
+function joinedQuestion(topic: Topic): Warning {
+  const [first] = topic;
+  if (topic.length === 1) return first;
+  const others = [...new Set(topic.map(({ name }) => name))].slice(1);
+  const more = `. Also undecided: ${others.join(", ")}. If they differ, put each name into the line that fits it`;
+  return {
+    ...first,
+    harms: HARM_IDS.filter((harm) => topic.some(({ harms }) => harms?.includes(harm))),
+    message: first.message + (others.length === 0 ? "" : more),
+    choices: joinedChoices(topic),
+    joins: [...topic],
+  };
+}
