@@ -16,9 +16,9 @@ export interface PlaceProof {
   /** Such as `payments`, `wallets.balance`, or `POST /charges at stripe`. */
   readonly name: string;
   /** What one operation writes there, such as `1 row`. Left out for a column. */
-  readonly amount?: string;
+  readonly amount?: string | undefined;
   readonly second: ControlResult;
   readonly missing: ControlResult;
   /** For `excused`, such as `ignored by the file`. */
-  readonly excuse?: string;
+  readonly excuse?: string | undefined;
 }
