@@ -36,6 +36,11 @@ test.each<[string, LiveRun, string | null]>([
   ["a loss that a retry repairs after the success is planted", runOf({ 1: "undone", 20: "kept" }), "passes"],
   ["a hidden row without a second write is not planted", runOf({ 1: "kept", 20: "hidden" }), null],
   ["a hidden row with a second write is planted", runOf({ 1: "kept", 20: "hidden", 21: "kept" }), "passes"],
+  [
+    "a lost write that leads to two others is planted",
+    runOf({ 1: "undone", 2: "kept", 3: "kept" }, failure("twice")),
+    "fails",
+  ],
   ["the harm of the harmed operation counts", runOf({ 1: "repeated" }, failure("twice")), "fails"],
   ["the harm of another operation does not count", runOf({ 1: "repeated" }, failure("twice", "race#2")), "passes"],
   ["another harm does not count", runOf({ 1: "undone" }, failure("stuck")), "passes"],
@@ -48,6 +53,18 @@ test.each<[string, LiveRun, string | null]>([
   ["a run that ended early is not judged", runOf({ 1: "undone" }, { ending: "target-lost" }), null],
 ])("%s", (_, run, reaction) => {
   expect(outcomeOf(run, CLEAN).reaction).toBe(reaction);
+});
+
+test("a hidden row harms no table that clean operations write a varying number of times", () => {
+  const operations = [CLEAN, runOf({ 1: "kept", 2: "kept" })].flatMap(({ evidence }) => evidence.operations);
+  const run = runOf({ 1: "hidden", 2: "kept", 3: "kept", 4: "kept" });
+  expect(outcomeOf(run, { ...CLEAN, evidence: { ...CLEAN.evidence, operations } }).reaction).toBeNull();
+});
+
+test("a failure without a defect is named", () => {
+  expect(outcomeOf(runOf({ 1: "kept" }, failure("lost")), CLEAN).note).toBe(
+    "it never fired, but the verdict is fail, for some-invariant",
+  );
 });
 
 test("a failure that the clean run has too does not count", () => {

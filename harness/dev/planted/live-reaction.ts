@@ -2,7 +2,7 @@
 import type { ControlResult, Reaction } from "../../model/run/proof.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import type { Report } from "../../report/report.ts";
-import { type Evidence, isSamePlace, type LivePlace, type SeenOperation } from "./live-plant.ts";
+import { type Evidence, isSamePlace, type LivePlace, type LivePlant, type SeenOperation } from "./live-plant.ts";
 
 export interface LiveRun {
   readonly evidence: Evidence;
@@ -14,7 +14,7 @@ export interface LiveOutcome {
   readonly reaction: Reaction | null;
   /** How many operations suffered harm, by the evidence of the instrument. */
   readonly harmed: number;
-  /** The proof of the clean run said that this harm would fail the run. */
+  /** The proof of the clean run said that this harm would fail the run, or raise a question. */
   readonly isProved: boolean;
   /** That proof said that the file or the evidence allows each of these harms. */
   readonly isExcused: boolean;
@@ -30,12 +30,20 @@ interface Harmed {
 export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOutcome {
   const harms = evidence.operations.flatMap((operation) => harmsOf(operation, clean.evidence));
   const harmed = new Set(harms.map(({ operation }) => operation)).size;
-  if (harmed === 0) return notPlanted(evidence.fired === 0 ? "it never fired" : "it fired and harmed no operation");
-  const promises = harms.map((harm) => promisesFor(harm, clean.report));
-  const isProved = promises.flat().includes("fails");
+  const violations = newViolations(report, clean.report);
+  const others = [...new Set(violations.map(({ invariant }) => invariant))].join(", ");
+  const note = `the verdict is ${report.verdict}${others && `, for ${others}`}`;
+  if (harmed === 0) {
+    const why = evidence.fired === 0 ? "it never fired" : "it fired, and no write or call was lost or repeated";
+    // Such a failure may be a false alarm.
+    return notPlanted(others === "" ? why : `${why}, but ${note}`);
+  }
+  const promises = harms.map(({ operation, place, defect }) =>
+    promisesFor(place, defect, clean.report, operation.endpoint),
+  );
+  const isProved = promises.flat().some((one) => one === "fails" || one === "asks");
   const found = { harmed, isProved, isExcused: !isProved && promises.every((some) => some.includes("excused")) };
   const attempts = new Set(harms.flatMap(({ operation }) => operation.attempts));
-  const violations = newViolations(report, clean.report);
   const ofHarmed = violations.filter((one) => one.attempts.some((id) => attempts.has(id)));
   // A lost key record shows as a second effect.
   if (ofHarmed.some(({ harm }) => harm === "twice" || harm === "lost")) return { ...found, reaction: "fails" };
@@ -44,9 +52,13 @@ export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOu
   const asks = questionsOf(report).some(
     ({ id, text }) => !before.has(id) && harms.some(({ place }) => mentions(text, place)),
   );
-  const others = [...new Set(violations.map(({ invariant }) => invariant))].join(", ");
-  const note = `the verdict is ${report.verdict}${others && `, for ${others}`}`;
   return { ...found, reaction: asks ? "asks" : "passes", ...(report.verdict !== clean.report.verdict && { note }) };
+}
+
+/** Does the proof of the clean run say that this defect would fail? */
+export function mustFail({ kind, place }: Pick<LivePlant, "kind" | "place">, clean: Report): boolean {
+  const defect = kind === "repeated-write" || kind === "repeated-call" ? "second" : "missing";
+  return kind !== "hidden-row" && promisesFor(place, defect, clean).includes("fails");
 }
 
 export function notPlanted(note: string): LiveOutcome {
@@ -55,7 +67,7 @@ export function notPlanted(note: string): LiveOutcome {
 
 function harmsOf(operation: SeenOperation, clean: Evidence): readonly Harmed[] {
   const { entries, acknowledgedAtMs, endpoint } = operation;
-  const isHidden = entries.some(({ fate }) => fate === "hidden");
+  const isMisled = entries.some(({ fate }) => fate === "hidden" || fate === "undone");
   return entries.flatMap(({ place, fate, atMs }): Harmed | readonly Harmed[] => {
     const usual = clean.operations
       .filter((one) => one.endpoint === endpoint && one.acknowledgedAtMs !== null)
@@ -66,8 +78,9 @@ function harmsOf(operation: SeenOperation, clean: Evidence): readonly Harmed[] {
       const isLost = acknowledgedAtMs !== null && kept < Math.max(1, Math.min(...usual));
       return isLost ? { operation, place, defect: "missing" } : [];
     }
-    const isAgain =
-      isHidden && ["insert", "call"].includes(place.verb) && timesKept(operation, place) > Math.max(1, ...usual);
+    // A service that misses a row executes again. A count that differs between clean operations proves nothing.
+    const isSteady = new Set(usual).size === 1 && ["insert", "call"].includes(place.verb);
+    const isAgain = isMisled && isSteady && timesKept(operation, place) > Math.max(1, ...usual);
     return fate === "repeated" || isAgain ? { operation, place, defect: "second" } : [];
   });
 }
@@ -77,15 +90,19 @@ function timesKept({ entries }: SeenOperation, place: LivePlace, untilMs = Infin
 }
 
 /** What the proof says about this harm. A line of a table stands for its updates only if it excuses them. */
-function promisesFor({ operation, place, defect }: Harmed, { proof = [], watched }: Report): readonly ControlResult[] {
-  const { verb, name } = place;
+function promisesFor(
+  { verb, name }: LivePlace,
+  defect: Harmed["defect"],
+  { proof = [], watched }: Report,
+  endpoint?: string,
+): readonly ControlResult[] {
   const isQueried = watched?.footprints?.some((one) => one.role === "query" && baseNameOf(one.name) === name);
   return proof.flatMap((line) => {
     const isOfRows = line.name === name || baseNameOf(line.name) === name || (isQueried && /\bquery\b/.test(line.name));
     const isOfColumn = line.name.toLowerCase().split(".").slice(0, -1).includes(name);
     const isOfUpdates = isOfColumn || (isOfRows && line[defect] === "excused");
     const isHere = verb === "update" ? isOfUpdates : isOfRows || (verb === "write" && isOfColumn);
-    return isHere && line.operation === operation.endpoint ? line[defect] : [];
+    return isHere && line.operation === (endpoint ?? line.operation) ? line[defect] : [];
   });
 }
 

@@ -7,20 +7,16 @@ import { basename, dirname, join, resolve } from "node:path";
 import { type Random, randomOf } from "../../core/random.ts";
 import { runProcess } from "../testing/command.ts";
 import { LIVE_KINDS, type LivePlant, placeText, RATES, type Rate } from "./live-plant.ts";
-import { type LiveOutcome, type LiveRun, notPlanted, outcomeOf } from "./live-reaction.ts";
+import { type LiveOutcome, type LiveRun, mustFail, notPlanted, outcomeOf } from "./live-reaction.ts";
 
 export interface LiveOptions {
-  /** Target files. */
-  readonly targets: readonly string[];
   readonly seed: number;
-  /** Limit for the runs with a defect, of each target. The clean run comes on top. */
+  /** Limit for the runs with a defect, of the target. The clean run comes on top. */
   readonly runsMax: number;
-  /** A target is done when this many of its defects were planted. Default: no limit. */
-  readonly plantedMax?: number;
+  /** Plants one defect, of which the proof of the clean run says that it would fail. */
+  readonly isShort?: boolean;
   /** Gets one folder for each run, with its history, its plant, and the evidence. */
   readonly directory: string;
-  /** Default: all. `in-faults` needs a faulty environment, which makes the clean run longer too. */
-  readonly rates?: readonly Rate[];
   readonly onResult?: (result: LiveResult) => void;
 }
 
@@ -42,30 +38,31 @@ const FAULT_SCENARIOS = ["fault-before-commit"];
 /** Each scenario has more chances than this. */
 const SKIPS_MAX = 3;
 
-/** Throws if a clean run gives no report, or shows no place. */
-export async function plantLive(options: LiveOptions): Promise<readonly LiveResult[]> {
-  const { seed, runsMax, plantedMax = Infinity, rates = RATES } = options;
+/** `history`: that of the clean run. Throws if that run gives no report, or shows no place. */
+export async function plantLive(
+  target: string,
+  options: LiveOptions,
+): Promise<{ readonly results: readonly LiveResult[]; readonly history: string }> {
+  const { seed, runsMax, isShort } = options;
+  const folderOf = (name: string): string => join(options.directory, basename(dirname(resolve(target))), name);
+  const clean = await runWith(null, target, folderOf("clean"), options);
+  if (typeof clean === "string") throw new Error(`the clean run of ${target} gave no report: ${clean}`);
+  const plants = drawn(clean, isShort ? ["often"] : RATES, randomOf(seed).fork(clean.report.target)).filter(
+    (plant) => !isShort || mustFail(plant, clean.report),
+  );
+  if (plants.length === 0) throw new Error(`found no place for a defect: see ${folderOf("clean")}. ${NOT_COVERED}`);
   const results: LiveResult[] = [];
-  for (const target of options.targets) {
-    const folderOf = (name: string): string => join(options.directory, basename(dirname(resolve(target))), name);
-    const clean = await runWith(null, target, folderOf("clean"), options);
-    if (typeof clean === "string") throw new Error(`the clean run of ${target} gave no report: ${clean}`);
-    const plants = drawn(clean, rates, randomOf(seed).fork(clean.report.target)).slice(0, runsMax);
-    if (plants.length === 0) throw new Error(`found no place for a defect in ${target}. ${NOT_COVERED}`);
-    let planted = 0;
-    for (const [index, plant] of plants.entries()) {
-      const { kind, rate } = plant;
-      const directory = folderOf(`${index + 1}-${kind}-${rate}`);
-      const run = await runWith(plant, target, directory, options);
-      const outcome = typeof run === "string" ? notPlanted(`the run gave no report: ${run}`) : outcomeOf(run, clean);
-      const result = { ...outcome, kind, rate, target: clean.report.target, place: placeText(plant.place), directory };
-      results.push(result);
-      options.onResult?.(result);
-      if (result.reaction !== null) planted += 1;
-      if (planted === plantedMax) break;
-    }
+  for (const [index, plant] of plants.slice(0, runsMax).entries()) {
+    const { kind, rate } = plant;
+    const directory = folderOf(`${index + 1}-${kind}-${rate}`);
+    const run = await runWith(plant, target, directory, options);
+    const outcome = typeof run === "string" ? notPlanted(`the run gave no report: ${run}`) : outcomeOf(run, clean);
+    const result = { ...outcome, kind, rate, target: clean.report.target, place: placeText(plant.place), directory };
+    results.push(result);
+    options.onResult?.(result);
+    if (isShort && result.reaction !== null) break;
   }
-  return results;
+  return { results, history: join(folderOf("clean"), "run", "history.ndjson") };
 }
 
 /** The kinds take turns, and so do the rates, so that a few runs try many of them. */
@@ -101,13 +98,13 @@ async function runWith(
   plant: LivePlant | null,
   target: string,
   directory: string,
-  { seed, rates = RATES }: LiveOptions,
+  { seed, isShort }: LiveOptions,
 ): Promise<LiveRun | string> {
   await rm(directory, { recursive: true, force: true });
   await mkdir(directory, { recursive: true });
   await writeFile(join(directory, "plant.json"), JSON.stringify(plant));
   const [evidence, reports] = [resolve(directory, "evidence.json"), resolve(directory, "run")];
-  const hasFaults = plant === null ? rates.includes("in-faults") : plant.rate === "in-faults";
+  const hasFaults = plant === null ? !isShort : plant.rate === "in-faults";
   const only = [...SCENARIOS, ...(hasFaults ? FAULT_SCENARIOS : [])].join(",");
   const flags = ["--quick", "--no-minimise", "--seed", String(seed), "--only", only, "--report-dir", reports];
   const args = [RUN, evidence, JSON.stringify(plant), "run", resolve(target), ...flags];

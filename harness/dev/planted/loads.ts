@@ -15,21 +15,28 @@ import { plantedBy } from "./histories.ts";
 import type { Planted } from "./planted.ts";
 
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
-/** Two windows. A late generator does not matter here. */
-const SHORT_LOAD = "--rate 30 --duration 7s --lateness 60s --keep-history".split(" ");
+/** A late generator does not matter here. */
+const SHORT_LOAD = "--rate 30 --duration 3s --lateness 60s --keep-history".split(" ");
 const NOBODY = { operations: 0, executions: 0, retries: 0 };
 
 /** `path`: a target file, which gets a short load, or the folder of a load's reports. Empty: the load failed. */
-export async function plantedIntoLoad(path: string, seed = 7): Promise<readonly Planted[]> {
+export async function plantedIntoLoad(path: string, seed: number): Promise<readonly Planted[]> {
   const folder = /\.ya?ml$/.test(path) ? afterLoad(path, seed) : path;
   const file = join(folder, "load.json");
-  if (!existsSync(file) || loadSchema.parse(JSON.parse(readFileSync(file, "utf8"))).violations.length > 0) return [];
+  if (!existsSync(file)) return [];
+  const { violations, proof = [] } = loadSchema.parse(JSON.parse(readFileSync(file, "utf8")));
+  if (violations.length > 0) return [];
   const names = readdirSync(join(folder, WINDOWS_FOLDER)).sort();
   const windows = await Promise.all(
     names.map((name) => readHistory(join(folder, WINDOWS_FOLDER, name, "history.ndjson"))),
   );
   const balances = balancesOf(windows);
-  return windows.flatMap((window) => plantedBy(new LoadPlanter(window, balances), window));
+  const unproved = proof.filter(({ second, missing }) => second === "passes" || missing === "passes");
+  const isUnproved = ({ place, reaction }: Planted): boolean =>
+    reaction === "passes" && unproved.some(({ operation, name }) => place === `${operation}: ${name}`);
+  return windows
+    .flatMap((window) => plantedBy(new LoadPlanter(window, balances), window))
+    .map((one) => (isUnproved(one) ? { ...one, reaction: "unproved" } : one));
 }
 
 function afterLoad(target: string, seed: number): string {

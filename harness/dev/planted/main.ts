@@ -1,7 +1,6 @@
 /**
- * `npm run test:planted`: plants defects, and prints for each kind how many failed, asked, and passed. One that passes is
- * a failure of the judge. The arguments are target files, which get a quick run, and histories. `--seed` draws a part.
- * `--live` plants into the runs themselves, and takes only target files. `--runs` limits its runs for each target.
+ * `npm run test:planted`: plants defects, and prints for each kind how many failed, asked, and passed. One that passes at
+ * a proved place is a failure of the judge. CONTRIBUTING.md describes the arguments.
  */
 import { spawnSync } from "node:child_process";
 import { readdirSync, rmSync } from "node:fs";
@@ -13,6 +12,7 @@ import { drawn } from "../ci/part.ts";
 import { recordResult } from "../ci/results.ts";
 import { plantedInto } from "./histories.ts";
 import { type LiveResult, NOT_COVERED, plantLive } from "./live.ts";
+import { plantedIntoLoad } from "./loads.ts";
 import { type Planted, plantedLines } from "./planted.ts";
 
 const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
@@ -21,45 +21,65 @@ const TARGETS = ["reference", "examples/payments", "examples/checkout", "example
 );
 /** A seed plants one in so many of the defects of single operations. */
 const PART = 8;
-const LIVE_TARGETS = ["examples/payments", "reference"].map((folder) => join("targets", folder, "target.yaml"));
-/** The runs with a defect, for each target. A seeded part ends with the first defect that was planted. */
-const LIVE_RUNS = { all: 12, part: 3 };
+/** It writes tables, calls two dependencies, and starts quickly. */
+const PAYMENTS = join("targets", "examples", "payments", "target.yaml");
+const LIVE_TARGETS = [PAYMENTS, join("targets", "reference", "target.yaml")];
+/** The runs with a defect, for each target. A short part ends with the first defect that was planted. */
+const LIVE_RUNS = { all: 12, short: 3 };
 
 const { values, positionals } = parseArgs({
-  options: { seed: { type: "string" }, live: { type: "boolean" }, runs: { type: "string" } },
+  options: {
+    seed: { type: "string" },
+    live: { type: "boolean" },
+    runs: { type: "string" },
+    load: { type: "boolean" },
+    short: { type: "boolean" },
+  },
   allowPositionals: true,
 });
-const seed = values.seed === undefined ? null : Number(values.seed);
-const random = randomOf(seed ?? 0);
-const paths = positionals.length > 0 ? positionals : seed === null ? TARGETS : drawn(TARGETS, 1, seed);
+const seed = Number(values.seed ?? 7);
+const random = randomOf(seed);
+const givenOr = (usual: readonly string[]): readonly string[] => (positionals.length > 0 ? positionals : usual);
 
 const all: Planted[] = [];
-await (values.live ? plantIntoRuns() : plantIntoHistories());
+if (values.short) {
+  await plantIntoHistory(await plantIntoRuns(PAYMENTS));
+  await plantIntoLoad(PAYMENTS);
+} else if (values.live) {
+  process.stdout.write(`${NOT_COVERED}\n`);
+  for (const target of givenOr(LIVE_TARGETS)) await plantIntoRuns(target);
+} else if (values.load) {
+  for (const path of givenOr(LIVE_TARGETS)) await plantIntoLoad(path);
+} else {
+  for (const path of givenOr(values.seed === undefined ? TARGETS : drawn(TARGETS, 1, seed)))
+    await plantIntoHistory(path);
+}
 process.stdout.write(`${plantedLines(all).join("\n")}\n`);
 
-async function plantIntoHistories(): Promise<void> {
-  for (const path of paths) {
-    const found: Planted[] = [];
-    for (const history of /\.ya?ml$/.test(path) ? historiesOf(path) : [path])
-      found.push(...plantedInto(await readHistory(history), () => seed === null || random.below(PART) === 0));
-    report(path, found);
-  }
+async function plantIntoHistory(path: string): Promise<void> {
+  const isDrawn = (): boolean => values.seed === undefined || random.below(PART) === 0;
+  const found: Planted[] = [];
+  for (const history of /\.ya?ml$/.test(path) ? historiesOf(path) : [path])
+    found.push(...plantedInto(await readHistory(history), isDrawn));
+  report(path, found);
 }
 
-async function plantIntoRuns(): Promise<void> {
-  process.stdout.write(`${NOT_COVERED}\n`);
-  const isPart = seed !== null && positionals.length === 0;
-  for (const target of positionals.length > 0 ? positionals : LIVE_TARGETS.slice(0, isPart ? 1 : undefined)) {
-    const results = await plantLive({
-      targets: [target],
-      seed: seed ?? 7,
-      runsMax: Number(values.runs ?? LIVE_RUNS[isPart ? "part" : "all"]),
-      directory: join("reports", "latest", "planted", "live"),
-      ...(isPart && { rates: ["often"], plantedMax: 1 }),
-      onResult: (result) => process.stdout.write(`  ${liveLine(result)}\n`),
-    });
-    report(`${target}, live`, results.flatMap(asPlanted));
-  }
+async function plantIntoLoad(path: string): Promise<void> {
+  report(`${path}, load`, await plantedIntoLoad(path, seed));
+}
+
+/** Resolves to the history of the clean run. */
+async function plantIntoRuns(target: string): Promise<string> {
+  const { short: isShort = false } = values;
+  const { results, history } = await plantLive(target, {
+    seed,
+    isShort,
+    runsMax: Number(values.runs ?? LIVE_RUNS[isShort ? "short" : "all"]),
+    directory: join("reports", "latest", "planted", "live"),
+    onResult: (result) => process.stdout.write(`  ${liveLine(result)}\n`),
+  });
+  report(`${target}, live`, results.flatMap(asPlanted));
+  return history;
 }
 
 function liveLine({ kind, rate, place, reaction, harmed, isProved, note }: LiveResult): string {
@@ -67,11 +87,10 @@ function liveLine({ kind, rate, place, reaction, harmed, isProved, note }: LiveR
   return `${kind} (${rate}) at ${place}: ${result}${note === undefined ? "" : `; ${note}`}`;
 }
 
-function asPlanted({ kind, target, place, directory, reaction, isExcused }: LiveResult): readonly Planted[] {
+function asPlanted({ kind, target, place, directory, reaction, isProved, isExcused }: LiveResult): readonly Planted[] {
   if (reaction === null) return [];
-  return [
-    { kind, target, place, where: directory, reaction: reaction === "passes" && isExcused ? "excused" : reaction },
-  ];
+  const pass = isProved ? "passes" : isExcused ? "excused" : "unproved";
+  return [{ kind, target, place, where: directory, reaction: reaction === "passes" ? pass : reaction }];
 }
 
 /** A run in which nothing could be planted has shown nothing. */
@@ -89,7 +108,7 @@ function report(name: string, found: readonly Planted[]): void {
 function historiesOf(target: string): readonly string[] {
   const folder = join("reports", "latest", "planted", target.replaceAll(/\W+/g, "-"));
   rmSync(folder, { recursive: true, force: true });
-  const args = [MAIN, "run", target, "--quick", "--seed", String(seed ?? 7), "--report-dir", folder];
+  const args = [MAIN, "run", target, "--quick", "--seed", String(seed), "--report-dir", folder];
   const { status } = spawnSync(process.execPath, args, { stdio: ["ignore", "ignore", "inherit"] });
   if (![0, 1, 3].includes(status ?? -1)) return [];
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" });

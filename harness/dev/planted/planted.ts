@@ -9,11 +9,14 @@ export interface Planted {
   readonly place: string;
   /** The scenario, or how many operations got the defect. */
   readonly where: string;
-  /** `excused`: it passes, and the run says that the file or the evidence allows this. */
-  readonly reaction: Reaction | "excused";
+  /**
+   * `excused`: it passes, and the run says that the file or the evidence allows this. `unproved`: it passes at a place
+   * that the report does not show as proved.
+   */
+  readonly reaction: Reaction | "excused" | "unproved";
 }
 
-const COLUMNS = { fails: "failed", asks: "asked", excused: "excused", passes: "passed" } as const;
+const COLUMNS = { fails: "failed", asks: "asked", excused: "excused", unproved: "unproved", passes: "passed" } as const;
 
 /** A line for each defect that passed, and then a row for each kind. */
 export function plantedLines(all: readonly Planted[]): readonly string[] {
@@ -21,7 +24,7 @@ export function plantedLines(all: readonly Planted[]): readonly string[] {
   const byPlace = grouped(passed, ({ target, place, kind }) => `${target}, ${place}: ${kind}`);
   const width = Math.max(0, ...all.map(({ kind }) => kind.length));
   const rowOf = (name: string, cells: readonly unknown[]): string =>
-    name.padEnd(width) + cells.map((cell) => String(cell).padStart(9)).join("");
+    name.padEnd(width) + cells.map((cell) => String(cell).padStart(10)).join("");
   const countsOf = (some: readonly Planted[]): readonly number[] =>
     Object.keys(COLUMNS).map((reaction) => some.filter((one) => one.reaction === reaction).length);
   return [
