@@ -77,8 +77,11 @@ export async function pageOfWhole({ report, parts }: WholeRun): Promise<string> 
  * `merge` read it together with its history.
  */
 export async function saveWhole(whole: WholeRun, directory: string): Promise<void> {
-  const { report, parts } = whole;
-  if (report.whole === undefined) return;
-  const json = jsonReport({ ...parts[0].report, whole: report.whole });
-  await saveReportsWith(report, directory, await pageOfWhole(whole), json);
+  if (whole.report.whole === undefined) return;
+  await saveReportsWith(whole.report, directory, await pageOfWhole(whole), jsonOfParts(whole)[0]);
+}
+
+/** The report.json of each part. The first one also has the result of the whole. */
+export function jsonOfParts({ report: { whole }, parts }: WholeRun): readonly string[] {
+  return parts.map(({ report }, index) => jsonReport(index === 0 && whole ? { ...report, whole } : report));
 }

@@ -1,6 +1,6 @@
 /** `idemproof known <report.json...>`: prints the failures of reports as a short file for `--known`. */
 import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { Command } from "commander";
 import { readKnown } from "../api/report-file.ts";
 import { warn } from "../core/warning.ts";
@@ -23,8 +23,10 @@ async function withOtherParts(path: string): Promise<readonly (Report | KnownFil
   const others = parts.flatMap(({ name, folder }) => {
     const other = join(dirname(path), folder, "report.json");
     if (folder === "") return [];
-    if (!existsSync(other)) warn(`the failures of the part ${name} are left out, because ${other} does not exist`);
-    return existsSync(other) ? other : [];
+    // The folders beside a renamed copy may belong to a later run.
+    if (basename(path) === "report.json" && existsSync(other)) return other;
+    warn(`${path} does not have the failures of the part ${name}: add its report.json to the command`);
+    return [];
   });
   return [first, ...(await Promise.all(others.map(readKnown)))];
 }

@@ -24,5 +24,5 @@ test("a harm gets a tick only if a planted defect of its kind would fail the run
 
 test("a run that passes only by its known failures says that its ticks have no proof", () => {
   const text = briefReport({ ...passed, verdict: "fail", known: { result: "pass", new: [], fixed: [] } }, OPTIONS);
-  expect(text).toMatch(/lost effects +none found; a known failure kept the run from planting defects/);
+  expect(text).toMatch(/lost effects +none found; not proved where a failure is known/);
 });

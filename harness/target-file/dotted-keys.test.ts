@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { withDottedKeys } from "./dotted-keys.ts";
 import { parseTarget } from "./target-file.ts";
 
 function parsed(lines: object) {
@@ -19,6 +20,13 @@ test("a line that a report prints can be pasted beside the nested form", () => {
   });
   expect(file.tables).toEqual({ undecided: "inconclusive", count: ["fees", "users.points"] });
   expect([file.contract.extends, contract.scope.caller]).toEqual(["neutral", ["shared"]]);
+});
+
+test("the answer about a field that a group reads keeps the rest of the group", () => {
+  const related = { plan: { inOrder: ["a", "b"], read: { request: "GET /plan" } } };
+  expect(withDottedKeys({ related, "related.plan.read.ignore": ["/at"] })).toEqual({
+    related: { plan: { inOrder: ["a", "b"], read: { request: "GET /plan", ignore: ["/at"] } } },
+  });
 });
 
 test("a misspelt key in such a line is refused", () => {

@@ -18,10 +18,11 @@ export function returnedReport(parts: readonly Part[], joined: WholeRun["report"
   const verdicts = named.flatMap(([name, { verdict }]) =>
     verdict === "pass" ? [] : `the ${name === "related" ? "related messages" : name} have the verdict ${verdict}`,
   );
+  const notTested = whole.parts.slice(parts.length).map(({ name }) => `the part ${name} was not tested`);
   return {
     ...first,
     verdict: worstOf([first.verdict, ...others.map(({ verdict }) => verdict), ...untested]),
-    reasons: [...first.reasons, ...verdicts],
+    reasons: [...first.reasons, ...verdicts, ...notTested],
     summary,
     whole,
     ...(first.known && { known: { ...first.known, result } }),

@@ -1,10 +1,9 @@
 /** The end of a command that judges the parts of a target: one exit code, and one report whose last line has it. */
 import { join } from "node:path";
 import { PAGE } from "../../api/save-reports.ts";
-import { storiesOfWhole, type WholeRun } from "../../api/whole-run.ts";
+import { jsonOfParts, storiesOfWhole, type WholeRun } from "../../api/whole-run.ts";
 import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { exploredReport } from "../../report/reporters/explored.ts";
-import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown.ts";
 import { isIdleShard } from "../../report/shard-report.ts";
 import { expectSignal } from "../interruption.ts";
@@ -23,9 +22,7 @@ export async function showVerdict(whole: WholeRun, showing: Showing): Promise<vo
   const { directory, json, open } = showing;
   if (whole.error !== undefined) reportFailure(whole.error);
   if (directory !== null) annotate(whole.report);
-  process.stdout.write(
-    json ? whole.parts.map(({ report }) => jsonReport(report)).join("") : verdictText(whole, showing),
-  );
+  process.stdout.write(json ? jsonOfParts(whole).join("") : verdictText(whole, showing));
   process.exitCode = exitCodeOfWhole(whole);
   // From here on, a signal would make the exit code contradict the last line.
   expectSignal();

@@ -80,5 +80,5 @@ function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: Su
 /** A run with a failure plants no defects. It can still pass, if the failure is known. */
 function withoutProof(id: keyof Summary, report: Report): string {
   const isAccepted = report.verdict === "fail" && resultOf(report) !== "fail";
-  return isAccepted && (id === "twice" || id === "lost") ? "; a known failure kept the run from planting defects" : "";
+  return isAccepted && (id === "twice" || id === "lost") ? "; not proved where a failure is known" : "";
 }
