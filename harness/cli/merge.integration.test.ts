@@ -48,6 +48,7 @@ test("shards add up to the unsharded run, and merge notices one that is missing,
   const all = await merged("shards");
   const whole = await reportIn("whole");
   expect(verdictsOf(all.report)).toEqual(verdictsOf(whole));
+  expect(all.report.proof).toEqual(whole.proof ?? expect.fail("the whole run has no proof"));
   expect(all).toMatchObject({ code: 0, report: { attempts: whole.attempts, shards: { count: 4, incomplete: [] } } });
   const files = await readdir(join(directory, "reports/merged"));
   expect(files.sort()).toEqual(["junit.xml", "report.html", "report.json", "report.md"]);
@@ -154,7 +155,11 @@ test("operations and deliveries are merged apart, and a shard that lacks one of 
     verdictsOf(await reportIn("whole/deliveries")),
   );
   await rm(join(directory, "s/1/deliveries"), { recursive: true });
-  expect(await merged("s")).toMatchObject({ code: 3, report: { verdict: "pass" } });
+  expect(await merged("s")).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/\nINCONCLUSIVE .*\n$/),
+    report: { verdict: "pass", whole: { result: "inconclusive" } },
+  });
   expect((await reportIn("reports/merged/deliveries")).shards?.incomplete).toEqual([1]);
 });
 

@@ -23,9 +23,9 @@ test("a line that a report prints can be pasted beside the nested form", () => {
 });
 
 test("the answer about a field that a group reads keeps the rest of the group", () => {
-  const related = { plan: { inOrder: ["a", "b"], read: { request: "GET /plan" } } };
+  const related = { plan: { inOrder: ["a", "b"], read: "GET /plan" } };
   expect(withDottedKeys({ related, "related.plan.read.ignore": ["/at"] })).toEqual({
-    related: { plan: { inOrder: ["a", "b"], read: { request: "GET /plan", ignore: ["/at"] } } },
+    related: { plan: { inOrder: ["a", "b"], read: { path: "/plan", ignore: ["/at"] } } },
   });
 });
 

@@ -11,6 +11,11 @@ export function withDottedKeys(input: unknown): unknown {
 
 function withValue(map: unknown, [name, ...rest]: readonly string[], value: unknown): unknown {
   if (name === undefined) return value;
-  const known = isMap(map) ? map : {};
+  const known = isMap(map) ? map : longRead(map);
   return { ...known, [name]: withValue(known[name], rest, value) };
+}
+
+/** The `read` of a group may be a text, such as `GET /plan`. */
+function longRead(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === "string" && value.startsWith("GET /") ? { path: value.slice("GET ".length) } : {};
 }

@@ -28,7 +28,7 @@ export function totalsOf(trials: readonly Trial[]): readonly string[] {
   const advice = trials.flatMap((trial) => adviceOf(trial) ?? []);
   const adviceCounts = ["right", "wrong", "absent"].map((word) => `${countOf(advice, word)} ${word}`);
   const causeCounts = trials.flatMap((trial) => causeCountOf(trial) ?? []);
-  const questions = trials.flatMap(({ answers }) => [...answers.count, ...answers.ignore]);
+  const questions = trials.flatMap(({ answers }) => Object.values(answers).flat());
   return [
     "before the answers",
     ...scoreOf(trials, "first"),
