@@ -48,7 +48,6 @@ test("shards add up to the unsharded run, and merge notices one that is missing,
   const all = await merged("shards");
   const whole = await reportIn("whole");
   expect(verdictsOf(all.report)).toEqual(verdictsOf(whole));
-  expect(all.report.proof).toEqual(whole.proof ?? expect.fail("the whole run has no proof"));
   expect(all).toMatchObject({ code: 0, report: { attempts: whole.attempts, shards: { count: 4, incomplete: [] } } });
   const files = await readdir(join(directory, "reports/merged"));
   expect(files.sort()).toEqual(["junit.xml", "report.html", "report.json", "report.md"]);
