@@ -5,7 +5,7 @@ import type { LoadFigures, LoadReport } from "../report/load-report.ts";
 import { isDuring } from "../report/load-steps.ts";
 import { placesOf } from "../report/load-watched.ts";
 import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
-import { isQuestion } from "../report/reporters/questions.ts";
+import { singleQuestions } from "../report/reporters/questions.ts";
 
 type Concluded = Omit<LoadReport, "headline">;
 
@@ -46,9 +46,9 @@ function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }:
   const [worst] = violations;
   if (worst === undefined) {
     if (judged.operations === 0) return "No operation could be checked.";
-    const open = weakEvidence.filter(isQuestion);
+    const open = singleQuestions(weakEvidence);
     const harms = open.every((one) => one.harms?.join() === "lost") ? "Losses" : "Duplicates";
-    const names = open.map(({ name }) => name).join(", ");
+    const names = [...new Set(open.map(({ name }) => name))].join(", ");
     if (open.length > 0) return `${harms} in ${all} are undecided: a question about ${names} is open.`;
     if (judged.gaps.length > 0) return `The check of ${all} is incomplete, so a duplicate may be hidden.`;
     if (!judged.hasGroundTruth) return `No duplicate in the responses of ${all}.`;

@@ -1,6 +1,7 @@
 /** Collects what a load has measured and found. */
 import { machineFacts } from "../bench/machine-facts.ts";
 import { counted } from "../core/counted.ts";
+import { withFewQuestions } from "../report/few-questions.ts";
 import type { LoadReport, LoadViolation } from "../report/load-report.ts";
 import { joinedWatched, NOTHING_WATCHED, type Watched } from "../report/load-watched.ts";
 import { countText } from "../report/reporters/load-words.ts";
@@ -89,7 +90,7 @@ export function measuredLoad(
       ],
     },
     watched,
-    ...(findings.weakEvidence.length > 0 && { weakEvidence: [...findings.weakEvidence] }),
+    ...(findings.weakEvidence.length > 0 && { weakEvidence: withFewQuestions(findings.weakEvidence, watched) }),
     ...(findings.watching && { watching: findings.watching }),
     ...(findings.proof && { proof: findings.proof }),
     violations: findings.violations.map((violation) => sinceStart(violation, beganMs)),
@@ -108,7 +109,7 @@ function watchedBy({ facts, measured }: ReadyTarget, { plan }: LoadOptions, { wa
 /** As in a run, with `tables.undecided: inconclusive` a pass needs an effect that was watched, and no open question. */
 function undecidedGaps({ facts }: ReadyTarget, findings: Findings, hasGroundTruth: boolean): readonly string[] {
   if (facts.undecided === undefined) return [];
-  const names = findings.weakEvidence.filter(isQuestion).map(({ name }) => name);
+  const names = [...new Set(findings.weakEvidence.filter(isQuestion).map(({ name }) => name))];
   const isBlind = !hasGroundTruth && findings.blindSpots.length === 0;
   return [
     ...(names.length > 0

@@ -1,6 +1,7 @@
 /** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
 
 import { joinedProof } from "../judge/proof/joined-proof.ts";
+import { withFewQuestions } from "../report/few-questions.ts";
 import type { Disruption, LoadFigures, LoadReport } from "../report/load-report.ts";
 import { joinedWarnings, joinedWatched } from "../report/load-watched.ts";
 import { isChangeLimit } from "./baseline/change-limit.ts";
@@ -60,12 +61,16 @@ export function mergedLoad(reports: readonly [LoadReport, ...LoadReport[]], gaps
 
 /** Shards that share a database each read all its changes. */
 function watchedBy(reports: readonly LoadReport[]): Pick<LoadReport, "watched" | "weakEvidence" | "watching"> {
-  const watched = reports.flatMap((report) => report.watched ?? []);
-  const weakEvidence = joinedWarnings(reports.flatMap((report) => report.weakEvidence ?? []));
+  const all = reports.flatMap((report) => report.watched ?? []);
+  const watched = all.length > 0 ? all.reduce(joinedWatched) : undefined;
+  const weakEvidence = withFewQuestions(
+    joinedWarnings(reports.flatMap((report) => report.weakEvidence ?? [])),
+    watched,
+  );
   const costs = reports.flatMap(({ watching }) => watching ?? []);
   const changes = Math.max(...costs.map((one) => one.changes));
   return {
-    ...(watched.length > 0 && { watched: watched.reduce(joinedWatched) }),
+    ...(watched && { watched }),
     ...(weakEvidence.length > 0 && { weakEvidence }),
     ...(costs.length > 0 && { watching: { changes, readMs: costs.reduce((sum, { readMs }) => sum + readMs, 0) } }),
   };

@@ -27,9 +27,12 @@ export function joinedWatched(one: Watched, other: Watched): Watched {
   };
 }
 
-/** The first of each kind. */
+/** The first of each kind. A question about a loss does not hide one about a duplicate at the same place. */
 export function joinedWarnings(all: readonly Warning[]): Warning[] {
-  return distinct(all, ({ name, message }) => name ?? message.replaceAll(/\d+|(?<=\w)s\b/g, ""));
+  return distinct(
+    all.flatMap((one) => one.joins ?? one),
+    ({ name, harms, message }) => (name === undefined ? message.replaceAll(/\d+|(?<=\w)s\b/g, "") : `${name} ${harms}`),
+  );
 }
 
 /** For a headline. Such as `2 tables`, `stripe`, `the effects query`. */

@@ -55,6 +55,7 @@ export function sharesOf(
       must,
       may,
       mayLack,
+      isOptional: judged.some(({ part }) => part.isOptional),
       unit,
       isMain,
       isLate: judged.some(({ part }) => part.traits.has("late")),

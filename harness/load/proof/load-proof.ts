@@ -2,6 +2,7 @@
 import { proofBy } from "../../judge/proof/proof.ts";
 import { type Findings, NO_FINDINGS, omission, together } from "../judging/findings.ts";
 import type { JudgedWindow } from "../judging/judged-window.ts";
+import { slackText, unnamedText } from "../watching/place-findings.ts";
 import { type Balances, LoadPlanter } from "./load-planter.ts";
 import { EXCERPT_KEYS_MAX, excerptOf } from "./window-excerpt.ts";
 
@@ -19,14 +20,18 @@ export async function withLoadProof(
   const { proof, unproved } = proofBy(new LoadPlanter(excerpt, balances), excerpt);
   const { conservation } = balances;
   const shares = conservation.places.map((id) => conservation.shareAt(id));
-  const remarks = unproved.map((question) =>
-    // No line of the target file helps here.
-    shares.some(
+  const remarks = unproved.map((question): Findings => {
+    const share = shares.find(
       ({ id, name, must, may }) =>
         name === question.name && may > must && (must > 0 || conservation.total("usual", [id]) > 0),
-    )
-      ? omission(`${question.message}, because the outcome of some requests is unknown`)
-      : { ...NO_FINDINGS, weakEvidence: [{ ...question, harms: [...question.harms], choices: [...question.choices] }] },
-  );
+    );
+    if (share === undefined) {
+      const { harms, choices } = question;
+      return { ...NO_FINDINGS, weakEvidence: [{ ...question, harms: [...harms], choices: [...choices] }] };
+    }
+    // No line of the target file helps here.
+    const isSaid = findings.watched.omitted.some((text) => text.startsWith(unnamedText(share)));
+    return isSaid ? NO_FINDINGS : omission(`${question.message}, because ${slackText(share)}`);
+  });
   return { ...findings, ...remarks.reduce(together, findings), ...(proof.length > 0 && { proof: [...proof] }) };
 }

@@ -71,6 +71,15 @@ describe("the balance of a place", () => {
     expect(reactionTo(steps, share, facts)).toBe(expected);
   });
 
+  test.each([
+    [{ may: 110 }, 100, "the outcome of some requests is unknown: up to 10 may be repeats"],
+    [{ must: 0, isOptional: true }, 30, "only some operations make one: up to 30 may be repeats"],
+  ])("says why a second change could hide", (share, usual, why) => {
+    expect(found({ usual }, share).watched.omitted).toEqual([
+      `changes to wallets.balance name no operation, and ${why}`,
+    ]);
+  });
+
   test("offers three answers to a question about a missing change", () => {
     expect(found({ usual: 99 }, UNCLEAR).weakEvidence[0]?.choices.map(({ line }) => line)).toEqual([
       "tables.count: [wallets.balance]",

@@ -52,10 +52,8 @@ export function placeFindings(conservation: Conservation, id: string, facts: Pla
   ]);
   if (decision === undefined) {
     if (steps === 0 || unused === 0) return NO_FINDINGS;
-    const hidden = share.may === Infinity ? "any number of them" : `up to ${countText(unused)}`;
-    return omission(
-      `${changesTo(share)} name no operation, and the outcome of some requests is unknown: ${hidden} may be repeats`,
-    );
+    const hidden = share.may === Infinity ? "any number of them" : `up to ${countText(Math.min(unused, steps))}`;
+    return omission(`${unnamedText(share)}, and ${slackText(share)}: ${hidden} may be repeats`);
   }
   if (!decision.isProved) return questionOf(decision, share, facts.rules, isAlone);
   if (decision.harm === "lost") return violationOf(decision);
@@ -67,6 +65,16 @@ export function placeFindings(conservation: Conservation, id: string, facts: Pla
     );
   }
   return facts.isLimited || count === 0 ? { ...NO_FINDINGS, limited: count } : violationOf(decision);
+}
+
+/** How a remark about the place begins. */
+export function unnamedText(share: Share): string {
+  return `${changesTo(share)} name no operation`;
+}
+
+/** Why the operations may make more changes than they must. */
+export function slackText({ isOptional }: Share): string {
+  return isOptional ? "only some operations make one" : "the outcome of some requests is unknown";
 }
 
 /** The changes may never outnumber what the operations begun so far may make. */

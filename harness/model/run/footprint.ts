@@ -68,6 +68,8 @@ export interface Share {
   readonly may: number;
   /** So many of `must` may rightly be missing: the target file says so, or their row of `data` has an amount of zero. */
   readonly mayLack?: number;
+  /** Only some operations make one. */
+  readonly isOptional?: boolean;
   /** How many one execution makes. */
   readonly unit: number;
   /** It shows the operation's effect as a whole. */
