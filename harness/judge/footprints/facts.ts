@@ -8,7 +8,7 @@ import type { Facts } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { amountOf } from "./standard.ts";
 import { type Bookings, booked, type Environment } from "./windows.ts";
-import type { WrittenUse } from "./written-uses.ts";
+import { isControl, type WrittenUse } from "./written-uses.ts";
 
 export interface Evidence {
   readonly environments: readonly Environment[];
@@ -99,6 +99,7 @@ function factsOfOne(
       (use) => isCleanRefusal(use) && (amountOf(measure, writeOf(measure, use.writes)) !== 0 || bookings?.has(use)),
     ),
     isExceeded: measure.isOptional && measure.kind !== "state" && environments.some(isExceeded),
+    isRepeatedUnprovoked: uses.some((use) => isControl(use) && isExcess(use)),
     isOfRequests: isTied || isSampled || traits.has("amount"),
     isUneven: measure.isUneven && isTied,
   };

@@ -209,8 +209,11 @@ test("a success whose id is in no row is lost, unless that table is a log", () =
   expect(at("traffic")).toMatchObject(CLEAN);
 });
 
-test("more rows in one transaction are no second execution", () => {
-  expect(judged(retried(), [ORDERS], [rows("orders", 2, { commits: 1 })])).toMatchObject(CLEAN);
+test("a further row in one transaction fails if it repeats the amount, and may be a bonus otherwise", () => {
+  const inOne = (amount: number) =>
+    judged(retried(), [{ ...ORDERS, amount: 50 }], [rows("orders", 2, { commits: 1, amount })]);
+  expect(inOne(100).failed).toEqual(["totals-count-once"]);
+  expect(inOne(55)).toMatchObject({ failed: [], warnings: ["tables.count: [orders]"] });
 });
 
 test("a second execution after the retention is no duplicate", () => {

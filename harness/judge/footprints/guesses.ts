@@ -5,7 +5,7 @@
 import { areTogether, type Measure } from "./measures.ts";
 import { senseOfColumn, senseOfTable } from "./usual-names.ts";
 
-type Guessed = Measure & { readonly isWrittenByRefused: boolean };
+type Guessed = Measure & { readonly isWrittenByRefused: boolean; readonly isRepeatedUnprovoked: boolean };
 
 export function isLikelyMain(measure: Guessed, all: readonly Measure[]): boolean {
   const { traits, table, kind, isPerAttempt, isWrittenByRefused } = measure;
@@ -19,7 +19,7 @@ export function isLikelyMain(measure: Guessed, all: readonly Measure[]): boolean
 }
 
 /** A row that holds the key may be the order itself. */
-export function isLikelyOrder(measure: Measure): boolean {
+export function isLikelyOrder(measure: Guessed): boolean {
   return mayBeGuessed(measure) && measure.traits.has("marker") && measure.traits.has("quantity");
 }
 
@@ -38,8 +38,8 @@ export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boo
   return hasSubstance && isWithMain && (!traits.has("key") || sense === "effect");
 }
 
-function mayBeGuessed({ table, column, kind, unit, traits, isUneven }: Measure): boolean {
-  if (unit === null || isUneven || traits.has("untied") || traits.has("request")) return false;
+function mayBeGuessed({ table, column, kind, unit, traits, isUneven, isRepeatedUnprovoked }: Guessed): boolean {
+  if (unit === null || isUneven || isRepeatedUnprovoked || traits.has("untied") || traits.has("request")) return false;
   if (["keys", "log", "housekeeping"].includes(senseOfTable(table)) || traits.has("key-columns")) return false;
   return kind !== "sum" || senseOfColumn(column ?? "") !== "bookkeeping";
 }

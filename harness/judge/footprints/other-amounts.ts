@@ -65,7 +65,8 @@ function differenceAt(part: Part, use: WrittenUse) {
   // After a retry or a fault, a row in another state may record a failure, or reverse another.
   const hasUnusual = unusualRowsOf(part, write) > 0;
   if (hasUnusual && found > unit && !isControl(use)) return null;
-  const isWhole = kind === "rows" && (found < unit || (isMultiple && !hasUnusual));
+  const areCopies = isMultiple && !hasUnusual && copied !== null && isNear(write?.amount ?? 0, (copied * found) / unit);
+  const isWhole = kind === "rows" && (found < unit || areCopies);
   return {
     what: `the number of rows ${kind === "rows" ? "in" : "changed in"} ${name}`,
     expected: unit,

@@ -24,6 +24,8 @@ export interface Facts extends Measure {
   readonly isWrittenByRefused: boolean;
   /** Of an optional write: an operation with a retry or a fault wrote it more often than any clean one. */
   readonly isExceeded: boolean;
+  /** An operation that was sent once, without a fault, wrote it more often than the samples. */
+  readonly isRepeatedUnprovoked: boolean;
   /** A tie or several samples show that requests write it. Any job may write while some request is in flight. */
   readonly isOfRequests: boolean;
 }

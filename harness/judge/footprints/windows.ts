@@ -42,7 +42,7 @@ interface Rule {
   /** A change may come at any time after its operation. */
   readonly isLate: boolean;
   /** What an operation without a retry or a fault may be blamed for. */
-  readonly blames?: readonly ("surplus" | "lacking")[];
+  readonly blames?: "loss" | "both";
 }
 
 /** The strictest first. */
@@ -80,8 +80,9 @@ export function booked(
   // A job adds changes, but it takes none away, and its changes do not have the amount of our requests.
   const hasAmount = all.every(({ traits, isOptional }) => traits.has("amount") && !isOptional);
   if (!hasAmount && !isCounted) return null;
-  const blames = hasAmount ? (["lacking", "surplus"] as const) : (["lacking"] as const);
-  const found = rules.flatMap((rule) => bookedBy({ ...rule, blames }) ?? []);
+  const found = rules.flatMap(
+    (rule) => bookedBy({ ...rule, blames: hasAmount && rule.isLate === isLate ? "both" : "loss" }) ?? [],
+  );
   return found.toSorted((one, other) => harmedIn(one) - harmedIn(other))[0] ?? null;
 }
 
@@ -133,7 +134,7 @@ class Books {
       }
       const { members } = windowOf(slot, this.#steps, pairs);
       const uses = [...new Set(members.map(({ use }) => use))];
-      const suspects = this.#rule.blames?.includes("lacking") ? uses : uses.filter((use) => !isControl(use));
+      const suspects = this.#rule.blames ? uses : uses.filter((use) => !isControl(use));
       const isSpent = (use: WrittenUse): boolean =>
         (this.#bookings.get(use)?.lacking ?? 0) >= (this.#measureOf(use)?.commits ?? 0);
       return this.#book(suspects.find((use) => !isSpent(use)) ?? suspects[0], "lacking", uses.length);
@@ -149,8 +150,7 @@ class Books {
     return this.#steps.every((step) => {
       if (pairs.has(step) || unknown.some((span) => overlap(span, step))) return true;
       const during = (span: Span) => writers.filter(({ flights }) => flights.some((one) => overlap(one, span)));
-      const isSuspect = (use: WrittenUse): boolean =>
-        maySurplus(use) || this.#rule.blames?.includes("surplus") === true;
+      const isSuspect = (use: WrittenUse): boolean => maySurplus(use) || this.#rule.blames === "both";
       const near = during(step);
       const window = near.some(isSuspect) ? near : during(windowOf(step, slots, pairs));
       return this.#book(window.filter(isSuspect).sort(bySuspicion(step))[0], "surplus", window.length);
