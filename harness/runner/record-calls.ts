@@ -81,7 +81,7 @@ export function outboundCallOf(
   at: Micros,
   clean: (text: string) => string,
 ): OutboundCall {
-  const { dependency, route, noun, key, result, isGuarded, made, cut, likeness } = call;
+  const { dependency, route, noun, key, result, isGuarded, made, cut, likeness, undeclaredKey } = call;
   return {
     at,
     dependency,
@@ -97,6 +97,7 @@ export function outboundCallOf(
     ...(isGuarded && { isGuarded }),
     ...(cut && { cut }),
     ...(likeness && { likeness }),
+    ...(undeclaredKey && { undeclaredKey }),
     ...(tie && { tie: { reference: tie.owner.reference, endpoint: tie.owner.endpoint, by: tie.by } }),
     ...(tie && !call.names.includes(tie.owner.reference) && { isUnmarked: true as const }),
     ...(sharedWith && { sharedWith: sharedWith.reference }),

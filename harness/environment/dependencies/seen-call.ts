@@ -17,6 +17,7 @@ export interface Arrival extends Route {
   readonly digest: string;
   /** As in `OutboundCall`. */
   readonly likeness?: string | undefined;
+  readonly undeclaredKey?: string | undefined;
   /** The marker that it states, as `Handler.marker`. */
   readonly marker?: string | undefined;
   isGuarded: boolean;

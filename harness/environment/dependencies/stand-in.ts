@@ -69,6 +69,7 @@ export class StandIn {
     const handler = handlerOf(this.file, this.announced.over(this.#preset), request, text);
     const keyPlace = this.#preset.keysOnlyPosts && method !== "POST" ? null : this.keyPlace;
     const key = (keyPlace && valueIn(request, text, fields, keyPlace)) || null;
+    const usualKey = headers["idempotency-key"];
     const call = this.#log.add({
       dependency: this.name,
       route: handler?.route ?? routeOf(request),
@@ -76,6 +77,7 @@ export class StandIn {
       key: key && this.#inAccount(key, request),
       digest: digestWithoutKey(request, fields, this.keyPlace),
       likeness: handler?.noun && this.keyPlace === null ? likenessOf(text) : undefined,
+      undeclaredKey: this.file.preset === undefined && keyPlace === null && usualKey ? digestOf(usualKey) : undefined,
       isGuarded: handler?.isGuarded ?? false,
       marker: handler?.marker,
       ...(typeof caller === "string" ? { replica: null, worker: caller } : { replica: caller }),

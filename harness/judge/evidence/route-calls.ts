@@ -85,6 +85,13 @@ export function successesAfter(history: History, { attempts }: ReferenceUse, cal
   return attempts.filter((one) => one.completedAt >= call.at && isSuccess(history, one));
 }
 
+/** Its repeats had the key of the first call, and only the owner knows whether the real dependency honours that key. */
+export function dependsOnKey({ run, scenario }: History, { calls, effects, allowed }: RouteCalls): boolean {
+  const mayAsk = run.undecided !== undefined && scenario.id !== LOAD_SCENARIO;
+  if (!mayAsk || effects.length <= allowed || run.dependencies?.[calls[0].dependency]?.atMostOnce) return false;
+  return new Set(effects.map((call) => call.undeclaredKey ?? call)).size <= allowed;
+}
+
 /** A call to this route that has no tie may be one of this operation. */
 export function mayHaveUntiedCall(history: History, reference: string, site: string): boolean {
   // The window of a load has only the calls with a tie.

@@ -14,7 +14,8 @@ import { wasDeclined } from "./declines.ts";
 import { equalOperations } from "./equal-operations.ts";
 import { missingCalls } from "./missing-calls.ts";
 import { missingLateCalls } from "./missing-late-calls.ts";
-import { routeCallsOf, untiedSitesOf } from "./route-calls.ts";
+import { referenceUses } from "./reference-use.ts";
+import { dependsOnKey, routeCallsOf, untiedSitesOf } from "./route-calls.ts";
 import { faultsNear } from "./work-doubt.ts";
 
 /** The money that one operation moved at one route. */
@@ -35,6 +36,8 @@ interface Undisturbed {
 export interface UnequalCalls {
   /** A route of the samples, once for each operation that lacks it and may not need it. */
   readonly skipped: readonly CallSite[];
+  /** A call for each operation that repeated it under a key which the dependency may honour. */
+  readonly resent: readonly OutboundCall[];
   readonly moved: readonly Moved[];
   readonly undisturbed: readonly Undisturbed[];
 }
@@ -44,6 +47,9 @@ export function unequalCallsIn(history: History): UnequalCalls {
   const equal = [...equalOperations(history)].filter(([reference]) => !wasDeclined(history, reference));
   const found = {
     skipped: missing.flatMap(({ site, absence }) => (absence === "maybe-optional" ? site : [])),
+    resent: referenceUses(history).flatMap(({ reference }) =>
+      routeCallsOf(history, reference).flatMap((route) => (dependsOnKey(history, route) ? route.calls[0] : [])),
+    ),
     moved: equal.flatMap(([reference, { attempt }]) => movedBy(history, reference, attempt.endpoint)),
     undisturbed: equal.flatMap(([reference, witness]) => {
       if (history.outbound === null || history.faults.length + faultsNear(history, [witness]).length > 0) return [];

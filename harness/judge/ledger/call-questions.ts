@@ -9,6 +9,7 @@ import {
   dependencyLine,
   mayBeSafe,
   type Outbound,
+  type OutboundCall,
   PROCESSOR,
   type Route,
   routeListLine,
@@ -27,7 +28,8 @@ export function callQuestions({ run, scenarios }: RunHistory): readonly Question
   return [
     ...unbalanced(scenarios),
     ...identical(run.dependencies ?? {}, environments),
-    ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)]),
+    ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)], run.dependencies ?? {}),
+    ...resent(unequal.flatMap((one) => one.resent)),
     ...otherAmounts(unequal.flatMap(({ moved }) => moved)),
   ];
 }
@@ -58,12 +60,38 @@ function identical(facts: Readonly<Record<string, DependencyFacts>>, environment
 }
 
 /** `sites` has a route once for each operation that lacks its call. */
-function skipped(sites: readonly (Route & { readonly noun: string })[]): readonly Question[] {
+function skipped(
+  sites: readonly (Route & { readonly noun: string })[],
+  facts: Readonly<Record<string, DependencyFacts>>,
+): readonly Question[] {
   return [...grouped(sites, siteOf).values()].map(([site, ...more]) => ({
     name: siteOf(site),
     harms: ["lost"],
     message: `${counted(more.length + 1, "operation")} succeeded without the ${site.noun} that a fault-free one makes with ${siteOf(site)}`,
-    choices: neededChoices(site),
+    choices: [...neededChoices(site), ...crashChoices(site, facts[site.dependency])],
+  }));
+}
+
+function crashChoices(
+  site: Route & { readonly noun: string },
+  facts: DependencyFacts | undefined,
+): Question["choices"] {
+  if (facts === undefined || facts.atMostOnce || !mayBeSafe(site)) return [];
+  return [{ when: "if only a fault may lose it", line: dependencyLine(site.dependency, "atMostOnce: true") }];
+}
+
+function resent(calls: readonly OutboundCall[]): readonly Question[] {
+  return [...grouped(calls, siteOf).values()].map(([call, ...more]) => ({
+    name: siteOf(call),
+    harms: ["twice"],
+    message: `${counted(more.length + 1, "operation")} repeated ${siteOf(call)} with the same Idempotency-Key`,
+    choices: [
+      {
+        when: `if ${call.dependency} honours that key`,
+        line: dependencyLine(call.dependency, "key: { header: Idempotency-Key }"),
+      },
+      { when: "if it does not", line: dependencyLine(call.dependency, "atMostOnce: true") },
+    ],
   }));
 }
 

@@ -61,6 +61,8 @@ export interface OutboundCall extends Route {
   readonly cut?: CallPosition;
   /** Only for a write without a key. Equal for payloads that differ only in ids, numbers, and times. */
   readonly likeness?: string;
+  /** The digest of its `Idempotency-Key`, if the target file does not say that the dependency has keys. */
+  readonly undeclaredKey?: string;
 }
 
 /** A route that a fault-free operation calls. */
