@@ -16,10 +16,8 @@ export function summaryOf(
   const all = [...footprints].flatMap(([operation, { parts }]) => parts.map((part) => ({ operation, part })));
   const judged = all.filter(({ part }) => JUDGED.includes(part.role)).map(({ part }) => part);
   const hasStream = readings.some(({ samples }) => samples.length > 0);
-  const unseen = Object.entries(run.endpoints).flatMap(([name, { isDownstream, mainCall }]) =>
-    hasStream && !footprints.get(name)?.main && !run.books.effects
-      ? { name, isBlind: !isDownstream && !mainCall && !run.books.totals }
-      : [],
+  const unseen = Object.keys(run.endpoints).flatMap((name) =>
+    hasStream && !footprints.get(name)?.main && !run.books.effects ? { name, isBlind: !hasOtherSource(run, name) } : [],
   );
   const isSeen = (name: string): boolean =>
     all.some(
@@ -47,10 +45,16 @@ export function summaryOf(
     blindSpots: [...unjudged, ...noEffect(unseen.filter(({ isBlind }) => isBlind)), ...(isLost ? [WATCH_LOST] : [])],
     footprints: all.map(({ operation, part }) => ({ operation, name: part.name, role: part.role, seen: seenOf(part) })),
     warnings: [...footprints].flatMap(([operation, footprint]) => {
-      const isBlind = unseen.some((one) => one.name === operation && one.isBlind);
+      // A guess rests on a name, so it must not remove the question.
+      const isBlind = (footprint.main?.isGuessed ?? true) && !hasOtherSource(run, operation);
       return footprint.parts.flatMap((part) => questionOf(part, footprint, isBlind, rules) ?? []);
     }),
   };
+}
+
+function hasOtherSource({ books, endpoints }: RunFacts, operation: string): boolean {
+  const endpoint = endpoints[operation];
+  return endpoint === undefined || books.effects || books.totals || endpoint.isDownstream || Boolean(endpoint.mainCall);
 }
 
 function noEffectOf(endpoints: readonly string[]): string {
@@ -71,14 +75,15 @@ export function amountInWords({ kind, unit, commits }: Part): string {
 
 /** `isBlind`: nothing shows an effect of the operation. */
 function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: TableRules): Question | null {
-  const { name, role, isPerAttempt, isOptional } = part;
+  const { name, isPerAttempt, isOptional } = part;
+  const role = part.isGuessed ? "unclear" : part.role;
   const ask = (harms: Question["harms"], message: string): Question => ({
     name,
     harms,
     message,
     choices: choicesFor([name], rules, harms.includes("lost")),
   });
-  if (role === "unclear" && isPerAttempt && !main?.isPerAttempt)
+  if (role === "unclear" && isPerAttempt && (main?.isGuessed || !main?.isPerAttempt))
     return ask(["twice"], `a retry after a success writes ${name} again`);
   if (
     role === "background" &&
