@@ -3,8 +3,8 @@
  * after it. The clean trials are the beginnings of the clean order, so they show what each message adds.
  */
 import type { RelatedTrial } from "../../model/run/related.ts";
-import { isHashed } from "./related-amounts.ts";
 import type { Evidence, Known, Value } from "./related-evidence.ts";
+import { isHashed } from "./related-evidence.ts";
 import { type Difference, followsEvents, hasStaleEvents, isComparable, type Rule } from "./related-rules.ts";
 
 export const flowDifference: Rule = (evidence, measure, trial) =>

@@ -2,7 +2,6 @@
 import type { RelatedGroup, RelatedMeasure, RelatedTrait, RelatedTrial } from "../../model/run/related.ts";
 import { VERSION_STEP_MAX } from "../../model/run/tolerances.ts";
 import { isListed } from "../../model/run/writes.ts";
-import { withAmounts } from "./related-amounts.ts";
 import { type Standards, standardsOf } from "./related-standards.ts";
 import type { Role } from "./roles.ts";
 
@@ -41,8 +40,7 @@ export class GroupEvidence {
   readonly #sites: ReadonlyMap<Known, Site>;
   readonly #standards: Standards;
 
-  constructor(recorded: RelatedGroup) {
-    const group = withAmounts(recorded);
+  constructor(group: RelatedGroup) {
     [this.group, this.members, this.trials, this.sameFacts] = [group, group.members, group.trials, group.sameFacts];
     this.#standards = standardsOf(group);
     const sites = Object.entries(group.measures).map(([name, measure]) => ({ ...measure, name }));
@@ -233,6 +231,11 @@ export class GroupEvidence {
       has: (trait) => traits.includes(trait),
     };
   }
+}
+
+/** A history holds only the hash of a text that may be personal or secret. */
+export function isHashed(value: Value): boolean {
+  return typeof value === "string" && /^#[0-9a-f]{8}$/.test(value);
 }
 
 function isBareInbox(rows: Known): boolean {

@@ -1,7 +1,7 @@
 /** Compares one measure of one trial with the clean trials of its group. */
 import type { RelatedTrial } from "../../model/run/related.ts";
-import { isHashed } from "./related-amounts.ts";
 import type { Evidence, Known } from "./related-evidence.ts";
+import { isHashed } from "./related-evidence.ts";
 
 export interface Difference {
   /** The clean trial that it should equal. */

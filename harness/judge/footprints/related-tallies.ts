@@ -5,8 +5,8 @@ import type { RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
 import { flowDifference } from "./flow-rules.ts";
-import { isHashed } from "./related-amounts.ts";
 import type { GroupEvidence, Known } from "./related-evidence.ts";
+import { isHashed } from "./related-evidence.ts";
 import { isProof } from "./related-proof.ts";
 import { type Difference, inOrderDifference, sameFactDifference, twinDifference } from "./related-rules.ts";
 

@@ -17,6 +17,8 @@ const NAME_CHARACTERS_MIN = 8;
 
 export interface Cell {
   readonly value: number | string;
+  /** The number that only the name of its column hides. */
+  readonly hidden?: number;
   readonly isHours: boolean;
   readonly isMessageId: boolean;
   readonly isEnvelope: boolean;
@@ -73,11 +75,13 @@ export class CellReader {
     const number = isName ? null : numberOf(text);
     const isOfObject = isName || this.#content.has(text) || this.#names.some((name) => text.includes(name));
     const isSubstance = !isMessageId && !isEnvelope && (isOfObject || (number !== null && Math.abs(number) > 1));
-    const isPublic = redacted(text, this.#stage.secrets) === text && !isSecretName(column, false);
+    const isKnownSecret = redacted(text, this.#stage.secrets) !== text;
+    const isPublic = !isKnownSecret && !isSecretName(column, false);
     if (number !== null && isPublic) return { ...facts, isSubstance, value: number };
     const masked = [...this.#ids, ...this.#names, ...idsIn(text)].reduce((all, id) => all.replaceAll(id, "<id>"), text);
     const isShown = isPublic && PLAIN_WORD.test(masked) && !this.#isPersonal(column);
-    return { ...facts, isSubstance, value: isShown ? masked : `#${hash("sha256", masked).slice(0, 8)}` };
+    const value = isShown ? masked : `#${hash("sha256", masked).slice(0, 8)}`;
+    return { ...facts, isSubstance, value, ...(number !== null && !isKnownSecret && { hidden: number }) };
   }
 
   /** With `redact`, only a state is shown: the column of a field need not have its name. */

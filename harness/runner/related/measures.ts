@@ -1,5 +1,6 @@
 /** The measures of a group, and their values for each of its objects. */
 import type { RelatedMeasure, RelatedTrait, RelatedTrial } from "../../model/run/related.ts";
+import { USUAL_TRIALS_MIN } from "../../model/run/tolerances.ts";
 import type { Cell } from "./cell-reader.ts";
 import type { Trial } from "./trial.ts";
 
@@ -13,6 +14,8 @@ export type Traits = Readonly<Partial<Record<RelatedTrait, boolean>>>;
 export class Measures {
   readonly #sites = new Map<string, Site & { readonly traits: Set<RelatedTrait> }>();
   readonly #values = new Map<Trial, Map<string, (number | string)[]>>();
+  /** For each column with the name of a secret: its numbers, by their hashes. */
+  readonly #hidden = new Map<string, Map<number | string, number>>();
 
   /** A null value only notes the traits. */
   add(trial: Trial, site: Site, value: number | string | null, traits: Traits = {}): void {
@@ -38,9 +41,11 @@ export class Measures {
       substance: all.some((one) => one.isSubstance),
     };
     this.add(trial, { ...site, kind: "count" }, 1, { ...traits, ...ofRow });
-    for (const [column, { value, isHours, isEnvelope, isMessageId }] of cells) {
+    for (const [column, { value, hidden, isHours, isEnvelope, isMessageId }] of cells) {
       const envelope = isMessageId || (isEnvelope && !STATE_COLUMN.test(column));
       this.add(trial, { ...site, kind: "value", column }, value, { hours: isHours, envelope });
+      const name = nameOf({ ...site, kind: "value", column });
+      if (hidden !== undefined) this.#hidden.set(name, (this.#hidden.get(name) ?? new Map()).set(value, hidden));
     }
   }
 
@@ -54,7 +59,16 @@ export class Measures {
       values.every((one) => typeof one === "number")
         ? Number(values.reduce((sum, one) => sum + one, 0).toPrecision(DIGITS))
         : values.map(String).sort().join(", ");
-    return Object.fromEntries([...(this.#values.get(trial) ?? [])].map(([name, values]) => [name, joined(values)]));
+    const own = [...(this.#values.get(trial) ?? [])];
+    return Object.fromEntries(own.map(([name, values]) => [name, joined(this.#shown(name, values))]));
+  }
+
+  /** A secret is the same for all objects, or differs for each. A sum such as `token_balance` has a few values. */
+  #shown(name: string, values: readonly (number | string)[]): readonly (number | string)[] {
+    const numbers = this.#hidden.get(name);
+    if (numbers === undefined || numbers.size < 2) return values;
+    const trials = [...this.#values.values()].filter((own) => own.has(name)).length;
+    return numbers.size * USUAL_TRIALS_MIN > trials ? values : values.map((one) => numbers.get(one) ?? one);
   }
 }
 

@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { Measures } from "./measures.ts";
+import type { Trial } from "./trial.ts";
+
+/** What the history keeps of a column with the name of a secret, which has one of these numbers in each trial. */
+function keptOf(numbers: readonly number[]): readonly unknown[] {
+  const measures = new Measures();
+  const facts = { isHours: false, isMessageId: false, isEnvelope: false, isSubstance: true };
+  const trials = numbers.map((hidden) => {
+    const trial = {} as Trial;
+    const cells = new Map([["token", { ...facts, value: `#${hidden}`, hidden }]]);
+    measures.addRow(trial, { source: "table", place: "wallets" }, cells);
+    return trial;
+  });
+  return [...new Set(trials.map((trial) => measures.valuesOf(trial)["wallets.token"]))];
+}
+
+test("a sum with the name of a secret keeps its numbers", () => {
+  expect(keptOf([70, 70, 140, 140, 140, 140])).toEqual([70, 140]);
+});
+
+test("a number that never changes, or that each object has for itself, stays hidden", () => {
+  expect(keptOf([7, 7, 7, 7, 7, 7])).toEqual(["#7"]);
+  expect(keptOf([1, 1, 1, 4, 5, 6])).toEqual(["#1", "#4", "#5", "#6"]);
+});
