@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../api/package.ts";
 
-/** Limits on how much is printed, an HTTP status, and the size from which an index is faster. */
-const NO_MARGIN = /NAMED|SHOWN|LISTED|WITNESSES|EXAMPLES|^FORBIDDEN$|^FEW_EFFECTS$/;
+/** Limits on how much is printed, an HTTP status, the size from which an index is faster, and the defaults of ledger entries. */
+const NO_MARGIN = /NAMED|SHOWN|LISTED|WITNESSES|EXAMPLES|^FORBIDDEN$|^FEW_EFFECTS$|^PART$|^ONCE$/;
 const CONSTANT = /\bconst ([A-Z][A-Z_\d]*)(?:: \w+)? = (?:-?\d|\{[^}]*: -?\d)/g;
 /** A share or a tolerance without a name, such as `0.05` or `1e-9`. */
 const FRACTION = /(?<![\w.])(?:\d+\.\d+|\d+e-\d+)\b/g;

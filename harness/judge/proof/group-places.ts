@@ -1,16 +1,15 @@
 /** The rows, sums, and calls of each group of related messages, as places for planted defects. */
+
 import { counted } from "../../core/counted.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
+import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { extended } from "../extended.ts";
 import { mayLack } from "../footprints/flow-rules.ts";
 import { GroupEvidence, type Known } from "../footprints/related-evidence.ts";
 import { followsEvents, hasStaleEvents, mayBeSkipped } from "../footprints/related-rules.ts";
 import { answersFor } from "../footprints/related-tallies.ts";
 import type { Defect, Place, Victim } from "./place.ts";
-
-/** The share of one write that a defect adds. */
-const SHARES = { second: 1, missing: -1, "wrong-amount": 0.5 };
 
 export function groupPlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
@@ -106,10 +105,11 @@ function planted(
   const measure = isInColumn ? evidence.columnsOf(place).find((one) => evidence.hasAmount(one)) : place;
   if (measure === undefined) return null;
   const { name } = evidence.siteOf(measure);
+  const factor = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR }[defect];
   const trials = evidence.trials.map((trial) => {
     if (!victims.some(({ reference }) => reference === trial.reference)) return trial;
     const unit = isInColumn ? evidence.gainOf(measure, trial) : unitOf(evidence, measure);
-    const value = Number(evidence.valueOf(measure, trial)) + SHARES[defect] * unit;
+    const value = Number(evidence.valueOf(measure, trial)) + (factor - 1) * unit;
     return { ...trial, values: { ...trial.values, [name]: value } };
   });
   return { ...evidence.group, trials };

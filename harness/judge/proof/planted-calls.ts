@@ -1,6 +1,8 @@
 /** Copies the record of a run with a call too many, a call too few, or a call of another amount. */
+
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../model/run/outbound.ts";
+import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { callsOf } from "../evidence/calls-of.ts";
 import { extended } from "../extended.ts";
@@ -12,8 +14,6 @@ export interface CallVictim extends Victim {
 
 /** What stands in the place of each changed call. */
 type Changes = Map<OutboundCall, readonly OutboundCall[]>;
-
-const WRONG_SHARE = 1.5;
 
 /** Null: no victim has a call to `site` that can take the defect. */
 export function withPlantedCalls(
@@ -63,7 +63,7 @@ function plantedIn(call: OutboundCall, defect: Defect): readonly OutboundCall[] 
       return [];
     case "wrong-amount": {
       const [sum, currency] = call.amount?.split(" ") ?? [];
-      return Number(sum) ? [{ ...call, amount: `${Number(sum) * WRONG_SHARE} ${currency}` }] : null;
+      return Number(sum) ? [{ ...call, amount: `${Number(sum) * WRONG_AMOUNT_FACTOR} ${currency}` }] : null;
     }
   }
 }

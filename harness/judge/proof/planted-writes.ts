@@ -1,4 +1,5 @@
 /** Changes what a change stream showed, as if some operations had a defect at one place. */
+import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { type Site, type Span, type TableReading, type Untied, type Write, writeOf } from "../../model/run/writes.ts";
 import type { WrittenUse } from "../footprints/written-uses.ts";
 import type { Defect } from "./place.ts";
@@ -31,8 +32,8 @@ function withDefect(writes: readonly Write[], site: Site, defect: Defect): reado
   const others = writes.filter((one) => one !== write);
   if (defect === "missing") return others;
   if (defect === "second") return [...others, doubled(write)];
-  if (write.kind === "sum") return [...others, { ...write, net: write.net * 1.5 }];
-  return write.amount === undefined ? null : [...others, { ...write, amount: write.amount * 1.5 }];
+  if (write.kind === "sum") return [...others, { ...write, net: write.net * WRONG_AMOUNT_FACTOR }];
+  return write.amount === undefined ? null : [...others, { ...write, amount: write.amount * WRONG_AMOUNT_FACTOR }];
 }
 
 function doubled(write: Write): Write {

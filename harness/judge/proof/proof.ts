@@ -1,13 +1,12 @@
 /** A tick needs a control: before a run passes, it plants a second and a missing write at each place, and judges again. */
+
 import type { Question } from "../../model/run/footprint.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { ControlResult, PlaceProof } from "../../model/run/proof.ts";
+import { PROOF_ATTEMPTS_MAX } from "../../model/run/tolerances.ts";
 import type { Judgement } from "../judge.ts";
 import type { Place, Victim } from "./place.ts";
 import { type AnyPlanter, Planter } from "./planter.ts";
-
-/** Each planted defect judges a scenario again, and a benchmark may have millions of requests in one. */
-const ATTEMPTS_MAX = 100_000;
 
 type Control = "second" | "missing";
 
@@ -15,8 +14,8 @@ type Control = "second" | "missing";
 export function withProof(recorded: RunHistory, judgement: Judgement): Judgement {
   const { result, history } = judgement;
   if (result === "fail" || history.ending !== "done") return judgement;
-  if (history.attempts > ATTEMPTS_MAX) {
-    const note = `no defects were planted, because the history has more than ${ATTEMPTS_MAX} requests`;
+  if (history.attempts > PROOF_ATTEMPTS_MAX) {
+    const note = `no defects were planted, because the history has more than ${PROOF_ATTEMPTS_MAX} requests`;
     return { ...judgement, history: { ...history, notes: [...history.notes, note] } };
   }
   const { proof, unproved } = proofBy(new Planter(recorded, judgement), recorded);
@@ -60,7 +59,7 @@ function rowOf(planter: AnyPlanter, place: Place, recorded: RunHistory): PlacePr
  */
 function victimFor(control: Control, victims: readonly Victim[], { scenarios }: RunHistory): Victim | undefined {
   const costOf = ({ isDisturbed, isRetried, scenario }: Victim): number =>
-    (2 * Number(isDisturbed) + Number(isRetried !== (control === "second"))) * ATTEMPTS_MAX +
+    (2 * Number(isDisturbed) + Number(isRetried !== (control === "second"))) * PROOF_ATTEMPTS_MAX +
     (scenarios[scenario]?.attemptCount ?? 0);
   return victims.toSorted((one, other) => costOf(one) - costOf(other))[0];
 }

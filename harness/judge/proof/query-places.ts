@@ -1,7 +1,9 @@
 /** What the `effects` and `totals` queries read, as places for planted defects. */
+
 import { grouped } from "../../core/grouped.ts";
 import type { Effect } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
+import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
 import { rememberedReferences } from "../evidence/reference-use.ts";
 import { isSuccess } from "../evidence/responses.ts";
@@ -73,7 +75,7 @@ function inEffects(history: History, defect: Defect, references: readonly string
 function inTotals(column: string): Planter {
   return (history, defect, references) => {
     const value = new Map<string, Effect>(history.totals.known ? history.totals.value : []);
-    const factor = { second: 2, missing: 0, "wrong-amount": 1.5 }[defect];
+    const factor = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR }[defect];
     for (const reference of references) {
       const own = value.get(reference);
       const columns = { ...own?.columns, [column]: String(Number(own?.columns[column]) * factor) };

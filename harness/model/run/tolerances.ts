@@ -209,9 +209,19 @@ export const ASCENDING_KEYS_MIN = 10;
 export const HASHED_COUNTER_MAX = 2_000;
 /** At most this many keys are searched for a pattern. More show nothing new. */
 export const JUDGED_KEYS_MAX = 2_000;
+
+// Groups of related messages
+
 /** One message may save a row this often, and raise its version each time. A larger step is an amount. */
 export const VERSION_STEP_MAX = 3;
 /** A number that this many trials of a group share is no id. */
 export const USUAL_TRIALS_MIN = 3;
 /** A larger number in a column may be a time: the seconds from 1970 to 2001. */
 export const EPOCH_SECONDS_MIN = 1e9;
+
+// Planted defects
+
+/** A planted wrong amount is this many times the right one. It is no whole number, so it cannot look like a second write. */
+export const WRONG_AMOUNT_FACTOR = 1.5;
+/** No defects are planted into a history with more requests. Each one judges a scenario again, and a benchmark may have millions. */
+export const PROOF_ATTEMPTS_MAX = 100_000;
