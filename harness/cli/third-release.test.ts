@@ -37,6 +37,7 @@ const CHANGED: Readonly<Record<string, readonly string[]>> = {
   "tables-warning": ["keys: 6 exactly-once -> 2 exactly-once, 4 undecided"],
   "tables-failure": [VERSION_QUESTION],
   fuzz: [VERSION_QUESTION],
+  "calls-failure": ['open questions: (none) -> dependencies: { mail: { required: ["POST /send"] } }'],
 };
 
 function expectSameVerdicts(before: Report, after: Report, changed: readonly string[] = []): void {
