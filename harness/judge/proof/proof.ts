@@ -16,7 +16,7 @@ export function withProof(recorded: RunHistory, judgement: Judgement): Judgement
   if (result === "fail" || history.ending !== "done") return judgement;
   if (history.attempts > PROOF_ATTEMPTS_MAX) {
     const note = `no defects were planted, because the history has more than ${PROOF_ATTEMPTS_MAX} requests`;
-    return { ...judgement, history: { ...history, notes: [...history.notes, note] } };
+    return { ...judgement, proof: [], history: { ...history, notes: [...history.notes, note] } };
   }
   const { proof, unproved } = proofBy(new Planter(recorded, judgement), recorded);
   const proved = { ...judgement, proof, unproved };
