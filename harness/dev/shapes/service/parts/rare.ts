@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import type { Order, Part, Query } from "../part.ts";
 import type { Tables } from "../tables.ts";
 
-interface Rare extends Part {
+export interface Rare extends Part {
   apply?(query: Query, order: Order): Promise<unknown>;
 }
 
