@@ -268,3 +268,26 @@ test("a success that has only the row of a failure is lost, and does not make su
   ];
   expect(judged(sketch, [ORDERS], [], { written }).failed).toEqual(["acknowledged-effect-exists"]);
 });
+
+test("a write that every operation of the run lacks is lost, or a question, until `sometimes` names it", () => {
+  const rules = { count: [], sometimes: ["fees"], ignore: [], queried: [], records: [] };
+  const withFees = (traits: readonly Trait[], writes: readonly Write[], more = {}) =>
+    judged(
+      retried(),
+      [ORDERS, learned("fees", traits, { transactions: traits.length > 0 ? [0] : [1] })],
+      [rows("orders"), ...writes],
+      more,
+    );
+  expect(withFees(["amount"], []).failed).toEqual(["totals-count-once"]);
+  expect(withFees([], [])).toMatchObject({ failed: [], warnings: ["tables.count: [fees]"] });
+  expect(withFees(["amount"], [], { rules })).toMatchObject(CLEAN);
+  expect(withFees([], [rows("fees", 2)], { rules }).failed).toEqual(["totals-count-once"]);
+});
+
+test("a guessed effect is only a question if an operation without a retry writes it again", () => {
+  const footprint = [ORDERS, learned("edges", ["quantity"])];
+  const writes = [rows("orders"), rows("edges", 3)];
+  expect(judged(retried(), footprint, writes).failed).toEqual(["totals-count-once"]);
+  const once = new HistorySketch().attempt({ key: KEY }, 0, 1);
+  expect(judged(once, footprint, writes)).toMatchObject({ failed: [], warnings: ["tables.count: [edges]"] });
+});
