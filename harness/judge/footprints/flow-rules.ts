@@ -21,6 +21,8 @@ const addedAgain: Rule = (evidence, measure, trial) => {
   const earlier = steps.findIndex((step, at) => step === steps[last] && areOneFact(evidence, at, last));
   const due = evidence.clean(members.slice(0, last));
   if (!steps[last] || earlier < 0 || due === undefined || !evidence.haveSameRows(measure, due, trial)) return null;
+  // The steps are those of the standard, and an equal trial may lack the write.
+  if (evidence.valueOf(measure, trial) === evidence.valueOf(measure, due)) return null;
   if (measure.kind === "count") return rowsAgain(evidence, measure, [earlier, last], due);
   if (measure.has("envelope") || (countsEvents(evidence, measure) && !measure.isCountedColumn)) return null;
   if (isHash) return measure.source === "table" ? { due, needs: "answer" } : null;

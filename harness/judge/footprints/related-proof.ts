@@ -15,18 +15,28 @@ const SORT = /status|state|kind|type|object|direction|account|template|subject|a
 const ORIGIN = /source|origin|via|channel|trigger|(_b|B)y$/;
 
 export function isProof(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, found: Difference): boolean {
-  if (measure.isVarying) return isUsualEffect(evidence, measure);
-  return isEvident(evidence, measure, trial, found) || isNamedAsEffect(evidence, measure, found);
+  const isOwners = measure.isCounted && measure.source !== "call" && measure.source !== "read";
+  if (measure.isVarying && (measure.isCountedColumn || (isOwners && measure.kind !== "value"))) return true;
+  if (mayBeRare(evidence, measure)) return isOwners || (measure.has("money") && !measure.isVarying);
+  if (!measure.isVarying)
+    return isEvident(evidence, measure, trial, found) || isNamedAsEffect(evidence, measure, found);
+  if (evidence.hasAmount(measure) && !evidence.mayBeLog(measure)) return true;
+  if (measure.source === "call") return evidence.isLarger(measure, trial, found.due);
+  if (found.needs === "answer" || measure.source === "read") return false;
+  // A column may only say which worker did the work.
+  return isNamedAsEffect(evidence, measure, measure.kind === "value" ? { ...found, needs: "state-name" } : found);
 }
 
-/** A bonus for every tenth order differs between equal trials too, but it is rare. */
-function isUsualEffect(evidence: Evidence, measure: Known): boolean {
-  if (measure.isCounted && measure.source !== "call" && measure.source !== "read") return true;
-  const whole = evidence.trials.filter(({ sent }) => new Set(sent).size === evidence.members.length);
-  const due = evidence.clean(evidence.members);
-  const usual = whole.filter((one) => due && evidence.valueOf(measure, one) === evidence.valueOf(measure, due));
-  const isUsual = due !== undefined && evidence.gainOf(measure, due) !== 0 && 2 * usual.length > whole.length;
-  return isUsual && evidence.hasAmount(measure) && !evidence.mayBeLog(measure);
+/** Like a bonus for every tenth order, it is in few trials, and the clean ones do not agree that it is due. */
+function mayBeRare(evidence: Evidence, measure: Known): boolean {
+  const { trials, members } = evidence;
+  const whole = trials.filter(({ sent }) => new Set(sent).size === members.length);
+  const isFew = (has: (trial: RelatedTrial) => boolean): boolean => 2 * whole.filter(has).length <= whole.length;
+  const writes = (trial: RelatedTrial): boolean => evidence.gainOf(measure, trial) !== 0;
+  if (!trials.some(writes)) return false;
+  const clean = trials.filter(({ kind }) => kind === "clean");
+  const isDue = clean.some((one) => clean.every((twin) => twin.sent.join() !== one.sent.join() || writes(twin)));
+  return (measure.isVarying || (!isDue && measure.source !== "read")) && isFew(writes);
 }
 
 function isEvident(evidence: Evidence, measure: Known, trial: RelatedTrial, found: Difference): boolean {

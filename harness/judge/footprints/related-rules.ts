@@ -22,7 +22,8 @@ export type Rule = (evidence: Evidence, measure: Known, trial: RelatedTrial) => 
 /** Equal messages have equal effects. */
 export const twinDifference: Rule = (evidence, measure, trial) => {
   const due = measure.isVarying && trial.kind === "clean" && trial.sent.length > 0 && evidence.clean(trial.sent);
-  return due && evidence.valueOf(measure, due) !== evidence.valueOf(measure, trial) ? { due, needs: "answer" } : null;
+  if (!due || !evidence.haveSameRows(measure, due, trial)) return null;
+  return evidence.valueOf(measure, due) === evidence.valueOf(measure, trial) ? null : { due, needs: "answer" };
 };
 
 /** What each member does alone must happen once, whichever of them come. */
@@ -66,7 +67,9 @@ const ofAll: Rule = (evidence, measure, trial) => {
   const [found, expected, before] = [trial, due, evidence.clean([])].map(
     (one) => one && evidence.valueOf(measure, one),
   );
-  if (found === expected || expected === before || measure.has("envelope")) return null;
+  if (found === expected || measure.has("envelope")) return null;
+  // The clean trials may all have lost it. A log of repeats or conflicts looks the same, so this needs the owner.
+  if (expected === before) return measure.kind !== "value" && measure.has("named") ? { due, needs: "answer" } : null;
   return typeof found === "number" || found === before ? { due, needs: "quantity-name" } : null;
 };
 

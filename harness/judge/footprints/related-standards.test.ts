@@ -55,3 +55,13 @@ test("an id differs between equal trials, and a doubled amount is no id", () => 
   expect(outcomeOf(column, [4, 5, 6, 8, 10, 11, 12, 13])).toEqual([]);
   expect(outcomeOf(column, [100, 50, 50, 50, 50, 50, 50, 50])).toEqual(["twice"]);
 });
+
+test("a row that most trials have is lost in the others, also if a clean trial lacks it", () => {
+  expect(outcomeOf(ROWS, [0, 1, 1, 1, 1, 1, 0, 1])).toEqual(["lost"]);
+});
+
+test("a row that no clean trial has raises a question", () => {
+  const found = [0, 0, 0, 0, 0, 0, 1, 0];
+  expect(outcomeOf(ROWS, found)).toContain("tables.sometimes: [bonus]");
+  expect(outcomeOf(ROWS, found, { sometimes: ["bonus"] })).toEqual([]);
+});

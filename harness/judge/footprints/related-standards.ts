@@ -1,7 +1,7 @@
 /** Equal clean trials must leave the same. Finds the standard that they set, and the measures on which they differ. */
 import { grouped } from "../../core/grouped.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
-import { USUAL_TRIALS_MIN, VERSION_STEP_MAX } from "../../model/run/tolerances.ts";
+import { USUAL_TRIALS_MIN } from "../../model/run/tolerances.ts";
 
 export interface Standards {
   /** By the members that were sent, joined by spaces. Where equal trials differ, it has the usual value. */
@@ -22,46 +22,52 @@ export function standardsOf(group: RelatedGroup): Standards {
   );
   // With jobs, members that follow each other may race. The rules for one fact judge that.
   const all = [...byMembers.values()].filter(([{ sent }]) => kind === "inOrder" || sent.length < 2);
-  const differing = (name: string) => all.filter((twins) => new Set(twins.map(({ values }) => values[name])).size > 1);
+  // A column says nothing where its row is missing.
+  const withUsualRows = (name: string, twins: Twins): readonly RelatedTrial[] => {
+    const measure = measures[name];
+    if (measure?.kind !== "value" || !(measure.place in measures)) return twins;
+    const rows = usualOf(group, measure.place, twins);
+    return twins.filter(({ values }) => values[measure.place] === rows);
+  };
   const [varying, noise] = [new Set<string>(), new Set<string>()];
   for (const [name, measure] of Object.entries(measures)) {
-    if (differing(name).length === 0) continue;
-    const isWrite =
-      measure.kind !== "value" ||
-      (differing(measure.place).length === 0 && differing(name).every((twins) => differByWrite(group, name, twins)));
+    const comparable = all.map((twins) => withUsualRows(name, twins));
+    const differing = comparable.filter((twins) => new Set(twins.map(({ values }) => values[name])).size > 1);
+    if (differing.length === 0) continue;
+    const isWrite = measure.kind !== "value" || differing.some((twins) => differByWrite(group, name, twins));
     (isWrite ? varying : noise).add(name);
   }
   const standardOf = (twins: Twins): RelatedTrial => {
-    const values = { ...twins[0].values };
-    for (const name of varying) {
-      const value = usualOf(group, name, twins);
-      if (value === undefined) delete values[name];
-      else values[name] = value;
-    }
-    return { ...twins[0], values };
+    if (varying.size === 0) return twins[0];
+    const values = Object.keys(measures).flatMap((name) => {
+      const value = usualOf(group, name, withUsualRows(name, twins));
+      return value === undefined ? [] : [[name, value] as const];
+    });
+    return { ...twins[0], values: Object.fromEntries(values) };
   };
   return { clean: new Map([...byMembers].map(([key, twins]) => [key, standardOf(twins)])), varying, noise };
 }
 
-/** One trial has the value from before a message, or twice the amount of another. An id is never the same in several trials. */
-function differByWrite({ trials }: RelatedGroup, name: string, twins: Twins): boolean {
+/** One trial has the value that other messages leave, or twice the amount of another. An id is never the same in several trials. */
+function differByWrite({ trials }: RelatedGroup, name: string, twins: readonly RelatedTrial[]): boolean {
   const timesOf = (value: unknown): number => trials.filter(({ values }) => values[name] === value).length;
   const found = twins.map(({ values }) => values[name]);
-  const shorter = trials.filter(({ kind, sent }) => kind === "clean" && sent.length < twins[0].sent.length);
-  const isEarlier = (value: unknown): boolean => shorter.some(({ values }) => values[name] === value);
-  const isHalf = (value: unknown): boolean =>
-    typeof value === "number" && Math.abs(value) > VERSION_STEP_MAX && found.includes(2 * value);
+  const others = trials.filter(({ kind, sent }) => kind === "clean" && sent.join() !== twins[0]?.sent.join());
+  const isOfOthers = (value: unknown): boolean => others.some(({ values }) => values[name] === value);
+  const isHalf = (value: unknown): boolean => typeof value === "number" && value !== 0 && found.includes(2 * value);
   const isUsual = (value: unknown): boolean => value !== undefined && timesOf(value) >= USUAL_TRIALS_MIN;
-  return found.some(isUsual) && found.some((value) => isEarlier(value) || isHalf(value));
+  const isRepeated = 2 * new Set(trials.map(({ values }) => values[name])).size < trials.length;
+  return (isRepeated || found.some(isUsual)) && found.some((value) => isOfOthers(value) || isHalf(value));
 }
 
 /** The most frequent value. That of the setup comes last, so that a frequent loss never becomes the standard. */
-function usualOf({ trials }: RelatedGroup, name: string, twins: Twins): number | string | undefined {
-  const [{ sent }] = twins;
+function usualOf({ trials }: RelatedGroup, name: string, twins: readonly RelatedTrial[]): number | string | undefined {
+  const found = twins.map(({ values }) => values[name]);
+  const sent = twins[0]?.sent ?? [];
+  if (sent.length === 0 || new Set(found).size < 2) return found[0];
   const setup = trials.find((one) => one.kind === "clean" && one.sent.length === 0)?.values[name];
   const alike = trials.filter((one) => new Set([...one.sent, ...sent]).size === new Set(one.sent).size);
   const rankOf = (value: unknown): number =>
     value === setup ? 0 : alike.filter(({ values }) => values[name] === value).length;
-  const found = twins.map(({ values }) => values[name]);
-  return sent.length === 0 ? setup : found.sort((one, other) => rankOf(other) - rankOf(one))[0];
+  return found.sort((one, other) => rankOf(other) - rankOf(one))[0];
 }

@@ -39,7 +39,8 @@ export function isJudged(evidence: GroupEvidence, trial: RelatedTrial): boolean 
 export function answersFor(evidence: GroupEvidence, measure: Known): Question["choices"] {
   const { name, rules, ignoredFields } = evidence.group;
   const site = evidence.siteOf(measure);
-  if (measure.source === "table") return choicesFor([site.name], rules, measure.isVarying && !measure.isSometimes);
+  const mayBeRare = measure.isVarying || evidence.stepsOf(measure).every((step) => step === 0);
+  if (measure.source === "table") return choicesFor([site.name], rules, mayBeRare && !measure.isSometimes);
   const [, route, dependency] = /(.*) at (.*)/.exec(site.place) ?? [];
   if (measure.source === "call" && route && dependency && !measure.has("money"))
     return [{ when: "if this call is no effect", line: safeLine({ route, dependency }) }];
