@@ -11,7 +11,7 @@ start:
   sandbox: true
 dependencies:
   stripe: { preset: stripe }
-  mail: { respond: { "POST /send": { status: 202, body: { id: "${id}" } } } }
+  mail: { atMostOnce: true, respond: { "POST /send": { status: 202, body: { id: "${id}" } } } } # a crash may lose a receipt
 callers:
   alice: { headers: { authorization: Bearer alice-token } }
   bob: { headers: { authorization: Bearer bob-token } }
