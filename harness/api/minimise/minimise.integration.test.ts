@@ -10,6 +10,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
+import { withProof } from "../../judge/proof/proof.ts";
 import { readHistory } from "../../recording/read-history.ts";
 import { comparedWith } from "../../report/known.ts";
 import { reportOf } from "../../report/make-report.ts";
@@ -89,9 +90,9 @@ async function runAgainst(defects: Defects, scenarios: readonly string[]) {
   });
   const report = reportSchema.parse(reportOf(judgement));
   const stored = await readHistory(join(directory, "history.ndjson"));
-  expect(reportOf(judge(stored, invariants))).toEqual(report);
+  expect(reportOf(withProof(stored, judge(stored, invariants)))).toEqual(report);
   const { experiments: _, ...withoutTrials } = stored;
-  return { report, events, plain: reportOf(judge(withoutTrials, invariants)) };
+  return { report, events, plain: reportOf(withProof(withoutTrials, judge(withoutTrials, invariants))) };
 }
 
 test("a key that a newer one displaces gets a recipe of three requests, and the trials change no count", async () => {
