@@ -180,7 +180,7 @@ function lastObserved(readings: readonly Reading[], taker: RecordedResponse, { u
   return last !== undefined && last.at > taker.completedAt ? last : null;
 }
 
-/** The reading during the pause. Null: there is none, or the key may have expired. */
+/** The reading during the pause. Null: nothing was read, or the key may have expired. */
 export function readingOf({ contract }: History, { group, window, observed }: Takeover): Reading | null {
   const [first] = group.attempts;
   if (first === undefined || contract.retentionMs === "undocumented") return observed;

@@ -101,7 +101,7 @@ function differenceOf(evidence: GroupEvidence, measure: Known, trial: RelatedTri
   return whole && evidence.gainOf(measure, whole) !== 0 ? null : { due: least, needs: "answer" };
 }
 
-/** A part of an execution is none, and a surplus has begun another. A state is either the due one or not. */
+/** Too little counts as no execution, and too much counts as a further one. A state is either right or wrong. */
 function executionsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, found: Difference): number {
   const [gain = 0, unit = 0] = [trial, found.due].map((one) => Math.abs(evidence.gainOf(measure, one)));
   if (found.isState || gain <= unit) return 0;

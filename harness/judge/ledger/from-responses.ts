@@ -20,7 +20,13 @@ export function fromResponses(
     const site = field || "the body";
     const found = `${values.slice(0, 2).map(excerpt).join(" and ")}${values.length > 2 ? `, and ${values.length - 2} more` : ""}`;
     const tally: Tally = {
-      ...{ source: "response", site, least: values.length, most: Infinity, may: 1, isProof: true, isMain: false },
+      source: "response",
+      site,
+      least: values.length,
+      most: Infinity,
+      may: 1,
+      isProof: true,
+      isMain: false,
       amounts: { what: site, expected: `one value of ${site}`, found },
       attempts: successes.map(({ attempt }) => attempt.id),
     };

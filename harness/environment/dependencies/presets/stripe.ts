@@ -51,7 +51,9 @@ export function stripePreset(file?: DependencyFile): Preset {
       };
       const { variant = "", isChargedNow, ...effect } = known.effectOf(given);
       return {
-        ...{ route: route + variant, ...effect, execute: () => executed(run) },
+        route: route + variant,
+        ...effect,
+        execute: () => executed(run),
         ...((usesCard(effect.noun) || isChargedNow) && { decline: () => executed(() => run(GENERIC_DECLINE)) }),
         ...(parameter !== undefined && { unmodelled: parameter }),
         ...(webhook && { news: () => newsOf(objects, webhook) }),
