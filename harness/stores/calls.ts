@@ -9,9 +9,14 @@ export function callsBetween(start: Calls, end: Calls): Calls {
 /**
  * How many calls one request needs. `requests` has the calls counted during each of several requests. For each
  * statement the smallest count is right, because the target's background work adds to some of the counts but not to
- * all.
+ * all. A frequent poll can add to all of them, so `idle` has the calls of an idle target in the time of one request.
  */
-export function callsOfOne(requests: readonly Calls[]): number {
+export function callsOfOne(requests: readonly Calls[], idle: Calls = {}): number {
   const names = new Set(requests.flatMap((calls) => Object.keys(calls)));
-  return [...names].reduce((sum, name) => sum + Math.min(...requests.map((calls) => calls[name] ?? 0)), 0);
+  const ofOne = (name: string): number => {
+    const counts = requests.map((calls) => calls[name] ?? 0);
+    const mean = counts.reduce((sum, count) => sum + count) / counts.length;
+    return Math.max(0, Math.min(...counts, Math.round(mean - (idle[name] ?? 0))));
+  };
+  return [...names].reduce((sum, name) => sum + ofOne(name), 0);
 }

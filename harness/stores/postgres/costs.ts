@@ -3,6 +3,7 @@
  * another, so that other requests cannot affect the counts. The target's background work adds to only some of the
  * counts, but the cost of a request is in all of them.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
 import { median } from "../../core/median.ts";
 import { type Calls, callsBetween, callsOfOne } from "../calls.ts";
@@ -11,6 +12,8 @@ import { PostgresSession } from "./session.ts";
 
 /** The first version with `pg_walinspect`. */
 const VERSION_MIN = 15;
+/** How long the statements of the idle target are counted. */
+const IDLE_MS = 500;
 
 /** What the server has counted so far. */
 interface Counters {
@@ -20,6 +23,7 @@ interface Counters {
   /** The end of the write-ahead log. */
   readonly lsn: string;
   readonly walBytes: number;
+  readonly atMs: number;
 }
 
 /** What the tables contain: bytes of rows and index entries, not of the pages around them. */
@@ -71,6 +75,7 @@ export class DatabaseCostMeter implements AsyncDisposable {
   readonly #sizing: PostgresSession;
   readonly #database: string;
   readonly #roundTrips: (() => number) | null;
+  #idle: { readonly calls: Calls; readonly ms: number } | null = null;
 
   private constructor(
     counting: PostgresSession,
@@ -124,12 +129,15 @@ export class DatabaseCostMeter implements AsyncDisposable {
   /** Runs `request` `times` times, and returns what one of them costs. `before` and `after` are not counted. */
   async measure(times: number, request: () => Promise<void>, before = nothing, after = nothing): Promise<Costs> {
     const counts: { calls: Calls; roundTrips: number | null; commits: number; walBytes: number }[] = [];
+    this.#idle ??= await this.#countIdle();
     const sizesBefore = await this.#sizes();
+    let totalMs = 0;
     for (let count = 0; count < times; count += 1) {
       await before();
       const start = await this.#counters();
       await request();
       const end = await this.#counters();
+      totalMs += end.atMs - start.atMs;
       counts.push({
         calls: callsBetween(start.calls, end.calls),
         roundTrips: end.roundTrips === null ? null : end.roundTrips - (start.roundTrips ?? 0),
@@ -139,8 +147,11 @@ export class DatabaseCostMeter implements AsyncDisposable {
       await after();
     }
     const sizes = await this.#sizes();
+    const share = totalMs / times / this.#idle.ms;
+    const idle = Object.fromEntries(Object.entries(this.#idle.calls).map(([name, calls]) => [name, calls * share]));
+    const requests = counts.map(({ calls }) => calls);
     return {
-      statements: callsOfOne(counts.map(({ calls }) => calls)),
+      statements: callsOfOne(requests, idle),
       ...(this.#roundTrips === null
         ? {}
         : { "round-trips": Math.min(...counts.map(({ roundTrips }) => roundTrips ?? 0)) }),
@@ -153,12 +164,19 @@ export class DatabaseCostMeter implements AsyncDisposable {
     };
   }
 
+  async #countIdle(): Promise<{ readonly calls: Calls; readonly ms: number }> {
+    const start = await this.#counters();
+    await sleep(IDLE_MS);
+    const end = await this.#counters();
+    return { calls: callsBetween(start.calls, end.calls), ms: end.atMs - start.atMs };
+  }
+
   async #counters(): Promise<Counters> {
     const { rows } = await this.#counting.query<{ calls: Calls; lsn: string; wal_bytes: number }>(COUNTERS, [
       this.#database,
     ]);
     const { calls = {}, lsn = "0/0", wal_bytes: walBytes = 0 } = rows[0] ?? {};
-    return { calls, roundTrips: this.#roundTrips?.() ?? null, lsn, walBytes };
+    return { calls, roundTrips: this.#roundTrips?.() ?? null, lsn, walBytes, atMs: performance.now() };
   }
 
   async #commitsBetween(start: Counters, end: Counters): Promise<number> {
