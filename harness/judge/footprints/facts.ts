@@ -1,9 +1,11 @@
 /** Holds the measures of the samples against the whole run: what else writes there? */
+
 import { grouped } from "../../core/grouped.ts";
 import { CLEAN_SAMPLES_MIN } from "../../model/run/tolerances.ts";
 import { type Site, writeOf } from "../../model/run/writes.ts";
 import { provedExecutions } from "./executions.ts";
 import { idOf, isOfOwnRows, type Measure } from "./measures.ts";
+import type { Memory } from "./memory.ts";
 import type { Facts } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { amountOf } from "./standard.ts";
@@ -12,6 +14,7 @@ import { isControl, type WrittenUse } from "./written-uses.ts";
 
 export interface Evidence {
   readonly environments: readonly Environment[];
+  readonly memory: Memory;
   /** The history has the changes that name no operation. */
   readonly hasWindows: boolean;
   /** Writes that come after the response had stopped at the last reading. */
@@ -41,12 +44,10 @@ export function factsOf(
       // A load ties a row before all responses have come, so only a marker is sure to tie it.
       if (evidence.isOfLoad)
         return [id, isTied && same.every(([, one]) => one.traits.has("marker")) ? null : new Map()];
-      return [
-        id,
-        evidence.hasWindows && !isTied
-          ? booked(new Map(same), evidence.environments, evidence.isCounted(same[0][1]))
-          : null,
-      ];
+      if (!evidence.hasWindows || isTied) return [id, null];
+      const [[, site]] = same;
+      const book = (): Bookings | null => booked(new Map(same), evidence.environments, evidence.isCounted(site));
+      return [id, evidence.memory.bookingsOf(site, book)];
     }),
   );
   return new Map(

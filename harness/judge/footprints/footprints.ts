@@ -2,7 +2,7 @@
 
 import type { StageName } from "../../model/run/event.ts";
 import type { Footprints } from "../../model/run/footprint.ts";
-import type { History, RunHistory, ScenarioFacts } from "../../model/run/history.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
 import {
   baseNameOf,
   isListed,
@@ -15,6 +15,7 @@ import { extended } from "../extended.ts";
 import { factsOf } from "./facts.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount } from "./measures.ts";
+import { Memory } from "./memory.ts";
 import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
 import { sharesOf } from "./shares.ts";
@@ -24,9 +25,6 @@ import { type WrittenUse, writtenUses } from "./written-uses.ts";
 
 type Uses = ReadonlyMap<History, readonly WrittenUse[]>;
 
-/** The operations of each scenario, without their writes. It saves work when one record is judged with many readings. */
-export type KnownUses = Map<ScenarioFacts, readonly WrittenUse[]>;
-
 export interface Learned {
   readonly uses: Uses;
   /** By operation of the target file. */
@@ -35,19 +33,20 @@ export interface Learned {
 }
 
 /** Null: no table was watched. */
-export function learnedFrom(history: RunHistory, known?: KnownUses): Learned | null {
+export function learnedFrom(history: RunHistory, memory = new Memory()): Learned | null {
   const readings = [...(history.tables?.values() ?? [])];
   if (readings[0] === undefined || history.run?.isRelated) return null;
   const samples = readings.flatMap((reading) => reading.samples);
-  const uses = usesByScenario(history, samples, known);
-  return { uses, footprints: footprintsOf(history, uses, samples, readings[0]), rules: readings[0].rules };
+  const uses = usesByScenario(history, samples, memory);
+  return { uses, footprints: footprintsOf(history, uses, samples, readings[0], memory), rules: readings[0].rules };
 }
 
-export function withFootprints(history: RunHistory, known?: KnownUses): RunHistory {
+/** `memory`: of a record that is judged again. Only some of its scenarios are, so each gets its tallies when it asks. */
+export function withFootprints(history: RunHistory, memory?: Memory): RunHistory {
   const { run, tables = new Map<StageName, TableReading>() } = history;
   const [first] = tables.values();
   if (run?.isRelated && history.watchedTables === undefined) return withGroups(history);
-  const learned = history.watchedTables === undefined ? learnedFrom(history, known) : null;
+  const learned = history.watchedTables === undefined ? learnedFrom(history, memory) : null;
   if (first === undefined || run === null || learned === null) return history;
   const { uses, footprints } = learned;
   const environments = new Map<StageName, History[]>();
@@ -58,14 +57,25 @@ export function withFootprints(history: RunHistory, known?: KnownUses): RunHisto
     const [own, reading] = [uses.get(scenario), tables.get(stage)];
     // Without the result of the query, a repeated operation would be taken for a repeated part of one.
     const isReadable = scenario.effects.known || scenario.effects.absent;
-    const added = own && reading && isReadable && { footprints: talliesOf(scenario, own, footprints, reading) };
+    const tallied = own && reading && isReadable && lazily(() => talliesOf(scenario, own, footprints, reading));
+    const added = tallied && memory ? tallied : { ...tallied };
+    environment.push(extended(scenario, Object.assign(added, { environment })));
     scenario.putAway();
-    environment.push(extended(scenario, { ...added, environment }));
     return environment.at(-1) ?? scenario;
   });
   const summary = summaryOf(run, footprints, [...tables.values()], first.rules);
   const shares = first.ofLoad && sharesOf(footprints, [...uses.values()].flat(), first.ofLoad.traced);
   return { ...history, scenarios, watchedTables: { ...summary, ...(shares && { shares }) } };
+}
+
+function lazily(tally: () => Footprints): Pick<History, "footprints"> {
+  let known: Footprints | undefined;
+  return {
+    get footprints() {
+      known ??= tally();
+      return known;
+    },
+  };
 }
 
 function withGroups(history: RunHistory): RunHistory {
@@ -74,20 +84,18 @@ function withGroups(history: RunHistory): RunHistory {
 }
 
 /** Without the scenarios of environments whose stream was lost. */
-function usesByScenario({ scenarios, tables }: RunHistory, samples: readonly Sample[], known?: KnownUses): Uses {
+function usesByScenario({ scenarios, tables }: RunHistory, samples: readonly Sample[], memory: Memory): Uses {
   const uses = new Map<History, readonly WrittenUse[]>();
-  for (const [stage, { written }] of tables ?? []) {
+  memory.beginReading();
+  for (const [stage, { written, untied = [] }] of tables ?? []) {
+    memory.noteUntied(stage, untied);
     if (written === null || samples.length === 0) continue;
     const byReference = new Map<string, readonly Write[]>();
     for (const { references, writes } of written)
       for (const reference of references) byReference.set(reference, writes);
     for (const one of scenarios) {
       if (one.scenario.stage !== stage) continue;
-      const before = known?.get(one.scenario);
-      const own =
-        before?.map((use) => ({ ...use, writes: byReference.get(use.reference) ?? [] })) ??
-        writtenUses(one, byReference, samples);
-      known?.set(one.scenario, own);
+      const own = memory.usesOf(one.scenario, byReference, () => writtenUses(one, byReference, samples));
       uses.set(one, own);
     }
   }
@@ -100,6 +108,7 @@ function footprintsOf(
   uses: Uses,
   samples: readonly Sample[],
   { rules, untied, ofLoad }: TableReading,
+  memory: Memory,
 ): ReadonlyMap<string, Footprint> {
   const environments = [...(tables ?? [])].map(([stage, reading]) => ({
     uses: [...uses].flatMap(([{ scenario }, own]) => (scenario.stage === stage ? own : [])),
@@ -114,12 +123,13 @@ function footprintsOf(
     const own = samples.filter((sample) => sample.endpoint === endpoint);
     const sent = environments.flatMap((one) => one.uses.filter(({ endpoints }) => endpoints.join() === endpoint));
     if (!hasEnoughSamples(own)) return [];
-    const found = measuresOf(own, sent, others, rules);
+    const found = measuresOf(own, sent, others, rules, (site, learn) => memory.measureOf(endpoint, site, learn));
     return [[endpoint, ofLoad?.varied.includes(endpoint) ? found.map(withAnyAmount) : found] as const];
   });
   const restless = [...(tables?.values() ?? [])].filter(({ quiet, written }) => !quiet && written !== null);
   const facts = factsOf(new Map(measures), {
     environments,
+    memory,
     hasWindows: untied !== undefined,
     isQuiet: restless.length === 0,
     isBusy: (table) => restless.some(({ busy }) => busy?.includes(table) ?? true),

@@ -55,10 +55,13 @@ export function measuresOf(
   uses: readonly WrittenUse[],
   others: readonly Site[],
   rules?: TableRules,
+  recall = (_: Site, learn: () => Measure): Measure => learn(),
 ): Measure[] {
   const written = [...samples.filter(({ kind }) => kind !== "other"), ...uses.filter((use) => use.isComparable)];
   const sites = new Map([...written.flatMap(({ writes }) => writes), ...others].map((one) => [idOf(one), one]));
-  const measures = [...sites.values()].map((site) => measureOf(site, samples, uses, rules && answerFor(site, rules)));
+  const measures = [...sites.values()].map((site) =>
+    recall(site, () => measureOf(site, samples, uses, rules && answerFor(site, rules))),
+  );
   // The rows that an operation inserts stand for what else happens to rows of that table.
   return measures.filter((one) => one.kind === "sum" || !isOfOwnRows(one, measures));
 }

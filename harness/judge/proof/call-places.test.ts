@@ -32,14 +32,19 @@ function callsAt({ dependency, route, noun, isNamed }: CallSite): OutboundCall[]
   }));
 }
 
-function recorded(sites: CallSite[], calls = sites.flatMap(callsAt), sketch = sent()): RunHistory {
+function recorded(sites: CallSite[], calls = sites.flatMap(callsAt), sketch = sent(), mayAsk = false): RunHistory {
   const uncertain = calls.some(({ tie }) => tie === undefined) ? MARKERS : [];
   const known = { markers: { create: MARKERS.length }, called: ["api"], refusedHosts: [], late: { isSettled: true } };
   const outbound = { calls, footprints: { create: sites }, uncertain, ...known };
   const dependencies = { api: { honoursKeys: false, atMostOnce: false } };
   const events = sketch
     .events()
-    .map((one): Event => (one.type === "run" ? { ...one, run: { ...one.run, dependencies } } : one));
+    .map(
+      (one): Event =>
+        one.type === "run"
+          ? { ...one, run: { ...one.run, dependencies, ...(mayAsk && { undecided: "inconclusive" }) } }
+          : one,
+    );
   return historyOf([...events, { type: "calls", at: 0, stage: "calm", outbound }]);
 }
 
@@ -104,4 +109,21 @@ test("a mail that is missing because of its own fault raises no question", () =>
   );
   const sketch = sent().fault("processor", { replica: 0, operation: "a" }, 0, 20);
   expect(callQuestions(recorded([MAIL], calls, sketch))).toEqual([]);
+});
+
+test("a repeat under a key that the file does not declare is a question, unless its key differs", () => {
+  const resultWith = (second: string) => {
+    const [first, ...others] = callsAt(MAIL);
+    const calls = [first, { ...first, at: 15_000, undeclaredKey: second }, ...others];
+    const run = recorded(
+      [MAIL],
+      calls.map((call) => ({ undeclaredKey: "one", ...call })) as OutboundCall[],
+      sent(),
+      true,
+    );
+    const { invariants } = judge(run, [oneDownstreamOperation]);
+    return [invariants[0]?.result, ...callQuestions(run).map(({ choices }) => choices[0]?.when)];
+  };
+  expect(resultWith("one")).toEqual(["pass", "if api honours that key"]);
+  expect(resultWith("other")).toEqual(["fail"]);
 });

@@ -1,17 +1,18 @@
 /** Every place of a run into which a defect can be planted. */
+
 import type { RunHistory } from "../../model/run/history.ts";
-import type { KnownUses } from "../footprints/footprints.ts";
+import type { Memory } from "../footprints/memory.ts";
 import { callPlaces } from "./call-places.ts";
 import { groupPlaces } from "./group-places.ts";
 import type { Place, PlaceFinder } from "./place.ts";
 import { queryPlaces } from "./query-places.ts";
 import { tablePlaces } from "./table-places.ts";
 
-export function placesOf(recorded: RunHistory, tallied: RunHistory, known: KnownUses): readonly Place[] {
+export function placesOf(recorded: RunHistory, tallied: RunHistory, memory: Memory): readonly Place[] {
   const finders: readonly PlaceFinder[] = [
     queryPlaces,
     callPlaces,
-    (history) => tablePlaces(history, known),
+    (history) => tablePlaces(history, memory),
     groupPlaces,
   ];
   return finders.flatMap((find) => find(recorded, tallied));

@@ -1,9 +1,11 @@
 /** Plants a defect into the record of a judged run, and judges the scenarios of its victims again. */
+
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Reaction } from "../../model/run/proof.ts";
 import { missingCalls } from "../evidence/missing-calls.ts";
 import { missingLateCalls } from "../evidence/missing-late-calls.ts";
-import { type KnownUses, withFootprints } from "../footprints/footprints.ts";
+import { withFootprints } from "../footprints/footprints.ts";
+import { Memory } from "../footprints/memory.ts";
 import { type Judgement, judgeScenarios, type ScenarioVerdict, weight } from "../judge.ts";
 import { callFindings } from "../ledger/call-findings.ts";
 import { callQuestions } from "../ledger/call-questions.ts";
@@ -20,11 +22,11 @@ export type AnyPlanter = Pick<Planter, "places" | "outcomeOf">;
 export class Planter {
   readonly places: readonly Place[];
   readonly #judgement: Judgement;
-  readonly #known: KnownUses = new Map();
+  readonly #memory = new Memory();
 
   constructor(recorded: RunHistory, judgement: Judgement) {
     this.#judgement = judgement;
-    this.places = placesOf(recorded, judgement.history, this.#known);
+    this.places = placesOf(recorded, judgement.history, this.#memory);
   }
 
   /** Null: the defect does not fit the place. */
@@ -34,7 +36,7 @@ export class Planter {
     const stageAt = (index: number) => planted.scenarios[index]?.scenario.stage;
     const isHit = (_: unknown, index: number): boolean =>
       victims.some(({ scenario }) => (place.isShared ? stageAt(scenario) === stageAt(index) : scenario === index));
-    const tallied = withFootprints(planted, this.#known);
+    const tallied = withFootprints(planted, this.#memory);
     const invariants = this.#judgement.invariants.map(({ invariant }) => invariant);
     const before = this.#judgement.scenarios.filter(isHit);
     const after = judgeScenarios({ ...tallied, scenarios: tallied.scenarios.filter(isHit) }, invariants);

@@ -36,6 +36,7 @@ export function proofBy(planter: AnyPlanter, recorded: RunHistory): Required<Pic
 function rowOf(planter: AnyPlanter, place: Place, recorded: RunHistory): PlaceProof {
   const { operation, name, amount, excuses } = place;
   const resultOf = (control: Control): ControlResult => {
+    if (excuses.second !== undefined && excuses.missing !== undefined) return "excused";
     const victim = victimFor(control, place.victims, recorded);
     const outcome = victim && planter.outcomeOf(place, control, [victim]);
     if (outcome === "fails" || outcome === "asks") return outcome;

@@ -1,9 +1,11 @@
 /** The tables and columns that each operation writes, as places for planted defects. */
+
 import type { StageName } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { baseNameOf, choicesFor, type TableReading, type TableRules, writeOf } from "../../model/run/writes.ts";
-import { type KnownUses, learnedFrom } from "../footprints/footprints.ts";
+import { learnedFrom } from "../footprints/footprints.ts";
 import { isOfOwnRows } from "../footprints/measures.ts";
+import type { Memory } from "../footprints/memory.ts";
 import type { Footprint, Part } from "../footprints/roles.ts";
 import { amountInWords } from "../footprints/summary.ts";
 import type { WrittenUse } from "../footprints/written-uses.ts";
@@ -16,8 +18,8 @@ interface Sent {
   readonly victim: Victim;
 }
 
-export function tablePlaces(recorded: RunHistory, known: KnownUses): readonly Place[] {
-  const learned = learnedFrom(recorded, known);
+export function tablePlaces(recorded: RunHistory, memory: Memory): readonly Place[] {
+  const learned = learnedFrom(recorded, memory);
   if (learned === null) return [];
   const all = recorded.scenarios.flatMap((history, scenario) =>
     (learned.uses.get(history) ?? []).map((use): Sent => {
