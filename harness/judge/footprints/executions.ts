@@ -19,7 +19,11 @@ export function settledAmountOf(measure: Measure, write: Write | undefined): num
 export function provedExecutions(measure: Measure, write: Write | undefined): number {
   const { unit, commits, kind } = measure;
   if (write === undefined) return 0;
-  if (measure.isOptional) return write.commits > commits && (write.net !== 0 || kind === "rows") ? 2 : 0;
+  if (measure.isOptional) {
+    // A row in another state is another write, such as a bonus beside a charge.
+    const isEachOnce = kind === "rows" && write.states && Math.max(...Object.values(write.states)) === 1;
+    return write.commits > commits && (write.net !== 0 || kind === "rows") && !isEachOnce ? 2 : 0;
+  }
   const amount = settledAmountOf(measure, write);
   if (amount / (unit ?? amount) <= 0 || amount === 0) return 0;
   if (write.commits <= commits && !measure.traits.has("late")) return 1;

@@ -7,6 +7,7 @@ import { historyOf } from "../../recording/history-builder.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 import { undecidedReasons } from "../ledger/questions.ts";
+import { withProof } from "../proof/proof.ts";
 import { summaryOf } from "./summary.ts";
 
 const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
@@ -34,13 +35,13 @@ function crashed(): HistorySketch {
   return sketch.attempt({ key: KEY }, 0, 1, lost).attempt({ key: KEY }, 2, 3);
 }
 
-/** Judges the operation `op` of a target without queries. */
-function judged(
+/** The operation `op` of a target without queries. */
+function recorded(
   sketch: HistorySketch,
   footprint: readonly Learned[],
   writes: readonly Write[],
   more: Partial<TableReading> = {},
-) {
+): RunHistory {
   const sample = (kind: Sample["kind"]): Sample => ({
     endpoint: "create",
     kind,
@@ -64,7 +65,11 @@ function judged(
       const create = event.type === "run" ? event.run.endpoints["create"] : undefined;
       return event.type === "run" && create ? { ...event, run: { ...event.run, endpoints: { create } } } : event;
     });
-  const found = judge(historyOf([...events, { type: "written", at: 0, stage: "calm", reading }]), invariants);
+  return historyOf([...events, { type: "written", at: 0, stage: "calm", reading }]);
+}
+
+function judged(...given: Parameters<typeof recorded>) {
+  const found = judge(recorded(...given), invariants);
   return {
     failed: found.invariants.flatMap(({ invariant: { id }, result }) =>
       result === "fail" && HARM.includes(id) ? id : [],
@@ -290,4 +295,28 @@ test("a guessed effect is only a question if an operation without a retry writes
   expect(judged(retried(), footprint, writes).failed).toEqual(["totals-count-once"]);
   const once = new HistorySketch().attempt({ key: KEY }, 0, 1);
   expect(judged(once, footprint, writes)).toMatchObject({ failed: [], warnings: ["tables.count: [edges]"] });
+});
+
+test("beside a row that `sometimes` names, a row in another state is no second one", () => {
+  const rules = { count: [], sometimes: ["ledger"], ignore: [], queried: [], records: [] };
+  const failedWith = (states: Record<string, number>) =>
+    judged(retried(), [ORDERS, learned("ledger", [])], [rows("orders"), rows("ledger", 2, { states })], { rules })
+      .failed;
+  expect(failedWith({ usual: 1, bonus: 1 })).toEqual([]);
+  expect(failedWith({ usual: 2 })).toEqual(["totals-count-once"]);
+});
+
+test("the proof plants at each table by itself, and says what the file excuses", () => {
+  const rules = { count: [], ignore: ["audit"], queried: [], records: [] };
+  const apart = { transactions: [1] };
+  const footprint = [ORDERS, learned("notes", [], apart), learned("fees", ["amount"]), learned("audit", [], apart)];
+  const writes = footprint.map(({ table }) => rows(table));
+  const run = recorded(retried(), footprint, writes, { rules });
+  const { proof = [] } = withProof(run, judge(run, invariants));
+  expect(proof.map(({ name, second, missing }) => [name, second, missing])).toEqual([
+    ["orders", "fails", "fails"],
+    ["notes", "asks", "asks"],
+    ["fees", "fails", "fails"],
+    ["audit", "excused", "excused"],
+  ]);
 });
