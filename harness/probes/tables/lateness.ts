@@ -10,6 +10,8 @@ export interface Lateness {
   readonly ms: number;
   /** As `kindOfWork` gives them. */
   readonly kinds: ReadonlySet<string>;
+  /** For each of these, the first kind of write of its operation. */
+  readonly causes: ReadonlyMap<string, string>;
 }
 
 /** Equal for two changes that write to the same columns. */
@@ -28,12 +30,14 @@ export function latenessOf(samples: readonly SeenSample[], lives: Lives, timers:
   const late = samples.flatMap((sample) => {
     const changes = sample.changes.filter(({ change, isUntied }) => change.kind !== "delete" && !isUntied);
     const from = (changes.findLast(({ isLate }) => !isLate) ?? changes[0])?.commit.atMs ?? 0;
+    const [cause = ""] = changes.flatMap(({ isLate, change }) => (isLate ? [] : kindOfWork(change)));
     return changes.flatMap(({ isLate, change, commit }) => {
       const kind = kindOfWork(change);
       if (change.kind === "update" && timers.has(kind)) return [];
       const same = isLate ? grouped(lives.get(change)?.changes ?? [], kindOfWork).get(kind) : undefined;
-      return same !== undefined && same.length <= LATE_UPDATES_MAX ? { ms: commit.atMs - from, kind } : [];
+      return same !== undefined && same.length <= LATE_UPDATES_MAX ? { ms: commit.atMs - from, kind, cause } : [];
     });
   });
-  return { ms: Math.max(0, ...late.map(({ ms }) => ms)), kinds: new Set(late.map(({ kind }) => kind)) };
+  const causes = new Map(late.map(({ kind, cause }) => [kind, cause]));
+  return { ms: Math.max(0, ...late.map(({ ms }) => ms)), kinds: new Set(causes.keys()), causes };
 }

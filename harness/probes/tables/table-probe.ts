@@ -58,6 +58,8 @@ export class TableProbe {
   readonly #setups: (readonly [fromMs: number, untilMs: number])[] = [];
   /** All that was committed before this time has been collected. */
   #collectedAtMs = 0;
+  /** The time of the last write of each kind. */
+  readonly #lastAtMs = new Map<string, number>();
   #changes = 0;
   #bytes = 0;
 
@@ -117,13 +119,22 @@ export class TableProbe {
           commits.push(commit);
           this.#changes += commit.changes.length;
           for (const { before, after } of commit.changes) this.#bytes += bytesIn(after ?? before);
-          for (const change of commit.changes) if (change.kind !== "delete") written.add(kindOfWork(change));
+          for (const kind of commit.changes.filter((one) => one.kind !== "delete").map(kindOfWork)) {
+            written.add(kind);
+            this.#lastAtMs.set(kind, commit.atMs);
+          }
         }
         checkChanges(this.#changes, this.#bytes);
       }
     }
     this.#collectedAtMs = fromMs;
     return written;
+  }
+
+  /** Has an operation begun since the last write of a kind that follows such operations? */
+  awaitsLateWrite({ causes }: Lateness): boolean {
+    const lastAt = (kind: string): number => this.#lastAtMs.get(kind) ?? 0;
+    return [...causes].some(([kind, cause]) => lastAt(cause) > lastAt(kind));
   }
 
   lessons(): Lessons {

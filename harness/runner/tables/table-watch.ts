@@ -139,10 +139,13 @@ export class TableWatch {
       const leastMs = this.strayWork || (kinds.size > 0 && !stage.target.file.effects) ? EFFECT_WITHIN_MS : QUIET_MS;
       const delayMs = Math.max(late?.ms ?? 0, stage.running.workers?.delayMs ?? 0);
       const quietMs = Math.min(Math.max(leastMs, 1.5 * delayMs), QUIET_MS_MAX);
+      // A service that writes in batches may pause for longer than any sample had to wait.
+      const patientUntil = performance.now() + (waitsForBusy && delayMs > QUIET_MS ? QUIET_MS_MAX : 0);
+      const isPending = (): boolean => !!late && performance.now() < patientUntil && probe.awaitsLateWrite(late);
       do {
         await untilQuiet({ quietMs: () => quietMs, signal: stage.signal });
         this.#busy = [...new Set([...(await probe.collect())].filter((kind) => kinds.has(kind)).map(tableOfWork))];
-      } while (this.#busy.some((table) => !endless.includes(table)) && performance.now() < until);
+      } while (isPending() || (this.#busy.some((table) => !endless.includes(table)) && performance.now() < until));
     });
   }
 
