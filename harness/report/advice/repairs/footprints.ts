@@ -5,6 +5,7 @@ import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";
 import { talliesOf } from "../tallies.ts";
 import { failedAndSkipped, retryFact } from "./interruptions.ts";
+import { enqueueWithCommit } from "./work.ts";
 
 export const commitWritesTogether: Repair = {
   id: "commit-writes-together",
@@ -19,10 +20,13 @@ export const commitWritesTogether: Repair = {
     if (violation.harm !== "lost" || retry === undefined || !hasUnknownOutcome(first)) return null;
     const attempts = [first, retry] as const;
     const [retried, missing] = [retryFact(attempts), `${violation.message}.`];
+    // What is missing may be the work of a job that was never enqueued.
+    const lacksJob = talliesOf(history, first).some(({ isLate, most }) => isLate && most === 0);
+    const rival = lacksJob && { rival: enqueueWithCommit };
     if (invariant === "totals-count-once")
-      return effects?.length === 1 ? { facts: [retried, effectsFact(incident), missing], attempts } : null;
+      return effects?.length === 1 ? { facts: [retried, effectsFact(incident), missing], attempts, ...rival } : null;
     // Any of the writes can be the one that Idemproof takes for the main one.
     const hasOthers = otherWritesOf(talliesOf(history, first)).length > 0;
-    return hasOthers && failedAndSkipped(incident) ? { facts: [retried, missing], attempts } : null;
+    return hasOthers && failedAndSkipped(incident) ? { facts: [retried, missing], attempts, ...rival } : null;
   },
 };

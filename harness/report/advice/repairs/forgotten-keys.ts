@@ -57,6 +57,7 @@ export const keysSurviveDeployment: Repair = {
   statement: "first-use",
   requires: "a retry executed again after another version was deployed",
   recipe: { with: ["fault"] },
+  explains: [comparePayloads],
   evidence: (incident) => afterFault(incident, ({ fault }) => fault === "redeploy"),
 };
 
