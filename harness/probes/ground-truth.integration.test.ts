@@ -3,11 +3,9 @@ import { createServer, type RequestListener } from "node:http";
 import { createServer as createTcpServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { freePort } from "../environment/port.ts";
 import { Reaper } from "../environment/process/reaper.ts";
-import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
 import type { GroundTruthSource, TargetFile } from "../model/target/target.ts";
 import { sqlAt } from "../stores/list.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
@@ -82,9 +80,6 @@ async function silence(): Promise<number> {
   const address = server.address();
   return typeof address === "object" && address !== null ? address.port : 0;
 }
-
-/** Long after a reading that does not wait, and before the end of one that waits. */
-const WRITTEN_LATE_MS = EFFECT_WITHIN_MS * 0.8;
 
 const LEDGER: GroundTruthSource = {
   http: "GET /ledger",
@@ -164,19 +159,18 @@ describe.concurrent("ground truth in SQL", () => {
   });
 
   test("when effects come late, the last reading also waits for one that the target did not acknowledge", async () => {
-    await query("create table later as select 'ours-1' as reference");
-    const later = () => probe({ effects: sql("select reference as operation from later") });
-    /** The number of effects that a last reading finds while one more is written. */
-    const foundBy = async (groundTruth: GroundTruthProbe) => {
-      const written = sleep(WRITTEN_LATE_MS).then(() => query("insert into later values ('ours-1')"));
-      const { effects } = await groundTruth.readAtTheEnd(5_000);
-      await written;
-      return effects?.length;
+    /** The number of effects that a last reading finds, if the second one follows two equal readings. */
+    const foundIf = async (isLate: boolean) => {
+      let readings = 0;
+      const base = await listen((_, response) => {
+        const rows = Array.from({ length: ++readings > 2 ? 2 : 1 }, () => ({ ref: "ours-1" }));
+        response.end(JSON.stringify({ rows }));
+      });
+      const groundTruth = probe({ effects: LEDGER }, { urls: [base] });
+      if (isLate) groundTruth.expectLate();
+      return (await groundTruth.readAtTheEnd(5_000)).effects?.length;
     };
-    expect(await foundBy(later())).toBe(1);
-    const late = later();
-    late.expectLate();
-    expect(await foundBy(late)).toBe(3);
+    expect(await Promise.all([foundIf(false), foundIf(true)])).toEqual([1, 2]);
   });
 
   test("ground truth that has lost an effect is incomplete", async () => {
