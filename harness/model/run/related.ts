@@ -47,12 +47,22 @@ export type TrialKind =
   | "early"
   /** An event of the setup comes last. */
   | "late-setup"
-  | "equal-times";
+  | "equal-times"
+  /** A clean sequence with one fault. Afterwards the sender delivered again whatever was not acknowledged. */
+  | "fault";
 
 export interface RelatedTrial {
   /** The marker of its object. */
   readonly reference: string;
   readonly kind: TrialKind;
+  /** Such as `renewal`. A trial is compared only with clean trials of its story. Without it: the main story. */
+  readonly story?: string;
+  /** For the kind `fault`: the handler of `member` got it once. `place` is the table or the route. */
+  readonly fault?: {
+    readonly id: "write-refused" | "call-failed" | "kill";
+    readonly member: string;
+    readonly place: string;
+  };
   /** The members in the order in which they were first sent, with their planned repeats. */
   readonly sent: readonly string[];
   /** Such as `return-page and payment-succeeded at once`. */
@@ -68,6 +78,7 @@ export interface RelatedTrial {
 export interface RelatedGroup {
   readonly name: string;
   readonly kind: GroupKind;
+  /** The members of all stories. The longest clean trial of a story shows its declared order. */
   readonly members: readonly string[];
   /** Only for an operation and Stripe's messages after it: the pairs of members that announce one fact. */
   readonly sameFacts?: readonly (readonly [earlier: string, later: string])[];
@@ -86,4 +97,6 @@ export interface RelatedGroup {
   readonly obstacles: readonly string[];
   /** Work after the responses had stopped. */
   readonly isQuiet: boolean;
+  /** Workers, polls, or late work were seen, so the service may still retry what it has acknowledged. */
+  readonly hasBackgroundWork?: boolean;
 }
