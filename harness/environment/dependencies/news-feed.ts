@@ -6,6 +6,8 @@ export interface News {
   /** In the order in which they happened. */
   readonly events: readonly StripeEvent[];
   readonly payments: readonly OpenPayment[];
+  /** Of each subscription that the call has started. */
+  readonly sequels: readonly Sequel[];
 }
 
 export interface StripeEvent {
@@ -21,12 +23,28 @@ export interface OpenPayment {
   readonly clientSecret: string | null;
   /** Null: it no longer waits for the customer. */
   pay(): Paid | null;
+  /** The customer never pays, and the Checkout Session expires. Empty: it is no open session. */
+  abandon(): readonly StripeEvent[];
+  /**
+   * The customer gets a subscription to the same prices from Stripe's dashboard, and the session stays open.
+   * Null: it is no open session for a subscription, or it names no customer.
+   */
+  elsewhere(): Paid | null;
 }
 
 export interface Paid {
   readonly events: readonly StripeEvent[];
   /** What the browser then sends to the target. Null: nothing. */
   readonly back: HttpRequest | null;
+  /** Of each subscription that the payment has started. */
+  readonly sequels: readonly Sequel[];
+}
+
+/** What may later happen to a subscription at Stripe, without a call of the target. */
+export interface Sequel {
+  readonly name: "renewal" | "cancellation";
+  /** Changes the objects. Empty: the subscription has ended, or is not to be renewed. */
+  happen(): readonly StripeEvent[];
 }
 
 /** The response of the call waits for it. */
@@ -39,7 +57,8 @@ export class NewsFeed {
   #turn: Promise<unknown> = Promise.resolve();
 
   async publish(news: News, call: SeenCall): Promise<void> {
-    if (news.events.length + news.payments.length > 0) await (this.#listener ?? this.otherwise)?.(news, call);
+    const count = news.events.length + news.payments.length + news.sequels.length;
+    if (count > 0) await (this.#listener ?? this.otherwise)?.(news, call);
   }
 
   /** Listens while `work` runs. Listeners take turns, so that each gets only the news of its own work. */

@@ -35,7 +35,7 @@ export class SetupEvents {
           outcome.body.text,
           news.flatMap(({ payments }) => payments),
         );
-        news.push(...paid.map(({ events }) => ({ events, payments: [] })));
+        news.push(...paid.map(({ events, sequels }) => ({ events, payments: [], sequels })));
         await this.#deliver(news, url, options);
         for (const { back } of paid)
           if (back !== null) await sendOnce(url, { ...back, headers: { ...browser(), ...back.headers } }, options);

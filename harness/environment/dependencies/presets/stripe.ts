@@ -14,7 +14,7 @@ import { listOf, type Params, paramsIn, typed } from "../stripe/params.ts";
 import { ROUTES, type StripeRoute } from "../stripe/routes.ts";
 import { unmodelledIn } from "../stripe/unmodelled.ts";
 
-const PATH = /^(\/v1\/(?:checkout\/)?\w+)(?:\/([^/]+)(\/\w+)?)?\/?$/;
+const PATH = /^(\/v1\/(?:checkout\/|billing_portal\/)?\w+)(?:\/([^/]+)(\/\w+)?)?\/?$/;
 /** https://docs.stripe.com/api/idempotent_requests */
 const KEY_LENGTH_MAX = 255;
 

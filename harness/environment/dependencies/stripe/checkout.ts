@@ -41,6 +41,10 @@ export function lineItemsOf(session: StripeObject): Fields {
   return orders.get(session)?.lines ?? inlineList([], `/v1/checkout/sessions/${session.id}/line_items`);
 }
 
+export function orderedItems(session: StripeObject): readonly Item[] {
+  return orders.get(session)?.items ?? [];
+}
+
 export function expireSession(objects: StripeObjects, _: Params, id: string): Made {
   const session = objects.expect("checkout.session", id, { status: "open", payment_status: "unpaid" });
   if (session["status"] !== "open") throw refused('Only Checkout Sessions with a status of "open" can be expired.');

@@ -1,28 +1,31 @@
 /**
- * The invoice for a new subscription, or for new terms. It has the fields of the API versions before and after 2025-03-31, such as
+ * The invoice for a period of a subscription. It has the fields of the API versions before and after 2025-03-31, such as
  * `subscription` beside `parent`.
  */
 import { newId } from "../preset.ts";
 import { StripeError } from "./errors.ts";
 import { confirmIntent, createIntent } from "./intents.ts";
-import { nowSeconds, type StripeObject } from "./kinds.ts";
+import { type Fields, nowSeconds, type StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
 import { type Item, inlineList, totalOf } from "./prices.ts";
 
-/** It is open, and has a payment intent unless it is free. `period` is in seconds since 1970. */
+/** It is open, and has a payment intent unless it is free. `later`: the fields in which it differs from a first invoice. */
 export function openInvoice(
   objects: StripeObjects,
   subscription: StripeObject,
   items: readonly Item[],
-  period: { readonly start: number; readonly end: number },
-  cause: "creation" | "update" = "creation",
+  later?: Fields,
 ): StripeObject {
   const { customer, metadata, currency, latest_invoice } = subscription;
   const id = String(latest_invoice);
-  const amountOf = (some: readonly Item[]): number => (subscription["trial_end"] === null ? totalOf(some).amount : 0);
+  const period = { start: subscription["current_period_start"], end: subscription["current_period_end"] };
+  const amountOf = (some: readonly Item[]): number =>
+    subscription["status"] === "trialing" ? 0 : totalOf(some).amount;
   const amount = amountOf(items);
   const lines = items.map((item) => ({
-    ...{ id: newId("il"), object: "line_item", invoice: id, subscription: subscription.id, ...item },
+    ...{ id: newId("il"), object: "line_item", invoice: id, subscription: subscription.id },
+    price: item.price,
+    quantity: item.quantity,
     ...{ amount: amountOf([item]), currency, metadata, period, description: null, livemode: false },
     parent: { type: "subscription_item_details", subscription_item_details: { subscription: subscription.id } },
     pricing: { type: "price_details", price_details: { price: item.price.id, product: item.price["product"] } },
@@ -33,12 +36,13 @@ export function openInvoice(
     ...{ amount_due: amount, amount_remaining: amount, subtotal: amount, total: amount },
     ...{ period_start: period.start, period_end: period.start, lines: inlineList(lines, `/v1/invoices/${id}/lines`) },
     ...{ subscription: subscription.id, subscription_details: { metadata } },
-    ...(cause === "update" && { billing_reason: "subscription_update" }),
+    ...later,
     parent: { type: "subscription_details", quote_details: null, subscription_details: details },
   };
   const invoice = objects.announce("invoice.created", objects.create("invoice", fields, id));
   if (amount > 0) {
-    const params = { amount, currency, customer, invoice: id, description: `Subscription ${cause}` };
+    const description = `Subscription ${later === undefined ? "creation" : "update"}`;
+    const params = { amount, currency, customer, invoice: id, description };
     const { id: payment_intent, client_secret } = createIntent(objects, params, "").object;
     const payment = { id: newId("inpay"), object: "invoice_payment", invoice: id, is_default: true };
     const payments = inlineList([{ ...payment, payment: { type: "payment_intent", payment_intent } }], "");

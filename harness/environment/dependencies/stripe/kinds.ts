@@ -25,6 +25,7 @@ export const PREFIXES = {
   transfer_reversal: "trr",
   balance_transaction: "txn",
   "checkout.session": "cs",
+  "billing_portal.session": "bps",
   subscription: "sub",
   invoice: "in",
   price: "price",
@@ -111,6 +112,11 @@ export const DEFAULTS: Readonly<Record<Kind, Fields>> = {
     ...{ mode: "payment", status: "open", payment_status: "unpaid", payment_method_types: ["card"], ui_mode: "hosted" },
     ...{ custom_fields: [], discounts: [], shipping_options: [], automatic_tax: { enabled: false, status: null } },
     total_details: { amount_discount: 0, amount_shipping: 0, amount_tax: 0 },
+  },
+  "billing_portal.session": {
+    ...nulls("customer customer_account flow locale on_behalf_of return_url"),
+    configuration: "bpc_default",
+    metadata: undefined,
   },
   subscription: {
     ...nulls(`application cancel_at canceled_at customer days_until_due default_payment_method default_source

@@ -1,23 +1,23 @@
-/** What follows from a call, beside its response: events for the target's webhook, and payments that wait for a customer. */
+/** What follows from a call, beside its response: events for the target's webhook, and what may happen later at Stripe. */
 import { signatureOf } from "../../../model/target/delivery.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import type { Webhook } from "../../../model/target/target-dependencies.ts";
-import type { News, Paid, StripeEvent } from "../news-feed.ts";
+import type { News, OpenPayment, Paid, Sequel, StripeEvent } from "../news-feed.ts";
 import { GOOD_CARD } from "./cards.ts";
-import { completeSession } from "./checkout.ts";
+import { completeSession, expireSession, orderedItems } from "./checkout.ts";
 import { confirmIntent } from "./intents.ts";
 import { nowSeconds, type StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
 import { valueAt } from "./params.ts";
-import { activate } from "./subscriptions.ts";
+import { activate, cancelSubscription, isRunning, renew, subscribe } from "./subscriptions.ts";
 
 export function newsOf(objects: StripeObjects, webhook: Webhook): News {
   const open = webhook.customerPays ? objects.made.filter(isOpen) : [];
-  const payments = open.map((object) => ({
-    clientSecret: object.object === "payment_intent" ? String(object["client_secret"]) : null,
-    pay: () => (isOpen(object) ? paid(objects.ofCustomer(), object, webhook) : null),
-  }));
-  return { events: eventsIn(objects, webhook), payments };
+  return {
+    events: eventsIn(objects, webhook),
+    payments: open.map((object) => openPayment(objects, object, webhook)),
+    sequels: sequelsOf(objects, objects.made, webhook),
+  };
 }
 
 function isOpen({ object: kind, status, last_payment_error: error }: StripeObject): boolean {
@@ -25,12 +25,55 @@ function isOpen({ object: kind, status, last_payment_error: error }: StripeObjec
   return kind === "payment_intent" && status === "requires_payment_method" && error === null;
 }
 
+function openPayment(objects: StripeObjects, object: StripeObject, webhook: Webhook): OpenPayment {
+  const isSession = object.object === "checkout.session";
+  return {
+    clientSecret: isSession ? null : String(object["client_secret"]),
+    pay: () => (isOpen(object) ? paid(objects.later(), object, webhook) : null),
+    abandon: () =>
+      isSession && isOpen(object) ? eventsOf(objects, webhook, (later) => expireSession(later, {}, object.id)) : [],
+    elsewhere: () => (isOpen(object) ? subscribedInDashboard(objects.later(), object, webhook) : null),
+  };
+}
+
 function paid(objects: StripeObjects, object: StripeObject, webhook: Webhook): Paid {
   const invoice = typeof object["invoice"] === "string" ? objects.get("invoice", object["invoice"]) : null;
+  const waiting = invoice && objects.get("subscription", String(invoice["subscription"]));
   if (object.object === "checkout.session") completeSession(objects, object, GOOD_CARD);
-  else if (invoice === null) confirmIntent(objects, { payment_method: GOOD_CARD }, object.id);
-  else activate(objects, objects.get("subscription", String(invoice["subscription"])), GOOD_CARD);
-  return { events: eventsIn(objects, webhook), back: returnOf(object, webhook) };
+  else if (waiting === null) confirmIntent(objects, { payment_method: GOOD_CARD }, object.id);
+  else activate(objects, waiting, GOOD_CARD);
+  const sequels = sequelsOf(objects, waiting === null ? objects.made : [waiting], webhook);
+  return { events: eventsIn(objects, webhook), back: returnOf(object, webhook), sequels };
+}
+
+function subscribedInDashboard(objects: StripeObjects, session: StripeObject, webhook: Webhook): Paid | null {
+  const { mode, customer } = session;
+  if (mode !== "subscription" || customer === null) return null;
+  const items = orderedItems(session).filter(({ price }) => price["type"] === "recurring");
+  subscribe(objects, { customer, default_payment_method: GOOD_CARD }, items, { card: GOOD_CARD });
+  return { events: eventsIn(objects, webhook), back: null, sequels: sequelsOf(objects, objects.made, webhook) };
+}
+
+function sequelsOf(objects: StripeObjects, changed: readonly StripeObject[], webhook: Webhook): readonly Sequel[] {
+  const started = changed.filter((object) => object.object === "subscription" && isRunning(object));
+  return started.flatMap((subscription): Sequel[] => {
+    const happen = (change: (later: StripeObjects) => void) => () =>
+      subscription["status"] === "canceled" ? [] : eventsOf(objects, webhook, change);
+    return [
+      { name: "renewal", happen: happen((later) => renew(later, subscription)) },
+      { name: "cancellation", happen: happen((later) => cancelSubscription(later, {}, subscription.id)) },
+    ];
+  });
+}
+
+function eventsOf(
+  objects: StripeObjects,
+  webhook: Webhook,
+  change: (later: StripeObjects) => void,
+): readonly StripeEvent[] {
+  const later = objects.later();
+  change(later);
+  return eventsIn(later, webhook);
 }
 
 /** Only the path and the query of a URL are used, so the browser never leaves the target. */

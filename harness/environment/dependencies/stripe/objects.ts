@@ -97,8 +97,8 @@ export class StripeObjects {
     this.#cause = cause;
   }
 
-  /** The same objects, for what a customer does later. */
-  ofCustomer(): StripeObjects {
+  /** The same objects, for what happens later without a call of the target. */
+  later(): StripeObjects {
     const later = new StripeObjects(this.#store, this.#account, this.#cause && withoutRequest(this.#cause));
     later.#announcedAt = this.#announcedAt;
     return later;

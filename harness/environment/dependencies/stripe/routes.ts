@@ -12,6 +12,7 @@ import { type Fields, fieldsFrom, type Kind, type Made, pathOf } from "./kinds.t
 import { listOfKind } from "./lists.ts";
 import type { StripeObjects } from "./objects.ts";
 import { booleanOf, type Params } from "./params.ts";
+import { createPortalSession } from "./portal.ts";
 import { searchOfKind } from "./search.ts";
 import {
   addedItems,
@@ -63,6 +64,7 @@ const SESSION = `mode line_items success_url cancel_url return_url ui_mode redir
   excluded_payment_method_types payment_method_options payment_method_collection payment_method_configuration
   saved_payment_method_options allow_promotion_codes automatic_tax billing_address_collection consent_collection
   name_collection phone_number_collection shipping_address_collection tax_id_collection custom_text branding_settings`;
+const PORTAL = "customer customer_account configuration flow_data locale on_behalf_of return_url after_expiration";
 const SUBSCRIPTION = `${NOTES} items default_payment_method default_source cancel_at_period_end collection_method
   payment_behavior payment_settings proration_behavior off_session automatic_tax trial_settings`;
 
@@ -129,6 +131,7 @@ const ROWS: Partial<Record<Kind, readonly Row[]>> = {
     update("checkout.session", "metadata"),
     ...reads("checkout.session", "customer payment_intent subscription status"),
   ],
+  "billing_portal.session": [["POST *", PORTAL, SAFE, createPortalSession]],
   subscription: [
     ["POST *", `${SUBSCRIPTION} customer trial_end trial_period_days`, newSubscription, createSubscription],
     ["POST */{id}", `${SUBSCRIPTION} cancellation_details`, subscriptionUpdate, updateSubscription],

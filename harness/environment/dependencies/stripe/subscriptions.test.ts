@@ -37,3 +37,17 @@ test.each([
   expect(declined).toMatchObject({ result: "declined", reply: { status } });
   expect(JSON.parse(String(declined?.reply.body))).toMatchObject(body);
 });
+
+test("a session of the billing portal is no effect, and needs a customer", async () => {
+  const create = (form: string) => handlerOf("/v1/billing_portal/sessions", form);
+  const handler = create("customer=cus_1&return_url=/account&flow_data[type]=subscription_cancel");
+  expect(handler.noun).toBeNull();
+  expect(JSON.parse(String((await handler.execute(() => undefined)).reply.body))).toMatchObject({
+    object: "billing_portal.session",
+    customer: "cus_1",
+    return_url: "/account",
+    flow: { type: "subscription_cancel" },
+    url: expect.stringMatching(/^https:/),
+  });
+  expect(await create("return_url=/account").execute(() => undefined)).toMatchObject({ result: "refused" });
+});

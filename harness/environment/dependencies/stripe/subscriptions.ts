@@ -68,7 +68,7 @@ export function subscribe(
   const subscription = objects.create("subscription", fields, id);
   const isLater = payment === "later" && subscription["status"] === "incomplete";
   if (isLater) objects.announce("customer.subscription.created", subscription);
-  const invoice = openInvoice(objects, subscription, items, { start, end });
+  const invoice = openInvoice(objects, subscription, items);
   if (isLater) return subscription;
   payInvoice(objects, invoice, payment === "later" ? null : payment.card);
   if (invoice["paid"] && !trial_end) objects.change(subscription, { status: "active" });
@@ -80,6 +80,35 @@ export function activate(objects: StripeObjects, subscription: StripeObject, car
   if (subscription["status"] !== "incomplete") return;
   payInvoice(objects, objects.get("invoice", String(subscription["latest_invoice"])), card);
   objects.update(subscription, { status: "active", default_payment_method: card });
+}
+
+export function isRunning({ status }: StripeObject): boolean {
+  return status === "active" || status === "trialing";
+}
+
+/**
+ * The next period begins, which also ends a trial. Stripe announces it before it charges the card, an hour later
+ * (https://docs.stripe.com/billing/subscriptions/webhooks).
+ */
+export function renew(objects: StripeObjects, subscription: StripeObject): void {
+  if (!isRunning(subscription) || subscription["cancel_at_period_end"]) return;
+  const items = itemsOf(subscription);
+  const { current_period_start: period_start, current_period_end: period_end } = subscription;
+  objects.update(subscription, { ...newPeriod(subscription.id, items, Number(period_end)), status: "active" });
+  const invoice = openInvoice(objects, subscription, items, {
+    billing_reason: "subscription_cycle",
+    period_start,
+    period_end,
+  });
+  payInvoice(objects, invoice, cardOf(objects, subscription));
+  if (!invoice["paid"]) objects.update(subscription, { status: "past_due" });
+}
+
+/** The fields of a subscription whose period begins at `start`. */
+function newPeriod(id: string, items: readonly StoredItem[], start: number): Fields {
+  const period = { current_period_start: start, current_period_end: start + periodSecondsOf(Object(items[0]?.price)) };
+  const data = items.map((item) => ({ ...item, ...period }));
+  return { ...period, ...withItems(id, data), latest_invoice: newId("in") };
 }
 
 export function updateSubscription(objects: StripeObjects, params: Params, id: string): Made {
@@ -101,12 +130,9 @@ export function updateSubscription(objects: StripeObjects, params: Params, id: s
   const card = cardOf(objects, { ...subscription, ...fields });
   refuseIfDeclined(params, card);
   const start = nowSeconds();
-  const end = start + periodSecondsOf(Object(items[0]?.price));
-  const period = { current_period_start: start, current_period_end: end };
-  const data = items.map((item) => ({ ...item, ...period }));
-  const cycle = { ...period, ...withItems(id, data), billing_cycle_anchor: start, latest_invoice: newId("in") };
-  const lines = items.map(({ price, quantity }) => ({ price, quantity }));
-  const invoice = openInvoice(objects, { ...subscription, ...fields, ...cycle }, lines, { start, end }, "update");
+  const cycle = { ...newPeriod(id, items, start), billing_cycle_anchor: start };
+  const changed = { ...subscription, ...fields, ...cycle };
+  const invoice = openInvoice(objects, changed, items, { billing_reason: "subscription_update" });
   payInvoice(objects, invoice, card);
   const status = invoice["paid"] ? "active" : "past_due";
   return { object: objects.update(subscription, { ...fields, ...cycle, status }), isUnpaid: !invoice["paid"] };
@@ -150,7 +176,12 @@ export function cancelSubscription(objects: StripeObjects, params: Params, id: s
   const subscription = objects.get("subscription", id);
   if (subscription["status"] === "canceled") throw notFound("subscription", id);
   const state = { status: "canceled", canceled_at: nowSeconds(), ended_at: nowSeconds() };
-  objects.change(subscription, { ...fieldsFrom("subscription", params, subscription), ...state });
+  const cancellation_details = {
+    ...Object(subscription["cancellation_details"]),
+    ...Object(params["cancellation_details"]),
+    reason: "cancellation_requested",
+  };
+  objects.change(subscription, { ...state, cancellation_details });
   return { object: objects.announce("customer.subscription.deleted", subscription) };
 }
 
