@@ -42,15 +42,21 @@ export class RequestTemplate {
   }
 
   fill(id: string, names: OperationNames): LoadAttempt {
-    const { attempt, request } = this.#built;
+    const { attempt, request, sign } = this.#built;
     const texts = textsOf(id, names);
     const headers = this.#headers.slice();
     for (const { index, value } of this.#namedHeaders) headers[index] = value.fill(texts);
+    const key = attempt.key === null ? null : names.uuid;
+    const body = this.#body.fill(texts);
+    // A signature covers the names and the time, so the template's is of no use.
+    if (sign !== undefined)
+      for (const [name, value] of Object.entries(sign(key ?? "", body)))
+        headers[headers.findIndex((text, index) => index % 2 === 0 && text === name) + 1] = value;
     return {
       id,
       replica: attempt.replica,
-      key: attempt.key === null ? null : names.uuid,
-      request: { method: request.method, path: this.#path.fill(texts), headers, body: this.#body.fill(texts) },
+      key,
+      request: { method: request.method, path: this.#path.fill(texts), headers, body },
       text: this.#text.fill(texts),
     };
   }

@@ -3,9 +3,11 @@
 import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
+import { SIGNATURE_VALID_MS } from "../model/run/tolerances.ts";
 import type { Contract } from "../model/target/contract.ts";
 import { groupOutlinesOf } from "../model/target/related.ts";
 import { redacted } from "../model/target/secrets.ts";
+import { lifetimeOf } from "../model/target/signature.ts";
 import type { TargetOperation } from "../model/target/target.ts";
 import type { Calibration } from "./calibration/calibrate.ts";
 import type { OperationStatements } from "./calibration/learn-statements.ts";
@@ -55,6 +57,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
           ...(groundTruth.isLate && { isEffectLate: true }),
           ...lateWorkOf(stage, operation, found?.statements?.byEndpoint.get(name)),
           ...(operation.setup && { hasSetup: true }),
+          ...(operation.sign && lifetimeOf(operation.sign, SIGNATURE_VALID_MS)),
           ...(target.deliveryContract && file.deliveries?.[name] && { deliveryContract: target.deliveryContract }),
           answer: operation.answer ?? null,
           slowMs: operation.slow?.ms ?? running.statements?.slowMsOf(name) ?? null,

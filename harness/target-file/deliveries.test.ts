@@ -80,3 +80,26 @@ test("a delivery comes by one way", () => {
 test("a file without any operation says so", () => {
   expect(() => read({})).toThrow("operations: found nothing");
 });
+
+test("an id in a header is the key, and all deliveries must agree on the header", () => {
+  const inHeader = { ...hook, id: { header: "X-Event-Id" } };
+  const { contract } = read({ deliveries: { paid: inHeader, other: { ...hook, id: { header: "x-event-id" } } } });
+  expect(contract.key.placement).toEqual({ header: "X-Event-Id" });
+  expect(() => read({ deliveries: { paid: inHeader, other: hook } })).toThrow("ids at the header x-event-id and /id");
+  expect(() => read({ deliveries: { paid: { ...hook, id: "x-event-id" } } })).toThrow("{ header: x-event-id }");
+});
+
+test.each([
+  [{}, "sign.header: found nothing, expected the header of the signature"],
+  [{ scheme: "shopfy" }, /sign.scheme: found "shopfy".*mean.*shopify/],
+  [{ header: "x-sig", value: "sha256=" }, 'sign.value: found "sha256=", expected ${digest} in it'],
+  [{ header: "x-sig", text: "${timestmp}.${body}" }, /sign.text: found \$\{timestmp\}.*mean.*timestamp/],
+  [{ header: "x-sig", text: "${timestamp}.${body}" }, "sign.text: found ${timestamp}, which no header sends"],
+  [{ header: "x-sig", text: "timestamp.body" }, 'sign.text: found "timestamp.body", expected a name such as ${body}'],
+  [{ header: "x-sig", headers: { "x-copy": "${body}" } }, "sign.headers.x-copy: found ${body}, expected one of"],
+  [{ header: "x-sig", secretEncoding: "hex" }, "found a secret that is not hex"],
+  [{ header: "x-sig", algorithm: "md5" }, /sign.algorithm: found "md5".*sha256/],
+])("a signature with %j is refused with the fix", (keys, message) => {
+  const sign = { scheme: "hmac", secret: "a secret", ...keys };
+  expect(() => read({ deliveries: { paid: { ...hook, sign } } })).toThrow(message);
+});

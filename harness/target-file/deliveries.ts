@@ -12,7 +12,7 @@ export function withDeliveries(
   deliveries: Readonly<Record<string, Delivery>>,
   written: unknown,
 ): TargetFile {
-  const [first] = Object.values(deliveries);
+  const id = Object.values(deliveries)[0]?.id ?? MESSAGE_ID;
   const { contract } = file;
   return {
     ...file,
@@ -21,7 +21,7 @@ export function withDeliveries(
     contract: {
       ...contract,
       extends: valueIn(written, ["contract", "extends"]) === undefined ? "webhook" : contract.extends,
-      key: { ...contract.key, placement: first?.id === undefined ? MESSAGE_ID : { body: first.id } },
+      key: { ...contract.key, placement: typeof id === "string" ? { body: id } : id },
     },
   };
 }
@@ -81,7 +81,9 @@ function waysOf(file: Json, { webhook, queue, id, sign }: Json): readonly string
   }
   if (queue === undefined) {
     return id === undefined
-      ? ["found no `id`, expected where the id of the message stands in the body, such as /id"]
+      ? [
+          "found no `id`, expected where the id of the message stands, such as /id in the body, or { header: x-event-id }",
+        ]
       : [];
   }
   return [
@@ -98,7 +100,7 @@ function waysOf(file: Json, { webhook, queue, id, sign }: Json): readonly string
 
 /** Every request of a target has its key at one place. */
 function placesOfIds(deliveries: readonly unknown[]): readonly Mistake[] {
-  const places = new Set(deliveries.flatMap((one) => (isMap(one) ? [one["id"] ?? "the property messageId"] : [])));
+  const places = new Set(deliveries.flatMap((one) => (isMap(one) ? [placeOf(one["id"])] : [])));
   if (places.size <= 1) return [];
   return [
     {
@@ -106,4 +108,8 @@ function placesOfIds(deliveries: readonly unknown[]): readonly Mistake[] {
       problem: `found ids at ${[...places].join(" and ")}, expected the same place in each: describe the others in a file of their own`,
     },
   ];
+}
+
+function placeOf(id: unknown): string {
+  return isMap(id) ? `the header ${String(id["header"]).toLowerCase()}` : String(id ?? "the property messageId");
 }

@@ -110,7 +110,9 @@ function namesAt(file: Json, path: Path): readonly string[] {
   if (!isMap(value)) return namesIn(String(value));
   const { request = value, id } = value;
   const { webhook, path: url, headers, body } = isMap(request) ? request : value;
-  const names = [...namesIn(JSON.stringify([webhook, url, headers, body]))];
+  const idHeader = String(valueIn(id, ["header"])).toLowerCase();
+  const others = Object.entries(mapIn(headers, [])).filter(([name]) => name.toLowerCase() !== idHeader);
+  const names = [...namesIn(JSON.stringify([webhook, url, others, body]))];
   const ofId = typeof id === "string" ? namesIn(String(valueIn(body, stepsOf(id)))) : [];
   for (const name of ofId) names.splice(names.indexOf(name), 1);
   return names;

@@ -16,6 +16,7 @@ import { unknownInHeaders } from "./placeholder-rules.ts";
 import { isOnlyMember } from "./related-groups.ts";
 import { relatedRules } from "./related-rules.ts";
 import { setupRules } from "./setup-rules.ts";
+import { signRules } from "./sign-rules.ts";
 import { startRules } from "./start-rules.ts";
 import { workRules } from "./work-rules.ts";
 
@@ -27,6 +28,7 @@ export function brokenRules(file: unknown): readonly Mistake[] {
     ...workRules(file),
     ...dependencyRules(file),
     ...deliveryRules(file),
+    ...signRules(file),
     ...relatedRules(file),
     ...callerFormRules(file),
     ...setupRules(file),

@@ -2,13 +2,22 @@
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { SIGNATURE_VALID_MS } from "../../model/run/tolerances.ts";
-import { signingTimeOf } from "../../model/target/delivery.ts";
+import type { Headers } from "../../model/target/operation.ts";
 
 export function refusesExpiredSignature({ run }: History, recorded: Recorded): boolean {
-  const { outcome } = recorded;
+  const { attempt, outcome, invokedAt, completedAt } = recorded;
   if (outcome.kind !== "responded" || outcome.status < 400 || outcome.status >= 500) return false;
-  const signedAt = run.isReceiver ? signingTimeOf(recorded.attempt.request.headers) : null;
+  const validMs = run.endpoints[attempt.endpoint]?.signatureValidMs;
+  // The receiver may have checked it at any time before its response.
+  if (validMs !== undefined) return (attempt.signedMsAgo ?? 0) + (completedAt - invokedAt) / 1000 > validMs;
+  const signedAt = run.isReceiver ? signingTimeOf(attempt.request.headers) : null;
   // biome-ignore lint/style/noRestrictedGlobals: it reads a recorded time, not the clock
-  const sentAtMs = Date.parse(run.startedAt) + recorded.invokedAt / 1000;
+  const sentAtMs = Date.parse(run.startedAt) + invokedAt / 1000;
   return signedAt !== null && sentAtMs - signedAt * 1000 > SIGNATURE_VALID_MS;
+}
+
+/** For the histories of older releases, in seconds since 1970. Null: the headers name no time. */
+function signingTimeOf(headers: Headers): number | null {
+  const text = headers["webhook-timestamp"] ?? /^t=(\d+)/.exec(headers["stripe-signature"] ?? "")?.[1];
+  return text === undefined ? null : Number(text);
 }

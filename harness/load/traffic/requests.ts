@@ -2,8 +2,6 @@
 import { type LoadAttempt, RequestTemplate } from "../../bench/request-template.ts";
 import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Shard } from "../../model/run/shard.ts";
-import { signatureOf } from "../../model/target/delivery.ts";
-import { signAsRead } from "../../runner/calibration/signing-secret.ts";
 import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
@@ -80,7 +78,7 @@ export class Requests {
       template = new RequestTemplate(built, this.builder.namesOf(TEMPLATE));
       kinds[kind][replica] = template;
     }
-    return this.#signed(mixed, template.fill(this.builder.nextId(), names));
+    return template.fill(this.builder.nextId(), names);
   }
 
   planOf({ name, changedField }: MixedOperation, kind: RequestKind, replica: number, caller: string): AttemptPlan {
@@ -90,16 +88,5 @@ export class Requests {
     if (kind === "mismatch" && changedField !== null)
       return { ...plan, payload: { kind: "changed", field: changedField } };
     return plan;
-  }
-
-  /** A signature covers the names and the time, so the template's is of no use. */
-  #signed({ name }: MixedOperation, attempt: LoadAttempt): LoadAttempt {
-    const sign = this.#mix.target.file.operations[name]?.sign;
-    if (sign === undefined) return attempt;
-    const { key, request } = attempt;
-    const signature = signatureOf(signAsRead(sign), key ?? "", request.body, Math.floor(Date.now() / 1000));
-    const fields: readonly string[] = Object.values(request.headers);
-    const headers = fields.map((text, index) => (index % 2 === 1 && signature[fields[index - 1] ?? ""]) || text);
-    return { ...attempt, request: { ...request, headers } };
   }
 }

@@ -102,6 +102,8 @@ export interface EndpointFacts {
   readonly slowMs: number | null;
   /** Each operation acts on a resource of its own, so their requests differ in more than marker and key. */
   readonly hasSetup?: true;
+  /** For how long the receiver must accept a signature. Left out if that names no time, and by older releases. */
+  readonly signatureValidMs?: number;
   /** Only for a delivery in a load that mixes it with operations: the contract that it keeps. */
   readonly deliveryContract?: Contract;
   /** The operation calls the processor. */

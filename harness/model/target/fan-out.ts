@@ -1,6 +1,7 @@
 /** Finds the deliveries of a target file whose events a sender may deliver to another endpoint too, under the same id. */
 import { pointerTo } from "../../core/json.ts";
 import type { Headers } from "./operation.ts";
+import { hmacOf } from "./signature.ts";
 import type { Delivery } from "./target.ts";
 
 /** Another endpoint that gets the events of a delivery. */
@@ -39,7 +40,11 @@ function destinationOf({ webhook, queue }: Delivery): string | undefined {
 
 /** The secrets may differ: senders make one for each endpoint. */
 function mayShareSender(one: Delivery, other: Delivery): boolean {
-  return (one.queue === undefined) === (other.queue === undefined) && one.sign?.scheme === other.sign?.scheme;
+  return (one.queue === undefined) === (other.queue === undefined) && signerOf(one) === signerOf(other);
+}
+
+function signerOf({ sign }: Delivery): string | undefined {
+  return sign && hmacOf(sign).header.toLowerCase();
 }
 
 /** Some senders name the type of an event in a header. */

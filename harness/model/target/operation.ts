@@ -98,6 +98,8 @@ export interface Attempt {
   readonly persistent: boolean;
   /** Which further credential of its caller it used, from 0. Left out for the usual one, and by older releases. */
   readonly credential?: number | undefined;
+  /** How old its signature was when it was sent. Left out for a new one, and by older releases. */
+  readonly signedMsAgo?: number | undefined;
   readonly request: HttpRequest;
 }
 

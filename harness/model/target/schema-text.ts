@@ -22,9 +22,8 @@ export const field = z
   .refine((one) => !isPattern(one) || isValidPattern(one))
   .meta({ title: "a JSON pointer such as /amount, or a pattern with one group such as <amount>(.*?)</amount>" });
 export const route = text(/^[A-Z]+ \/[!-~]*$/, "a method and a path such as GET /health");
-const headerName = text(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/, "a header name such as x-tenant");
-export const headers = z
-  .record(headerName, text(/^[\t\x20-\x7e\x80-\x9f\xa1-\xff]*$/, "a header value of Latin characters on one line"))
-  .meta({ title: "a map of headers" });
+export const headerName = text(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/, "a header name such as x-tenant");
+export const headerValue = text(/^[\t\x20-\x7e\x80-\x9f\xa1-\xff]*$/, "a header value of Latin characters on one line");
+export const headers = z.record(headerName, headerValue).meta({ title: "a map of headers" });
 
 export const path = text(/^\/[!-~]*$/, "a path such as /orders, without a host, and with %20 for a space");

@@ -1,8 +1,8 @@
 /** `deliveries` in a target file: the webhooks and messages that a target receives. */
 import { z } from "zod";
-import { signSchema } from "./delivery.ts";
-import { headers, jsonObject, pointer, text } from "./schema-text.ts";
+import { headerName, headers, jsonObject, pointer, text } from "./schema-text.ts";
 import { setup } from "./setup.ts";
+import { signSchema } from "./signature.ts";
 import { condition, slow } from "./target-operation.ts";
 
 export const delivery = z.strictObject({
@@ -14,12 +14,14 @@ export const delivery = z.strictObject({
     .describe(
       "Instead of `webhook`: the queue from which the target takes the message. ${amqp} in `start.env` names the broker. The target makes the queue before it is ready",
     ),
-  id: pointer
+  id: z
+    .union([pointer, z.strictObject({ header: headerName.describe("The header that holds the id") })])
+    .meta({ title: "a JSON pointer such as /id, or a header such as { header: x-event-id }" })
     .optional()
     .describe(
-      "Where the id of the message stands in the body. Every delivery of a message has the same id. Default for a queue: the property `messageId`",
+      "Where the id of the message stands: at a JSON pointer of the body, or in a header, as in `{ header: x-event-id }`. Every delivery of a message has the same id. Default for a queue: the property `messageId`",
     ),
-  headers: headers.optional().describe("Headers of the request or the message"),
+  headers: headers.optional().describe("Headers of the request or the message. They can hold the same names as `body`"),
   body: jsonObject.describe(
     "The message. ${message} becomes its id, and ${operation} a reference that is unique to the message",
   ),

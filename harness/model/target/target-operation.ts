@@ -2,10 +2,10 @@
 
 import { z } from "zod";
 import { answers, status, statuses } from "./contract.ts";
-import { signSchema } from "./delivery.ts";
 import { pending } from "./job.ts";
 import { field, headers, json, jsonObject, path, text } from "./schema-text.ts";
 import { setup } from "./setup.ts";
+import { signSchema } from "./signature.ts";
 
 /** Fields that replace those of the body, or the whole body as text for spellings that YAML would not preserve. */
 export const variation = z

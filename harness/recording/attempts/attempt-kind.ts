@@ -22,6 +22,7 @@ export class StoredKind implements AttemptKind {
   readonly forged: Attempt["forged"];
   readonly persistent: Attempt["persistent"];
   readonly credential: Attempt["credential"];
+  readonly signedMsAgo: Attempt["signedMsAgo"];
   readonly #parseRequest: () => Attempt["request"];
   #request: Attempt["request"] | null = null;
 
@@ -41,6 +42,7 @@ export class StoredKind implements AttemptKind {
     this.forged = own.forged;
     this.persistent = own.persistent;
     this.credential = own.credential;
+    this.signedMsAgo = own.signedMsAgo;
     this.#parseRequest = parseRequest;
   }
 

@@ -44,10 +44,19 @@ export class AttemptKinds {
   /** The index of the attempt's kind, which is added if it is new. */
   indexOf(attempt: Attempt): number {
     const { scenario, operation, reference, endpoint, key, caller, query } = attempt;
-    const { payload, fingerprint, condition, malformed, forged, persistent, credential } = attempt;
+    const { payload, fingerprint, condition, malformed, forged, persistent, credential, signedMsAgo } = attempt;
     const { method, path, headers, body } = attempt.request;
     const before: BeforeReplica = { scenario, operation, reference, endpoint, key, caller, query };
-    const after: AfterReplica = { payload, fingerprint, condition, malformed, forged, persistent, credential };
+    const after: AfterReplica = {
+      payload,
+      fingerprint,
+      condition,
+      malformed,
+      forged,
+      persistent,
+      credential,
+      signedMsAgo,
+    };
     const from = this.#bytes.end;
     this.#bytes.add(`${BEFORE}${membersOf(before)}${REPLICA}`);
     const replicaAt = this.#bytes.end;

@@ -113,6 +113,10 @@ export class AttemptRow implements Attempt, Recorded {
     return this.#kind.credential;
   }
 
+  get signedMsAgo(): Attempt["signedMsAgo"] {
+    return this.#kind.signedMsAgo;
+  }
+
   get request(): Attempt["request"] {
     return this.#kind.request;
   }

@@ -2,7 +2,9 @@
  * A Standard Webhooks secret without `whsec_` can be read in two ways. The specification's libraries decode it as
  * base64, and other receivers use its text. If both are possible, only a request to the receiver shows which is right.
  */
-import { asBase64, type Sign } from "../../model/target/delivery.ts";
+import type { Sign } from "../../model/target/signature.ts";
+
+const BASE64 = /^[A-Za-z0-9+/]{2,}={0,2}$/;
 
 /** Keyed by the entry of a loaded target file, which all environments of a run share. */
 const readings = new WeakMap<Sign, Sign>();
@@ -21,8 +23,8 @@ export function learnSecret(sign: Sign, isAccepted: () => Promise<boolean>): Pro
 }
 
 async function tryReadings(sign: Sign, isAccepted: () => Promise<boolean>): Promise<void> {
-  const base64 = asBase64(sign);
-  if (base64 === null) return;
+  if (sign.scheme !== "standard-webhooks" || sign.secretEncoding || !BASE64.test(sign.secret.trim())) return;
+  const base64: Sign = { ...sign, secretEncoding: "base64" };
   // Twice, because the first requests may reach a service that is still starting.
   for (const reading of [sign, base64, sign, base64]) {
     readings.set(sign, reading);

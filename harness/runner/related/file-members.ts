@@ -2,12 +2,12 @@
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { fittedKey } from "../../model/target/contract.ts";
-import { signatureOf } from "../../model/target/delivery.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { plainText, withKeyInBody } from "../../model/target/payload.ts";
 import { formText } from "../../model/target/payload-form.ts";
 import { contentTypeOf, filledBody, filledPath } from "../../model/target/payload-format.ts";
 import type { GroupKind } from "../../model/target/related.ts";
+import { signatureOf } from "../../model/target/signature.ts";
 import type { TargetOperation } from "../../model/target/target.ts";
 import { signAsRead } from "../calibration/signing-secret.ts";
 import { lowerCased, quoted } from "../sending/attempt-headers.ts";
@@ -90,7 +90,8 @@ function messageOf(stage: Stage, member: Described, object: RelatedObject, templ
   const isKeyed = way === "request" && method !== "GET";
   // A member that needs no key may refuse a field that it does not know.
   const ofContract = isKeyed && "body" in placement && !onlyMembers?.includes(name) ? placement.body : undefined;
-  const field = file.deliveries?.[name]?.id ?? ofContract;
+  const place = file.deliveries?.[name]?.id ?? ofContract;
+  const field = typeof place === "string" ? place : undefined;
   const filled = filledBody(template.body, values);
   const json = field === undefined ? filled : withKeyInBody(filled, field, id);
   const body = form === undefined ? json : formText(json);
@@ -99,6 +100,7 @@ function messageOf(stage: Stage, member: Described, object: RelatedObject, templ
     ...(body !== "" && { "content-type": contentTypeOf(operation.request) }),
     ...(isKeyed && "header" in placement && { [placement.header.toLowerCase()]: placement.quoted ? quoted(id) : id }),
     ...lowerCased(template.headers, values),
+    ...(typeof place === "object" && { [place.header.toLowerCase()]: id }),
     ...(way === "queue" && { timestamp: String(at), ...(field === undefined && { "message-id": id }) }),
     ...(operation.sign && signatureOf(signAsRead(operation.sign), id, body, at)),
   };

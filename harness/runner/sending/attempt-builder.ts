@@ -2,8 +2,7 @@
 
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { type Contract, fittedKey } from "../../model/target/contract.ts";
-import { signatureOf } from "../../model/target/delivery.ts";
-import type { Attempt, HttpRequest } from "../../model/target/operation.ts";
+import type { Attempt, Headers, HttpRequest } from "../../model/target/operation.ts";
 import { fingerprintOf, hasSharedText, OTHER_RESOURCE } from "../../model/target/operation.ts";
 import { renderBody, withKeyInBody } from "../../model/target/payload.ts";
 import { formText } from "../../model/target/payload-form.ts";
@@ -11,6 +10,7 @@ import { filledPath, type Values } from "../../model/target/payload-format.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
 import { withRequest } from "../../model/target/request-variant.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import { signatureOf } from "../../model/target/signature.ts";
 import { contractOf } from "../../model/target/target.ts";
 import { signAsRead } from "../calibration/signing-secret.ts";
 import type { Stage } from "../stage.ts";
@@ -35,6 +35,17 @@ export interface BuiltAttempt {
   readonly token: "present" | "new" | null;
   /** It is sent when the job of its operation has ended. */
   readonly isAfterJob: boolean;
+  /** Signs a message with the present time. Left out without `sign`. */
+  readonly sign?: (id: string, body: string) => Headers;
+}
+
+/** A sender signs each delivery anew, and a receiver may refuse a signature that is a few seconds old. */
+export function signedNow(built: BuiltAttempt): BuiltAttempt {
+  const { attempt, request, sign } = built;
+  if (sign === undefined) return built;
+  const signature = sign(attempt.key ?? "", request.body);
+  const signed = (one: HttpRequest): HttpRequest => ({ ...one, headers: { ...one.headers, ...signature } });
+  return { ...built, request: signed(request), attempt: { ...attempt, request: signed(attempt.request) } };
 }
 
 /** The parts of a stage that attempts are built from. */
@@ -102,7 +113,12 @@ export class AttemptBuilder {
     const payload = plan.payload ?? { kind: "original" };
     const key = this.#key(plan, names);
     const query = plan.withQuery && operation.query ? operation.query : "";
-    const values = { ...this.#stage.sessions.valuesOf(plan.caller), ...this.#setupValues(plan, reference) };
+    const delivery = file.deliveries?.[plan.endpoint];
+    const values = {
+      ...(delivery && { message: key ?? "", operation: reference }),
+      ...this.#stage.sessions.valuesOf(plan.caller),
+      ...this.#setupValues(plan, reference),
+    };
     const event = "eventOf" in payload ? file.operations[payload.eventOf] : undefined;
     const isShared = hasSharedText(payload);
     const marker = isShared ? this.namesOf(`text of ${key}`).reference : reference;
@@ -113,18 +129,20 @@ export class AttemptBuilder {
       key,
       phases: this.#phases.get(plan.operation) ?? [],
       hasBody: text !== "",
-      values: operation.setup && values,
+      values: (operation.setup ?? delivery) && values,
     });
     const json = key !== null && "body" in placement ? withKeyInBody(text, placement.body, key) : text;
     const written = operation.request.form === undefined ? (one: string) => one : formText;
     const body = written(json);
-    const isMessage = file.deliveries?.[plan.endpoint]?.queue !== undefined;
-    const at = signedAt(plan.signedMsAgo);
-    const signature = isMessage
-      ? { timestamp: String(at) }
-      : operation.sign === undefined
-        ? {}
-        : signatureOf(signAsRead(operation.sign), key ?? "", body, at);
+    const isMessage = delivery?.queue !== undefined;
+    const { signedMsAgo = 0 } = plan;
+    const signedAt = (): number => (Date.now() - signedMsAgo) / 1000;
+    const { sign } = operation;
+    const properties = isMessage && {
+      timestamp: String(Math.floor(signedAt())),
+      // Idemproof knows a message at the broker by this property and its body.
+      ...(key !== null && "header" in placement && { "message-id": key }),
+    };
     const request: HttpRequest = {
       method: isMessage ? "PUBLISH" : operation.request.method,
       path: pathOf(
@@ -136,7 +154,7 @@ export class AttemptBuilder {
         }),
         query,
       ),
-      headers: { ...headers.sent, ...signature },
+      headers: { ...headers.sent, ...properties },
       body,
     };
     if (key !== null) this.#stage.keys.add(key);
@@ -157,15 +175,16 @@ export class AttemptBuilder {
       forged: plan.forged !== undefined,
       persistent: isPersistent,
       ...(plan.credential !== undefined && { credential: plan.credential }),
+      ...(signedMsAgo > 0 && { signedMsAgo }),
       request: {
         ...request,
         // First, because it finds the personal data that the path may repeat.
         body: redacted(written(withHashesAt(json, file.redact ?? [])), this.#stage.secrets),
         path: redacted(request.path, this.#stage.secrets),
-        headers: { ...headers.recorded, ...signature },
+        headers: { ...headers.recorded, ...properties },
       },
     };
-    return {
+    return signedNow({
       attempt,
       request,
       abortAfterMs: plan.abortAfterMs ?? null,
@@ -174,7 +193,8 @@ export class AttemptBuilder {
       isThroughLink: plan.throughLink ?? false,
       token: this.#stage.target.setupContract ? null : this.#stage.sessions.tokenFor(plan.caller, plan.credential),
       isAfterJob: plan.afterJob ?? false,
-    };
+      ...(sign && { sign: (id, sent) => signatureOf(signAsRead(sign), id, sent, signedAt()) }),
+    });
   }
 
   /** The same request as a retry at the next replica, from a client that waits for its response. */
@@ -257,11 +277,6 @@ export class AttemptBuilder {
     this.#turn += 1;
     return replica;
   }
-}
-
-/** In seconds since 1970. */
-function signedAt(msAgo = 0): number {
-  return Math.floor((Date.now() - msAgo) / 1000);
 }
 
 /** Spaces around the value of a header are not part of it (RFC 9110 section 5.5). */

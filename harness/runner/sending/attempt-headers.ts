@@ -24,7 +24,7 @@ export interface HeaderFacts {
   /** The phases at which a fault may fire for the operation. */
   readonly phases: readonly string[];
   readonly hasBody: boolean;
-  /** The values of its `setup`, if the operation has one. */
+  /** The values of its `setup`, and the names of a delivery. Left out if it has neither. */
   readonly values?: Values | undefined;
 }
 

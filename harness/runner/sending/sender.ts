@@ -9,7 +9,7 @@ import { redactedOutcome } from "../../model/target/secrets.ts";
 import { contractOf } from "../../model/target/target.ts";
 import type { PlacedFaults } from "../faults/placed-faults.ts";
 import type { Stage } from "../stage.ts";
-import type { BuiltAttempt } from "./attempt-builder.ts";
+import { type BuiltAttempt, signedNow } from "./attempt-builder.ts";
 import { expectCalls } from "./call-owners.ts";
 import { refusesToken } from "./caller-sessions.ts";
 import { Liveness } from "./liveness.ts";
@@ -66,7 +66,7 @@ export class Sender {
 
   async #sendNow(planned: readonly BuiltAttempt[], barrier: Barrier): Promise<readonly (Landed & Tried)[]> {
     const waits = planned.some(({ token, isAfterJob }) => token === "new" || isAfterJob);
-    const built = waits ? await this.#whenReady(planned) : planned;
+    const built = (waits ? await this.#whenReady(planned) : planned).map(signedNow);
     const { journal, running, secrets, now, timeoutMs, signal, target, sessions } = this.#stage;
     const from = now();
     const messages = built.map((one) =>

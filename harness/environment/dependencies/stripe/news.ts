@@ -1,6 +1,7 @@
 /** What follows from a call, beside its response: events for the target's webhook, and what may happen later at Stripe. */
-import { signatureOf } from "../../../model/target/delivery.ts";
+
 import type { HttpRequest } from "../../../model/target/operation.ts";
+import { signatureOf } from "../../../model/target/signature.ts";
 import type { Webhook } from "../../../model/target/target-dependencies.ts";
 import type { News, OpenPayment, Paid, Sequel, StripeEvent } from "../news-feed.ts";
 import { GOOD_CARD } from "./cards.ts";

@@ -1,0 +1,117 @@
+/** How senders sign their webhooks. Each one sends an HMAC of a text, so a named scheme is only a set of values. */
+import { createHmac } from "node:crypto";
+import { z } from "zod";
+import { filledIn, namesIn } from "../../core/placeholder.ts";
+import type { Headers } from "./operation.ts";
+import { headerName, headers, headerValue } from "./schema-text.ts";
+
+const hmacSchema = z.strictObject({
+  header: headerName.optional().describe("The header of the signature. `hmac` needs it"),
+  value: headerValue
+    .optional()
+    .describe("What that header holds, such as `t=${timestamp},v1=${digest}`. Default: `${digest}`"),
+  text: z
+    .string()
+    .optional()
+    .describe(
+      "What is signed. It can hold `${body}`, `${message}`, `${timestamp}` in seconds, and `${timestampMs}`. Default: `${body}`",
+    ),
+  headers: headers.optional().describe("Further headers, such as one with `${timestamp}`"),
+  algorithm: z.enum(["sha1", "sha256", "sha384", "sha512"]).optional().describe("The hash function. Default: `sha256`"),
+  encoding: z.enum(["hex", "base64", "base64url"]).optional().describe("How the digest is written. Default: `hex`"),
+  secretEncoding: z
+    .enum(["utf8", "hex", "base64"])
+    .optional()
+    .describe("How the secret is written. Default: `utf8`, so the text itself is the key"),
+  validMs: z
+    .int()
+    .min(2_000)
+    .max(300_000)
+    .optional()
+    .describe(
+      "For how long the receiver accepts a signed timestamp, if that is less than five minutes. Default for `paddle`: 5 s",
+    ),
+});
+
+type Hmac = z.output<typeof hmacSchema>;
+
+/** docs/guides/webhooks.md names the verifier against which each was checked. */
+export const SCHEMES = {
+  "standard-webhooks": {
+    header: "webhook-signature",
+    value: "v1,${digest}",
+    text: "${message}.${timestamp}.${body}",
+    headers: { "webhook-id": "${message}", "webhook-timestamp": "${timestamp}" },
+    encoding: "base64",
+  },
+  stripe: { header: "stripe-signature", value: "t=${timestamp},v1=${digest}", text: "${timestamp}.${body}" },
+  github: { header: "x-hub-signature-256", value: "sha256=${digest}", headers: { "x-github-delivery": "${message}" } },
+  shopify: { header: "x-shopify-hmac-sha256", headers: { "x-shopify-webhook-id": "${message}" }, encoding: "base64" },
+  razorpay: { header: "x-razorpay-signature", headers: { "x-razorpay-event-id": "${message}" } },
+  paddle: {
+    header: "paddle-signature",
+    value: "ts=${timestamp};h1=${digest}",
+    text: "${timestamp}:${body}",
+    validMs: 5_000,
+  },
+  slack: {
+    header: "x-slack-signature",
+    value: "v0=${digest}",
+    text: "v0:${timestamp}:${body}",
+    headers: { "x-slack-request-timestamp": "${timestamp}" },
+  },
+  hmac: {},
+} as const satisfies Readonly<Record<string, Hmac>>;
+
+export type Scheme = keyof typeof SCHEMES;
+
+export const signSchema = z.strictObject({
+  scheme: z
+    .enum(Object.keys(SCHEMES) as [Scheme, ...Scheme[]])
+    .describe("How the sender signs. For `hmac`, the keys below describe it. Beside a name, they replace its values"),
+  secret: z
+    .string()
+    .min(1)
+    .describe(
+      "The secret that sender and receiver share. It appears in no output. For `standard-webhooks` it is base64 after `whsec_`; without that prefix it is base64 or plain text, whichever the receiver accepts",
+    ),
+  ...hmacSchema.shape,
+});
+
+export type Sign = z.output<typeof signSchema>;
+
+/** `sign` with the values of its scheme, and with the defaults. */
+export function hmacOf(sign: Sign) {
+  const named: Hmac = SCHEMES[sign.scheme];
+  const isPrefixed = sign.scheme === "standard-webhooks" && sign.secret.startsWith("whsec_");
+  const isDecoded = isPrefixed && sign.secretEncoding !== "utf8";
+  return {
+    header: sign.header ?? named.header ?? "",
+    value: sign.value ?? named.value ?? "${digest}",
+    text: sign.text ?? named.text ?? "${body}",
+    headers: { ...named.headers, ...sign.headers },
+    algorithm: sign.algorithm ?? "sha256",
+    encoding: sign.encoding ?? named.encoding ?? "hex",
+    secret: isDecoded ? sign.secret.slice("whsec_".length) : sign.secret,
+    secretEncoding: sign.secretEncoding ?? (isDecoded ? "base64" : "utf8"),
+    validMs: sign.validMs ?? named.validMs,
+  };
+}
+
+/** The headers that prove who sent the message. `at`: when it was signed, in seconds since 1970. */
+export function signatureOf(sign: Sign, id: string, body: string, at: number): Headers {
+  const { header, value, text, headers, algorithm, encoding, secret, secretEncoding } = hmacOf(sign);
+  const values = { message: id, timestamp: String(Math.floor(at)), timestampMs: String(Math.round(at * 1000)) };
+  const hmac = createHmac(algorithm, Buffer.from(secret, secretEncoding));
+  const digest = hmac.update(filledIn(text, { ...values, body })).digest(encoding);
+  const all = Object.entries({ ...headers, [header]: value });
+  return Object.fromEntries(all.map(([name, one]) => [name.toLowerCase(), filledIn(one, { ...values, digest })]));
+}
+
+/** For how long a receiver must accept a new signature, if that names a time. `usualMs`: unless the scheme says less. */
+export function lifetimeOf(sign: Sign, usualMs: number): { readonly signatureValidMs?: number } {
+  const { value, text, headers, validMs = usualMs } = hmacOf(sign);
+  const isTimed = namesIn([value, text, ...Object.values(headers)].join(" ")).some((name) => /^timestamp/.test(name));
+  // A timestamp in whole seconds is up to one second old at once.
+  return isTimed ? { signatureValidMs: validMs - 1000 } : {};
+}
