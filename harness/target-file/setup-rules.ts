@@ -1,4 +1,5 @@
 /** Rules for the steps of `setup` and the names that they give, for callers, operations, deliveries, and groups. */
+import { isPattern } from "../core/field.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { isMap, type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
@@ -65,9 +66,11 @@ function stepRules(file: Json, owner: Path, made: readonly string[], needed: rea
 
 function problemOf(name: string, step: Json, isUsed: boolean): string | null {
   if (TAKEN.includes(name)) return `found the name ${name}, expected another one: Idemproof fills in \${${name}}`;
-  const sources = ["value", "header"].filter((key) => step[key] !== undefined).length;
-  if (sources > 1) return "found value and header, expected one of them";
-  if (sources === 0) return isUsed ? `found no value, expected one such as /id: a request has \${${name}}` : null;
+  const { value, header } = step;
+  if (header !== undefined && typeof value === "string" && !isPattern(value))
+    return "found a pointer as value beside header, expected one of them, or a pattern for the header such as order=(\\w+)";
+  if ((value ?? header) === undefined)
+    return isUsed ? `found no value, expected one such as /id: a request has \${${name}}` : null;
   if (!name.includes("-")) return null;
   return `found the name ${name}, expected ${name.replaceAll("-", "_")}: such a name cannot have a dash`;
 }

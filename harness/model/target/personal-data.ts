@@ -40,8 +40,17 @@ export function withoutSeen(text: string): string {
 /** A number stays a number of as many digits, because it may stand in JSON without quotes. */
 function hashOf(value: unknown): unknown {
   const text = typeof value === "string" ? value : JSON.stringify(value);
-  const hex = createHmac("sha256", SALT).update(text).digest("hex");
-  const hash = /^\d+$/.test(text) ? `1${BigInt(`0x${hex}`)}`.slice(0, text.length) : `[hash ${hex.slice(0, 12)}]`;
+  const hex = hexOf(text);
+  const hash = /^\d+$/.test(text) ? `1${BigInt(`0x${hex}`)}`.slice(0, text.length) : hashed(text);
   if (text.length >= CHARACTERS_MIN && seen.size < REMEMBERED_MAX) seen.set(text, hash);
   return typeof value === "number" && Number.isSafeInteger(Number(hash)) ? Number(hash) : hash;
+}
+
+/** What stands for the text in this one place. */
+export function hashed(text: string): string {
+  return `[hash ${hexOf(text).slice(0, 12)}]`;
+}
+
+function hexOf(text: string): string {
+  return createHmac("sha256", SALT).update(text).digest("hex");
 }

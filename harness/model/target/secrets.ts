@@ -9,7 +9,7 @@ import { parseJson } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import type { Login } from "./caller.ts";
 import type { Headers, Outcome } from "./operation.ts";
-import { withHashesAt, withoutSeen } from "./personal-data.ts";
+import { hashed, withHashesAt, withoutSeen } from "./personal-data.ts";
 import { requestsOfGroups } from "./related.ts";
 import type { TargetFile } from "./target.ts";
 import { webhooksOf } from "./target-dependencies.ts";
@@ -28,6 +28,10 @@ const SECRET_COLUMN =
 const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
 const JSON_WORDS = new Set(["true", "false", "null"]);
 const REDACTED = "[redacted]";
+/** Shorter cookies beside the session are settings, such as a language. */
+export const SECRET_COOKIE_MIN = 16;
+/** Repeated headers are joined with commas. A comma in a date is not followed by `name=`. */
+export const BETWEEN_COOKIES = /,\s+(?=[^\s;,=]+=)/;
 
 /** The environment belongs to the whole process, and so do the values that target files take from it. */
 const fromEnvironment = new Set<string>();
@@ -51,6 +55,11 @@ function hostsIn(value: string): readonly string[] {
 export function keepToken(token: string, response = ""): void {
   const found = [token, ...secretFields(parseJson(response))].filter(isLongEnough);
   for (const one of new Set(found.flatMap(spellings))) noteTokenNews({ token: one });
+}
+
+/** Other cookies may name an order, which must stay readable in bodies and rows. Headers show the value of no cookie. */
+export function keepCookie(name: string, value: string): void {
+  if (value.length >= SECRET_COOKIE_MIN && /sess|sid$|auth|token|jwt|[cx]srf/i.test(name)) keepToken(value);
 }
 
 /** Does a request of an operation send this value of a `setup` as a credential? */
@@ -214,9 +223,20 @@ export function redactedHeaders(
   return Object.fromEntries(
     Object.entries(headers).map(([name, value]) => [
       name,
-      own.has(name.toLowerCase()) ? `[${caller}]` : redacted(value, secrets),
+      own.has(name.toLowerCase()) ? `[${caller}]` : redactedHeader(name, value, secrets),
     ]),
   );
+}
+
+/** A cookie keeps its name. A hash takes the place of its value, so that equal headers stay equal. */
+function redactedHeader(name: string, value: string, secrets: readonly string[]): string {
+  const text = redacted(value, secrets);
+  if (name === "cookie") return text.split(";").map(withoutValue).join(";");
+  return name === "set-cookie" ? text.split(BETWEEN_COOKIES).map(withoutValue).join(", ") : text;
+}
+
+function withoutValue(cookie: string): string {
+  return cookie.replace(/^([^=;]*=)([^;[][^;]*)/, (_, name: string, value: string) => name + hashed(value));
 }
 
 /** `pointers`: where the body has personal data (`redact` in the target file). */
@@ -229,7 +249,10 @@ export function redactedOutcome(
   const text = redacted(withHashesAt(outcome.body.text, pointers), secrets);
   // A load checks every response. One search in all its values costs less than one in each.
   const values = Object.values(outcome.headers).join("\n");
-  if (text === outcome.body.text && redacted(values, secrets) === values) return outcome;
-  const headers = Object.entries(outcome.headers).map(([name, value]) => [name, redacted(value, secrets)] as const);
+  const isClean = text === outcome.body.text && redacted(values, secrets) === values;
+  if (isClean && !("set-cookie" in outcome.headers)) return outcome;
+  const headers = Object.entries(outcome.headers).map(
+    ([name, value]) => [name, redactedHeader(name, value, secrets)] as const,
+  );
   return { ...outcome, headers: Object.fromEntries(headers), body: { ...outcome.body, text } };
 }

@@ -15,12 +15,18 @@ export const setup = z
     text(/^[A-Za-z_][\w-]*$/, "a name such as account"),
     z.strictObject({
       request: setupRequest.describe("The request that makes it"),
-      value: field.optional().describe("Where the value is in the body of the response. A step needs no value"),
+      value: field
+        .optional()
+        .describe("Where the value is in the body of the response, or a pattern for `header`. A step needs no value"),
       header: z
         .string()
         .min(1)
         .optional()
-        .describe("The response header with the value, instead of `value`. `location` gives the last part of its path"),
+        .describe("The response header with the value. Without `value`, `location` gives the last part of its path"),
+      follow: z
+        .boolean()
+        .optional()
+        .describe("Follows redirects to the target itself. Default: only if the step takes a `value` from the body"),
     }),
   )
   .meta({ title: "a map of requests" });

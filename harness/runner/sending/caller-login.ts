@@ -5,10 +5,10 @@ import { Failure } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { BEARER_HEADER, type Login } from "../../model/target/caller.ts";
 import { excerpt, type Headers, type Responded } from "../../model/target/operation.ts";
-import { keepToken } from "../../model/target/secrets.ts";
+import { keepToken, SECRET_COOKIE_MIN } from "../../model/target/secrets.ts";
 import { asLogin } from "../../model/target/tokens.ts";
 import { type AskOptions, ask, requestOf, responseValue } from "./caller-request.ts";
-import { cookiesIn } from "./cookies.ts";
+import { cookieHeaderOf, cookiesIn } from "./cookies.ts";
 
 /** A token is renewed after this share of its life. A request may be in flight for the rest of it. */
 const RENEW_AFTER = 0.5;
@@ -18,8 +18,6 @@ const RENEW_MS_MAX = 2 ** 31 - 1;
 /** Signed tokens often hold a time in whole seconds, so they differ only after a second. */
 const CHANGE_TRIES = 6;
 const BETWEEN_TRIES_MS = 250;
-/** Shorter cookies beside the session are settings, such as a language. */
-const SECRET_COOKIE_MIN = 16;
 
 export class CallerLogin {
   readonly #place: string;
@@ -84,7 +82,8 @@ export class CallerLogin {
     const options = {
       ...this.#options,
       url: other === null ? replica : new URL("/", other),
-      takesRedirect: cookie !== undefined,
+      // A login form redirects when it succeeds.
+      ...(cookie !== undefined && { accepts: ({ status }: Responded) => status >= 200 && status < 400 }),
     };
     return ask(this.#place, requestOf({ ...request, path }, {}, {}), options);
   }
@@ -93,7 +92,8 @@ export class CallerLogin {
     const { token: field, cookie, expires, header } = this.#login;
     const response = await this.#send(url);
     const answer = response.body.text;
-    const cookies = cookiesIn(cookie === undefined ? {} : response.headers);
+    const set = cookiesIn(cookie === undefined ? {} : response.headers);
+    const cookies = new Map([...set].filter(([, value]) => value !== ""));
     const token =
       cookie === undefined ? String(responseValue(answer, field, `${this.#place}.token`)) : cookies.get(cookie);
     if (token === undefined) {
@@ -113,8 +113,8 @@ export class CallerLogin {
     }
     const [name = "", ...value] = header.split(":");
     const own = { [name.toLowerCase()]: filledIn(value.join(":").trim(), { token }) };
-    const all = [...cookies].map((pair) => pair.join("=")).join("; ");
-    this.headers = cookie === undefined ? own : { cookie: all, ...(header !== BEARER_HEADER && own) };
+    this.headers =
+      cookie === undefined ? own : { cookie: cookieHeaderOf(cookies), ...(header !== BEARER_HEADER && own) };
     this.#onToken();
     const seconds =
       expires === undefined ? Number.NaN : Number(responseValue(answer, expires, `${this.#place}.expires`));

@@ -16,6 +16,7 @@ import { lowerCased } from "./attempt-headers.ts";
 const TRIES = 4;
 /** How many times a request waits for a rate limit and is sent again. */
 const THROTTLED_TRIES = 30;
+const REDIRECT_FIX = ". It redirects: `follow: true` follows a redirect to the target itself";
 
 export interface AskOptions {
   readonly url: URL | undefined;
@@ -24,8 +25,8 @@ export interface AskOptions {
   readonly signal: AbortSignal;
   /** How often a request that fails is sent. */
   readonly tries?: number;
-  /** A login form redirects when it succeeds. */
-  readonly takesRedirect?: boolean;
+  /** Default: a 2xx. */
+  readonly accepts?: (response: Responded) => boolean;
 }
 
 /** The request may succeed later. */
@@ -49,7 +50,7 @@ export function requestOf(request: SetupRequest, others: Headers, values: Values
 }
 
 /**
- * Resolves to a 2xx response. Otherwise throws a `not-ready` failure that begins with `place`, the request's key in the
+ * Resolves to an accepted response. Otherwise throws a `not-ready` failure that begins with `place`, the request's key in the
  * target file.
  */
 export async function ask(
@@ -58,25 +59,35 @@ export async function ask(
   options: AskOptions,
   send = sendOnce,
 ): Promise<Responded> {
-  const { url, timeoutMs, signal, secrets } = options;
+  const { url, timeoutMs, signal, secrets, accepts = isOk } = options;
   if (url === undefined) throw new Error("the target has no URL");
   for (let tries = 1; ; tries += 1) {
     const outcome = await send(url, request, { timeoutMs, signal });
     const isResponse = outcome.kind === "responded";
-    if (isResponse && outcome.status >= 200 && outcome.status < (options.takesRedirect ? 400 : 300)) return outcome;
+    if (isResponse && accepts(outcome)) return outcome;
     const triesMax = isResponse && outcome.status === 429 ? THROTTLED_TRIES : (options.tries ?? TRIES);
     if (tries >= triesMax || (outcome.kind === "indeterminate" && outcome.reason === "timeout")) {
       const got = isResponse
         ? `${outcome.status} ${excerpt(redacted(outcome.body.text, secrets))}`
         : lossInWords(outcome, timeoutMs);
+      const fix = isResponse && accepts === isDone && outcome.headers["location"] ? REDIRECT_FIX : "";
       throw new (isTemporary(outcome) ? TemporaryFailure : Failure)(
         "not-ready",
-        `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx`,
+        `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx${fix}`,
         { service: { at: "request" } },
       );
     }
     await sleep(retryAfterMs(outcome), undefined, { signal });
   }
+}
+
+function isOk({ status }: Responded): boolean {
+  return status >= 200 && status < 300;
+}
+
+/** A form responds with 302 or 303 when it has done its work. Other redirects ask for the request at another address. */
+export function isDone(response: Responded): boolean {
+  return isOk(response) || response.status === 302 || response.status === 303;
 }
 
 function isTemporary(outcome: Outcome): boolean {

@@ -13,6 +13,7 @@ import type { Target } from "../../model/target/target.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import { CallerLogin } from "./caller-login.ts";
 import type { AskOptions } from "./caller-request.ts";
+import type { Cookies } from "./cookies.ts";
 import { OperationSetups } from "./operation-setups.ts";
 import { SetupEvents } from "./setup-events.ts";
 import { runSteps, type SetupCall } from "./setup-steps.ts";
@@ -30,6 +31,7 @@ export class CallerSessions {
   readonly #options: SessionOptions;
   readonly #logins = new Map<string, CallerLogin>();
   readonly #values = new Map<string, Values>();
+  readonly #cookies = new Map<string, Cookies>();
   /** Grows with each new token. */
   version = 0;
   readonly setups: OperationSetups;
@@ -67,17 +69,27 @@ export class CallerSessions {
 
   /** Sends the steps as this caller. Resolves to their values. */
   setUp(caller: string, steps: Setup, how: SetupCall, given: Values = {}): Promise<Values> {
+    const { events } = this;
+    const jar = new Map<string, string>();
+    // Only a return page needs the cookies later.
+    if (events !== undefined && "operation" in given) this.#cookies.set(String(given["operation"]), jar);
     return runSteps(steps, {
       ...this.#options,
       ...how,
       given: { ...this.valuesOf(caller), ...given },
       callerHeaders: () => this.headersOf(caller),
-      senderFor: (headers) => {
-        const send = this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null;
-        if (this.events === undefined || how.place.startsWith("related")) return send;
-        return this.events.after(send ?? sendOnce, () => this.headersOf(caller));
+      senderFor: (headers) => (this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null),
+      andThen: (send, cookies) => {
+        if (events === undefined || how.place.startsWith("related")) return send;
+        return events.after(send, () => ({ cookies, callerHeaders: this.headersOf(caller) }));
       },
+      jar,
     });
+  }
+
+  /** What the setup of the operation with this marker has set. */
+  cookiesOf(marker: string): Cookies {
+    return this.#cookies.get(marker) ?? new Map();
   }
 
   async #logIn(caller: string, login: Login): Promise<void> {

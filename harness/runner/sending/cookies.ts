@@ -1,11 +1,50 @@
-/** Reads the cookies that a login sets. */
-import type { Headers } from "../../model/target/operation.ts";
+/** Reads the cookies that responses set, and sends them on as a browser does. Paths and domains are not compared. */
+import type { Headers, HttpRequest } from "../../model/target/operation.ts";
+import { BETWEEN_COOKIES, keepCookie } from "../../model/target/secrets.ts";
 
-/** Repeated headers are joined with commas. A comma in a date is not followed by `name=`. */
-const BETWEEN_COOKIES = /,\s+(?=[^\s;,=]+=)/;
+/** By name. An empty value stands for a deleted cookie. */
+export type Cookies = ReadonlyMap<string, string>;
 
-/** By name. An empty value deletes a cookie, so it is left out. */
-export function cookiesIn(headers: Headers): ReadonlyMap<string, string> {
-  const pairs = (headers["set-cookie"] ?? "").split(BETWEEN_COOKIES).map((one) => /^\s*([^=;]+)=([^;]+)/.exec(one));
-  return new Map(pairs.flatMap((pair) => (pair?.[1] && pair[2] ? [[pair[1], pair[2]] as const] : [])));
+const PAIR = /^\s*([^=;]+)=([^;]*)/;
+/** A `cookie` header has these too if a step's `header: set-cookie` filled it. */
+const ATTRIBUTE = /^(path|domain|expires|max-age|samesite|priority)$/i;
+
+/** What the headers of a response set. */
+export function cookiesIn(headers: Headers): Cookies {
+  return cookiesOf((headers["set-cookie"] ?? "").split(BETWEEN_COOKIES));
+}
+
+/** What the headers of a request carry. */
+export function cookiesSentIn(headers: Headers): Cookies {
+  const [, text = ""] = Object.entries(headers).find(([name]) => name.toLowerCase() === "cookie") ?? [];
+  const all = cookiesOf(text.split(BETWEEN_COOKIES).flatMap((one) => one.split(";")));
+  return new Map([...all].filter(([name]) => !ATTRIBUTE.test(name)));
+}
+
+/** Later cookies replace earlier ones of their name. The text is empty if none is left. */
+export function cookieHeaderOf(...all: readonly Cookies[]): string {
+  const pairs = [...new Map(all.flatMap((cookies) => [...cookies]))].filter(([, value]) => value !== "");
+  for (const [name, value] of pairs) keepCookie(name, value);
+  return pairs.map((pair) => pair.join("=")).join("; ");
+}
+
+export function withCookies(request: HttpRequest, ...all: readonly Cookies[]): HttpRequest {
+  if (all.every(({ size }) => size === 0)) return request;
+  return { ...request, headers: { ...request.headers, cookie: cookieHeaderOf(...all) } };
+}
+
+function cookiesOf(lines: readonly string[]): Cookies {
+  return new Map(
+    lines.flatMap((line) => {
+      const [, name, value = ""] = PAIR.exec(line) ?? [];
+      return name === undefined ? [] : [[name, hasExpired(line) ? "" : value] as const];
+    }),
+  );
+}
+
+/** `Max-Age` goes before `Expires` (RFC 6265 section 5.3). */
+function hasExpired(line: string): boolean {
+  const seconds = /;\s*max-age=(-?\d+)/i.exec(line)?.[1];
+  if (seconds !== undefined) return Number(seconds) <= 0;
+  return Date.parse(/;\s*expires=([^;]+)/i.exec(line)?.[1] ?? "") < Date.now();
 }

@@ -5,8 +5,9 @@
 import { type SendOptions, sendOnce } from "../../burst/send-once.ts";
 import type { News, NewsFeed, StripeEvent } from "../../environment/dependencies/news-feed.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
-import type { Headers } from "../../model/target/operation.ts";
-import { paidAfter } from "./customer.ts";
+import { lowerCased } from "./attempt-headers.ts";
+import { isDone } from "./caller-request.ts";
+import { paidAfter, returnRequest, type Visit } from "./customer.ts";
 import { EventSender } from "./event-sender.ts";
 
 /** A receiver may call Stripe, which makes further events. This limit ends a loop. */
@@ -23,22 +24,25 @@ export class SetupEvents {
     this.#feed = feed;
   }
 
-  /** `browser`: the headers of the customer. */
-  after(send: typeof sendOnce, browser: () => Headers): typeof sendOnce {
+  after(send: typeof sendOnce, browser: () => Pick<Visit, "cookies" | "callerHeaders">): typeof sendOnce {
     return (url, request, options) => {
       const news: News[] = [];
       const collect = (one: News, call: SeenCall): void => void (isOfSetup(call) && news.push(one));
       return this.#feed.during(collect, async () => {
         const outcome = await send(url, request, options);
-        if (outcome.kind !== "responded" || outcome.status >= 300) return outcome;
+        if (outcome.kind !== "responded" || !isDone(outcome)) return outcome;
         const paid = paidAfter(
           outcome.body.text,
           news.flatMap(({ payments }) => payments),
         );
         news.push(...paid.map(({ events, sequels }) => ({ events, payments: [], sequels })));
         await this.#deliver(news, url, options);
-        for (const { back } of paid)
-          if (back !== null) await sendOnce(url, { ...back, headers: { ...browser(), ...back.headers } }, options);
+        for (const { back } of paid) {
+          if (back === null) continue;
+          const visit = { ...browser(), request, response: outcome };
+          const headers = { ...lowerCased(visit.callerHeaders), ...back.headers };
+          await sendOnce(url, returnRequest({ ...back, headers }, visit), options);
+        }
         await this.#deliver(news, url, options);
         return outcome;
       });

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
+import { fieldIn, fieldText } from "../../core/field.ts";
 import { fittedKey } from "../../model/target/contract.ts";
 import type { Headers, Responded } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
@@ -9,7 +10,9 @@ import { isCredential, keepToken } from "../../model/target/secrets.ts";
 import type { Setup } from "../../model/target/setup.ts";
 import type { Target } from "../../model/target/target.ts";
 import { quoted } from "./attempt-headers.ts";
-import { type AskOptions, ask, requestOf, responseValue } from "./caller-request.ts";
+import { type AskOptions, ask, isDone, requestOf, responseValue } from "./caller-request.ts";
+import { type Cookies, cookiesIn } from "./cookies.ts";
+import { following } from "./redirects.ts";
 
 export interface StepOptions extends AskOptions {
   readonly target: Target;
@@ -20,13 +23,19 @@ export interface StepOptions extends AskOptions {
   readonly callerHeaders: () => Headers;
   /** Sends a request with the caller's token. Null: the request has other credentials, such as an administrator's. */
   readonly senderFor: (headers: Headers) => typeof sendOnce | null;
+  /** Adds what follows a step and its redirects. `cookies`: those that the earlier steps have set. */
+  readonly andThen?: (send: typeof sendOnce, cookies: Cookies) => typeof sendOnce;
+  /** Gets the cookies that the steps set. */
+  readonly jar?: Map<string, string>;
 }
 
 export type SetupCall = Partial<AskOptions> & Pick<StepOptions, "place">;
 
 export async function runSteps(steps: Setup, options: StepOptions): Promise<Values> {
   const values: Record<string, string | number> = {};
-  for (const [name, { request, value, header }] of Object.entries(steps)) {
+  const { jar = new Map<string, string>() } = options;
+  for (const [name, step] of Object.entries(steps)) {
+    const { request, value, header, follow = value !== undefined && header === undefined } = step;
     const place = `${options.place}.${name}`;
     const { key, headers } = newKey(options.target);
     const written = requestOf(
@@ -34,9 +43,12 @@ export async function runSteps(steps: Setup, options: StepOptions): Promise<Valu
       { ...headers, ...options.callerHeaders() },
       { key, ...options.given, ...values },
     );
-    const response = await ask(place, written, options, options.senderFor(written.headers) ?? sendOnce);
-    if (value !== undefined) values[name] = responseValue(response.body.text, value, `${place}.value`);
-    else if (header !== undefined) values[name] = headerValue(response, header.toLowerCase(), `${place}.header`);
+    const once = options.senderFor(written.headers) ?? sendOnce;
+    const send = follow ? following(once, (sent) => options.senderFor(sent) ?? sendOnce) : once;
+    const response = await ask(place, written, { ...options, accepts: isDone }, options.andThen?.(send, jar) ?? send);
+    for (const cookie of cookiesIn(response.headers)) jar.set(...cookie);
+    if (header !== undefined) values[name] = headerValue(response, header.toLowerCase(), value, place);
+    else if (value !== undefined) values[name] = bodyValue(response, value, place);
     if (name in values && isCredential(options.target.file, name)) keepToken(String(values[name]));
   }
   return values;
@@ -50,10 +62,27 @@ function newKey(target: Target): { readonly key: string; readonly headers: Heade
   return { key, headers: "header" in placement ? { [placement.header]: placement.quoted ? quoted(key) : key } : {} };
 }
 
-function headerValue({ headers }: Responded, name: string, place: string): string {
+function bodyValue({ status, body }: Responded, field: string, place: string): string | number {
+  if (status < 300 || fieldIn(body.text, field) !== undefined) return responseValue(body.text, field, `${place}.value`);
+  throw new Failure(
+    "not-ready",
+    `${place}.value: found a redirect (${status}), expected a body with ${field}. A step never follows one to another host: \`header: location\` takes a value from its address`,
+  );
+}
+
+/** Its failure does not show the header, which may be a token. */
+function headerValue({ headers }: Responded, name: string, pattern: string | undefined, place: string): string {
   const value = headers[name];
   if (value === undefined) {
-    throw new Failure("not-ready", `${place}: found ${name}, expected one of ${Object.keys(headers).join(", ")}`);
+    throw new Failure(
+      "not-ready",
+      `${place}.header: found ${name}, expected one of ${Object.keys(headers).join(", ")}`,
+    );
+  }
+  if (pattern !== undefined) {
+    const match = fieldText(value, pattern);
+    if (match !== null) return match;
+    throw new Failure("not-ready", `${place}.value: found no match of ${pattern} in the header ${name}, expected one`);
   }
   return name === "location" ? (/([^/?#]+)\/?([?#]|$)/.exec(value)?.[1] ?? value) : value;
 }
