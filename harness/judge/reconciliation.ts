@@ -15,6 +15,7 @@ import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/res
 import { isVariation } from "./evidence/told-apart.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
 import { doubtsOf } from "./ledger/questions.ts";
+import { CHARGES } from "./ledger/words.ts";
 
 const CLASSES = [
   /** Acknowledged, and in the database once. */
@@ -152,6 +153,8 @@ interface Holdings {
   /** Null: nothing ties effects to this marker. */
   readonly effects: number | null;
   readonly charged: number | null;
+  /** False: `charged` counts calls that move no money, such as those that open a Checkout Session. */
+  readonly isMoney: boolean;
   /** Some of its requests call no processor: equal ones on two routes may have one marker. */
   readonly isPartlyCharged: boolean;
   /** Undefined: there is no record, or the target file names no `records`. */
@@ -170,6 +173,7 @@ function holdingsOf(history: History, { use, tallies }: Entry): Holdings {
       effectCounter(history)?.(use.reference) ??
       (totals.length > 0 ? Number(totals.some(({ least }) => least > 0)) : null),
     charged: charges?.least ?? null,
+    isMoney: charges?.site === CHARGES,
     isPartlyCharged: use.attempts.some((one) => !endpointOf(history, one).isDownstream),
     states,
     isCompleted: states?.some(isDone) ?? false,
@@ -234,7 +238,7 @@ function listed(history: History, { reference, attempts }: ReferenceUse, holding
     key: attempts.find(({ attempt }) => attempt.key !== null)?.attempt.key ?? null,
     lastAnswer: lastResponse(history, attempts),
     effects: holdings.effects ?? 0,
-    charges: holdings.charged,
+    charges: holdings.isMoney ? holdings.charged : null,
     record: holdings.states?.join(", ") ?? null,
   };
 }

@@ -4,6 +4,7 @@ import { mainCallsOf } from "../judge/evidence/calls-of.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { historyNamed } from "../judge/trials.ts";
 import type { GroundTruth, History, Recorded } from "../model/run/history.ts";
+import { movesMoney } from "../model/run/outbound.ts";
 import { describe } from "../model/target/operation.ts";
 import { hasOtherCredential, isInvalid } from "./advice/attempts.ts";
 import { subjectOf } from "./advice/incident.ts";
@@ -54,7 +55,7 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
     more: history.attempts.filter((one) => subjectOf(one) === subjectOf(last) && !shown.includes(one)).length,
     effects: effectsOf(shownEffects(history, references), thing, shown),
     effectCount: shownEffects(history, references)?.length ?? 0,
-    charges: chargesOf(mainCallsOf(history, reference), shown),
+    charges: chargesOf(mainCallsOf(history, reference).filter(movesMoney), shown),
     calls: callsOf(mainCallsOf(history, reference)),
     ...callStoryOf(history, violation, shown),
     records: key === null ? null : (known(history.records)?.get(key) ?? null),

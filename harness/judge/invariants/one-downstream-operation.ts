@@ -6,7 +6,7 @@
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
-import type { OutboundCall } from "../../model/run/outbound.ts";
+import { movesMoney, type OutboundCall } from "../../model/run/outbound.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { mainWritesOf } from "../evidence/calls-of.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
@@ -50,15 +50,18 @@ export const oneDownstreamOperation = {
 function chargeWithoutEffect(history: History, { use: { reference, attempts } }: Entry, tally: Tally): Violation {
   const { least: charged, may: due = 1 } = tally;
   const effects = effectCounter(history)?.(reference) ?? 0;
+  const noun = mainWritesOf(history, reference).find((call) => !movesMoney(call))?.noun ?? "charge";
+  const deed =
+    noun === "charge" ? `charged ${reference} ${charged} times` : `made ${counted(charged, noun)} for ${reference}`;
   return violation(attempts, {
     harm: "twice",
     kind: "charge-without-effect",
-    count: { noun: "charge", found: charged, due },
+    count: { noun, found: charged, due },
     message:
-      `the processor charged ${reference} ${charged} times, but the database has ${counted(effects, "effect")}: no ` +
+      `the processor ${deed}, but the database has ${counted(effects, "effect")}: no ` +
       `attempt succeeded before its key expired; ${names(attempts)}`,
-    expected: `at most ${counted(due, "charge")}`,
-    actual: `${charged} charges in the processor's records`,
+    expected: `at most ${counted(due, noun)}`,
+    actual: `${counted(charged, noun)} in the processor's records`,
   });
 }
 

@@ -5,6 +5,7 @@ import type { CallSite, Outbound, OutboundCall } from "../../model/run/outbound.
 import { historyOf } from "../../recording/history-builder.ts";
 import { watchedCalls } from "../../report/call-warnings.ts";
 import { reportOf } from "../../report/make-report.ts";
+import { storiesOf } from "../../report/make-story.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
 import { invariants } from "../invariants/list.ts";
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";
@@ -39,7 +40,7 @@ const retried = (first = answer(201), second = answer(201)) =>
 function judged(
   sketch: HistorySketch,
   calls: OutboundCall[],
-  more: Partial<Outbound> & { atMostOnce?: true; mails?: number; sites?: CallSite[] } = {},
+  more: Partial<Outbound> & { atMostOnce?: true; mails?: number; sites?: CallSite[]; main?: CallSite } = {},
 ) {
   const { atMostOnce = false, mails = 1 } = more;
   const usual = { count: 1, isAwaited: true, isNamed: true };
@@ -53,7 +54,7 @@ function judged(
   const events = sketch.events().map((event): Event => {
     if (event.type !== "run") return event;
     const facts = { success: [201], invalidStatus: [400], answer: null, slowMs: null };
-    const create = { ...facts, isDownstream: true, mainCall: { ...CHARGE, isRequired: true } };
+    const create = { ...facts, isDownstream: true, mainCall: { ...(more.main ?? CHARGE), isRequired: !more.main } };
     const dependencies = {
       stripe: { honoursKeys: true, atMostOnce: false, searchLagMs: 15 },
       mail: { honoursKeys: false, atMostOnce },
@@ -251,4 +252,15 @@ test.each<[Changes, boolean]>([
     .attempt({ operation: "other", payload: { kind: "other" } }, 0, 20);
   const { history } = judged(sketch, [charge(10, { tie: { ...tie, reference: "other" }, ...changes })]);
   expect(reconcile(history, []).unresolved.length > 0).toBe(isUnresolved);
+});
+
+test("a second Checkout Session is a duplicate, and is not called a charge", () => {
+  const session = { ...CHARGE, route: "POST /v1/checkout/sessions", noun: "Checkout Session" };
+  const main = { ...session, count: 1, isAwaited: true, isNamed: true };
+  const calls = [charge(10, session), charge(40, { ...session, key: "other" })];
+  const judgement = judge(judged(retried(), calls, { sites: [main], main }).run, invariants);
+  const report = reportOf(judgement);
+  expect(report.causes).toMatchObject([{ harm: "twice", repair: "stable-provider-key" }]);
+  expect(storiesOf(judgement, report)).toMatchObject([{ route: { noun: "Checkout Session", effects: 2 } }]);
+  expect(JSON.stringify([report.causes, report.invariants])).not.toMatch(/charged|\d charge/);
 });

@@ -252,7 +252,7 @@ export const CALL_RESULTS: Readonly<Record<OutboundResult, CallResult>> = {
   undeclared: "failed",
 };
 
-/** The word that reports have for the result of a call. */
-export function resultWordOf({ result, status }: OutboundCall): CallResult {
-  return status ?? CALL_RESULTS[result];
+/** The word that reports have for the result of a call. Only a charge is `charged`. */
+export function resultWordOf({ noun, result, status }: OutboundCall): CallResult | "executed" {
+  return status ?? (result === "executed" && noun !== "charge" ? result : CALL_RESULTS[result]);
 }

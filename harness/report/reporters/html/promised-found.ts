@@ -72,9 +72,10 @@ function fromFigures({ kind, count, durationMs, expected }: ReportedViolation, t
   const { noun, found, due } = count;
   if (kind === "timeout" || kind === "server-error") return { promised: expected, found: countedText(found, noun) };
   const shown = noun === "effect" ? thing : noun;
+  const isAtProvider = noun === "charge" || kind === "charge-without-effect";
   return {
     promised: `${found > due && due > 0 ? "at most " : ""}${countedText(due, shown)}`,
-    found: `${countedText(found, shown)} ${noun === "charge" ? "at the provider" : "in the database"}`,
+    found: `${countedText(found, shown)} ${isAtProvider ? "at the provider" : "in the database"}`,
   };
 }
 
