@@ -1,15 +1,19 @@
 /** Turns a saved webhook payload into a delivery: each message gets an id of its own, and is about a new object. */
 import { Failure } from "../core/fail.ts";
 import { parseJson, valueAt } from "../core/json.ts";
+import type { Scheme } from "../model/target/signature.ts";
+import type { ProjectFiles } from "./project/project-files.ts";
 import { isMap, leavesIn, operationName, type Written } from "./sample.ts";
+import { idHeaderOf, schemeIn } from "./webhook-sender.ts";
 
 export interface Payload {
   readonly name: string;
-  /** The JSON pointer of the message's id. */
-  readonly id: string;
+  /** Where the message's id stands: a JSON pointer, or a header. */
+  readonly id: string | { readonly header: string };
   readonly body: Written;
-  /** Null: the payload does not show its sender. */
-  readonly scheme: "stripe" | null;
+  /** Null: neither the payload nor the code shows its sender. */
+  readonly scheme: Scheme | null;
+  readonly setup?: Written;
 }
 
 const MESSAGE_IDS = [
@@ -23,45 +27,71 @@ const MESSAGE_IDS = [
   "/uuid",
 ];
 const TYPES = ["/type", "/event_type", "/eventType", "/event", "/topic", "/event/type"];
-const OBJECT_IDS = ["/data/object/id", "/data/id", "/resource/id", "/object/id", "/payload/id"];
+const OBJECT_IDS = [
+  "/data/object/id",
+  "/data/id",
+  "/resource/id",
+  "/object/id",
+  "/payload/id",
+  "/payload/payment/entity/id",
+];
 /** Fields in which a receiver expects the shop's own reference. */
 const REFERENCE = /\/(reference|description)$/;
 
-/** A file without `openapi` that has the id and the type of an event. */
+/** A file without `openapi` that shows its sender, or has the id and the type of an event. */
 export function isPayload(text: string): boolean {
   const value = parseJson(text);
-  return isMap(value) && !("openapi" in value) && [MESSAGE_IDS, TYPES].every((some) => textAt(value, some));
+  return (
+    isMap(value) &&
+    !("openapi" in value) &&
+    (senderOf(value) !== null || [MESSAGE_IDS, TYPES].every((some) => textAt(value, some)))
+  );
 }
 
-export function payloadIn(file: string, text: string): Payload {
+/** `files`: the code of the receiver. `route`: the path of the webhook, if the user gave it. */
+export function payloadIn(file: string, text: string, files: ProjectFiles, route = ""): Payload {
   const value = parseJson(text);
   if (!isMap(value))
     throw new Failure(
       "usage",
       `${file}: found ${text.trim() === "" ? "no text" : "no JSON object"}, expected the body of one webhook`,
     );
-  const id = textAt(value, MESSAGE_IDS);
+  const scheme = senderOf(value) ?? schemeIn(files, `${route} ${file}`);
+  const header = scheme === "stripe" ? undefined : idHeaderOf(scheme, files);
+  // Shopify's body is the object itself, with the object's id.
+  const isObject = senderOf(value) === "shopify";
+  const id = (isObject ? undefined : textAt(value, MESSAGE_IDS)) ?? (header === undefined ? undefined : { header });
   if (id === undefined)
     throw new Failure(
       "usage",
-      `${file}: found no id of the message, expected a text at ${MESSAGE_IDS.slice(0, 2).join(", ")}, or /id: every delivery of one message must have the same`,
+      `${file}: found no id of the message, expected a text at ${MESSAGE_IDS.slice(0, 2).join(", ")}, or /id, or code that reads a header such as x-event-id. Write the delivery by hand, with \`id: { header: <name> }\``,
     );
-  const object = textAt(value, OBJECT_IDS);
+  const object = isObject ? "/id" : textAt(value, OBJECT_IDS);
   const reference = leavesIn(text).find((leaf) => REFERENCE.test(leaf.pointer) && typeof leaf.value === "string");
   const marked = object ?? reference?.pointer;
-  const [messageId, objectId] = [id, marked].map((pointer) => pointer && valueAt(value, pointer));
+  const [messageId, objectId] = [id, marked].map((place) => typeof place === "string" && valueAt(value, place));
   const changed = (one: unknown, name = ""): unknown => {
     if (Array.isArray(one)) return one.map((item) => changed(item));
     if (isMap(one)) return Object.fromEntries(Object.entries(one).map(([key, item]) => [key, changed(item, key)]));
     if (name === "livemode") return false;
+    if (typeof one === "number" && one === objectId) return "${operation}";
+    // A target file refuses such a number.
+    if (Number.isInteger(one) && !Number.isSafeInteger(one)) return String(one);
     if (typeof one !== "string") return one;
     if (one === messageId) return "${message}";
     if (one === objectId) return "${operation}";
     return /secret$/i.test(name) ? "secret" : one.replaceAll("${", () => "$${");
   };
   const type = String(valueAt(value, textAt(value, TYPES) ?? "/none") ?? "event");
-  const scheme = value["object"] === "event" ? "stripe" : null;
   return { name: operationName(type.replaceAll("/", ".")), id, body: changed(value) as Written, scheme };
+}
+
+function senderOf(value: Written): Scheme | null {
+  if (value["object"] === "event") return "stripe";
+  if (value["entity"] === "event" && "contains" in value) return "razorpay";
+  if (value["type"] === "event_callback") return "slack";
+  if (String(value["notification_id"]).startsWith("ntf_")) return "paddle";
+  return "admin_graphql_api_id" in value ? "shopify" : null;
 }
 
 function textAt(value: Written, pointers: readonly string[]): string | undefined {

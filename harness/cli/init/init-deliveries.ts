@@ -8,6 +8,8 @@ import type { Given } from "../../detect/proposal/proposal.ts";
 import { readyRequest } from "../../detect/proposal/ready.ts";
 import { deliveriesText } from "../../detect/proposal/target-text.ts";
 import { trafficTo } from "../../detect/traffic.ts";
+import type { Payload } from "../../detect/webhook-payload.ts";
+import { withSetup } from "../../detect/webhook-setup.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
@@ -41,10 +43,12 @@ export async function initDeliveries(
   route: string | undefined,
   { options, files, output, dialog, check, isTried }: Session,
 ): Promise<Summary> {
-  const payloads = paths.map(payloadAt);
+  const payloads = paths.map((one) => payloadAt(one, files, route));
   const path = await webhookPath(route, payloads, files, dialog);
-  const lines = deliveryLines(payloads, path, given, files);
-  const requestsMax = RUN_REQUESTS * payloads.length + RUN_REQUESTS_SPARE;
+  const prepared = payloads.map((one) => withSetup(one, files, given.own));
+  const steps = prepared.flatMap(({ setup = {} }) => Object.keys(setup));
+  const versions = steps.length === 0 ? [payloads] : [payloads, prepared];
+  const requestsMax = RUN_REQUESTS * (payloads.length + steps.length) + RUN_REQUESTS_SPARE;
   const isStarted = "start" in given.place;
   const ready = valueIn(given.place, ["start", "ready"]);
   const target = draftTarget(
@@ -52,7 +56,7 @@ export async function initDeliveries(
     { method: "POST", path, headers: {}, body: "" },
     { placement: USUAL_PLACE },
   );
-  if (isTried) await checkedHosts(target.file, options, requestsMax, dialog);
+  if (isTried) await checkedHosts(target.file, options, versions.length * requestsMax, dialog);
   const setting = isStarted ? { database: databaseOf(options, true) } : {};
   const findReady = () =>
     firstLook(
@@ -64,18 +68,26 @@ export async function initDeliveries(
     });
   // This start also checks which database the service uses.
   const known = isStarted ? withStart(given, { ...(await findReady()) }) : given;
-  const ran = isTried
-    ? await shortRun(deliveriesText(known, lines, [], output.ownText), {
-        ...setting,
-        directory: dirname(resolve(output.path)),
-        requestsMax,
-        allowHost: options.allowHost ?? [],
-        part: "deliveries",
-        sandbox: valueIn(given.place, ["start", "sandbox"]),
-      })
-    : null;
-  const judgement = ran?.judgement ?? "there is no service: give --start or --url";
-  const seen = typeof judgement === "string" ? null : writesSeen(judgement, (name = "") => name);
+  const tried = async (version: readonly Payload[]) => {
+    const lines = deliveryLines(version, path, given, files);
+    const { judgement, requests } = isTried
+      ? await shortRun(deliveriesText(known, lines, [], output.ownText), {
+          ...setting,
+          directory: dirname(resolve(output.path)),
+          requestsMax,
+          allowHost: options.allowHost ?? [],
+          part: "deliveries",
+          sandbox: valueIn(given.place, ["start", "sandbox"]),
+        })
+      : { judgement: "there is no service: give --start or --url", requests: 0 };
+    const seen = typeof judgement === "string" ? null : writesSeen(judgement, (name = "") => name);
+    return { lines, judgement, requests, seen };
+  };
+  const plain = await tried(payloads);
+  // The setup is a guess, so it is tried only if the webhook has no effect without it.
+  const needsSetup = isTried && steps.length > 0 && !plain.seen?.writes.some((line) => line.endsWith("(effect)"));
+  const second = needsSetup ? await tried(prepared) : null;
+  const { lines, judgement, seen } = second !== null && (second.seen !== null || plain.seen === null) ? second : plain;
   const failure =
     typeof judgement === "string" ? [`FIX: the webhook was not delivered: ${judgement.split("\n")[0]}`] : [];
   const isIdle = seen?.writes.length === 0 && isStarted;
@@ -88,6 +100,8 @@ export async function initDeliveries(
     ...(isIdle
       ? ["the webhook wrote nothing: if it is about an object that must exist, add a `setup` that makes it"]
       : []),
+    ...(payloads.some(({ scheme }) => scheme === "shopify") ? ["x-shopify-topic is a guess: correct it"] : []),
+    ...(lines === second?.lines ? ["the body of each `setup` is a guess from the code: check it"] : []),
     SAME_AS_SAVED,
   ].map(withoutEnvironment);
   await output.save(deliveriesText(known, lines, notes, output.ownText));
@@ -100,7 +114,7 @@ export async function initDeliveries(
   return {
     ...NOTHING_SEEN,
     file: output.path,
-    requests: ran?.requests ?? 0,
+    requests: plain.requests + (second?.requests ?? 0),
     operations,
     findings,
     notes,

@@ -5,14 +5,22 @@ import { webhookPaths } from "../../detect/project/routes.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { webhookSecretOf } from "../../detect/proposal/stripe-webhook.ts";
 import { below, comment, entries } from "../../detect/proposal/yaml-lines.ts";
-import type { Written } from "../../detect/sample.ts";
 import { type Payload, payloadIn } from "../../detect/webhook-payload.ts";
+import { signatureHeaderIn } from "../../detect/webhook-sender.ts";
 import type { Dialog } from "./init-dialog.ts";
 
-export function payloadAt(path: string): Payload {
+/** Shopify's library refuses a webhook without them, and a saved body does not show them. */
+const SHOPIFY_HEADERS = {
+  "x-shopify-topic": "orders/paid",
+  "x-shopify-shop-domain": "example.myshopify.com",
+  "x-shopify-api-version": "2025-01",
+};
+
+/** `code`: that of the service. `route`: the path that the user gave. */
+export function payloadAt(path: string, code: ProjectFiles, route?: string): Payload {
   const files = new ProjectFiles(path.startsWith("/") ? "/" : ".");
   if (!files.has(path)) throw new Failure("usage", `--webhook: found no file ${path}`);
-  return payloadIn(path, files.text(path));
+  return payloadIn(path, files.text(path), code, route);
 }
 
 /** `named`: the path that the user gave. */
@@ -37,35 +45,22 @@ export function deliveryLines(
   files: ProjectFiles,
 ): readonly string[] {
   const names = payloads.map(({ name }) => name);
-  return payloads.flatMap(({ name, id, body, scheme }, index) => {
-    const sign = signOf(scheme, given, files);
+  return payloads.flatMap(({ name, id, body, scheme, setup }, index) => {
     return below(names.indexOf(name) === index ? name : `${name}-${index + 1}`, [
       ...entries({ webhook: `POST ${path}`, id }),
-      ...(sign === null
-        ? [comment("sign: { scheme: standard-webhooks, secret: whsec_… } # if the service checks signatures")]
-        : entries({ sign })),
-      ...entries({ body }),
+      ...signLines(scheme, given, files),
+      ...entries({ ...(scheme === "shopify" && { headers: SHOPIFY_HEADERS }), ...(setup && { setup }), body }),
     ]);
   });
 }
 
-/** Null: the service was not seen to check a signature. */
-function signOf(scheme: Payload["scheme"], given: Given, files: ProjectFiles): Written | null {
-  const secret = webhookSecretOf(given, scheme === "stripe");
-  const found =
-    scheme ??
-    (files.find(/x.hub.signature/i)
-      ? "github"
-      : files.find(/svix|webhook.signature|standardwebhooks/i)
-        ? "standard-webhooks"
-        : null);
-  if (found === null) return null;
-  if (secret !== undefined) return { scheme: found, secret };
-  return {
-    scheme: found,
-    secret:
-      "start" in given.place && !files.find(/signature|construct_?event/i)
-        ? "whsec_unchecked"
-        : "${env:IDEMPROOF_WEBHOOK_SECRET}",
-  };
+function signLines(scheme: Payload["scheme"], given: Given, files: ProjectFiles): readonly string[] {
+  if (scheme === null) {
+    const header = signatureHeaderIn(files) ?? "x-signature";
+    return [comment(`sign: { scheme: hmac, header: ${header}, secret: … } # if the service checks signatures`)];
+  }
+  const isUnchecked = "start" in given.place && !files.find(/signature|hmac|construct_?event/i);
+  const secret =
+    webhookSecretOf(given, scheme) ?? (isUnchecked ? "whsec_unchecked" : "${env:IDEMPROOF_WEBHOOK_SECRET}");
+  return entries({ sign: { scheme, secret } });
 }

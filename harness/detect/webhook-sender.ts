@@ -1,0 +1,46 @@
+/** Finds in the code of a receiver how its sender signs, and which header has the id of a message. */
+import { hmacOf, SCHEMES, type Scheme } from "../model/target/signature.ts";
+import type { ProjectFiles } from "./project/project-files.ts";
+
+/** Calls of the senders' libraries, which read the header themselves. */
+const LIBRARIES: Partial<Record<Scheme, RegExp>> = {
+  github: /x.hub.signature|@octokit\/webhooks/i,
+  "standard-webhooks": /svix|standardwebhooks/i,
+  shopify: /authenticate\.webhook|shopify\w*\.(processWebhooks|webhooks\.(validate|process))/i,
+  razorpay: /razorpay.*(validate|verify)_?webhook_?signature/i,
+  paddle: /webhooks\.unmarshal|paddle_billing\.Notifications/i,
+  slack: /slack[/_]bolt|slack_sdk\.signature/i,
+};
+const ID_HEADER = /["'`](?:HTTP_)?((?:[a-z\d]+[-_])+(?:(?:event|message|webhook)[-_]id|delivery(?:[-_]id)?))["'`]/i;
+const SIGNATURE_HEADER = /["'`](x-[\w-]*(?:signature|hmac)[\w-]*)["'`]/i;
+
+/** Of several, the one whose name is in `hint`, such as the path of the webhook. Null: the code shows none. */
+export function schemeIn(files: ProjectFiles, hint: string): Scheme | null {
+  const found = (Object.keys(SCHEMES) as Scheme[]).filter((scheme) => {
+    const { header } = hmacOf({ scheme, secret: "" });
+    // Stripe's events show their sender themselves.
+    if (header === "" || scheme === "stripe") return false;
+    return (
+      files.find(new RegExp(`(?<![\\w]-)${header.replaceAll("-", ".")}`, "i")) ?? files.find(LIBRARIES[scheme] ?? /$^/)
+    );
+  });
+  return found.find((scheme) => hint.includes(scheme)) ?? found[0] ?? null;
+}
+
+/** The header with which this scheme sends the id, or else one that the code reads. */
+export function idHeaderOf(scheme: Scheme | null, files: ProjectFiles): string | undefined {
+  const sent = Object.entries(scheme === null ? {} : hmacOf({ scheme, secret: "" }).headers);
+  const [own] = sent.find(([, value]) => value === "${message}") ?? [];
+  const lines = files.sources.flatMap(({ text }) => text.split("\n"));
+  const read = lines.flatMap((line) => {
+    const [whole = "", name] = ID_HEADER.exec(line) ?? [];
+    // A name with underscores is a field, except in the environment of a WSGI request.
+    return name && (name.includes("-") || whole.includes("HTTP_")) ? name.toLowerCase().replaceAll("_", "-") : [];
+  });
+  return own === undefined ? read[0] : (read.find((name) => name.includes(String(scheme))) ?? own);
+}
+
+/** That of a sender without a named scheme. */
+export function signatureHeaderIn(files: ProjectFiles): string | undefined {
+  return files.find(SIGNATURE_HEADER)?.match[1]?.toLowerCase();
+}

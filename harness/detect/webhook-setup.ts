@@ -1,0 +1,32 @@
+/** A webhook may be about a thing that must exist. If its payload has `cart_id`, then `POST /carts` probably makes that. */
+import { withValue } from "../core/payload-text.ts";
+import { mapIn } from "../target-file/file-value.ts";
+import { bodyIn } from "./project/body-fields.ts";
+import type { ProjectFiles } from "./project/project-files.ts";
+import { readsKeyHeader, routesIn } from "./project/routes.ts";
+import { leavesIn, nameAt, type Written } from "./sample.ts";
+import type { Payload } from "./webhook-payload.ts";
+
+/** `own`: the user's partial target file. The payload itself if the code shows no such thing. */
+export function withSetup(payload: Payload, files: ProjectFiles, own: Written | undefined): Payload {
+  let text = JSON.stringify(payload.body);
+  const setup: Record<string, Written> = {};
+  for (const { pointer } of leavesIn(text)) {
+    const field = nameAt(pointer);
+    const thing = /^([a-z]+)(_id|Id)$/.exec(field)?.[1];
+    if (thing === undefined || pointer === payload.id || !files.find(new RegExp(`[.["']${field}\\b`))) continue;
+    const request = requestFor(thing, files, own);
+    if (request === undefined) continue;
+    setup[thing] = { request, value: "/id" };
+    text = withValue(text, pointer, `\${${thing}}`);
+  }
+  return Object.keys(setup).length === 0 ? payload : { ...payload, body: JSON.parse(text), setup };
+}
+
+function requestFor(thing: string, files: ProjectFiles, own: Written | undefined): Written | undefined {
+  const makes = ({ path }: { readonly path?: unknown }) => new RegExp(`^[^{]*/${thing}(e?s)?/?$`).test(String(path));
+  const described = Object.values(mapIn(own, ["operations"])).map((one) => mapIn(one, ["request"]));
+  const route = routesIn(files).find(makes);
+  const headers = readsKeyHeader(files) && { headers: { "Idempotency-Key": "${key}" } };
+  return described.find(makes) ?? (route && { path: route.path, ...headers, body: bodyIn(files, route) });
+}
