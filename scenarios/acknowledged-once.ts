@@ -34,7 +34,7 @@ const scenario: Scenario = {
     const able = endpoints.filter(({ phases }) => phases.includes(PHASE));
     const local = able.find(({ isDownstream }) => !isDownstream);
     const charging = able.find(({ isDownstream }) => isDownstream);
-    const others = endpoints.filter((endpoint) => !able.includes(endpoint));
+    const others = endpoints.filter((endpoint) => !able.includes(endpoint) && !endpoint.writesNothing);
     const clients = (endpoint: Endpoint | undefined, word: string): readonly AttemptPlan[] => {
       if (endpoint === undefined) return [];
       const { name } = endpoint;

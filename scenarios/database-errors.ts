@@ -43,7 +43,8 @@ const scenario: Scenario = {
 
 /** One endpoint at a time: with slow handlers, the first keys would outlive their retention before the last error. */
 function firstStatements({ endpoints, callers }: PlanContext): readonly Step[] {
-  return endpoints.flatMap(({ name: endpoint }): readonly Step[] => {
+  return endpoints.flatMap(({ name: endpoint, writesNothing }): readonly Step[] => {
+    if (writesNothing) return [];
     const fired = ERRORS.flatMap((fault) =>
       withTwin({ operation: `${endpoint}: ${fault}`, endpoint, caller: callers[0] }).map((attempt) => ({
         fault,

@@ -56,6 +56,22 @@ test("where the contract is silent about long keys, two that differ at their end
   expect(long.map(({ reference }) => reference)).toEqual(["long-64-1", "long-64-1", "long-200-1", "long-200-1"]);
 });
 
+test.each(["each-write-refused", "retries-after-failure", "acknowledged-once"])(
+  "%s refuses no write of an operation that writes nothing, and is skipped if none writes",
+  (id) => {
+    const scenario = scenarios.find((one) => one.id === id) ?? expect.fail();
+    const writer = { ...richTarget.endpoints[0], name: "writer", phases: [], canFail: false };
+    const reader = { ...writer, name: "reader", writesNothing: true };
+    const context = contextFor(richTarget, scenario);
+    const plan = planIfPossible(scenario, { ...context, endpoints: [reader, writer] });
+    const endpoints = requestsIn(Array.isArray(plan) ? plan : []).map(({ endpoint }) => endpoint);
+    expect([...new Set(endpoints)]).toEqual(["writer"]);
+    expect(planIfPossible(scenario, { ...context, endpoints: [reader] })).toMatchObject({
+      skip: expect.stringContaining("no request writes anything to the database"),
+    });
+  },
+);
+
 test("no record is left of a scenario that is gone", async () => {
   const known = scenarios.map(({ id }) => `${id}.txt`);
   const files = await readdir(PLANS);

@@ -37,7 +37,7 @@ const scenario: Scenario = {
       return times(Math.ceil(rounds / 2), (round) =>
         refusedInTurn(
           context,
-          endpoints[0],
+          endpoints.find(({ writesNothing }) => !writesNothing) ?? endpoints[0],
           (attempts) => retriedAtOnce(context, round, attempts),
           // `each-write-refused` has the clients that continue after these faults.
           { word: `refused in round ${round}`, clientsOf: (attempt) => [{ ...attempt, stopsAtSuccess: true }] },

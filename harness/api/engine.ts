@@ -124,6 +124,7 @@ async function record(
     ...options.size,
     ...(statements && { holdsDuplicates: statements.holdsDuplicates }),
     repeatsReference,
+    withoutWrites: found.withoutWrites,
   };
   const repeats = new Repeats(stages, { ...options, size });
   for (let work = () => (options.play ?? runAll)(stages, scenarios, size, options.progress); ; ) {

@@ -28,6 +28,8 @@ export interface Habits {
   readonly tables: WrittenTables | null;
   /** A write that cannot be recognised in other requests, in words. */
   readonly unrecognised: string | null;
+  /** The service read a table meanwhile. */
+  readonly readsTables: boolean;
 }
 
 export function isOwn({ whose }: Sighting): boolean {
@@ -71,6 +73,7 @@ export function habitsOf(sightings: Sightings, ofTimers: readonly string[]): Hab
   return {
     tables: writes.length === 0 ? null : tables,
     unrecognised: unrecognised ? shortName(unrecognised.name) : null,
+    readsTables: [...first, ...second].some(({ statement }) => statement.reads.length > 0),
   };
 }
 

@@ -48,12 +48,20 @@ export const POSTGRES = need(
   "no-postgres",
 );
 
-export const REFUSABLE_WRITES = need(
+const DATABASE = need(
   "`${postgres}`, or SQLite in `${scratch}`",
   ({ hasDatabase, hasSqlite = false }) => hasDatabase || hasSqlite,
   "the target does not use Idemproof's database (${postgres}), or a SQLite file in ${scratch}",
   "no-postgres",
 );
+
+export const REFUSABLE_WRITES: Need = {
+  text: DATABASE.text,
+  unmet: (context) =>
+    context.endpoints.every(({ writesNothing }) => writesNothing)
+      ? { skip: "no request writes anything to the database, so no write can be refused", kind: "no-such-step" }
+      : DATABASE.unmet(context),
+};
 
 export const PROCESSOR = both(
   {

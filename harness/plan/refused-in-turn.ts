@@ -24,10 +24,11 @@ interface Refusals {
  */
 export function refusedInTurn(
   { callers }: PlanContext,
-  { name: endpoint }: Endpoint,
+  { name: endpoint, writesNothing }: Endpoint,
   retried: (attempts: readonly AttemptPlan[]) => readonly Step[],
   { word = "refused", clientsOf = (attempt) => [attempt] }: Refusals = {},
 ): readonly Step[] {
+  if (writesNothing) return [];
   const injections = times(MOMENTS_MAX, (moment) =>
     clientsOf({ operation: `${endpoint}: ${word} at moment ${moment}`, endpoint, caller: callers[0] }).map((plan) => ({
       do: "during" as const,

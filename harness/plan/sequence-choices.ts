@@ -48,7 +48,7 @@ export function sharedFaults({ canKill, hasDatabase, links }: PlanContext, endpo
   const families: Family[] = [
     ...(canKill ? atPhases(endpoint, "kill", "kill") : []),
     canKill && endpoint.phases.length === 0 ? momentsOf(endpoint).map((ms) => ({ kind: "kill-after", ms })) : [],
-    hasDatabase ? times(WRITES_MAX, (number) => ({ kind: "refuse-write", number })) : [],
+    hasDatabase && !endpoint.writesNothing ? times(WRITES_MAX, (number) => ({ kind: "refuse-write", number })) : [],
     links.client === "there" && endpoint.delivery !== "queue" ? [{ kind: "lose-response" }] : [],
   ];
   return families.filter((family) => family.length > 0);

@@ -40,6 +40,8 @@ export interface RunSize extends LoadLimits {
   readonly repeatsReference?: boolean;
   /** A duplicate of a request in flight was not told to wait, whatever the contract says. */
   readonly holdsDuplicates?: boolean;
+  /** The operations that were seen to write nothing to the database. */
+  readonly withoutWrites?: readonly string[] | undefined;
 }
 
 /** What plans ask of a running target. A dry run describes these parts without starting them. */
@@ -109,9 +111,10 @@ export function planContextOf(
       }),
     ),
     endpoints: nonEmpty(
-      Object.entries(file.operations).map(([name, operation]) =>
-        withCalls(endpointOf(name, operation, target, running), running.dependencies?.plans.of(name)),
-      ),
+      Object.entries(file.operations).map(([name, operation]) => ({
+        ...withCalls(endpointOf(name, operation, target, running), running.dependencies?.plans.of(name)),
+        ...(size.withoutWrites?.includes(name) && { writesNothing: true }),
+      })),
     ),
     contract,
     ...(target.isRelated && { groups: groupOutlinesOf(file).map(({ kind }) => kind) }),

@@ -168,6 +168,8 @@ export interface Endpoint {
   readonly query: string | null;
   readonly slowMs: number | null;
   readonly canFail: boolean;
+  /** Its plain requests were seen to write nothing to the database, so no write of it can be refused. */
+  readonly writesNothing?: boolean;
   /** Its requests are signed. */
   readonly isSigned: boolean;
   /** The target file names a request with a large response. */

@@ -35,6 +35,7 @@ import { measureSpeed, warmUpReplicas } from "./measure-speed.ts";
 import { checkPlainRequests, type Found } from "./readiness.ts";
 import { sizingOf } from "./sizing.ts";
 import { webhookNotes } from "./webhook-notes.ts";
+import { learnWithoutWrites } from "./without-writes.ts";
 
 /** How long to watch for statements that the target sends on a timer. */
 const BACKGROUND_MS = 600;
@@ -65,6 +66,8 @@ export interface Calibration extends Found, AsyncDisposable {
   readonly fit?: Fit;
   /** Left out if no store proxy has seen the statements. */
   readonly statements?: StatementLesson;
+  /** The operations that were seen to write nothing to the database. */
+  readonly withoutWrites?: readonly string[];
 }
 
 export interface Fit extends FittedLoad {
@@ -165,7 +168,7 @@ async function fitTo(
   run: PlannedRun,
   found: Found,
   join: () => Promise<Stages>,
-): Promise<Pick<Calibration, "stages" | "fit" | "statements">> {
+): Promise<Pick<Calibration, "stages" | "fit" | "statements" | "withoutWrites">> {
   await run.later;
   const fit = await fitOf(first, run, found);
   const given = await join();
@@ -177,7 +180,8 @@ async function fitTo(
   const isNeeded = run.scenarios.some(({ usesStoreProxy, usesWork }) => usesWork || !usesStoreProxy);
   const statements = isNeeded ? await learnStatements(stages, withTakeovers) : null;
   teachStatements(stages, statements);
-  return { stages, ...(fit && { fit }), ...(statements && { statements }) };
+  const withoutWrites = await learnWithoutWrites(first, statements);
+  return { stages, withoutWrites, ...(fit && { fit }), ...(statements && { statements }) };
 }
 
 async function fitOf(stage: Stage, { size, fitsExcept }: PlannedRun, { bestMs }: Found): Promise<Fit | null> {

@@ -1,0 +1,46 @@
+/**
+ * Finds the operations at which no write can be refused, such as one that only opens a Checkout Session. The store proxy
+ * and the change stream must agree: the first misses work after the response, and the second misses unlogged tables.
+ */
+import type { Habits } from "../../environment/own-statements.ts";
+import type { Sample } from "../../model/run/writes.ts";
+import { webhooksOf } from "../../model/target/target-dependencies.ts";
+import type { Stage } from "../stage.ts";
+import type { StatementLesson } from "./learn-statements.ts";
+
+const SAMPLES_MIN = 3;
+
+export interface SeenOperation {
+  readonly name: string;
+  /** Undefined: the store proxy has not seen its requests. */
+  readonly habits: Habits | undefined;
+  readonly samples: readonly Pick<Sample, "kind" | "writes">[];
+  /** It calls a dependency whose events the service receives, so the database may be there for those. */
+  readonly causesEvents: boolean;
+}
+
+export async function learnWithoutWrites(stage: Stage, lesson: StatementLesson | null): Promise<readonly string[]> {
+  const { target, running, state } = stage;
+  // No proxy sees the statements of SQLite.
+  if (state.tables === undefined || state.tables.strayWork || running.controls.sqlite) return [];
+  const seen: SeenOperation[] = [];
+  for (const name of Object.keys(target.file.operations)) {
+    seen.push({
+      name,
+      habits: lesson?.byEndpoint.get(name)?.habits,
+      samples: await state.tables.samplesOf(name),
+      causesEvents: webhooksOf(target.file).length > 0 && !!running.dependencies?.plans.of(name)?.sites.length,
+    });
+  }
+  return withoutWrites(seen);
+}
+
+/** None if nothing shows that the service uses this database: it may write to another one. */
+export function withoutWrites(all: readonly SeenOperation[]): readonly string[] {
+  const isUsed = all.some(({ habits, causesEvents }) => causesEvents || habits?.readsTables || habits?.tables);
+  const writesNothing = ({ habits, samples }: SeenOperation): boolean =>
+    habits?.tables === null &&
+    samples.filter(({ kind }) => kind === "once").length >= SAMPLES_MIN &&
+    samples.every(({ writes }) => writes.length === 0);
+  return isUsed ? all.filter(writesNothing).map(({ name }) => name) : [];
+}
