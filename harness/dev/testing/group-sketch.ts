@@ -4,7 +4,7 @@ import type { RelatedGroup, RelatedTrial, TrialKind } from "../../model/run/rela
 import { HistorySketch, SCENARIO } from "./history-builder.ts";
 
 /** `members`: their names, joined by spaces. */
-export type TrialSketch = readonly [kind: TrialKind, members: string, values: RelatedTrial["values"]];
+export type TrialSketch = readonly [kind: TrialKind, members: string, values: RelatedTrial["values"], more?: Partial<RelatedTrial>];
 
 export function groupOf(
   facts: Pick<RelatedGroup, "kind" | "measures"> & Partial<RelatedGroup>,
@@ -22,7 +22,7 @@ export function groupOf(
     obstacles: [],
     isQuiet: true,
     ...facts,
-    trials: trials.map(([kind, words, values], index) => ({
+    trials: trials.map(([kind, words, values, more], index) => ({
       reference: `object-${index}`,
       kind,
       sent: words.split(" ").filter(Boolean),
@@ -30,6 +30,7 @@ export function groupOf(
       values,
       refused: {},
       isUnfinished: false,
+      ...more,
     })),
   };
 }

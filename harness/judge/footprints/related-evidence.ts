@@ -1,5 +1,11 @@
 /** What the clean trials of a group and the target file show about each measure. No name of a table or a column counts here. */
-import type { RelatedGroup, RelatedMeasure, RelatedTrait, RelatedTrial } from "../../model/run/related.ts";
+import {
+  measureName, storyOf,
+  type RelatedGroup,
+  type RelatedMeasure,
+  type RelatedTrait,
+  type RelatedTrial,
+} from "../../model/run/related.ts";
 import { VERSION_STEP_MAX } from "../../model/run/tolerances.ts";
 import { isListed } from "../../model/run/writes.ts";
 import { type Standards, standardsOf } from "./related-standards.ts";
@@ -16,6 +22,8 @@ export interface Known extends Pick<RelatedMeasure, "source" | "kind"> {
   readonly isSometimes: boolean;
   /** Equal clean trials differ in it. */
   readonly isVarying: boolean;
+  /** It holds the type of an event, and that is a plain word such as `canceled`. So it may be a state, too. */
+  readonly isTypeOrState: boolean;
   has(trait: RelatedTrait): boolean;
 }
 
@@ -26,8 +34,17 @@ export interface Site extends RelatedMeasure {
 /** What the rules get. They cannot read a name, so no name can hide a difference. */
 export type Evidence = Omit<GroupEvidence, "siteOf" | "group">;
 
+/** One for each story of a group. The main story comes first. */
+export function evidenceOf(group: RelatedGroup): readonly GroupEvidence[] {
+  const main = new GroupEvidence({ ...group, ...storyOf(group, undefined) });
+  const stories = [...new Set(group.trials.flatMap(({ story }) => story ?? []))];
+  return [main, ...stories.map((story) => new GroupEvidence({ ...group, ...storyOf(group, story) }, main))];
+}
+
 export class GroupEvidence {
+  /** With the members and the trials of one story. */
   readonly group: RelatedGroup;
+  readonly kind: RelatedGroup["kind"];
   readonly members: readonly string[];
   readonly trials: readonly RelatedTrial[];
   readonly sameFacts: RelatedGroup["sameFacts"];
@@ -38,13 +55,20 @@ export class GroupEvidence {
   /** For each route, what its calls said. */
   readonly #texts: readonly Known[];
   readonly #sites: ReadonlyMap<Known, Site>;
+  readonly #byName: ReadonlyMap<string, Known>;
   readonly #standards: Standards;
+  /** The tables with a row for each object, which later messages change. They are neither logs nor inboxes. */
+  readonly #states: ReadonlySet<Known | undefined>;
+  /** The names of the measures that an event of an unknown type writes. */
+  readonly #ofAnyEvent: ReadonlySet<string>;
 
-  constructor(group: RelatedGroup) {
+  constructor(group: RelatedGroup, main?: GroupEvidence) {
+    this.kind = group.kind;
     [this.group, this.members, this.trials, this.sameFacts] = [group, group.members, group.trials, group.sameFacts];
     this.#standards = standardsOf(group);
     const sites = Object.entries(group.measures).map(([name, measure]) => ({ ...measure, name }));
     this.#sites = new Map(sites.map((site) => [this.#known(site), site]));
+    this.#byName = new Map([...this.#sites].map(([one, { name }]) => [name, one]));
     const changed = [...this.#sites].flatMap(([one, { name }]) => {
       const isChanged = new Set(group.trials.map((trial) => this.valueOf(one, trial))).size > 1;
       return isChanged && !this.#standards.noise.has(name) ? one : [];
@@ -52,6 +76,9 @@ export class GroupEvidence {
     this.#texts = changed.filter(({ source, kind }) => source === "call" && kind === "value");
     this.changed = changed.filter((one) => !this.#texts.includes(one));
     this.measures = this.changed.filter((one) => !isIn(group.rules.ignore, this.siteOf(one)));
+    this.#states = new Set(this.measures.filter((one) => this.#isState(one, 0)).map((one) => this.rowsOf(one)));
+    const written = this.measures.filter((one) => this.#isWrittenByUnknownType(one));
+    this.#ofAnyEvent = new Set([...(main ? main.#ofAnyEvent : []), ...written.map((one) => this.siteOf(one).name)]);
   }
 
   siteOf(measure: Known): Site {
@@ -86,6 +113,35 @@ export class GroupEvidence {
     return Math.abs(this.gainOf(measure, trial)) > Math.abs(this.gainOf(measure, other));
   }
 
+  areEqual(measure: Known, one: RelatedTrial, other: RelatedTrial): boolean {
+    return this.valueOf(measure, one) === this.valueOf(measure, other);
+  }
+
+  /** Have the messages of the trial changed what the setup left? */
+  hasChanged(measure: Known, trial: RelatedTrial): boolean {
+    return !this.areEqual(measure, trial, this.clean([]) ?? { ...trial, values: {} });
+  }
+
+  /** No message changes it in the declared order. */
+  isNeverDue(measure: Known): boolean {
+    return new Set(this.valuesInOrder(measure)).size === 1;
+  }
+
+  /** Does the trial have some effect that this member has in the declared order? */
+  hasTrace(member: string | undefined, trial: RelatedTrial): boolean {
+    const earlier = this.kind === "same" ? [] : this.members.slice(0, this.members.indexOf(member ?? ""));
+    const [before, after] = [this.clean(earlier), this.clean([...earlier, member ?? ""])];
+    const isTrace = (one: Known): boolean =>
+      !!before && !!after && !this.areEqual(one, before, after) && this.areEqual(one, after, trial);
+    return this.measures.some(
+      (one) => isTrace(one) && this.roleOf(one).role === "effect" && !this.mayBeLog(this.rowsOf(one) ?? one),
+    );
+  }
+
+  alone(members: readonly string[]): readonly RelatedTrial[] {
+    return members.flatMap((member) => this.clean([member]) ?? []);
+  }
+
   clean(sent: readonly string[]): RelatedTrial | undefined {
     return this.#standards.clean.get(sent.join(" "));
   }
@@ -100,26 +156,35 @@ export class GroupEvidence {
 
   /** For a `value`: the count of its rows. */
   rowsOf(measure: Known): Known | undefined {
-    const { place } = this.siteOf(measure);
-    return measure.kind === "value" ? [...this.#sites].find(([, { name }]) => name === place)?.[0] : undefined;
+    return measure.kind === "value" ? this.#byName.get(this.siteOf(measure).place) : undefined;
   }
 
   /** For a `count`: the values of its rows that can be compared. */
   columnsOf(rows: Known): readonly Known[] {
-    return [...this.measures, ...this.#texts].filter((one) => this.rowsOf(one) === rows);
+    return [...this.measures, ...this.#texts].filter((one) => this.rowsOf(one) === rows && !one.has("by-row"));
   }
 
-  /** Columns can be compared only between trials with as many rows. */
+  /** The columns in which the surplus rows of a trial say something that no earlier row says. */
+  newsIn(rows: Known, trial: RelatedTrial, due: RelatedTrial): readonly Known[] {
+    return (this.isLarger(rows, trial, due) ? this.columnsOf(rows) : []).filter((one) => {
+      const [found, known] = [this.valueOf(one, trial), this.valueOf(one, due)];
+      if (typeof found !== "number") return textsOf(found).some((text) => !textsOf(known).includes(text));
+      const step = Number((found - Number(known ?? 0)).toPrecision(12));
+      return !this.stepsOf(one).slice(0, due.sent.length).includes(step);
+    });
+  }
+
+  /** Columns can be compared only between trials with as many rows. The single numbers matter where the sum is right. */
   haveSameRows(measure: Known, one: RelatedTrial, other: RelatedTrial): boolean {
-    const rows = this.rowsOf(measure);
-    return rows === undefined || this.valueOf(rows, one) === this.valueOf(rows, other);
+    const [sum] = measure.has("by-row") ? this.numbersOf(measure) : [];
+    return [this.rowsOf(measure), sum].every((whole) => whole === undefined || this.areEqual(whole, one, other));
   }
 
   /** Does each call of the trial say something else, as a welcome mail and a receipt do? Money is never excused. */
   areOtherCalls(measure: Known, trial: RelatedTrial): boolean {
     const texts = this.#texts.find((one) => this.rowsOf(one) === measure);
     if (texts === undefined || measure.has("money")) return false;
-    return new Set(String(this.valueOf(texts, trial)).split(", ")).size === this.valueOf(measure, trial);
+    return new Set(textsOf(this.valueOf(texts, trial))).size === this.valueOf(measure, trial);
   }
 
   /** Did the trial make any call to the dependency of this route? */
@@ -130,13 +195,15 @@ export class GroupEvidence {
     );
   }
 
+  /** After the setup, and after each member of the declared order. */
+  valuesInOrder(measure: Known): readonly Value[] {
+    return this.#standards.beginnings.map((trial) => this.valueOf(measure, trial));
+  }
+
   /** What each member adds in the declared order. */
   stepsOf(measure: Known): readonly number[] {
-    const gains = this.members.map((_, index, all) => {
-      const trial = this.clean(all.slice(0, index + 1));
-      return trial === undefined ? 0 : this.gainOf(measure, trial);
-    });
-    return gains.map((gain, index) => gain - (gains[index - 1] ?? 0));
+    const gains = this.#standards.beginnings.map((trial) => this.gainOf(measure, trial));
+    return gains.slice(1).map((gain, index) => Number((gain - (gains[index] ?? 0)).toPrecision(12)));
   }
 
   /** It grows with the number of events, as a history or a version does. */
@@ -157,13 +224,30 @@ export class GroupEvidence {
   hasAmount(measure: Known): boolean {
     const isAmount = (one: Known): boolean =>
       !one.has("envelope") && this.stepsOf(one).some((step) => Math.abs(step) > VERSION_STEP_MAX);
-    return measure.has("money") || (measure.kind === "count" ? this.columnsOf(measure) : [measure]).some(isAmount);
+    return measure.has("money") || this.numbersOf(measure).some(isAmount);
+  }
+
+  /** Does a write that is never due move an amount? A new row must repeat one, because its id or a status code is a number too. */
+  movesAmount(measure: Known, trial: RelatedTrial): boolean {
+    const known = Object.values(this.clean(this.members)?.values ?? {}).map((value) => Math.abs(Number(value)));
+    const sizes = this.numbersOf(measure).map((one) => Math.abs(this.gainOf(one, trial)));
+    return (
+      measure.has("money") ||
+      sizes.some((size) => size > VERSION_STEP_MAX && (measure.kind !== "count" || known.includes(size)))
+    );
+  }
+
+  /** The columns of a count, the sum of single numbers, or the measure itself. */
+  numbersOf(measure: Known): readonly Known[] {
+    if (measure.kind === "count") return this.columnsOf(measure);
+    return [(measure.has("by-row") && this.#byName.get(measureName(this.siteOf(measure)))) || measure];
   }
 
   /** Could a log or an inbox look like this? */
   mayBeLog(measure: Known): boolean {
     if (measure.isCounted) return false;
     if (measure.kind !== "count") return measure.has("envelope");
+    if (this.#states.has(measure)) return false;
     return measure.has("message-id") || measure.has("consumed") || (measure.has("late") && !measure.has("named"));
   }
 
@@ -171,7 +255,7 @@ export class GroupEvidence {
   hasOtherEffect(measure: Known): boolean {
     return this.#elsewhere(measure).some((one) => {
       const rows = this.rowsOf(one) ?? one;
-      return !isBareInbox(rows) && !this.#isWrittenByAnyEvent(rows);
+      return !this.#isBareInbox(rows) && !this.#isWrittenByAnyEvent(rows);
     });
   }
 
@@ -179,8 +263,9 @@ export class GroupEvidence {
   #excuseOf(measure: Known): string | null {
     const rows = this.rowsOf(measure) ?? measure;
     if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
-    if (isBareInbox(rows) && this.hasOtherEffect(rows)) return "it holds only the id and the type of each event";
-    if (measure.has("envelope") && this.#hasOwnState()) return "it repeats the last event, and the state is compared";
+    if (this.#isBareInbox(rows) && this.hasOtherEffect(rows)) return "it holds only the id and the type of each event";
+    if (measure.has("envelope") && this.measures.some((one) => this.#isState(one, 1)))
+      return "it repeats the last event, and the state is compared";
     // Two tables that both look like a queue must not excuse each other. A row of the setup is no job.
     const isLateWork = (one: Known): boolean => {
       const own = this.rowsOf(one) ?? one;
@@ -191,23 +276,35 @@ export class GroupEvidence {
     return isTaken ? "later work takes its rows, and that work is compared" : null;
   }
 
-  /** Does a later event change a value that is not a part of its envelope? */
-  #hasOwnState(): boolean {
-    const [first, last] = [this.clean(this.members.slice(0, 1)), this.clean(this.members)];
-    if (first === undefined || last === undefined) return false;
-    const isState = (one: Known): boolean =>
-      one.kind === "value" && !one.has("envelope") && !this.mayBeVersion(one) && this.haveSameRows(one, first, last);
-    return this.measures.some((one) => isState(one) && this.valueOf(one, first) !== this.valueOf(one, last));
+  /** Does a member from this position on change the value in a row that exists? An envelope or a version is no state. */
+  #isState(column: Known, from: number): boolean {
+    if (column.kind !== "value" || column.has("envelope") || this.mayBeVersion(column)) return false;
+    return this.#standards.beginnings.slice(from).some((after, at, all) => {
+      const before = all[at - 1];
+      return before !== undefined && this.haveSameRows(column, before, after) && !this.areEqual(column, before, after);
+    });
+  }
+
+  #isBareInbox(rows: Known): boolean {
+    return rows.has("message-id") && !rows.has("substance") && !this.#states.has(rows);
+  }
+
+  #isWrittenByAnyEvent(measure: Known): boolean {
+    return this.#ofAnyEvent.has(this.siteOf(measure).name) && !this.#states.has(measure);
   }
 
   /** A receiver that never looks at the type does everything for such an event. Then the trial shows nothing. */
-  #isWrittenByAnyEvent(measure: Known): boolean {
-    return this.trials.some((trial) => {
-      if (trial.kind !== "unknown-type" || measure.isCounted || this.gainOf(measure, trial) === 0) return false;
-      const plain = this.clean(trial.sent) ?? this.clean(this.members);
+  #isWrittenByUnknownType(measure: Known): boolean {
+    const writers = this.trials.filter((trial) => trial.kind === "unknown-type" && this.gainOf(measure, trial) !== 0);
+    const all = this.clean(this.members);
+    // A log has a row for each event. One row for several events belongs to their object.
+    const isPerObject = measure.kind === "count" && writers.length > 1 && all && this.gainOf(measure, all) === 1;
+    if (measure.isCounted || isPerObject) return false;
+    return writers.some((trial) => {
+      const plain = this.clean(trial.sent) ?? all;
       const differs = (one: Known): boolean =>
-        plain !== undefined && !one.isVarying && this.valueOf(one, plain) !== this.valueOf(one, trial);
-      return isBareInbox(measure) || this.#elsewhere(measure).some((one) => differs(one) && !one.has("envelope"));
+        plain !== undefined && !one.isVarying && !this.areEqual(one, plain, trial);
+      return this.#isBareInbox(measure) || this.#elsewhere(measure).some((one) => differs(one) && !one.has("envelope"));
     });
   }
 
@@ -220,6 +317,8 @@ export class GroupEvidence {
     const { count, sometimes = [] } = this.group.rules;
     const isColumnIn = (names: readonly string[]): boolean =>
       names.some((one) => isIn([one], site) && !isListed([one], { table: place }));
+    const found = this.trials.flatMap(({ kind, values }) => (kind === "unknown-type" ? [] : (values[name] ?? [])));
+    const isTypeOrState = traits.includes("envelope") && found.every((one) => /^(?!now$)[a-z_]+$/i.test(String(one)));
     return {
       source,
       kind,
@@ -228,7 +327,8 @@ export class GroupEvidence {
       // A row that is only sometimes there must still have the right values.
       isSometimes: kind === "value" ? isColumnIn(sometimes) : isIn(sometimes, site),
       isVarying: this.#standards.varying.has(name),
-      has: (trait) => traits.includes(trait),
+      isTypeOrState,
+      has: (trait) => traits.includes(trait) && !(trait === "envelope" && isTypeOrState),
     };
   }
 }
@@ -238,8 +338,8 @@ export function isHashed(value: Value): boolean {
   return typeof value === "string" && /^#[0-9a-f]{8}$/.test(value);
 }
 
-function isBareInbox(rows: Known): boolean {
-  return rows.has("message-id") && !rows.has("substance");
+function textsOf(value: Value): readonly string[] {
+  return value === undefined ? [] : String(value).split(", ");
 }
 
 function isIn(names: readonly string[], { source, place, column }: Site): boolean {

@@ -1,20 +1,21 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
+import { grouped } from "../../core/grouped.ts";
 import type { Footprints, WatchedTables } from "../../model/run/footprint.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
-import { GroupEvidence, type Known } from "./related-evidence.ts";
-import { comparedIn, isJudged, talliesOf } from "./related-tallies.ts";
+import { evidenceOf, type GroupEvidence, type Known } from "./related-evidence.ts";
+import { comparedIn, isJudged, sentIn, talliesOf } from "./related-tallies.ts";
 
 /** Further names are left out of a sentence. */
 const NAMED_MAX = 8;
 
 export function relatedFootprints(groups: readonly RelatedGroup[]): Footprints {
-  const all = groups.map((group) => new GroupEvidence(group));
-  const tallies = new Map(all.flatMap((evidence) => [...talliesOf(evidence)]));
+  const all = groups.map(evidenceOf);
+  const tallies = new Map(all.flat().flatMap((evidence) => [...talliesOf(evidence)]));
   return { tallies, executions: null, isNamed: false, obstacles: all.flatMap(obstaclesOf) };
 }
 
 export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
-  const all = groups.map((group) => new GroupEvidence(group));
+  const all = groups.flatMap(evidenceOf);
   const footprints = all.flatMap((evidence) =>
     evidence.measures.flatMap((measure) => {
       const { role, seen } = evidence.roleOf(measure);
@@ -23,14 +24,41 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
     }),
   );
   const tables = [...new Set(groups.flatMap((group) => group.tables))];
-  return { tables, footprints, omitted: [...new Set(all.flatMap(omittedOf))], warnings: [], blindSpots: [] };
+  const blindSpots = all.flatMap(undecidedOf);
+  const omitted = [...new Set([...all.flatMap(omittedOf), ...blindSpots])];
+  const distinct = [...grouped(footprints, ({ operation, name }) => `${operation} ${name}`).values()];
+  return { tables, footprints: distinct.map(([first]) => first), omitted, warnings: [], blindSpots };
 }
 
 /** Why the trials of a group cannot show a pass. */
-function obstaclesOf(evidence: GroupEvidence): readonly string[] {
-  const { name, kind, members, trials, obstacles, isQuiet, tables } = evidence.group;
+function obstaclesOf(stories: readonly GroupEvidence[]): readonly string[] {
+  const [main] = stories;
+  if (main === undefined) return [];
+  const { name, kind, obstacles, isQuiet, tables } = main.group;
+  const refused = [...new Set(stories.flatMap(neverAccepted))];
+  // A service may ignore the events of one story.
+  const hasEffect = stories.some((story) => comparedIn(story).length > 0);
+  const hasState = stories.some((story) =>
+    comparedIn(story).some((one) => !story.grows(story.rowsOf(one) ?? one) && !one.has("envelope")),
+  );
+  const read = readAdvice(main.group);
+  const unseen = !hasEffect
+    ? tables.length === 0
+      ? `no table was watched, and nothing else showed what the members do: let Idemproof start the database, name it in \`tables.on\`, or ${read}`
+      : `the members changed only logs and inboxes: check that they name the object of \`setup\`, or ${read}`
+    : kind === "inOrder" && !hasState
+      ? `each event only adds rows, and they do not show which one counts: ${read}`
+      : [];
+  const ofLateWork = isQuiet ? [] : "the work after the responses did not stop";
+  return [...obstacles, ...refused, ...[ofLateWork].flat(), ...(refused.length > 0 ? [] : [unseen].flat())].map(
+    (one) => `related.${name}: ${one}`,
+  );
+}
+
+function neverAccepted(evidence: GroupEvidence): readonly string[] {
+  const { kind, members, trials } = evidence;
   const plain = trials.filter((trial) => trial.kind !== "unknown-type");
-  const refused = members.flatMap((member) => {
+  return members.flatMap((member) => {
     const own = kind === "same" ? plain.filter(({ sent }) => sent.includes(member)) : [evidence.clean(members)];
     const last = own.at(-1)?.refused[member];
     const isRefused = last !== undefined && own.every((trial) => trial !== undefined && member in trial.refused);
@@ -38,21 +66,14 @@ function obstaclesOf(evidence: GroupEvidence): readonly string[] {
       ? `${member} was never accepted, and got ${last}: check its request, its \`sign\`, and the \`setup\` of its group`
       : [];
   });
-  const effects = comparedIn(evidence);
-  const isState = (one: Known): boolean => !evidence.grows(evidence.rowsOf(one) ?? one) && !one.has("envelope");
-  const read = readAdvice(evidence.group);
-  const unseen =
-    effects.length === 0
-      ? tables.length === 0
-        ? `no table was watched, and nothing else showed what the members do: let Idemproof start the database, name it in \`tables.on\`, or ${read}`
-        : `the members changed only logs and inboxes: check that they name the object of \`setup\`, or ${read}`
-      : kind === "inOrder" && !effects.some(isState)
-        ? `each event only adds rows, and they do not show which one counts: ${read}`
-        : [];
-  const ofLateWork = isQuiet ? [] : "the work after the responses did not stop";
-  return [...obstacles, ...refused, ...[ofLateWork].flat(), ...(refused.length > 0 ? [] : [unseen].flat())].map(
-    (one) => `related.${name}: ${one}`,
-  );
+}
+
+function undecidedOf(evidence: GroupEvidence): string | [] {
+  if (!evidence.group.hasBackgroundWork) return [];
+  const tallies = talliesOf(evidence);
+  const trial = evidence.trials.find(({ reference }) => tallies.get(reference)?.some(({ most }) => most === Infinity));
+  if (trial === undefined) return [];
+  return `related.${evidence.group.name}: after ${sentIn(trial)}, an effect is missing, and is not decided: a job may still retry it. Shorten its retry delay for the test, and give that as work.comesBackMs`;
 }
 
 function readAdvice({ name, sameFacts }: RelatedGroup): string {

@@ -5,7 +5,7 @@
 import type { RelatedTrial } from "../../model/run/related.ts";
 import { EPOCH_SECONDS_MIN } from "../../model/run/tolerances.ts";
 import type { Evidence, GroupEvidence, Known } from "./related-evidence.ts";
-import type { Difference } from "./related-rules.ts";
+import type { Difference } from "./related-rule.ts";
 import { senseOfColumn, senseOfTable } from "./usual-names.ts";
 
 const STATE = /status|state/i;
@@ -15,9 +15,13 @@ const SORT = /status|state|kind|type|object|direction|account|template|subject|a
 const ORIGIN = /source|origin|via|channel|trigger|(_b|B)y$/;
 
 export function isProof(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, found: Difference): boolean {
+  if (found.needs === "never") return false;
   const isOwners = measure.isCounted && measure.source !== "call" && measure.source !== "read";
   if (measure.isVarying && (measure.isCountedColumn || (isOwners && measure.kind !== "value"))) return true;
   if (mayBeRare(evidence, measure)) return isOwners || (measure.has("money") && !measure.isVarying);
+  // Nothing else shows the work, so the missing rows are no best-effort log.
+  const isOnlyEffect = trial.fault && measure.kind === "count" && !evidence.hasOtherEffect(measure);
+  if (isOnlyEffect && evidence.isLarger(measure, found.due, trial)) return true;
   if (!measure.isVarying)
     return isEvident(evidence, measure, trial, found) || isNamedAsEffect(evidence, measure, found);
   if (evidence.hasAmount(measure) && !evidence.mayBeLog(measure)) return true;
@@ -61,7 +65,7 @@ function mayBePerDelivery(evidence: Evidence, measure: Known, trial: RelatedTria
 function isNamedAsEffect(evidence: GroupEvidence, measure: Known, { needs, columns = [] }: Difference): boolean {
   const nameOf = (one: Known): string => evidence.siteOf(one).column ?? "";
   const table = senseOfTable(evidence.siteOf(measure).place);
-  const numbers = measure.kind === "count" ? evidence.columnsOf(measure) : [measure];
+  const numbers = evidence.numbersOf(measure);
   const isQuantity = table === "effect" || numbers.some((one) => senseOfColumn(nameOf(one)) === "quantity");
   if (isNamedAsBookkeeping(evidence, measure) || columns.some((one) => SORT.test(nameOf(one)))) return false;
   if (!measure.isCounted && (measure.has("envelope") || ["keys", "log", "housekeeping"].includes(table))) return false;

@@ -6,6 +6,8 @@ import { USUAL_TRIALS_MIN } from "../../model/run/tolerances.ts";
 export interface Standards {
   /** By the members that were sent, joined by spaces. Where equal trials differ, it has the usual value. */
   readonly clean: ReadonlyMap<string, RelatedTrial>;
+  /** After the setup, and after each member of the declared order. A beginning that was not sent adds nothing. */
+  readonly beginnings: readonly RelatedTrial[];
   /** A write is missing or repeated in one of two equal trials. */
   readonly varying: ReadonlySet<string>;
   /** Values such as ids and times, which differ without that. */
@@ -15,7 +17,7 @@ export interface Standards {
 type Twins = readonly [RelatedTrial, ...RelatedTrial[]];
 
 export function standardsOf(group: RelatedGroup): Standards {
-  const { kind, measures, trials } = group;
+  const { kind, members, measures, trials } = group;
   const byMembers = grouped(
     trials.filter((trial) => trial.kind === "clean"),
     ({ sent }) => sent.join(" "),
@@ -45,7 +47,11 @@ export function standardsOf(group: RelatedGroup): Standards {
     });
     return { ...twins[0], values: Object.fromEntries(values) };
   };
-  return { clean: new Map([...byMembers].map(([key, twins]) => [key, standardOf(twins)])), varying, noise };
+  const clean = new Map([...byMembers].map(([key, twins]) => [key, standardOf(twins)]));
+  const after = (count: number): RelatedTrial | undefined =>
+    clean.get(members.slice(0, count).join(" ")) ?? (count > 0 ? after(count - 1) : undefined);
+  const beginnings = [0, ...members.map((_, index) => index + 1)].flatMap((count) => after(count) ?? []);
+  return { clean, beginnings, varying, noise };
 }
 
 /** One trial has the value that other messages leave, or twice the amount of another. An id is never the same in several trials. */

@@ -1,14 +1,13 @@
 /** Counts the executions of each trial of a group. One execution is what the clean trials leave behind. */
 import type { Question } from "../../model/run/footprint.ts";
 import { safeLine } from "../../model/run/outbound.ts";
-import type { RelatedTrial } from "../../model/run/related.ts";
+import { measureName, type RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
-import { flowDifference } from "./flow-rules.ts";
 import type { GroupEvidence, Known } from "./related-evidence.ts";
 import { isHashed } from "./related-evidence.ts";
 import { isProof } from "./related-proof.ts";
-import { type Difference, inOrderDifference, sameFactDifference, twinDifference } from "./related-rules.ts";
+import { type Difference, differenceOf, twinDifference } from "./related-rule.ts";
 
 /** By the marker of each trial that is judged. */
 export function talliesOf(evidence: GroupEvidence): ReadonlyMap<string, readonly Tally[]> {
@@ -40,7 +39,7 @@ export function answersFor(evidence: GroupEvidence, measure: Known): Question["c
   const { name, rules, ignoredFields } = evidence.group;
   const site = evidence.siteOf(measure);
   const mayBeRare = measure.isVarying || evidence.stepsOf(measure).every((step) => step === 0);
-  if (measure.source === "table") return choicesFor([site.name], rules, mayBeRare && !measure.isSometimes);
+  if (measure.source === "table") return choicesFor([measureName(site)], rules, mayBeRare && !measure.isSometimes);
   const [, route, dependency] = /(.*) at (.*)/.exec(site.place) ?? [];
   if (measure.source === "call" && route && dependency && !measure.has("money"))
     return [{ when: "if this call is no effect", line: safeLine({ route, dependency }) }];
@@ -54,6 +53,15 @@ export function answersFor(evidence: GroupEvidence, measure: Known): Question["c
   ];
 }
 
+/** What happened in a trial, with its fault unless its words name that. */
+export function sentIn({ words, fault }: RelatedTrial): string {
+  if (fault === undefined || words.includes(fault.place)) return words;
+  const what = { "write-refused": "a refused write to", "call-failed": "a failed call to", kill: "a kill at" }[
+    fault.id
+  ];
+  return `${words}, with ${what} ${fault.place} in ${fault.member}`;
+}
+
 function hasOneFactTwice({ group }: GroupEvidence, { sent }: RelatedTrial): boolean {
   return (group.kind === "same" || group.sameFacts !== undefined) && sent.length > 1;
 }
@@ -65,9 +73,10 @@ function isFailure(tally: Tally | undefined): boolean {
 function tallyOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): Tally {
   const source = measure.source === "read" ? "query" : measure.source;
   const place = { source, site: evidence.siteOf(measure).name, isMain: false } as const;
-  const difference = differenceOf(evidence, measure, trial);
+  const difference = unallowedDifference(evidence, measure, trial);
   if (difference === null) return { ...place, least: 1, most: 1, isProof: true };
   const executions = executionsOf(evidence, measure, trial, difference);
+  if (executions === 0 && awaitsJob(evidence, trial)) return { ...place, least: 0, most: Infinity, isProof: false };
   // An effect has two rows that differ. Only the owner knows whether that column makes them two things.
   const [asked = measure] = measure.isCounted ? (difference.columns ?? []) : [];
   const permit = permitOf(evidence, measure, executions);
@@ -82,14 +91,22 @@ function tallyOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): 
   };
 }
 
-function differenceOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): Difference | null {
-  const rule = evidence.sameFacts
-    ? flowDifference
-    : evidence.group.kind === "same"
-      ? sameFactDifference
-      : inOrderDifference;
+/** After a fault, a job makes the effect, or a row that may be the stored event is not as a clean trial leaves it. */
+function awaitsJob(evidence: GroupEvidence, trial: RelatedTrial): boolean {
+  const due = evidence.clean(evidence.members.filter((one) => trial.sent.includes(one)));
+  if (!trial.fault || !evidence.group.hasBackgroundWork || due === undefined) return false;
+  return evidence.changed.some((one) => {
+    const rows = evidence.rowsOf(one) ?? one;
+    if (evidence.areEqual(one, trial, due) || !evidence.haveSameRows(one, trial, due)) return false;
+    const isStored = evidence.mayBeLog(rows) || evidence.roleOf(rows).role === "log" || evidence.isNeverDue(one);
+    return rows.has("late") || (isStored && !evidence.isLarger(rows, due, trial));
+  });
+}
+
+/** A write in `tables.sometimes` may be missing. */
+function unallowedDifference(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): Difference | null {
   const isRuled = trial.kind !== "clean" || hasOneFactTwice(evidence, trial);
-  const found = (isRuled ? rule(evidence, measure, trial) : null) ?? twinDifference(evidence, measure, trial);
+  const found = (isRuled ? differenceOf(evidence, measure, trial) : null) ?? twinDifference(evidence, measure, trial);
   if (!measure.isSometimes) return found;
   // The clean trials may all lack it. Then the trial that has least of it shows one write.
   const writers = evidence.trials.filter((one) => evidence.gainOf(measure, one) !== 0);
@@ -104,7 +121,9 @@ function differenceOf(evidence: GroupEvidence, measure: Known, trial: RelatedTri
 /** Too little counts as no execution, and too much counts as a further one. A state is either right or wrong. */
 function executionsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, found: Difference): number {
   const [gain = 0, unit = 0] = [trial, found.due].map((one) => Math.abs(evidence.gainOf(measure, one)));
-  if (found.isState || gain <= unit) return 0;
+  const isAgain = trial.sent.length > found.due.sent.length && (measure.kind !== "value" || trial.kind === "at-once");
+  const isState = evidence.kind === "inOrder" && !evidence.sameFacts && trial.kind !== "clean" && !trial.fault;
+  if (gain <= unit || (isState && !isAgain && measure.source !== "call")) return 0;
   return unit === 0 ? 2 : Math.ceil(gain / unit);
 }
 
@@ -122,7 +141,7 @@ function amountsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial,
     what,
     found: textOf(trial),
     expected: textOf(due),
-    sent: trial.words,
+    sent: sentIn(trial),
     after: isTwin ? "an equal trial" : due.sent.length === 1 ? `${due.words} alone` : due.words,
   };
 }
@@ -130,5 +149,5 @@ function amountsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial,
 function permitOf(evidence: GroupEvidence, measure: Known, executions: number): string | undefined {
   if (measure.source !== "table") return measure.source === "read" ? answersFor(evidence, measure)[0]?.line : undefined;
   const list = measure.isVarying && executions === 0 ? "sometimes" : "ignore";
-  return lineFor(list, evidence.group.rules, evidence.siteOf(measure).name);
+  return lineFor(list, evidence.group.rules, measureName(evidence.siteOf(measure)));
 }

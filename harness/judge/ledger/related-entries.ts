@@ -1,6 +1,6 @@
 /** The ledger of related messages. All messages about one object together are one operation. */
 import type { History } from "../../model/run/history.ts";
-import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
+import { type RelatedGroup, type RelatedTrial, storyOf } from "../../model/run/related.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { type ReferenceUse, referenceUses } from "../evidence/reference-use.ts";
@@ -28,3 +28,33 @@ export const relatedEntriesOf = oncePerHistory((history: History): readonly Rela
     }),
   );
 });
+
+export interface OldState {
+  /** The member that came after a newer one. */
+  readonly late: string;
+  /** The clean trial that ends with it. */
+  readonly older: RelatedTrial;
+  /** The newer members had changed the value. Otherwise they may have been dropped. */
+  readonly wentBack: boolean;
+}
+
+/** Has this measure the value that a member which came late leaves in the declared order? */
+export function oldStateOf({ group, trial }: RelatedEntry, site: string): OldState | undefined {
+  if (group.kind !== "inOrder") return undefined;
+  const { members, trials } = storyOf(group, trial.story);
+  const cleanOf = (some: readonly string[]) => {
+    const sent = members.filter((one) => some.includes(one)).join();
+    return trials.find((one) => one.kind === "clean" && one.sent.join() === sent);
+  };
+  // The member that met a fault may have come again after the others.
+  const sent = trial.fault ? [...trial.sent, trial.fault.member] : trial.sent;
+  for (const [index, late] of [...sent.entries()].toReversed()) {
+    const [age, before] = [members.indexOf(late), sent.slice(0, index)];
+    const older = cleanOf(members.slice(0, age + 1));
+    if (older === undefined || older.values[site] !== trial.values[site]) continue;
+    if (!before.some((one) => members.indexOf(one) > age)) continue;
+    const [newer, whole] = [cleanOf(before), cleanOf(members)];
+    return { late, older, wentBack: older.sent.length > 0 && (newer ?? whole)?.values[site] === whole?.values[site] };
+  }
+  return undefined;
+}

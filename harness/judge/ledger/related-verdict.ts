@@ -4,7 +4,7 @@ import { type Verdict, type Violation, verdictOf, violation } from "../../model/
 import type { Tally } from "../../model/run/tally.ts";
 import type { GroupKind } from "../../model/target/related.ts";
 import { isLost, isTwice } from "./harm.ts";
-import { ONCE, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
+import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 
 const OTHERS_NAMED_MAX = 3;
 
@@ -26,24 +26,30 @@ export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes 
   return verdictOf(entries.length, violations, "no trial was run");
 }
 
-function accuse({ group, trial, tallies, harms: [harm], use }: RelatedEntry): Violation | null {
+function accuse(entry: RelatedEntry): Violation | null {
+  const { group, trial, tallies, use } = entry;
+  const [harm] = entry.harms;
   const isWrong = (tally: Tally): boolean => tally.isProof && (harm === "twice" ? isTwice : isLost)(tally, ONCE);
   // A state says more than a count, unless something was made twice. The user's own sources come first.
   const rankOf = ({ site, source }: Tally): number => {
     const isTelling =
-      harm === "twice" ? group.measures[site]?.kind === "count" : typeof trial.values[site] === "string";
+      harm === "twice"
+        ? group.measures[site]?.kind === "count"
+        : typeof trial.values[site] === "string" && !group.measures[site]?.traits.includes("by-row");
     return (isTelling ? 0 : 2) + Number(source === "table");
   };
   const [worst, ...others] = tallies.filter(isWrong).sort((one, other) => rankOf(one) - rankOf(other));
   if (worst?.amounts === undefined) return null;
-  const { what, found, expected, after } = worst.amounts;
+  const { what, found, expected, sent, after } = worst.amounts;
+  const old = harm === "lost" ? oldStateOf(entry, worst.site) : undefined;
+  const isMissing = group.kind === "same" || (trial.fault !== undefined && old === undefined);
   const also = others.slice(0, OTHERS_NAMED_MAX).map(({ site }) => site);
   const refused = Object.entries(trial.refused).map(([member, last]) => `. ${member} got only ${last}`);
   return {
     ...violation(use.attempts, {
       ...(harm && { harm }),
-      kind: harm === "twice" ? "extra-effect" : group.kind === "same" ? "missing-effect" : "wrong-final-state",
-      message: `${group.name}: after ${trial.words}, ${what} is ${found}. After ${after} it is ${expected}${also.length > 0 ? `. Also wrong: ${also.join(", ")}` : ""}${refused.join("")}`,
+      kind: harm === "twice" ? "extra-effect" : isMissing ? "missing-effect" : "wrong-final-state",
+      message: `${group.name}: after ${sent}, ${what} ${old?.wentBack ? "went back to" : "is"} ${found}. After ${after} it is ${expected}${also.length > 0 ? `. Also wrong: ${also.join(", ")}` : ""}${refused.join("")}`,
       expected: `${what}: ${expected}`,
       actual: `${what}: ${found}`,
       markers: [trial.reference],

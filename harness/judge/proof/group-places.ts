@@ -1,21 +1,22 @@
 /** The rows, sums, and calls of each group of related messages, as places for planted defects. */
 
 import { counted } from "../../core/counted.ts";
+import { grouped } from "../../core/grouped.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { extended } from "../extended.ts";
-import { mayLack } from "../footprints/flow-rules.ts";
-import { GroupEvidence, type Known } from "../footprints/related-evidence.ts";
-import { followsEvents, hasStaleEvents, mayBeSkipped } from "../footprints/related-rules.ts";
+import { evidenceOf, type GroupEvidence, type Known } from "../footprints/related-evidence.ts";
+import { mayLack } from "../footprints/related-rule.ts";
+import { doneIn, followsEvents, hasStaleEvents, mayBeSkipped } from "../footprints/related-sequences.ts";
 import { answersFor } from "../footprints/related-tallies.ts";
 import type { Defect, Place, Victim } from "./place.ts";
 
 export function groupPlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
     related.flatMap((group) => {
-      const evidence = new GroupEvidence(group);
-      return evidence.changed.flatMap((measure): Place | [] => {
+      const sites = evidenceOf(group).flatMap((evidence) => evidence.changed.map((measure) => ({ evidence, measure })));
+      const places = sites.flatMap(({ evidence, measure }): Place | [] => {
         const unit = unitOf(evidence, measure);
         if (unit === 0) return [];
         const trials = victimsOf(evidence, measure);
@@ -33,7 +34,7 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
             isDisturbed: false,
           })),
           plant(defect, victims) {
-            const changed = planted(evidence, measure, defect, victims);
+            const changed = planted(group, evidence, measure, defect, victims);
             const groups = changed && related.map((one) => (one === group ? changed : one));
             const scenarios = recorded.scenarios.map((one, at) =>
               groups && at === scenario ? extended(one, { related: groups }) : one,
@@ -42,6 +43,8 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
           },
         };
       });
+      // The first story that writes at a place proves it.
+      return [...grouped(places, ({ name }) => name).values()].map(([first]) => first);
     }),
   );
 }
@@ -50,9 +53,7 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
 function unitOf(evidence: GroupEvidence, measure: Known): number {
   const { group, members } = evidence;
   const stepsOf = (one: Known): readonly number[] =>
-    group.kind === "same"
-      ? members.flatMap((member) => evidence.clean([member]) ?? []).map((trial) => evidence.gainOf(one, trial))
-      : evidence.stepsOf(one);
+    group.kind === "same" ? evidence.alone(members).map((trial) => evidence.gainOf(one, trial)) : evidence.stepsOf(one);
   const rows = evidence.rowsOf(measure);
   const steps = stepsOf(measure).filter((step, at) => step !== 0 && !(rows && stepsOf(rows)[at]));
   return measure.has("envelope") && rows ? 0 : (steps.at(-1) ?? 0);
@@ -60,7 +61,7 @@ function unitOf(evidence: GroupEvidence, measure: Known): number {
 
 /** The trials that got all members, and ended like the declared order. In some, another order may explain a defect. */
 function victimsOf(evidence: GroupEvidence, measure: Known): readonly RelatedTrial[] {
-  const { group, members, sameFacts } = evidence;
+  const { group, members } = evidence;
   const due = evidence.clean(members);
   const maySkip = (trial: RelatedTrial): boolean =>
     group.kind === "same"
@@ -68,17 +69,17 @@ function victimsOf(evidence: GroupEvidence, measure: Known): readonly RelatedTri
         due !== undefined &&
         evidence.gainOf(measure, due) > 1 &&
         evidence.areOtherCalls(measure, due)
-      : (hasStaleEvents(evidence, trial) && followsEvents(evidence, measure)) ||
-        (sameFacts !== undefined && mayLack(evidence, measure, trial));
+      : (hasStaleEvents(evidence, trial) && followsEvents(evidence, measure)) || mayLack(evidence, measure, trial);
   return evidence.trials.filter(
     (trial) =>
-      !["clean", "unknown-type", "equal-times"].includes(trial.kind) &&
+      !["clean", "unknown-type", "equal-times", "fault"].includes(trial.kind) &&
+      doneIn(evidence, trial).length === members.length &&
       new Set(trial.sent).size === members.length &&
       !trial.isUnfinished &&
       !maySkip(trial) &&
       due !== undefined &&
       evidence.haveSameRows(measure, due, trial) &&
-      evidence.valueOf(measure, trial) === evidence.valueOf(measure, due),
+      evidence.areEqual(measure, trial, due),
   );
 }
 
@@ -87,7 +88,7 @@ function excusesOf(evidence: GroupEvidence, measure: Known, [trial]: readonly Re
   if (role === "log" || role === "ignored") return { second: seen, missing: seen, "wrong-amount": seen };
   if (measure.isSometimes) return { missing: "allowed by the file" };
   if (evidence.group.kind !== "same" || trial === undefined) return {};
-  const alone = evidence.members.flatMap((member) => evidence.clean([member]) ?? []);
+  const alone = evidence.alone(evidence.members);
   const writers = alone.filter((one) => evidence.gainOf(measure, one) !== 0);
   const isOptional =
     writers.length < alone.length && writers.some((one) => mayBeSkipped(evidence, measure, trial, one));
@@ -96,6 +97,7 @@ function excusesOf(evidence: GroupEvidence, measure: Known, [trial]: readonly Re
 
 /** A wrong amount of rows is in their column with an amount. */
 function planted(
+  group: RelatedGroup,
   evidence: GroupEvidence,
   place: Known,
   defect: Defect,
@@ -106,11 +108,11 @@ function planted(
   if (measure === undefined) return null;
   const { name } = evidence.siteOf(measure);
   const factor = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR }[defect];
-  const trials = evidence.trials.map((trial) => {
+  const trials = group.trials.map((trial) => {
     if (!victims.some(({ reference }) => reference === trial.reference)) return trial;
     const unit = isInColumn ? evidence.gainOf(measure, trial) : unitOf(evidence, measure);
     const value = Number(evidence.valueOf(measure, trial)) + (factor - 1) * unit;
     return { ...trial, values: { ...trial.values, [name]: value } };
   });
-  return { ...evidence.group, trials };
+  return { ...group, trials };
 }

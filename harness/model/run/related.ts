@@ -31,7 +31,15 @@ export type RelatedTrait =
   | "named"
   /** Its numbers are hours from now. */
   | "hours"
+  /** It lists the number of each row, where the measure with the plain name adds them up. */
+  | "by-row"
   | "money";
+
+/** The key of a measure in `measures` and `values`. With the trait `by-row`, the key has a suffix. */
+export function measureName({ source, place, column }: Omit<RelatedMeasure, "traits">): string {
+  if (column === undefined) return place;
+  return source === "read" ? `${column || "the value"} of ${place}` : `${place}.${column}`;
+}
 
 export type TrialKind =
   /** The members come in the declared order, one at a time. Some or all may be left out. */
@@ -99,4 +107,13 @@ export interface RelatedGroup {
   readonly isQuiet: boolean;
   /** Workers, polls, or late work were seen, so the service may still retry what it has acknowledged. */
   readonly hasBackgroundWork?: boolean;
+}
+
+/** The longest clean trial of a story shows its declared order. */
+export function storyOf(group: RelatedGroup, story: string | undefined): Pick<RelatedGroup, "members" | "trials"> {
+  const trials = group.trials.filter((trial) => trial.story === story);
+  const [longest] = trials
+    .filter(({ kind }) => kind === "clean")
+    .sort((one, other) => other.sent.length - one.sent.length);
+  return { members: trials.length === group.trials.length ? group.members : (longest?.sent ?? []), trials };
 }

@@ -61,6 +61,7 @@ function causesOf(report: Report): ToldCause[] {
 /** A queue has no client, and a message gets no response. */
 function harmText(harm: Harm, { witnesses, kind }: ReportedViolation): string {
   if (harm === "stuck" && kind === "blocked-message") return "other messages wait behind one that always fails";
+  if (kind === "wrong-final-state") return "the object ends in an old or wrong state";
   const isMessage = witnesses.some(({ request }) => request.startsWith("PUBLISH "));
   return harm === "stuck" && isMessage ? "a message is not acknowledged in time" : HARMS[harm];
 }

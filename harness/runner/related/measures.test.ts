@@ -23,3 +23,11 @@ test("a number that never changes, or that each object has for itself, stays hid
   expect(keptOf([7, 7, 7, 7, 7, 7])).toEqual(["#7"]);
   expect(keptOf([1, 1, 1, 4, 5, 6])).toEqual(["#1", "#4", "#5", "#6"]);
 });
+
+test("the numbers of several rows are kept beside their sum", () => {
+  const [measures, trial] = [new Measures(), {} as Trial];
+  const site = { source: "table", kind: "value", place: "entries", column: "amount" } as const;
+  for (const amount of [300, 100]) measures.add(trial, site, amount);
+  expect(measures.valuesOf(trial)).toEqual({ "entries.amount": 400, "entries.amount by row": "100, 300" });
+  expect(measures.all["entries.amount by row"]?.traits).toEqual(["by-row"]);
+});

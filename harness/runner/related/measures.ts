@@ -1,12 +1,12 @@
 /** The measures of a group, and their values for each of its objects. */
-import type { RelatedMeasure, RelatedTrait, RelatedTrial } from "../../model/run/related.ts";
+import { measureName, type RelatedMeasure, type RelatedTrait, type RelatedTrial } from "../../model/run/related.ts";
 import { USUAL_TRIALS_MIN } from "../../model/run/tolerances.ts";
 import type { Cell } from "./cell-reader.ts";
 import type { Trial } from "./trial.ts";
 
 /** A double has 15 reliable digits. Rounding removes the noise of a sum. */
 const DIGITS = 12;
-const STATE_COLUMN = /status|state/i;
+const BY_ROW = " by row";
 
 type Site = Omit<RelatedMeasure, "traits">;
 export type Traits = Readonly<Partial<Record<RelatedTrait, boolean>>>;
@@ -19,7 +19,7 @@ export class Measures {
 
   /** A null value only notes the traits. */
   add(trial: Trial, site: Site, value: number | string | null, traits: Traits = {}): void {
-    const name = nameOf(site);
+    const name = measureName(site);
     const known = this.#sites.get(name) ?? { ...site, traits: new Set() };
     // What is added to a shared row does not depend on the rows of the object.
     this.#sites.set(name, site.kind === "step" ? { ...known, kind: "step" } : known);
@@ -42,15 +42,21 @@ export class Measures {
     };
     this.add(trial, { ...site, kind: "count" }, 1, { ...traits, ...ofRow });
     for (const [column, { value, hidden, isHours, isEnvelope, isMessageId }] of cells) {
-      const envelope = isMessageId || (isEnvelope && !STATE_COLUMN.test(column));
-      this.add(trial, { ...site, kind: "value", column }, value, { hours: isHours, envelope });
-      const name = nameOf({ ...site, kind: "value", column });
+      this.add(trial, { ...site, kind: "value", column }, value, {
+        hours: isHours,
+        envelope: isMessageId || isEnvelope,
+      });
+      const name = measureName({ ...site, kind: "value", column });
       if (hidden !== undefined) this.#hidden.set(name, (this.#hidden.get(name) ?? new Map()).set(value, hidden));
     }
   }
 
   get all(): Readonly<Record<string, RelatedMeasure>> {
-    return Object.fromEntries([...this.#sites].map(([name, site]) => [name, { ...site, traits: [...site.traits] }]));
+    const all = [...this.#sites].flatMap(([name, site]) => [
+      [name, { ...site, traits: [...site.traits] }],
+      ...(this.#isSum(name) ? [[name + BY_ROW, { ...site, traits: [...site.traits, "by-row"] }]] : []),
+    ]);
+    return Object.fromEntries(all);
   }
 
   /** Numbers are added up. Texts are listed, whatever the order of their rows. */
@@ -59,8 +65,18 @@ export class Measures {
       values.every((one) => typeof one === "number")
         ? Number(values.reduce((sum, one) => sum + one, 0).toPrecision(DIGITS))
         : values.map(String).sort().join(", ");
-    const own = [...(this.#values.get(trial) ?? [])];
-    return Object.fromEntries(own.map(([name, values]) => [name, joined(this.#shown(name, values))]));
+    const own = [...(this.#values.get(trial) ?? [])].flatMap(([name, values]) => {
+      const shown = this.#shown(name, values);
+      return [[name, joined(shown)], ...(this.#isSum(name) ? [[name + BY_ROW, joined(shown.map(String))]] : [])];
+    });
+    return Object.fromEntries(own);
+  }
+
+  /** Some object has numbers in several rows of this column. A right sum could hide two wrong ones. */
+  #isSum(name: string): boolean {
+    const isList = (values: readonly unknown[] = []): boolean =>
+      values.length > 1 && values.every((one) => typeof one === "number");
+    return this.#sites.get(name)?.kind === "value" && [...this.#values.values()].some((own) => isList(own.get(name)));
   }
 
   /** A secret is the same for all objects, or differs for each. A sum such as `token_balance` has a few values. */
@@ -70,9 +86,4 @@ export class Measures {
     const trials = [...this.#values.values()].filter((own) => own.has(name)).length;
     return numbers.size * USUAL_TRIALS_MIN > trials ? values : values.map((one) => numbers.get(one) ?? one);
   }
-}
-
-function nameOf({ source, place, column }: Site): string {
-  if (column === undefined) return place;
-  return source === "read" ? `${column || "the value"} of ${place}` : `${place}.${column}`;
 }

@@ -38,7 +38,13 @@ import {
 } from "./provider.ts";
 import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
 import { refusalLeavesNothing } from "./refusals.ts";
-import { applyOnlyNewerEvents, fetchTheObject, lockTheObject, oneEffectPerObject } from "./related.ts";
+import {
+  acknowledgeAfterCommit,
+  applyOnlyNewerEvents,
+  fetchTheObject,
+  lockTheObject,
+  oneEffectPerObject,
+} from "./related.ts";
 import { keyBeforeBusinessRules, refusalKeepsRecord, replayFirstResponse } from "./responses.ts";
 import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
 import { claimJobOnce, enqueueWithCommit, finishJobLast, makeJobRepeatable } from "./work.ts";
@@ -91,8 +97,14 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "consumed-once": DUPLICATED,
   "acknowledged-message-has-its-effect": LOST,
   "poison-does-not-block": [parkPoisonMessages],
-  "same-fact-counts-once": [oneEffectPerObject, lockTheObject],
-  "any-order-same-state": [expectEarlyEvents, oneEffectPerObject, lockTheObject, applyOnlyNewerEvents],
+  "same-fact-counts-once": [oneEffectPerObject, lockTheObject, acknowledgeAfterCommit],
+  "any-order-same-state": [
+    expectEarlyEvents,
+    oneEffectPerObject,
+    lockTheObject,
+    applyOnlyNewerEvents,
+    acknowledgeAfterCommit,
+  ],
   "equal-times-same-state": [fetchTheObject],
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [

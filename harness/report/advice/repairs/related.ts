@@ -1,5 +1,5 @@
 /** The repairs for several messages about one object. The trials of the group are their experiment. */
-import { type RelatedEntry, relatedEntriesOf } from "../../../judge/ledger/related-entries.ts";
+import { oldStateOf, type RelatedEntry, relatedEntriesOf } from "../../../judge/ledger/related-entries.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
 
@@ -45,19 +45,24 @@ export const applyOnlyNewerEvents: Repair = {
   evidence(incident) {
     const { entry } = trialsOf(incident);
     if (entry?.harms[0] !== "lost") return null;
-    const { group, trial, tallies } = entry;
-    const ageOf = (member: string): number => group.members.indexOf(member);
-    const overtaken = trial.sent.filter((one, index, all) =>
-      all.slice(0, index).some((some) => ageOf(some) > ageOf(one)),
-    );
-    for (const late of overtaken.toReversed()) {
-      const upToLate = group.members.slice(0, ageOf(late) + 1).join();
-      const older = group.trials.find(({ kind, sent }) => kind === "clean" && sent.join() === upToLate);
-      const stale = tallies.find(({ site, least }) => least === 0 && older?.values[site] === trial.values[site]);
-      if (older && stale)
-        return evidenceOf(incident, `${late} came late, and ${stale.site} is as after ${older.words}.`);
-    }
-    return null;
+    const [fact] = entry.tallies.flatMap(({ site, least }) => {
+      const old = least === 0 ? oldStateOf(entry, site) : undefined;
+      return old ? `${old.late} came late, and ${site} is as after ${old.older.words}.` : [];
+    });
+    return fact === undefined ? null : evidenceOf(incident, fact);
+  },
+};
+
+export const acknowledgeAfterCommit: Repair = {
+  id: "acknowledge-after-commit",
+  title: "commit the id of a message with its effect, and acknowledge only then",
+  code: "begin; insert into inbox (id) values ($1); …the effect…; commit\n-- on any error: roll back, and respond with a 5xx",
+  text: "A sender delivers a message again only until it gets a 2xx. If the id and the effect commit apart, a fault between them loses the effect or repeats it.",
+  requires: "a message lost or repeated its effect when its handler met a fault",
+  evidence(incident) {
+    const { fault } = trialsOf(incident).entry?.trial ?? {};
+    if (fault === undefined) return null;
+    return evidenceOf(incident, `The handler of ${fault.member} met the fault once, at ${fault.place}.`);
   },
 };
 
