@@ -4,7 +4,12 @@ import type { RelatedGroup, RelatedTrial, TrialKind } from "../../model/run/rela
 import { HistorySketch, SCENARIO } from "./history-builder.ts";
 
 /** `members`: their names, joined by spaces. */
-export type TrialSketch = readonly [kind: TrialKind, members: string, values: RelatedTrial["values"], more?: Partial<RelatedTrial>];
+export type TrialSketch = readonly [
+  kind: TrialKind,
+  members: string,
+  values: RelatedTrial["values"],
+  more?: Partial<RelatedTrial>,
+];
 
 export function groupOf(
   facts: Pick<RelatedGroup, "kind" | "measures"> & Partial<RelatedGroup>,

@@ -1,10 +1,11 @@
 /** What the clean trials of a group and the target file show about each measure. No name of a table or a column counts here. */
 import {
-  measureName, storyOf,
+  measureName,
   type RelatedGroup,
   type RelatedMeasure,
   type RelatedTrait,
   type RelatedTrial,
+  storyOf,
 } from "../../model/run/related.ts";
 import { VERSION_STEP_MAX } from "../../model/run/tolerances.ts";
 import { isListed } from "../../model/run/writes.ts";

@@ -19,9 +19,12 @@ export function isProof(evidence: GroupEvidence, measure: Known, trial: RelatedT
   const isOwners = measure.isCounted && measure.source !== "call" && measure.source !== "read";
   if (measure.isVarying && (measure.isCountedColumn || (isOwners && measure.kind !== "value"))) return true;
   if (mayBeRare(evidence, measure)) return isOwners || (measure.has("money") && !measure.isVarying);
-  // Nothing else shows the work, so the missing rows are no best-effort log.
-  const isOnlyEffect = trial.fault && measure.kind === "count" && !evidence.hasOtherEffect(measure);
-  if (isOnlyEffect && evidence.isLarger(measure, found.due, trial)) return true;
+  if (trial.fault && measure.kind === "count" && evidence.isLarger(measure, found.due, trial)) {
+    // Missing rows can be a best-effort log only if the handler has done its other work.
+    if (!evidence.hasOtherEffect(measure)) return true;
+    const mayBeLog = !measure.isCounted && senseOfTable(evidence.siteOf(measure).place) === "maybe-log";
+    if (mayBeLog && evidence.hasTrace(trial.fault.member, trial)) return false;
+  }
   if (!measure.isVarying)
     return isEvident(evidence, measure, trial, found) || isNamedAsEffect(evidence, measure, found);
   if (evidence.hasAmount(measure) && !evidence.mayBeLog(measure)) return true;

@@ -45,8 +45,9 @@ const order = (status: string, more: Values = {}): Values => ({ orders: 1, "orde
 describe("a handler that met a fault", () => {
   const hook = { hooks: 1, "hooks.status": "done", "hooks.tries": 1 };
   const credit = { credits: 1, "credits.amount": 900 };
-  const paid = order("paid", { ...hook, ...credit, mail: 1, "orders.mailed": "true", "orders.tried": 1 });
-  const after = (id: Fault["id"], values: Values, more: Partial<RelatedTrial> = {}, hasBackgroundWork = false) => {
+  const log = { order_events: 1, "order_events.amount": 900 };
+  const paid = order("paid", { ...hook, ...credit, ...log, mail: 1, "orders.mailed": "true", "orders.tried": 1 });
+  const ended = (id: Fault["id"], values: Values, more: Partial<RelatedTrial> = {}, hasBackgroundWork = false) => {
     const fault = { id, member: "b", place: "credits" };
     const facts = { sameFacts: [], hasBackgroundWork };
     return outcomeOf({ a: order("open"), "a b": paid }, [["fault", "a b", values, { fault, ...more }]], facts);
@@ -54,48 +55,56 @@ describe("a handler that met a fault", () => {
   const stuck = order("open", { ...hook, "hooks.status": "failed" });
 
   test("loses what it acknowledges without its effect, and the message names the fault", () => {
-    expect(after("write-refused", paid).found).toBe("pass");
-    expect(after("write-refused", order("open"))).toEqual({
+    expect(ended("write-refused", paid).found).toBe("pass");
+    expect(ended("write-refused", order("open"))).toEqual({
       found: "lost",
       message: expect.stringContaining("after a b, with a refused write to credits in b, orders.status is"),
     });
-    expect(after("write-refused", { ...paid, credits: 0 }).found).toBe("lost");
-    expect(after("call-failed", order("open")).found).toBe("lost");
+    expect(ended("write-refused", { ...paid, credits: 0 }).found).toBe("lost");
+    expect(ended("call-failed", order("open")).found).toBe("lost");
   });
 
   test("has lost nothing while the sender has no acknowledgement, or if the client was told no", () => {
-    expect(after("kill", order("open"), { refused: { b: "409" }, isUnfinished: true }).found).toBe("pass");
-    expect(after("call-failed", order("open"), { refused: { b: "402" } }).found).toBe("pass");
-    expect(after("write-refused", order("open", credit), { refused: { b: "400" } }).found).toBe("lost");
+    expect(ended("kill", order("open"), { refused: { b: "409" }, isUnfinished: true }).found).toBe("pass");
+    expect(ended("call-failed", order("open"), { refused: { b: "402" } }).found).toBe("pass");
+    expect(ended("write-refused", order("open", credit), { refused: { b: "400" } }).found).toBe("lost");
   });
 
   test("must not repeat a row, an amount, or a call that moves money", () => {
-    expect(after("kill", { ...paid, credits: 2, "credits.amount": 1800 }).found).toBe("twice");
-    expect(after("kill", { ...paid, "credits.amount": 1800 }).found).toBe("twice");
-    expect(after("kill", { ...paid, refund: 1 }).found).toBe("twice");
+    expect(ended("kill", { ...paid, credits: 2, "credits.amount": 1800 }).found).toBe("twice");
+    expect(ended("kill", { ...paid, "credits.amount": 1800 }).found).toBe("twice");
+    expect(ended("kill", { ...paid, refund: 1 }).found).toBe("twice");
   });
 
   test("may leave records of the failed attempt, unless they move an amount", () => {
-    expect(after("kill", { ...paid, "hooks.error": "timeout", mishaps: 1, "mishaps.code": 500 }).found).toBe("pass");
-    expect(after("kill", { ...paid, "hooks.tries": 2, "orders.tried": 2 }).found).toBe("hooks.tries?, orders.tried?");
-    expect(after("kill", { ...paid, reversals: 1, "reversals.sum": -900 }).found).toBe("reversals?");
+    expect(ended("kill", { ...paid, "hooks.error": "timeout", mishaps: 1, "mishaps.code": 500 }).found).toBe("pass");
+    expect(ended("kill", { ...paid, "hooks.tries": 2, "orders.tried": 2 }).found).toBe("hooks.tries?, orders.tried?");
+    expect(ended("kill", { ...paid, reversals: 1, "reversals.sum": -900 }).found).toBe("reversals?");
   });
 
-  test("may fail to write its own inbox", () => {
-    expect(after("write-refused", { ...paid, hooks: 0 }).found).toBe("hooks?");
-    expect(after("write-refused", { ...paid, "hooks.status": "received" }).found).toBe("hooks.status?");
+  test("may fail to write its own inbox or log", () => {
+    expect(ended("write-refused", { ...paid, order_events: 0 }).found).toBe("order_events?");
+    expect(ended("write-refused", { ...paid, hooks: 0 }).found).toBe("hooks?");
+    expect(ended("write-refused", { ...paid, "hooks.status": "received" }).found).toBe("hooks.status?");
   });
 
   test("raises a question about a lost or repeated call without a key", () => {
-    expect(after("kill", { ...paid, mail: 2 }).found).toBe("mail?");
-    expect(after("call-failed", { ...paid, mail: 0, "orders.mailed": "false" }).found).toBe("mail?, orders.mailed?");
+    expect(ended("kill", { ...paid, mail: 2 }).found).toBe("mail?");
+    expect(ended("call-failed", { ...paid, mail: 0, "orders.mailed": "false" }).found).toBe("mail?, orders.mailed?");
   });
 
   test("may retry a stored event in a job, but only if it has jobs", () => {
-    expect(after("write-refused", stuck, {}, true).found).toBe("undecided");
-    expect(after("write-refused", stuck).found).toBe("lost");
-    expect(after("write-refused", order("open", hook), {}, true).found).toBe("lost");
+    expect(ended("write-refused", stuck, {}, true).found).toBe("undecided");
+    expect(ended("write-refused", stuck).found).toBe("lost");
+    expect(ended("write-refused", order("open", hook), {}, true).found).toBe("lost");
   });
+});
+
+test("a swallowed credit is lost, although a receiver may skip a stale event", () => {
+  const credits = (count: number) => order("paid", { credits: count, "credits.amount": 900 * count });
+  const fault = { id: "write-refused", member: "a", place: "credits" } as const;
+  const clean = { a: credits(1), b: credits(1), "a b": credits(2) };
+  expect(outcomeOf(clean, [["fault", "a b", credits(1), { fault }]]).found).toBe("lost");
 });
 
 test("a refund before the payment may be refused, and a refunded order must not go back", () => {
@@ -116,18 +125,18 @@ test("child rows must have the right amounts, also if their sum is right", () =>
     "entries.amount": amounts.reduce((sum, one) => sum + one),
     "entries.amount by row": amounts.join(", "),
   });
-  const after = (kind: TrialSketch[0], sent: string, ...amounts: number[]) =>
+  const ended = (kind: TrialSketch[0], sent: string, ...amounts: number[]) =>
     outcomeOf({ a: entries(100), "a b": entries(100, 300) }, [[kind, sent, entries(...amounts)]]).found;
-  expect(after("repeat", "a b a", 100, 300)).toBe("pass");
-  expect(after("repeat", "a b a", 100, 100)).toBe("lost");
-  expect(after("repeat", "a b a", 200, 200)).toBe("lost");
+  expect(ended("repeat", "a b a", 100, 300)).toBe("pass");
+  expect(ended("repeat", "a b a", 100, 100)).toBe("lost");
+  expect(ended("repeat", "a b a", 200, 200)).toBe("lost");
   // A running total differs in another order.
-  expect(after("order", "b a", 200, 200)).toBe("entries.amount by row?");
+  expect(ended("order", "b a", 200, 200)).toBe("entries.amount by row?");
 });
 
 test("a trial is compared with the clean trials of its own story", () => {
   const story = { story: "cancellation" };
-  const after = (status: string) => {
+  const ended = (status: string) => {
     const own: readonly TrialSketch[] = [
       ["clean", "", {}, story],
       ["clean", "a", order("open"), story],
@@ -136,29 +145,29 @@ test("a trial is compared with the clean trials of its own story", () => {
     ];
     return outcomeOf({ a: order("open"), "a b": order("paid") }, own, { members: ["a", "b", "c"], sameFacts: [] });
   };
-  expect(after("canceled").found).toBe("pass");
-  expect(after("paid").found).toBe("lost");
-  expect(after("open").message).toContain('went back to "open". After a c it is "canceled"');
+  expect(ended("canceled").found).toBe("pass");
+  expect(ended("paid").found).toBe("lost");
+  expect(ended("open").message).toContain('went back to "open". After a c it is "canceled"');
 });
 
 test("a table of states is no log, although an event of an unknown type writes it too", () => {
   const clean = { a: order("active", { mail: 1 }), b: order("canceled"), "a b": order("canceled", { mail: 1 }) };
-  const after = (status: string) =>
+  const ended = (status: string) =>
     outcomeOf(clean, [
       ["unknown-type", "a", order("active")],
       ["order", "b a", order(status)],
     ]).found;
-  expect(after("canceled")).toBe("pass");
-  expect(after("active")).toBe("lost");
+  expect(ended("canceled")).toBe("pass");
+  expect(ended("active")).toBe("lost");
 });
 
 test("a column that repeats the type of the last event is compared if that is a plain word, whatever its name", () => {
-  const after = (column: string, first: string, second: string) => {
+  const ended = (column: string, first: string, second: string) => {
     const plan = (status: string, type: string) => order(status, { plans: 1, [`plans.${column}`]: type });
     const clean = { a: plan("on", first), "a b": plan("off", second) };
     return outcomeOf(clean, [["order", "b a", plan("off", first)]]).found;
   };
-  expect(after("last", "plan.created", "plan.ended")).toBe("pass");
-  expect(after("last", "active", "ended")).toBe("plans.last?");
-  expect(after("status", "active", "ended")).toBe("lost");
+  expect(ended("last", "plan.created", "plan.ended")).toBe("pass");
+  expect(ended("last", "active", "ended")).toBe("plans.last?");
+  expect(ended("status", "active", "ended")).toBe("lost");
 });

@@ -76,8 +76,8 @@ type Needs = Difference["needs"];
 /** Null: the fault explains nothing. */
 function doubtAfterFault(evidence: Evidence, measure: Known, trial: RelatedTrial, due: RelatedTrial): Needs | null {
   const isMore = evidence.isLarger(measure, trial, due);
-  const isLostCall = (one: Known): boolean =>
-    trial.fault?.id !== "write-refused" && isPlainCall(one) && evidence.isLarger(one, due, trial);
+  const mayLoseCall = trial.fault?.id !== "write-refused" || hasStaleEvents(evidence, trial);
+  const isLostCall = (one: Known): boolean => mayLoseCall && isPlainCall(one) && evidence.isLarger(one, due, trial);
   // A call without a key cannot commit with a write, so it comes either at most once or at least once.
   if (isLostCall(measure) || (isMore && isPlainCall(measure))) return "never";
   if (evidence.hasAmount(measure) || measure.isCountedColumn) return null;
@@ -119,7 +119,7 @@ function doubtOf(evidence: Evidence, measure: Known, trial: RelatedTrial, due: R
   }
   // No clean trial shows what the accepted members leave without the refused one.
   if (due.sent.length > doneIn(evidence, trial).length && hasFailedAttempt(trial) && !isMore) return "answer";
-  const isSkipped = shorterRuns(evidence, trial, due).some((one) => evidence.areEqual(measure, one, trial));
+  const isSkipped = shorterRuns(evidence, measure, trial, due).some((one) => evidence.areEqual(measure, one, trial));
   if (measure.kind === "count" && isSkipped) return "answer";
   if (isOfHistory(evidence, measure) && (hasStaleEvents(evidence, trial) || !evidence.hasAmount(measure)))
     return "answer";

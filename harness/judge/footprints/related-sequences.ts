@@ -61,13 +61,14 @@ function declaredOrder(evidence: Evidence, measure: Known, trial: RelatedTrial):
   const due = evidence.clean(doneIn(evidence, trial)) ?? evidence.clean(evidence.members);
   if (due === undefined) return [];
   const isSkippable = followsEvents(evidence, measure) || (measure.kind === "count" && evidence.isNeverDue(measure));
-  return isSkippable ? [due, ...shorterRuns(evidence, trial, due)] : [due];
+  return isSkippable ? [due, ...shorterRuns(evidence, measure, trial, due)] : [due];
 }
 
 /** What a receiver sees if it skips the stale events of a trial: the newest one is still last. */
-export function shorterRuns(evidence: Evidence, trial: RelatedTrial, due: RelatedTrial): Ends {
+export function shorterRuns(evidence: Evidence, measure: Known, trial: RelatedTrial, due: RelatedTrial): Ends {
   const isShorter = ({ kind, sent }: RelatedTrial): boolean => kind === "clean" && sent.at(-1) === due.sent.at(-1);
-  return hasStaleEvents(evidence, trial) ? evidence.trials.filter(isShorter) : [];
+  const maySkip = hasStaleEvents(evidence, trial) && !(trial.fault && evidence.hasAmount(measure));
+  return maySkip ? evidence.trials.filter(isShorter) : [];
 }
 
 /** A receiver that skips a stale event also skips its history row, its version, and its mail. */
