@@ -18,8 +18,9 @@ export interface StripeEvent {
   request(changes?: object): HttpRequest;
 }
 
+/** What waits for the customer. A cancellation in the billing portal counts too: `pay` confirms it. */
 export interface OpenPayment {
-  /** The customer can pay only if the target has passed this on. Null: a Checkout Session, which needs nothing. */
+  /** The customer can pay only if the target has passed this on. Null: a session, which needs nothing. */
   readonly clientSecret: string | null;
   /** Null: it no longer waits for the customer. */
   pay(): Paid | null;
@@ -36,7 +37,7 @@ export interface Paid {
   readonly events: readonly StripeEvent[];
   /** What the browser then sends to the target. Null: nothing. */
   readonly back: HttpRequest | null;
-  /** Of each subscription that the payment has started. */
+  /** Of each subscription that the customer has started or changed. */
   readonly sequels: readonly Sequel[];
 }
 

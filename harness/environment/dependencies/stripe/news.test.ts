@@ -140,3 +140,16 @@ test.each([
 ])("the dashboard makes no subscription for %s with %s", async (route, form) => {
   expect((await stripeWith()(route, form)).payments[0]?.elsewhere()).toBeNull();
 });
+
+test("a customer confirms a cancellation in the billing portal once, and the subscription ends later", async () => {
+  const stripe = stripeWith();
+  const { id } = (await stripe("POST /v1/subscriptions", SUBSCRIPTION)).object;
+  const portal = (flow: string) => stripe("POST /v1/billing_portal/sessions", `customer=cus_1${flow}`);
+  const flow = `&flow_data[type]=subscription_cancel&flow_data[subscription_cancel][subscription]=${id}`;
+  const [first, second, plain] = [await portal(flow), await portal(flow), await portal("")];
+  const done = first.payments[0]?.pay();
+  const object = { id, status: "active", cancel_at_period_end: true };
+  expect(read(done?.events)).toMatchObject([{ type: "customer.subscription.updated", data: { object } }]);
+  expect([second.payments[0]?.pay(), plain.payments]).toEqual([null, []]);
+  expect(done?.sequels.map((one) => typesOf(one.happen()))).toEqual([["customer.subscription.deleted"]]);
+});

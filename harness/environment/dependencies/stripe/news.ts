@@ -10,7 +10,16 @@ import { confirmIntent } from "./intents.ts";
 import { nowSeconds, type StripeObject } from "./kinds.ts";
 import type { StripeObjects } from "./objects.ts";
 import { valueAt } from "./params.ts";
-import { activate, cancelSubscription, isRunning, renew, subscribe } from "./subscriptions.ts";
+import { toCancelIn } from "./portal.ts";
+import {
+  activate,
+  cancelSubscription,
+  isRenewing,
+  isRunning,
+  renew,
+  subscribe,
+  updateSubscription,
+} from "./subscriptions.ts";
 
 export function newsOf(objects: StripeObjects, webhook: Webhook): News {
   const open = webhook.customerPays ? objects.made.filter(isOpen) : [];
@@ -21,7 +30,9 @@ export function newsOf(objects: StripeObjects, webhook: Webhook): News {
   };
 }
 
-function isOpen({ object: kind, status, last_payment_error: error }: StripeObject): boolean {
+function isOpen(object: StripeObject): boolean {
+  const { object: kind, status, last_payment_error: error } = object;
+  if (kind === "billing_portal.session") return toCancelIn(object) !== undefined;
   if (kind === "checkout.session") return status === "open";
   return kind === "payment_intent" && status === "requires_payment_method" && error === null;
 }
@@ -29,7 +40,7 @@ function isOpen({ object: kind, status, last_payment_error: error }: StripeObjec
 function openPayment(objects: StripeObjects, object: StripeObject, webhook: Webhook): OpenPayment {
   const isSession = object.object === "checkout.session";
   return {
-    clientSecret: isSession ? null : String(object["client_secret"]),
+    clientSecret: object.object === "payment_intent" ? String(object["client_secret"]) : null,
     pay: () => (isOpen(object) ? paid(objects.later(), object, webhook) : null),
     abandon: () =>
       isSession && isOpen(object) ? eventsOf(objects, webhook, (later) => expireSession(later, {}, object.id)) : [],
@@ -38,6 +49,8 @@ function openPayment(objects: StripeObjects, object: StripeObject, webhook: Webh
 }
 
 function paid(objects: StripeObjects, object: StripeObject, webhook: Webhook): Paid {
+  const leaving = toCancelIn(object);
+  if (leaving !== undefined) return cancelledInPortal(objects, leaving, webhook);
   const invoice = typeof object["invoice"] === "string" ? objects.get("invoice", object["invoice"]) : null;
   const waiting = invoice && objects.get("subscription", String(invoice["subscription"]));
   if (object.object === "checkout.session") completeSession(objects, object, GOOD_CARD);
@@ -45,6 +58,12 @@ function paid(objects: StripeObjects, object: StripeObject, webhook: Webhook): P
   else activate(objects, waiting, GOOD_CARD);
   const sequels = sequelsOf(objects, waiting === null ? objects.made : [waiting], webhook);
   return { events: eventsIn(objects, webhook), back: returnOf(object, webhook), sequels };
+}
+
+/** By default the portal cancels at the end of the period, and the browser stays there. */
+function cancelledInPortal(objects: StripeObjects, subscription: StripeObject, webhook: Webhook): Paid {
+  updateSubscription(objects, { cancel_at_period_end: true }, subscription.id);
+  return { events: eventsIn(objects, webhook), back: null, sequels: sequelsOf(objects, [subscription], webhook) };
 }
 
 function subscribedInDashboard(objects: StripeObjects, session: StripeObject, webhook: Webhook): Paid | null {
@@ -56,14 +75,15 @@ function subscribedInDashboard(objects: StripeObjects, session: StripeObject, we
 }
 
 function sequelsOf(objects: StripeObjects, changed: readonly StripeObject[], webhook: Webhook): readonly Sequel[] {
-  const started = changed.filter((object) => object.object === "subscription" && isRunning(object));
-  return started.flatMap((subscription): Sequel[] => {
+  const running = changed.filter((object) => object.object === "subscription" && isRunning(object));
+  return running.flatMap((subscription): Sequel[] => {
     const happen = (change: (later: StripeObjects) => void) => () =>
       subscription["status"] === "canceled" ? [] : eventsOf(objects, webhook, change);
-    return [
+    const sequels: Sequel[] = [
       { name: "renewal", happen: happen((later) => renew(later, subscription)) },
       { name: "cancellation", happen: happen((later) => cancelSubscription(later, {}, subscription.id)) },
     ];
+    return sequels.filter(({ name }) => name !== "renewal" || isRenewing(subscription));
   });
 }
 

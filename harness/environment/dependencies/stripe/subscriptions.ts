@@ -86,12 +86,16 @@ export function isRunning({ status }: StripeObject): boolean {
   return status === "active" || status === "trialing";
 }
 
+export function isRenewing(subscription: StripeObject): boolean {
+  return isRunning(subscription) && !subscription["cancel_at_period_end"];
+}
+
 /**
  * The next period begins, which also ends a trial. Stripe announces it before it charges the card, an hour later
  * (https://docs.stripe.com/billing/subscriptions/webhooks).
  */
 export function renew(objects: StripeObjects, subscription: StripeObject): void {
-  if (!isRunning(subscription) || subscription["cancel_at_period_end"]) return;
+  if (!isRenewing(subscription)) return;
   const items = itemsOf(subscription);
   const { current_period_start: period_start, current_period_end: period_end } = subscription;
   objects.update(subscription, { ...newPeriod(subscription.id, items, Number(period_end)), status: "active" });
