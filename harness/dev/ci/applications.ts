@@ -5,6 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { exitCodeOf } from "../../core/exit.ts";
 import type { Report } from "../../report/report.ts";
 import { recordResult } from "./results.ts";
 
@@ -58,8 +59,10 @@ function resultOf(file: string): Result {
     encoding: "utf8",
     maxBuffer: Infinity,
   });
-  if (![0, 1, 3].includes(status ?? -1)) return { verdict: `exit code ${status}`, causes: [] };
-  const { verdict, causes = [] } = JSON.parse(stdout) as Report;
+  const verdict = (["pass", "fail", "inconclusive"] as const).find((one) => exitCodeOf(one) === status);
+  if (verdict === undefined) return { verdict: `exit code ${status}`, causes: [] };
+  // Each part of a target file prints a report of its own.
+  const causes = stdout.split(/^(?=\{)/m).flatMap((text) => (JSON.parse(text) as Report).causes ?? []);
   return { verdict, causes: causes.map(({ harm = "promise", repair = "unknown" }) => `${harm} ${repair}`) };
 }
 
