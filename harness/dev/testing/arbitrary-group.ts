@@ -12,6 +12,7 @@ const OTHERS: readonly (readonly [TrialKind, string])[] = [
   ["order", "b a c"],
   ["repeat", "a b c a"],
   ["at-once", "a b b c"],
+  ["fault", "a b c"],
 ];
 const PLANS = [...CLEAN.inOrder, ...CLEAN.inOrder].length + OTHERS.length;
 
@@ -21,7 +22,10 @@ const writer = fc.record({
   when: mostly<"first" | "each" | "later" | "always">("first", "each", "later", "always"),
   step: fc.constantFrom(1, 2, 900, -30),
   traits: mostly<readonly RelatedTrait[]>([], ["message-id", "substance"], ["consumed"]),
-  slip: fc.option(fc.record({ trial: fc.nat(PLANS - 1), by: fc.constantFrom(-1, 1) }), { freq: 2 }),
+  slip: fc.option(
+    fc.record({ trial: fc.oneof(fc.nat(OTHERS.length - 1), fc.nat(PLANS - 1)), by: fc.constantFrom(-1, 1) }),
+    { freq: 2 },
+  ),
 });
 
 type Writer = typeof writer extends fc.Arbitrary<infer Value> ? Value : never;
@@ -30,21 +34,27 @@ export const anyGroup: fc.Arbitrary<readonly Event[]> = fc
   .record({
     kind: fc.constantFrom("same", "inOrder", "flow"),
     writers: fc.array(writer, { minLength: 1, maxLength: 2 }),
+    fault: fc.record({
+      id: fc.constantFrom("write-refused", "call-failed", "kill"),
+      member: fc.constantFrom(...MEMBERS),
+      place: fc.constantFrom("t0", "t1"),
+    }),
+    hasBackgroundWork: fc.boolean(),
     count: mostly<readonly string[]>([], ["t0"], ["t0.c0"]),
   })
-  .map(({ kind: drawn, writers, count }) => {
+  .map(({ kind: drawn, writers, count, fault, hasBackgroundWork }) => {
     const kind = drawn === "same" ? "same" : "inOrder";
     const clean = CLEAN[kind].filter((sent) => drawn !== "flow" || "a b c".startsWith(sent));
     const plans = [...OTHERS, ...[...clean, ...clean].map((sent) => ["clean", sent] as const)];
     const trials = plans.map(([of, sent], trial): TrialSketch => {
       const values = writers.map((one, index) => valuesOf(one, index, sent.split(" ").filter(Boolean), trial));
       // One effect is always right, so that a pass is possible.
-      return [of, sent, Object.assign(sent === "" ? {} : { t2: 1 }, ...values)];
+      return [of, sent, Object.assign(sent === "" ? {} : { t2: 1 }, ...values), of === "fault" ? { fault } : {}];
     });
     const measures = Object.assign({ t2: rowsIn("t2") }, ...writers.map(measuresOf));
     const sameFacts = drawn === "flow" && { sameFacts: [["b", "c"] as const] };
     const rules = { count, ignore: [], queried: [], records: [] };
-    return eventsOfGroup(groupOf({ kind, members: MEMBERS, measures, rules, ...sameFacts }, trials));
+    return eventsOfGroup(groupOf({ kind, members: MEMBERS, measures, rules, hasBackgroundWork, ...sameFacts }, trials));
   });
 
 function rowsIn(place: string, traits: readonly RelatedTrait[] = []): RelatedMeasure {

@@ -2,7 +2,8 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Footprints, WatchedTables } from "../../model/run/footprint.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
-import { evidenceOf, type GroupEvidence, type Known } from "./related-evidence.ts";
+import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
+import type { Measure } from "./related-measure.ts";
 import { comparedIn, isJudged, sentIn, talliesOf } from "./related-tallies.ts";
 
 /** Further names are left out of a sentence. */
@@ -31,24 +32,22 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
 }
 
 /** Why the trials of a group cannot show a pass. */
-function obstaclesOf(stories: readonly GroupEvidence[]): readonly string[] {
+function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] {
   const [main] = stories;
-  if (main === undefined) return [];
   const { name, kind, obstacles, isQuiet, tables } = main.group;
   const refused = [...new Set(stories.flatMap(neverAccepted))];
   // A service may ignore the events of one story.
-  const hasEffect = stories.some((story) => comparedIn(story).length > 0);
-  const hasState = stories.some((story) =>
-    comparedIn(story).some((one) => !story.grows(story.rowsOf(one) ?? one) && !one.has("envelope")),
-  );
+  const effects = stories.flatMap(comparedIn);
+  const isState = (one: Measure): boolean => !(one.rows ?? one).grows && !one.has("envelope");
   const read = readAdvice(main.group);
-  const unseen = !hasEffect
-    ? tables.length === 0
-      ? `no table was watched, and nothing else showed what the members do: let Idemproof start the database, name it in \`tables.on\`, or ${read}`
-      : `the members changed only logs and inboxes: check that they name the object of \`setup\`, or ${read}`
-    : kind === "inOrder" && !hasState
-      ? `each event only adds rows, and they do not show which one counts: ${read}`
-      : [];
+  const unseen =
+    effects.length === 0
+      ? tables.length === 0
+        ? `no table was watched, and nothing else showed what the members do: let Idemproof start the database, name it in \`tables.on\`, or ${read}`
+        : `the members changed only logs and inboxes: check that they name the object of \`setup\`, or ${read}`
+      : kind === "inOrder" && !effects.some(isState)
+        ? `each event only adds rows, and they do not show which one counts: ${read}`
+        : [];
   const ofLateWork = isQuiet ? [] : "the work after the responses did not stop";
   return [...obstacles, ...refused, ...[ofLateWork].flat(), ...(refused.length > 0 ? [] : [unseen].flat())].map(
     (one) => `related.${name}: ${one}`,
@@ -82,14 +81,12 @@ function readAdvice({ name, sameFacts }: RelatedGroup): string {
 
 function omittedOf(evidence: GroupEvidence): readonly string[] {
   const { kind, omitted, trials, ignoredFields } = evidence.group;
-  const fewNames = (all: readonly Known[]): string =>
+  const fewNames = (all: readonly Measure[]): string =>
     all
       .slice(0, NAMED_MAX)
       .map((one) => evidence.siteOf(one).name)
       .join(", ");
-  const histories = comparedIn(evidence).filter(
-    (one) => one.source === "table" && one.kind === "count" && evidence.grows(one),
-  );
+  const histories = comparedIn(evidence).filter((one) => one.source === "table" && one.kind === "count" && one.grows);
   const unfinished = trials.find((trial) => isJudged(evidence, trial) && trial.isUnfinished);
   return [
     ...omitted,
@@ -100,7 +97,7 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
       : []),
     ...Object.entries(unfinished?.refused ?? {}).map(
       ([member, last]) =>
-        `after ${unfinished?.words}, every delivery of ${member} got ${last}. A real sender would retry for days`,
+        `after ${unfinished && sentIn(unfinished)}, every delivery of ${member} got ${last}. A real sender would retry for days`,
     ),
   ];
 }

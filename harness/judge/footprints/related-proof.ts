@@ -4,7 +4,8 @@
  */
 import type { RelatedTrial } from "../../model/run/related.ts";
 import { EPOCH_SECONDS_MIN } from "../../model/run/tolerances.ts";
-import type { Evidence, GroupEvidence, Known } from "./related-evidence.ts";
+import type { Evidence, GroupEvidence } from "./related-evidence.ts";
+import { type Measure, minus } from "./related-measure.ts";
 import type { Difference } from "./related-rule.ts";
 import { senseOfColumn, senseOfTable } from "./usual-names.ts";
 
@@ -14,12 +15,12 @@ const SORT = /status|state|kind|type|object|direction|account|template|subject|a
 /** Such a column may only say which message did the work. */
 const ORIGIN = /source|origin|via|channel|trigger|(_b|B)y$/;
 
-export function isProof(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, found: Difference): boolean {
+export function isProof(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, found: Difference): boolean {
   if (found.needs === "never") return false;
   const isOwners = measure.isCounted && measure.source !== "call" && measure.source !== "read";
   if (measure.isVarying && (measure.isCountedColumn || (isOwners && measure.kind !== "value"))) return true;
   if (mayBeRare(evidence, measure)) return isOwners || (measure.has("money") && !measure.isVarying);
-  if (trial.fault && measure.kind === "count" && evidence.isLarger(measure, found.due, trial)) {
+  if (trial.fault && measure.kind === "count" && measure.isLarger(found.due, trial)) {
     // Missing rows can be a best-effort log only if the handler has done its other work.
     if (!evidence.hasOtherEffect(measure)) return true;
     const mayBeLog = !measure.isCounted && senseOfTable(evidence.siteOf(measure).place) === "maybe-log";
@@ -27,49 +28,48 @@ export function isProof(evidence: GroupEvidence, measure: Known, trial: RelatedT
   }
   if (!measure.isVarying)
     return isEvident(evidence, measure, trial, found) || isNamedAsEffect(evidence, measure, found);
-  if (evidence.hasAmount(measure) && !evidence.mayBeLog(measure)) return true;
-  if (measure.source === "call") return evidence.isLarger(measure, trial, found.due);
+  if (measure.hasAmount && !evidence.mayBeLog(measure)) return true;
+  if (measure.source === "call") return measure.isLarger(trial, found.due);
   if (found.needs === "answer" || measure.source === "read") return false;
   // A column may only say which worker did the work.
   return isNamedAsEffect(evidence, measure, measure.kind === "value" ? { ...found, needs: "state-name" } : found);
 }
 
 /** Like a bonus for every tenth order, it is in few trials, and the clean ones do not agree that it is due. */
-function mayBeRare(evidence: Evidence, measure: Known): boolean {
+function mayBeRare(evidence: Evidence, measure: Measure): boolean {
   const { trials, members } = evidence;
   const whole = trials.filter(({ sent }) => new Set(sent).size === members.length);
   const isFew = (has: (trial: RelatedTrial) => boolean): boolean => 2 * whole.filter(has).length <= whole.length;
-  const writes = (trial: RelatedTrial): boolean => evidence.gainOf(measure, trial) !== 0;
+  const writes = (trial: RelatedTrial): boolean => measure.sizeIn(trial) !== 0;
   if (!trials.some(writes)) return false;
   const clean = trials.filter(({ kind }) => kind === "clean");
   const isDue = clean.some((one) => clean.every((twin) => twin.sent.join() !== one.sent.join() || writes(twin)));
   return (measure.isVarying || (!isDue && measure.source !== "read")) && isFew(writes);
 }
 
-function isEvident(evidence: Evidence, measure: Known, trial: RelatedTrial, found: Difference): boolean {
+function isEvident(evidence: Evidence, measure: Measure, trial: RelatedTrial, found: Difference): boolean {
   const { due, needs, columns = [] } = found;
   if (measure.isCountedColumn) return true;
   // The name of a table stands for its columns too, but not for their bookkeeping.
-  if (measure.isCounted) return columns.length === 0 && needs !== "state-name" && !evidence.mayBeVersion(measure);
+  if (measure.isCounted) return columns.length === 0 && needs !== "state-name" && !measure.mayBeVersion;
   if (needs !== "plain-name" || measure.kind === "count" || mayBePerDelivery(evidence, measure, trial, due))
     return false;
-  const surplus = evidence.gainOf(measure, trial) - evidence.gainOf(measure, due);
-  const isWholeStep = surplus !== 0 && evidence.stepsOf(measure).some((step) => Math.abs(step) === Math.abs(surplus));
-  return isWholeStep && evidence.hasAmount(measure);
+  const surplus = minus(measure.valueIn(trial), measure.valueIn(due));
+  const isWholeStep = surplus !== 0 && measure.steps.some((step) => Math.abs(step) === Math.abs(surplus));
+  return isWholeStep && measure.hasAmount;
 }
 
 /** A quota may charge for each delivery, unless each repeated message was repeated without a charge in another trial. */
-function mayBePerDelivery(evidence: Evidence, measure: Known, trial: RelatedTrial, due: RelatedTrial): boolean {
+function mayBePerDelivery(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
   const repeatedIn = ({ sent }: RelatedTrial) => sent.filter((member, at) => sent.indexOf(member) < at);
-  const right = evidence.trials.filter((one) => evidence.valueOf(measure, one) === evidence.valueOf(measure, due));
+  const right = evidence.trials.filter((one) => measure.isEqual(one, due));
   return repeatedIn(trial).some((member) => !right.some((one) => repeatedIn(one).includes(member)));
 }
 
-function isNamedAsEffect(evidence: GroupEvidence, measure: Known, { needs, columns = [] }: Difference): boolean {
-  const nameOf = (one: Known): string => evidence.siteOf(one).column ?? "";
+function isNamedAsEffect(evidence: GroupEvidence, measure: Measure, { needs, columns = [] }: Difference): boolean {
+  const nameOf = (one: Measure): string => evidence.siteOf(one).column ?? "";
   const table = senseOfTable(evidence.siteOf(measure).place);
-  const numbers = evidence.numbersOf(measure);
-  const isQuantity = table === "effect" || numbers.some((one) => senseOfColumn(nameOf(one)) === "quantity");
+  const isQuantity = table === "effect" || measure.columns.some((one) => senseOfColumn(nameOf(one)) === "quantity");
   if (isNamedAsBookkeeping(evidence, measure) || columns.some((one) => SORT.test(nameOf(one)))) return false;
   if (!measure.isCounted && (measure.has("envelope") || ["keys", "log", "housekeeping"].includes(table))) return false;
   if (needs === "state-name") return STATE.test(nameOf(measure)) || isQuantity;
@@ -82,10 +82,8 @@ function isNamedAsEffect(evidence: GroupEvidence, measure: Known, { needs, colum
 }
 
 /** A time such as `expires_at` is a state. */
-function isNamedAsBookkeeping(evidence: GroupEvidence, measure: Known): boolean {
-  const numbers = evidence.trials
-    .map((trial) => evidence.valueOf(measure, trial))
-    .filter((one) => typeof one === "number");
+function isNamedAsBookkeeping(evidence: GroupEvidence, measure: Measure): boolean {
+  const numbers = evidence.trials.map((trial) => measure.valueIn(trial)).filter((one) => typeof one === "number");
   const isTime = measure.has("hours") || numbers.some((one) => one > EPOCH_SECONDS_MIN);
   return numbers.length > 0 && !isTime && senseOfColumn(evidence.siteOf(measure).column ?? "") === "bookkeeping";
 }

@@ -7,7 +7,7 @@ export interface Standards {
   /** By the members that were sent, joined by spaces. Where equal trials differ, it has the usual value. */
   readonly clean: ReadonlyMap<string, RelatedTrial>;
   /** After the setup, and after each member of the declared order. A beginning that was not sent adds nothing. */
-  readonly beginnings: readonly RelatedTrial[];
+  readonly beginnings: readonly Pick<RelatedTrial, "values">[];
   /** A write is missing or repeated in one of two equal trials. */
   readonly varying: ReadonlySet<string>;
   /** Values such as ids and times, which differ without that. */
@@ -48,9 +48,9 @@ export function standardsOf(group: RelatedGroup): Standards {
     return { ...twins[0], values: Object.fromEntries(values) };
   };
   const clean = new Map([...byMembers].map(([key, twins]) => [key, standardOf(twins)]));
-  const after = (count: number): RelatedTrial | undefined =>
-    clean.get(members.slice(0, count).join(" ")) ?? (count > 0 ? after(count - 1) : undefined);
-  const beginnings = [0, ...members.map((_, index) => index + 1)].flatMap((count) => after(count) ?? []);
+  const after = (count: number): Standards["beginnings"][number] =>
+    clean.get(members.slice(0, count).join(" ")) ?? (count > 0 ? after(count - 1) : { values: {} });
+  const beginnings = [after(0), ...members.map((_, index) => after(index + 1))];
   return { clean, beginnings, varying, noise };
 }
 

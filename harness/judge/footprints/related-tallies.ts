@@ -4,10 +4,12 @@ import { safeLine } from "../../model/run/outbound.ts";
 import { measureName, type RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
-import type { GroupEvidence, Known } from "./related-evidence.ts";
-import { isHashed } from "./related-evidence.ts";
+import type { GroupEvidence } from "./related-evidence.ts";
+import { isHashed, type Measure } from "./related-measure.ts";
 import { isProof } from "./related-proof.ts";
-import { type Difference, differenceOf, twinDifference } from "./related-rule.ts";
+import { type Difference, differenceOf } from "./related-rule.ts";
+
+const FAULTS = { "write-refused": "a refused write to", "call-failed": "a failed call to", kill: "a kill at" };
 
 /** By the marker of each trial that is judged. */
 export function talliesOf(evidence: GroupEvidence): ReadonlyMap<string, readonly Tally[]> {
@@ -24,7 +26,7 @@ export function talliesOf(evidence: GroupEvidence): ReadonlyMap<string, readonly
   return new Map(trials.map(({ reference }, at) => [reference, byMeasure.flatMap((tallies) => tallies[at] ?? [])]));
 }
 
-export function comparedIn(evidence: GroupEvidence): readonly Known[] {
+export function comparedIn(evidence: GroupEvidence): readonly Measure[] {
   return evidence.measures.filter((measure) => evidence.roleOf(measure).role !== "log");
 }
 
@@ -35,31 +37,24 @@ export function isJudged(evidence: GroupEvidence, trial: RelatedTrial): boolean 
 }
 
 /** The lines that answer a question about a measure. */
-export function answersFor(evidence: GroupEvidence, measure: Known): Question["choices"] {
+export function answersFor(evidence: GroupEvidence, measure: Measure): Question["choices"] {
   const { name, rules, ignoredFields } = evidence.group;
   const site = evidence.siteOf(measure);
-  const mayBeRare = measure.isVarying || evidence.stepsOf(measure).every((step) => step === 0);
+  const mayBeRare = measure.isVarying || measure.steps.every((step) => step === 0);
   if (measure.source === "table") return choicesFor([measureName(site)], rules, mayBeRare && !measure.isSometimes);
   const [, route, dependency] = /(.*) at (.*)/.exec(site.place) ?? [];
   if (measure.source === "call" && route && dependency && !measure.has("money"))
     return [{ when: "if this call is no effect", line: safeLine({ route, dependency }) }];
   const field = `${/ at (.*)/.exec(site.place)?.[1] ?? ""}${site.column ?? ""}`;
   if (measure.source !== "read" || !field.startsWith("/")) return [];
-  return [
-    {
-      when: "if it is no state",
-      line: `related.${name}.read.ignore: [${[...(ignoredFields ?? []), field].join(", ")}]`,
-    },
-  ];
+  const line = `related.${name}.read.ignore: [${[...(ignoredFields ?? []), field].join(", ")}]`;
+  return [{ when: "if it is no state", line }];
 }
 
 /** What happened in a trial, with its fault unless its words name that. */
 export function sentIn({ words, fault }: RelatedTrial): string {
   if (fault === undefined || words.includes(fault.place)) return words;
-  const what = { "write-refused": "a refused write to", "call-failed": "a failed call to", kill: "a kill at" }[
-    fault.id
-  ];
-  return `${words}, with ${what} ${fault.place} in ${fault.member}`;
+  return `${words}, with ${FAULTS[fault.id]} ${fault.place} in ${fault.member}`;
 }
 
 function hasOneFactTwice({ group }: GroupEvidence, { sent }: RelatedTrial): boolean {
@@ -70,7 +65,7 @@ function isFailure(tally: Tally | undefined): boolean {
   return tally?.isProof === true && tally.least !== 1;
 }
 
-function tallyOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): Tally {
+function tallyOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial): Tally {
   const source = measure.source === "read" ? "query" : measure.source;
   const place = { source, site: evidence.siteOf(measure).name, isMain: false } as const;
   const difference = unallowedDifference(evidence, measure, trial);
@@ -96,41 +91,47 @@ function awaitsJob(evidence: GroupEvidence, trial: RelatedTrial): boolean {
   const due = evidence.clean(evidence.members.filter((one) => trial.sent.includes(one)));
   if (!trial.fault || !evidence.group.hasBackgroundWork || due === undefined) return false;
   return evidence.changed.some((one) => {
-    const rows = evidence.rowsOf(one) ?? one;
-    if (evidence.areEqual(one, trial, due) || !evidence.haveSameRows(one, trial, due)) return false;
-    const isStored = evidence.mayBeLog(rows) || evidence.roleOf(rows).role === "log" || evidence.isNeverDue(one);
-    return rows.has("late") || (isStored && !evidence.isLarger(rows, due, trial));
+    const rows = one.rows ?? one;
+    if (one.isEqual(trial, due) || !one.isComparable(trial, due)) return false;
+    const isStored = evidence.mayBeLog(rows) || evidence.roleOf(rows).role === "log" || one.isNeverDue;
+    return rows.has("late") || (isStored && !rows.isLarger(due, trial));
   });
 }
 
+/** Equal messages have equal effects. */
+function twinDifference(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial): Difference | null {
+  const due = measure.isVarying && trial.kind === "clean" && trial.sent.length > 0 && evidence.clean(trial.sent);
+  return due && measure.isComparable(due, trial) && !measure.isEqual(due, trial) ? { due, needs: "answer" } : null;
+}
+
 /** A write in `tables.sometimes` may be missing. */
-function unallowedDifference(evidence: GroupEvidence, measure: Known, trial: RelatedTrial): Difference | null {
+function unallowedDifference(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial): Difference | null {
   const isRuled = trial.kind !== "clean" || hasOneFactTwice(evidence, trial);
   const found = (isRuled ? differenceOf(evidence, measure, trial) : null) ?? twinDifference(evidence, measure, trial);
   if (!measure.isSometimes) return found;
   // The clean trials may all lack it. Then the trial that has least of it shows one write.
-  const writers = evidence.trials.filter((one) => evidence.gainOf(measure, one) !== 0);
-  const least = writers.find((one) => !writers.some((other) => evidence.isLarger(measure, one, other)));
-  if (least === undefined || !evidence.isLarger(measure, trial, least)) return null;
-  if (found && evidence.gainOf(measure, found.due) !== 0)
-    return evidence.isLarger(measure, trial, found.due) ? { due: found.due, needs: "answer" } : null;
+  const writers = evidence.trials.filter((one) => measure.sizeIn(one) !== 0);
+  const least = writers.find((one) => !writers.some((other) => measure.isLarger(one, other)));
+  if (least === undefined || !measure.isLarger(trial, least)) return null;
+  if (found && measure.sizeIn(found.due) !== 0)
+    return measure.isLarger(trial, found.due) ? { due: found.due, needs: "answer" } : null;
   const whole = evidence.clean(evidence.members);
-  return whole && evidence.gainOf(measure, whole) !== 0 ? null : { due: least, needs: "answer" };
+  return whole && measure.sizeIn(whole) !== 0 ? null : { due: least, needs: "answer" };
 }
 
 /** Too little counts as no execution, and too much counts as a further one. A state is either right or wrong. */
-function executionsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, found: Difference): number {
-  const [gain = 0, unit = 0] = [trial, found.due].map((one) => Math.abs(evidence.gainOf(measure, one)));
+function executionsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, found: Difference): number {
+  const [gain, unit] = [measure.sizeIn(trial), measure.sizeIn(found.due)];
   const isAgain = trial.sent.length > found.due.sent.length && (measure.kind !== "value" || trial.kind === "at-once");
   const isState = evidence.kind === "inOrder" && !evidence.sameFacts && trial.kind !== "clean" && !trial.fault;
   if (gain <= unit || (isState && !isAgain && measure.source !== "call")) return 0;
   return unit === 0 ? 2 : Math.ceil(gain / unit);
 }
 
-function amountsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial, { due }: Difference) {
+function amountsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, { due }: Difference) {
   const { source, kind, name, place } = evidence.siteOf(measure);
   const textOf = (one: RelatedTrial): string => {
-    const value = evidence.valueOf(measure, one);
+    const value = measure.valueIn(one);
     if (typeof value === "number") return `${value}${measure.has("hours") ? " hours from now" : ""}`;
     return value === undefined ? "empty" : isHashed(value) ? `a text with the hash ${value}` : `"${value}"`;
   };
@@ -146,7 +147,7 @@ function amountsOf(evidence: GroupEvidence, measure: Known, trial: RelatedTrial,
   };
 }
 
-function permitOf(evidence: GroupEvidence, measure: Known, executions: number): string | undefined {
+function permitOf(evidence: GroupEvidence, measure: Measure, executions: number): string | undefined {
   if (measure.source !== "table") return measure.source === "read" ? answersFor(evidence, measure)[0]?.line : undefined;
   const list = measure.isVarying && executions === 0 ? "sometimes" : "ignore";
   return lineFor(list, evidence.group.rules, measureName(evidence.siteOf(measure)));

@@ -6,9 +6,10 @@ import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { extended } from "../extended.ts";
-import { evidenceOf, type GroupEvidence, type Known } from "../footprints/related-evidence.ts";
-import { mayLack } from "../footprints/related-rule.ts";
-import { doneIn, followsEvents, hasStaleEvents, mayBeSkipped } from "../footprints/related-sequences.ts";
+import { evidenceOf, type GroupEvidence } from "../footprints/related-evidence.ts";
+import { type Measure, minus } from "../footprints/related-measure.ts";
+import { mayTakeOtherWay } from "../footprints/related-rule.ts";
+import { doneIn, hasStaleEvents, mayBeSkipped } from "../footprints/related-sequences.ts";
 import { answersFor } from "../footprints/related-tallies.ts";
 import type { Defect, Place, Victim } from "./place.ts";
 
@@ -49,27 +50,28 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
   );
 }
 
+function gainOf(measure: Measure, trial: RelatedTrial): number {
+  return minus(measure.valueIn(trial), measure.inOrder[0]);
+}
+
 /** What one message adds. 0: it is no place, such as a state, or a column that is only written with its row. */
-function unitOf(evidence: GroupEvidence, measure: Known): number {
+function unitOf(evidence: GroupEvidence, measure: Measure): number {
   const { group, members } = evidence;
-  const stepsOf = (one: Known): readonly number[] =>
-    group.kind === "same" ? evidence.alone(members).map((trial) => evidence.gainOf(one, trial)) : evidence.stepsOf(one);
-  const rows = evidence.rowsOf(measure);
+  const stepsOf = (one: Measure): readonly number[] =>
+    group.kind === "same" ? evidence.alone(members).map((trial) => gainOf(one, trial)) : one.steps;
+  const rows = measure.rows;
   const steps = stepsOf(measure).filter((step, at) => step !== 0 && !(rows && stepsOf(rows)[at]));
   return measure.has("envelope") && rows ? 0 : (steps.at(-1) ?? 0);
 }
 
 /** The trials that got all members, and ended like the declared order. In some, another order may explain a defect. */
-function victimsOf(evidence: GroupEvidence, measure: Known): readonly RelatedTrial[] {
+function victimsOf(evidence: GroupEvidence, measure: Measure): readonly RelatedTrial[] {
   const { group, members } = evidence;
   const due = evidence.clean(members);
   const maySkip = (trial: RelatedTrial): boolean =>
     group.kind === "same"
-      ? trial.kind !== "repeat" &&
-        due !== undefined &&
-        evidence.gainOf(measure, due) > 1 &&
-        evidence.areOtherCalls(measure, due)
-      : (hasStaleEvents(evidence, trial) && followsEvents(evidence, measure)) || mayLack(evidence, measure, trial);
+      ? trial.kind !== "repeat" && due !== undefined && measure.sizeIn(due) > 1 && measure.hasDistinctCalls(due)
+      : (hasStaleEvents(evidence, trial) && measure.followsEvents) || mayTakeOtherWay(evidence, measure, trial, false);
   return evidence.trials.filter(
     (trial) =>
       !["clean", "unknown-type", "equal-times", "fault"].includes(trial.kind) &&
@@ -78,18 +80,18 @@ function victimsOf(evidence: GroupEvidence, measure: Known): readonly RelatedTri
       !trial.isUnfinished &&
       !maySkip(trial) &&
       due !== undefined &&
-      evidence.haveSameRows(measure, due, trial) &&
-      evidence.areEqual(measure, trial, due),
+      measure.isComparable(due, trial) &&
+      measure.isEqual(trial, due),
   );
 }
 
-function excusesOf(evidence: GroupEvidence, measure: Known, [trial]: readonly RelatedTrial[]): Place["excuses"] {
+function excusesOf(evidence: GroupEvidence, measure: Measure, [trial]: readonly RelatedTrial[]): Place["excuses"] {
   const { role, seen } = evidence.roleOf(measure);
   if (role === "log" || role === "ignored") return { second: seen, missing: seen, "wrong-amount": seen };
   if (measure.isSometimes) return { missing: "allowed by the file" };
   if (evidence.group.kind !== "same" || trial === undefined) return {};
   const alone = evidence.alone(evidence.members);
-  const writers = alone.filter((one) => evidence.gainOf(measure, one) !== 0);
+  const writers = alone.filter((one) => measure.sizeIn(one) !== 0);
   const isOptional =
     writers.length < alone.length && writers.some((one) => mayBeSkipped(evidence, measure, trial, one));
   return isOptional ? { missing: "only some members write it, and another may come first" } : {};
@@ -99,19 +101,19 @@ function excusesOf(evidence: GroupEvidence, measure: Known, [trial]: readonly Re
 function planted(
   group: RelatedGroup,
   evidence: GroupEvidence,
-  place: Known,
+  place: Measure,
   defect: Defect,
   victims: readonly Victim[],
 ): RelatedGroup | null {
   const isInColumn = defect === "wrong-amount" && place.kind === "count";
-  const measure = isInColumn ? evidence.columnsOf(place).find((one) => evidence.hasAmount(one)) : place;
+  const measure = isInColumn ? place.columns.find((one) => one.hasAmount) : place;
   if (measure === undefined) return null;
   const { name } = evidence.siteOf(measure);
   const factor = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR }[defect];
   const trials = group.trials.map((trial) => {
     if (!victims.some(({ reference }) => reference === trial.reference)) return trial;
-    const unit = isInColumn ? evidence.gainOf(measure, trial) : unitOf(evidence, measure);
-    const value = Number(evidence.valueOf(measure, trial)) + (factor - 1) * unit;
+    const unit = isInColumn ? gainOf(measure, trial) : unitOf(evidence, measure);
+    const value = Number(measure.valueIn(trial)) + (factor - 1) * unit;
     return { ...trial, values: { ...trial.values, [name]: value } };
   });
   return { ...group, trials };
