@@ -17,6 +17,7 @@ import { type RunOptions, run } from "./engine.ts";
 import { engineOptionsOf } from "./engine-options.ts";
 import { ExploreBudget } from "./explore-budget.ts";
 import { type FinishedRun, finish, type PartObserver } from "./finished-run.ts";
+import { searchGroups } from "./group-search.ts";
 import { forInterleavings, runInterleavingAgain } from "./interleaving-again.ts";
 import { withoutGroups } from "./part-scenarios.ts";
 import { withRepeatCalls } from "./repeat-calls.ts";
@@ -27,7 +28,7 @@ import { beginShard, type ShardChoices, withSharedSeed } from "./shards/begin-sh
 import { withTasks } from "./shards/explored-tasks.ts";
 import { asShard, finishIdle } from "./shards/idle-shard.ts";
 import { filesOf, hashOf } from "./shards/shard-plan.ts";
-import type { TargetParts } from "./target-parts.ts";
+import type { TargetPart, TargetParts } from "./target-parts.ts";
 import type { WholeRun } from "./whole-run.ts";
 
 const BUDGET_MS = 20_000;
@@ -45,17 +46,40 @@ export interface ExploreChoices extends EnvironmentChoices, Omit<ShardChoices, "
   readonly reportDir: string;
 }
 
-/** Explores the first part. */
-export function exploreTarget(parts: TargetParts, choices: ExploreChoices, observer: Observer): Promise<WholeRun> {
-  const explore = (_: unknown, ofPart: PartObserver): Promise<FinishedRun> => exploreFirst(parts, choices, ofPart);
-  return runParts({ parts: [parts[0]], directory: resolve(choices.reportDir), run: explore }, observer);
+/** Explores the first part, and the groups. They share a given budget. */
+export async function exploreTarget(all: TargetParts, choices: ExploreChoices, observer: Observer): Promise<WholeRun> {
+  const [first, ...others] = choices.shard === undefined ? all : withoutGroups(all, "explore --shard");
+  const parts = [first, ...others.filter(({ target }) => target.isRelated)];
+  const notes = others.some(({ target }) => !target.isRelated) ? [DELIVERIES_LEFT_OUT] : [];
+  checkStart(first.target);
+  await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
+  const ofFirst = { ...choices, budgetMs: choices.budgetMs && choices.budgetMs / parts.length };
+  const explore = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> =>
+    part.target.isRelated ? exploreGroups(part, choices, ofPart) : exploreFirst(part, ofFirst, ofPart, notes);
+  return await runParts({ parts, directory: resolve(choices.reportDir), run: explore }, observer);
 }
 
-async function exploreFirst(parts: TargetParts, choices: ExploreChoices, observer: PartObserver): Promise<FinishedRun> {
-  const [part, ...others] = withoutGroups(parts, "explore");
+async function exploreGroups(part: TargetPart, choices: ExploreChoices, observer: PartObserver): Promise<FinishedRun> {
+  const directory = resolve(choices.reportDir, part.folder ?? "");
+  await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
+  const size = sizeOf({ ...choices, quick: true }, false);
+  const options = engineOptionsOf(part, { ...choices, timeoutMs: TIMEOUT_MS }, { ...observer, size, directory });
+  const ms = choices.budgetMs === undefined ? BUDGET_MS : choices.budgetMs - performance.now();
+  const search = { do: "explore", ms, seed: size.seed } as const;
+  const judgement = await searchGroups(forInterleavings(part.target), search, { ...options, explores: true });
+  const found = reportOf(judgement);
+  const report = part.source === null ? withRepeatCalls(found, () => "await explore(target)") : found;
+  return await finish({ report, judgement, directory, result: report.verdict }, observer);
+}
+
+async function exploreFirst(
+  part: TargetPart,
+  choices: ExploreChoices,
+  observer: PartObserver,
+  notes: readonly string[],
+): Promise<FinishedRun> {
   const { target } = part;
   const { signal, progress } = observer;
-  checkStart(target);
   const ms = choices.budgetMs ?? BUDGET_MS;
   const budget = new ExploreBudget(ms, choices.budgetMs !== undefined);
   const watch = new ViolationWatch(() => budget.firstLookAt);
@@ -67,7 +91,6 @@ async function exploreFirst(parts: TargetParts, choices: ExploreChoices, observe
     interleavings: { switchesMax: null, ms, isWhole: true },
   };
   const options = engineOptionsOf(part, { ...choices, timeoutMs: TIMEOUT_MS }, { size, directory, signal, progress });
-  await using _ = await ReportDirectory.claim(directory);
   const division = choices.shard && divideInterleavings(target, all, size, choices.shard.count);
   const settings = {
     "--budget": choices.budgetMs && `${ms / 1000}s`,
@@ -104,7 +127,7 @@ async function exploreFirst(parts: TargetParts, choices: ExploreChoices, observe
   const found = reportOf(judgement);
   const noted = {
     ...found,
-    notes: [...found.notes, ...budget.notes, ...(others.length > 0 ? [DELIVERIES_LEFT_OUT] : [])],
+    notes: [...found.notes, ...budget.notes, ...notes],
   };
   const hasTime = !signal.aborted && budget.hasTimeForRepeats;
   const repeated = hasTime ? await withRepeats(noted, target, scenarios, options) : noted;

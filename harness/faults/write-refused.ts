@@ -5,7 +5,7 @@
 
 import type { DatabaseError } from "../model/run/controls.ts";
 import type { StepOf } from "../model/run/fault.ts";
-import type { Fault } from "../model/run/injection.ts";
+import { type Fault, healedBy } from "../model/run/injection.ts";
 import { databaseControls } from "./database-controls.ts";
 
 const DISK_FULL: DatabaseError = { sqlState: "53100", message: "could not extend file: No space left on device" };
@@ -13,12 +13,13 @@ const DISK_FULL: DatabaseError = { sqlState: "53100", message: "could not extend
 export const writeRefused: Fault<StepOf<"write-refused">> = {
   id: "write-refused",
 
-  async prepare(_step, surroundings) {
-    if (surroundings.controls.sqlite !== undefined) return async () => undefined;
+  async prepare({ moment }, surroundings) {
+    if (moment === undefined || surroundings.controls.sqlite !== undefined) return async () => undefined;
     return databaseControls(surroundings).readyToFail(DISK_FULL, surroundings.ownWrites);
   },
 
   async inject({ moment, at }, surroundings) {
+    if (moment === undefined) return { directive: { do: "throw" }, heal: healedBy() };
     // Several of these faults share one preparation, each for its own request.
     const own = at === undefined ? surroundings.ownWrites : undefined;
     return { heal: await (surroundings.controls.sqlite ?? databaseControls(surroundings)).failOnce(moment, own) };

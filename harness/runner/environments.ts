@@ -12,8 +12,6 @@ import { Preparation } from "../environment/preparation.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
-import { webhooksOf } from "../model/target/target-dependencies.ts";
-import { runsGroups } from "../plan/related.ts";
 import { STORES, sqliteControls } from "../stores/list.ts";
 import { needsStatements } from "./calibration/learn-statements.ts";
 import { environmentNames, startsOnItsOwn } from "./environment-names.ts";
@@ -131,9 +129,7 @@ export async function openEnvironments(
 /** Which proxies some environment gets. `needsProxy`: every one gets the store proxy. */
 export function proxiesOf({ file, isRelated }: Target, scenarios: readonly Scenario[], isPlain = false) {
   const apart = scenarios.filter(({ faulty }) => faulty);
-  const needsProxy = isRelated
-    ? webhooksOf(file).length > 0 || scenarios.some((one) => runsGroups(one, ["same"]))
-    : !isPlain && Object.values(file.operations).some(needsStatements);
+  const needsProxy = isRelated === true || (!isPlain && Object.values(file.operations).some(needsStatements));
   const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
   return { usesLinks: apart.some((scenario) => scenario.usesLinks), needsProxy, usesStoreProxy };
 }

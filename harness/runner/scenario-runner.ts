@@ -150,9 +150,15 @@ class Runner {
       case "interleavings":
         return this.#interleavings(step);
       case "related": {
-        const tools = { stage: this.#stage, scenario: this.#scenario, builder: this.#builder, sender: this.#sender };
+        const tools = {
+          stage: this.#stage,
+          scenario: this.#scenario,
+          builder: this.#builder,
+          sender: this.#sender,
+          faults: this.#faults,
+        };
         await runGroups(step, tools);
-        return step.kind === "inOrder" ? runFlows(step.rounds, tools) : undefined;
+        return step.kind === "inOrder" ? runFlows(step, tools) : undefined;
       }
       case "burst":
         return this.#burst(step);

@@ -122,6 +122,11 @@ export class StoreProxy implements AsyncDisposable {
     this.#isLearning = false;
   }
 
+  /** The replica has sent statements before any request. */
+  get hasBackground(): boolean {
+    return this.#background.size > 0;
+  }
+
   sendsWhileIdle({ text }: Statement): boolean {
     return this.#background.has(text);
   }

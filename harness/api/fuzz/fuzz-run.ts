@@ -11,6 +11,7 @@ import { HistoryBuilder } from "../../recording/history-builder.ts";
 import { planContextOf } from "../../runner/plan-context.ts";
 import { STORES } from "../../stores/list.ts";
 import { type RunOptions, run } from "../engine.ts";
+import { searchGroups } from "../group-search.ts";
 import { ownCommand } from "../own-command.ts";
 import { batchRunner } from "./batch-runner.ts";
 import { search } from "./search.ts";
@@ -29,9 +30,16 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
   const { shard = { index: 1, count: 1 } } = options;
   // Each shard has its own sequences, so the command that repeats them must name it.
   const shardFlag = options.shard === undefined ? "" : ` --shard ${shardText(shard)}`;
+  const command = ownCommand("fuzz") + options.command.slice(ownCommand().length) + flag + shardFlag;
+  if (target.isRelated)
+    return searchGroups(
+      target,
+      { do: "fuzz", ms: budgetMs ?? BUDGET_MS, seed: options.size.seed },
+      { ...options, command },
+    );
   return run(target, [needs], invariants, {
     ...options,
-    command: ownCommand("fuzz") + options.command.slice(ownCommand().length) + flag + shardFlag,
+    command,
     onEvent: (event) => recorded.add(event),
     play: async ([first], _, size, progress) => {
       const stage = { ...first, running: (await first.running.lateLinks?.open()) ?? first.running };

@@ -29,7 +29,7 @@ export interface FuzzChoices extends EngineChoices, ShardChoices {
 
 /** The parts share a given budget. */
 export async function fuzzTarget(all: TargetParts, given: FuzzChoices, observer: Observer): Promise<WholeRun> {
-  const parts = withoutGroups(all, "fuzz");
+  const parts = given.shard === undefined ? all : withoutGroups(all, "fuzz --shard");
   warnOfUnfaultedWork(parts[0].target, "fuzz");
   const choices = withSharedSeed(given);
   if ((choices.budgetMs ?? 0) > BUDGET_MS_MAX) {

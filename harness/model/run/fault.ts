@@ -107,8 +107,11 @@ export type FaultStep = (
       /** Which call of the operation to that route, from 1. The fault then lasts until a job has tried again. */
       readonly nth?: number;
     }
-  /** One write or commit of the target fails. `moment` says which one, counted from now on, from 1. */
-  | { readonly fault: "write-refused"; readonly moment: number; readonly isLastTried: boolean }
+  /**
+   * One write or commit of the target fails. `moment` says which one, counted from now on, from 1. Without it, the store proxy
+   * refuses the statement at which the fault fires.
+   */
+  | { readonly fault: "write-refused"; readonly moment?: number; readonly isLastTried?: boolean }
   | { readonly fault: DatabaseFault }
   /** The store of the keys, such as Redis, removes them early, or is killed and started again. */
   | { readonly fault: "store-evicts" }

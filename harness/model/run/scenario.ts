@@ -17,6 +17,7 @@ import type { LoadLimits } from "./load.ts";
 import type { CallPoint, CallSite } from "./outbound.ts";
 import type { Batch } from "./sequence.ts";
 import type { Skip } from "./skip-kind.ts";
+import type { GroupSearch, TrialPlan } from "./trial-plan.ts";
 import type { Work } from "./work.ts";
 
 /** The only scenario of a bench. The bench runs it itself; `--only` does not know it. */
@@ -242,6 +243,9 @@ export type Step =
       readonly kind: GroupKind;
       readonly rounds: number;
       readonly withoutInterleavings: string | null;
+      /** Only this group runs, with its clean trials and these. */
+      readonly only?: { readonly group: string; readonly trials: readonly TrialPlan[] };
+      readonly search?: GroupSearch;
     }
   /** Clients that retry until they have a final response and obey Retry-After, all at the same time. */
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }

@@ -1,17 +1,18 @@
 /** Runs the steps of a plan that inject a fault, and numbers the faults of a scenario. */
 
 import { settleAll } from "../../core/settle-all.ts";
-import type { InterleavingFault } from "../../model/run/fault.ts";
+import type { FaultStep, InterleavingFault } from "../../model/run/fault.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { Attempt, Micros } from "../../model/target/operation.ts";
 import { learnSqliteWrites } from "../calibration/learn-sqlite-writes.ts";
 import type { AttemptBuilder } from "../sending/attempt-builder.ts";
+import type { OperationNames } from "../sending/operation-names.ts";
 import { attemptsIn } from "../sending/planned-attempts.ts";
 import { ownWritesOf } from "../sending/request-identity.ts";
 import type { Sender } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
 import { LockWatch } from "./lock-watch.ts";
-import { PlacedFault, type PlacedFaultOptions } from "./placed-fault.ts";
+import { type Arm, PlacedFault, type PlacedFaultOptions } from "./placed-fault.ts";
 import type { PlacedFaults } from "./placed-faults.ts";
 import { checkRecovery } from "./recovery-check.ts";
 import { RecoveryOperations } from "./recovery-operations.ts";
@@ -58,7 +59,8 @@ export class FaultRunner {
   /** Call it at the end of the scenario. */
   async checkRecovery(): Promise<void> {
     const { stage, placedFaults } = this.#parts;
-    if (stage.name !== "calm" && placedFaults.hasAnyEnded)
+    // A group ends with clean trials, which show the same.
+    if (stage.name !== "calm" && !stage.target.isRelated && placedFaults.hasAnyEnded)
       await checkRecovery({ ...this.#parts, operations: this.#operations }, this.#cut);
   }
 
@@ -98,15 +100,28 @@ export class FaultRunner {
     step: Extract<Step, { do: "during" }>,
     how: Pick<PlacedFaultOptions, "isPrepared" | "mayMiss" | "onFired"> = {},
   ): Promise<boolean> {
-    const { fault, steps } = step;
+    return this.#while(step, how, () => this.#parts.run(step.steps));
+  }
+
+  /** For a fault in the handler of one message about an object. Without `arm` it begins at once. */
+  around(fault: FaultStep, names: OperationNames, work: () => Promise<unknown>, arm?: Arm): Promise<boolean> {
+    const how = { mayMiss: true, namesOf: () => names, own: { operation: names.operation, arm } };
+    return this.#while({ do: "during", fault, steps: [] }, how, work);
+  }
+
+  async #while(
+    step: Extract<Step, { do: "during" }>,
+    how: Partial<PlacedFaultOptions>,
+    work: () => Promise<unknown>,
+  ): Promise<boolean> {
     this.#count += 1;
     const placedFault = await PlacedFault.begin({ ...this.#placedFaultBy(step), ...how });
     this.#parts.placedFaults.begin(placedFault);
     const before = this.#parts.sender.throughLink.length;
-    if (fault.at !== undefined) this.#parts.builder.place(fault.at);
+    if (step.fault.at !== undefined) this.#parts.builder.place(step.fault.at);
     let hasFired = false;
     try {
-      await this.#parts.run(steps);
+      await work();
     } finally {
       hasFired = await placedFault.heal(this.#parts.sender.throughLink.slice(before));
       this.#parts.placedFaults.end(placedFault);

@@ -20,6 +20,9 @@ import { untilPassedBy } from "../work/settle.ts";
 import { watchFault } from "./fault-watch.ts";
 import type { LockWatch } from "./lock-watch.ts";
 
+/** Calls `strike` at the moment of a fault. The returned function ends that. */
+export type Arm = (strike: Injection) => () => void;
+
 export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
   readonly stage: Stage;
   readonly scenario: string;
@@ -33,6 +36,8 @@ export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
   /** The fault may find nothing to act on. That does not count as a gap in coverage. */
   readonly mayMiss?: boolean;
   readonly onFired?: () => void;
+  /** For a fault that the caller places itself, in this operation. */
+  readonly own?: { readonly operation: string; readonly arm: Arm | undefined };
   /** The fault's preparation is already done. */
   readonly isPrepared?: boolean;
 }
@@ -77,7 +82,8 @@ export class PlacedFault {
     const placedFault = new PlacedFault(options);
     if (!options.isPrepared) placedFault.#takeBack = await PlacedFault.prepare(options);
     try {
-      if (options.step.at === undefined) await placedFault.#inject();
+      if (options.own?.arm) placedFault.#disarm = options.own.arm(placedFault.#strike);
+      else if (options.step.at === undefined) await placedFault.#inject();
       else placedFault.#arm(options.step.at);
     } catch (error) {
       placedFault.#endWatch();
@@ -195,20 +201,22 @@ export class PlacedFault {
     if (sources.length === 0 && !isInWork) throw new Failure("usage", "the target has no failpoints");
     if (!this.#options.mayMiss) this.#record("armed");
     const placed = { key: namesOf(keyOwner).uuid, phase, pass };
-    const strike: Injection = async (replica, place, worker) => {
-      this.#replica = step.replica ?? replica;
-      this.#worker = isInWork ? worker : undefined;
-      this.#place = this.#worker === undefined ? place : `${place} in ${worker}`;
-      return this.#inject();
-    };
     const disarm = [
-      ...(isPhaseOfWork(phase) ? [] : sources.map((source) => source.arm(placed, strike))),
-      ...(isInWork && workers ? [workers.arm(endpoint, phase, strike)] : []),
+      ...(isPhaseOfWork(phase) ? [] : sources.map((source) => source.arm(placed, this.#strike))),
+      ...(isInWork && workers ? [workers.arm(endpoint, phase, this.#strike)] : []),
     ];
     this.#disarm = () => {
       for (const end of disarm) end();
     };
   }
+
+  readonly #strike: Injection = async (replica, place, worker) => {
+    const { step } = this.#options;
+    this.#replica = step.replica ?? replica;
+    this.#worker = isWorkFault(step.fault) ? worker : undefined;
+    this.#place = this.#worker === undefined ? place : `${place} in ${worker}`;
+    return this.#inject();
+  };
 
   async #inject(): Promise<Directive> {
     const { stage, step } = this.#options;
@@ -239,8 +247,8 @@ export class PlacedFault {
   }
 
   #record(state: FaultEvent["state"], facts: Pick<FaultEvent, "from" | "struck" | "connections"> = {}): void {
-    const { stage, scenario, id, step, namesOf } = this.#options;
-    const operation = step.fault === "processor" ? step.operation : step.at?.operation;
+    const { stage, scenario, id, step, namesOf, own } = this.#options;
+    const operation = step.fault === "processor" ? step.operation : (step.at ?? own)?.operation;
     stage.journal.record({
       type: "fault",
       at: stage.now(),
@@ -250,7 +258,9 @@ export class PlacedFault {
       ...(step.fault === "undisturbed" ? { isControl: true } : {}),
       replica: this.#replica,
       ...("link" in step ? { link: step.link } : {}),
-      ...(step.fault === "write-refused" ? { moment: step.moment, isLastTried: step.isLastTried } : {}),
+      ...(step.fault === "write-refused" && step.moment !== undefined
+        ? { moment: step.moment, isLastTried: step.isLastTried }
+        : {}),
       ...(operation === undefined ? {} : { operation: namesOf(operation).operation }),
       ...(step.at === undefined ? {} : { phase: step.at.phase }),
       state,

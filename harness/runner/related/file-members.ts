@@ -1,6 +1,7 @@
 /** Turns the operations and deliveries of a target file into the members of a group. */
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
+import type { Variant } from "../../model/run/trial-plan.ts";
 import { fittedKey } from "../../model/target/contract.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { plainText, withKeyInBody } from "../../model/target/payload.ts";
@@ -14,7 +15,7 @@ import { lowerCased, quoted } from "../sending/attempt-headers.ts";
 import { namesFor } from "../sending/operation-names.ts";
 import type { Stage } from "../stage.ts";
 import { isTypeHeader, timeFieldsIn, typeFieldIn, UNKNOWN_TYPE } from "./envelope.ts";
-import type { Member, Message, RelatedObject, Variant } from "./group.ts";
+import type { Member, Message, RelatedObject } from "./group.ts";
 
 interface Described {
   readonly name: string;
@@ -79,7 +80,12 @@ function templateOf(member: Described, events: readonly Described[], variant: Va
   return fields.length === 0 ? null : { ...plain, body };
 }
 
-function messageOf(stage: Stage, member: Described, object: RelatedObject, template: Template): Message {
+function messageOf(
+  stage: Stage,
+  member: Described,
+  object: Pick<RelatedObject, "marker" | "values">,
+  template: Template,
+): Message {
   const { name, way, operation } = member;
   const { method, path, form } = operation.request;
   const { contract, file, onlyMembers } = stage.target;

@@ -1,5 +1,6 @@
 /** A group of related messages, as the runner sends it. Its members may come from a target file or from a stand-in. */
-import type { HttpRequest } from "../../model/target/operation.ts";
+import type { TrialPlan, Variant } from "../../model/run/trial-plan.ts";
+import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import type { GroupOutline } from "../../model/target/related.ts";
 
@@ -7,19 +8,30 @@ export interface Group extends GroupOutline {
   /** In the declared order. */
   readonly members: readonly Member[];
   /** Makes a fresh object. Its marker and its values tie rows and calls to it. */
-  setUp(marker: string): Promise<Values>;
-  /** False: `setUp` sends nothing, so no work follows it. */
-  readonly hasSetup?: boolean;
+  setUp(object: RelatedObject): Promise<Values>;
+  /** False: no work follows `setUp`. */
+  readonly hasSetup: boolean;
   readonly read?: Read;
+  /** Only if the first member is a request that makes a stand-in send the others. */
+  readonly flow?: Sender;
+}
+
+interface Sender {
+  /** Undefined: the object has no such message so far. */
+  memberOf(object: RelatedObject, name: string): Member | undefined;
+  /** The request was accepted, and the object's story goes on. For example, the customer pays. */
+  goOn(object: RelatedObject): Promise<void>;
+  /** While `work` runs, the response to each call that has a consequence waits for `held`. */
+  duringCalls(held: () => Promise<void>, work: () => Promise<void>): Promise<void>;
 }
 
 export interface RelatedObject {
   readonly marker: string;
-  readonly values: Values;
+  readonly plan: TrialPlan;
+  values: Values;
+  /** What the request that begins a flow got. */
+  readonly response: Outcome | undefined;
 }
-
-/** `unknown-type`: no receiver knows the type of the event. `equal-times`: all events have one timestamp. */
-export type Variant = "plain" | "unknown-type" | "equal-times";
 
 export interface Member {
   readonly name: string;
@@ -27,10 +39,12 @@ export interface Member {
   readonly endpoint?: string;
   /** Only a 2xx acknowledges a webhook or a message. A `request` may be redirected, and its 4xx is final. */
   readonly way: "webhook" | "queue" | "request";
+  /** It begins a flow. */
+  readonly isOpening?: boolean;
   /** Whose headers and token it carries. */
   readonly caller?: string;
   /** Called right before each send. Null: it has no such variant. */
-  message(object: RelatedObject, variant: Variant): Message | null;
+  message(object: Pick<RelatedObject, "marker" | "values">, variant: Variant): Message | null;
 }
 
 export interface Message {

@@ -15,7 +15,8 @@ export function groupsOf(stage: Stage): readonly Group[] {
       name,
       kind,
       members: membersOf(stage, same ?? inOrder, kind),
-      setUp: (reference) => setups.run({ reference, endpoint: name, caller }, setup, `related.${name}.setup`),
+      setUp: ({ marker: reference }) =>
+        setups.run({ reference, endpoint: name, caller }, setup, `related.${name}.setup`),
       hasSetup: Object.keys(setup).length > 0,
       ...(read && { read: readOf(read, caller, sessions) }),
     };

@@ -1,68 +1,74 @@
-/** Runs every interleaving with one switch of each pair of members. Each interleaving is a trial. */
+/** Searches the interleavings of each race of a group, those with the fewest switches first. Each interleaving is a trial. */
 import { FLOOR_SWITCHES } from "../../model/run/interleaving.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { trialOf } from "../../plan/trial-steps.ts";
 import { InterleavingSearch } from "../../store-proxy/interleaving-search.ts";
 import { schedulerPartsOf } from "../interleavings/interleavings.ts";
-import { recordInterleaving } from "../interleavings/record-interleaving.ts";
-import { runInterleaving, type SchedulerOptions } from "../interleavings/scheduler.ts";
-import type { Group, Member } from "./group.ts";
-import type { TrialTools } from "./trial.ts";
-import type { TrialPlayer } from "./trial-player.ts";
+import { type Interleave, interleave, pairInWords, type SchedulerParts } from "./interleave.ts";
+import type { ObjectRunner } from "./object-runner.ts";
 
-/** Some database clients end a transaction by themselves, the earliest after 5 s. */
-const HELD_MS = 4_000;
-/** Limit for the interleavings of one pair. The report says how many were left. */
-const PAIR_MS = 60_000;
+/** Limit for the interleavings with one switch of one pair. The report says how many were left. */
+const FLOOR_MS = 60_000;
 
-type Pair = readonly [Member, Member];
-type Parts = Pick<SchedulerOptions, "blockersOf" | "catalogueOf" | "habits">;
+type Parts = Omit<SchedulerParts, "isHarmless">;
 
-export async function playInterleavings(tools: TrialTools, { members }: Group, player: TrialPlayer): Promise<void> {
-  const { running, signal, habits } = tools.stage;
+/** `races`: each has one step that delivers two members at once. `ms`: for all interleavings with more switches. */
+export async function playInterleavings(runner: ObjectRunner, races: readonly TrialPlan[], ms = 0): Promise<void> {
+  if (races.length === 0) return;
+  const { running, signal } = runner.tools.stage;
   await using waits = await running.lockWaits(signal);
-  const parts = { ...(await schedulerPartsOf(waits)), habits };
-  // The other parts of the run race a delivery with itself.
-  const pairs = members.flatMap((one, index) =>
-    members.slice(one.way === "request" ? index : index + 1).map((other): Pair => [one, other]),
-  );
-  for (const pair of pairs) await playPair(tools, pair, player, parts);
+  const parts = await schedulerPartsOf(waits);
+  const endsAt = performance.now() + ms;
+  for (const [index, race] of races.entries())
+    await playRace(runner, race, parts, (endsAt - performance.now()) / (races.length - index));
 }
 
-async function playPair(tools: TrialTools, pair: Pair, player: TrialPlayer, parts: Parts): Promise<void> {
-  const { stage, scenario } = tools;
-  const { running, signal, now, journal } = stage;
-  const isTwin = pair[0] === pair[1];
-  const endpoint = isTwin ? `${pair[0].name} twice` : `${pair[0].name} and ${pair[1].name}`;
-  const search = new InterleavingSearch(isTwin ? "at-start" : "none");
-  const endsAt = performance.now() + PAIR_MS;
+async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms: number): Promise<void> {
+  const { tools } = runner;
+  const { now, journal } = tools.stage;
+  const index = race.steps.findIndex((step) => step.do === "deliver" && step.members.length === 2);
+  const burst = race.steps[index];
+  if (burst?.do !== "deliver") throw new Error(`${race.words} has no race`);
+  const { members } = burst;
+  const search = new InterleavingSearch(members[0] === members[1] ? "at-start" : "none");
+  const from = performance.now();
   let [played, missed] = [0, 0];
-  while (search.level <= FLOOR_SWITCHES && performance.now() < endsAt) {
+  while (performance.now() - from < (search.level <= FLOOR_SWITCHES ? Math.max(FLOOR_MS, ms) : ms)) {
     const interleaving = search.next();
     if (interleaving === null) break;
-    await player.playOwn(
-      { kind: "interleaving", words: `${endpoint}, interleaved`, variant: "plain" },
-      async (trial) => {
-        const built = [trial.build(pair[0], 0), trial.build(pair[1], 1)] as const;
-        const requestOf = (side: 0 | 1) => {
-          const proxy = running.storeProxies[side];
-          if (proxy === undefined) throw new Error("an interleaving needs two replicas with a store proxy each");
-          return { proxy, keyNames: [trial.marker], send: () => trial.sendBuilt([pair[side]], [built[side]]) };
-        };
-        const scheduled = await runInterleaving(
-          [requestOf(0), requestOf(1)],
-          { moves: interleaving.plan },
-          { ...parts, isHarmless: (move) => search.isHarmless(move), now, signal, until: performance.now() + HELD_MS },
-        );
-        played += 1;
-        if (scheduled.followed !== "exactly") parts.habits.startsTogether = false;
-        if (scheduled.followed === "not" || scheduled.isCutShort) missed += 1;
-        if (scheduled.followed !== "not") search.learn(interleaving, scheduled.moves, scheduled.planned);
-        recordInterleaving(tools, { start: "fresh", endpoint }, built, { ...scheduled, number: played });
-      },
+    const step: Interleave = { do: "interleave", members, moves: interleaving.plan };
+    const plan = trialOf(
+      race.kind,
+      race.steps.with(index, step),
+      race.story === undefined ? {} : { story: race.story },
     );
+    await runner.playOwn(plan, async (trial) => {
+      for (const earlier of race.steps.slice(0, index)) await runner.step(trial, earlier);
+      const [one, other] = members.map((name) => runner.memberOf(trial, name));
+      if (one === undefined || other === undefined) return false;
+      played += 1;
+      const isHarmless: SchedulerParts["isHarmless"] = (move) => search.isHarmless(move);
+      const scheduled = await interleave(
+        tools,
+        { trial, pair: [one, other], step, number: played },
+        { ...parts, isHarmless },
+      );
+      if (scheduled.followed === "not" || scheduled.isCutShort) missed += 1;
+      if (scheduled.followed !== "not") search.learn(interleaving, scheduled.moves, scheduled.planned);
+      if (index + 1 < race.steps.length) await runner.pause("afterMessageMs");
+      for (const later of race.steps.slice(index + 1)) await runner.step(trial, later);
+      return true;
+    });
   }
   const left = search.left();
   journal.record({
-    ...{ type: "explored", at: now(), scenario, endpoint, start: "fresh", played, left },
+    type: "explored",
+    at: now(),
+    scenario: tools.scenario,
+    endpoint: pairInWords(members),
+    start: "fresh",
+    played,
+    left,
     switches: left === 0 ? null : search.level - 1,
     ...(missed > 0 && { gaps: [`${missed} of ${played} interleavings did not run in the planned order`] }),
   });

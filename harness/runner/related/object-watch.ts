@@ -57,6 +57,7 @@ export class ObjectWatch {
   readonly #trials: Trial[] = [];
   readonly #windows: Window[] = [];
   readonly #firstCall: number;
+  readonly #seen = new WeakSet<object>();
   /** When a change or a call last named an object. */
   #namedAt = 0;
   /** The last result of `activity`, and how much it had seen. */
@@ -128,6 +129,13 @@ export class ObjectWatch {
     this.#namedAt = all.reduce((last, { at, isNamed }) => (isNamed ? Math.max(last, at) : last), 0);
     this.#known = { size, activity: all };
     return all;
+  }
+
+  /** The tables and routes that were written since the last look. */
+  async newPlaces(): Promise<readonly string[]> {
+    const fresh = (await this.activity()).filter(({ write }) => !this.#seen.has(write));
+    for (const { write } of fresh) this.#seen.add(write);
+    return fresh.map(({ place }) => place);
   }
 
   /** In the order of each log. */

@@ -1,15 +1,18 @@
 /** One object of a group, and the messages that are sent about it. */
-import type { RelatedTrial, TrialKind } from "../../model/run/related.ts";
+import type { RelatedTrial } from "../../model/run/related.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { type Attempt, describe, excerpt, type Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
 import { redacted, redactedHeaders, redactedOutcome } from "../../model/target/secrets.ts";
+import { faultOf } from "../../plan/handler-faults.ts";
+import type { FaultRunner } from "../faults/fault-runner.ts";
 import type { AttemptBuilder, BuiltAttempt } from "../sending/attempt-builder.ts";
 import { lowerCased } from "../sending/attempt-headers.ts";
 import type { OperationNames } from "../sending/operation-names.ts";
 import type { Sender } from "../sending/sender.ts";
 import type { Stage } from "../stage.ts";
-import type { Member, Message, RelatedObject, Variant } from "./group.ts";
+import type { Member, Message, RelatedObject } from "./group.ts";
 
 /** What the trials get from the scenario around them. */
 export interface TrialTools {
@@ -17,31 +20,34 @@ export interface TrialTools {
   readonly scenario: string;
   readonly builder: Pick<AttemptBuilder, "namesOf" | "nextId">;
   readonly sender: Pick<Sender, "send" | "checkTarget">;
-}
-
-export interface TrialFacts {
-  readonly kind: TrialKind;
-  readonly words: string;
-  readonly variant: Variant;
+  readonly faults: Pick<FaultRunner, "around">;
 }
 
 export class Trial implements RelatedObject {
   readonly marker: string;
+  readonly plan: TrialPlan;
   values: Values = {};
+  response: Outcome | undefined;
+  /** It has not reached its situation, so it takes no further steps and is not judged. */
+  isMoot = false;
   readonly messages: Message[] = [];
   readonly #tools: TrialTools;
-  readonly #operation: string;
-  readonly #facts: TrialFacts;
+  readonly #names: OperationNames;
   readonly #sent: string[] = [];
   /** The members that were not accepted yet, with their last outcomes. */
   readonly #refused = new Map<Member, Outcome>();
   readonly #accepted = new Set<Member>();
 
-  constructor(tools: TrialTools, names: OperationNames, facts: TrialFacts) {
+  constructor(tools: TrialTools, names: OperationNames, plan: TrialPlan) {
     this.#tools = tools;
     this.marker = names.reference;
-    this.#operation = names.operation;
-    this.#facts = facts;
+    this.#names = names;
+    this.plan = plan;
+  }
+
+  /** Each member is an operation of its own. All have the marker of the object. */
+  namesOf({ name }: Member): OperationNames {
+    return { ...this.#names, operation: `${this.#names.operation}/${name}` };
   }
 
   /** The members that a sender or a client would send again. */
@@ -54,17 +60,13 @@ export class Trial implements RelatedObject {
     return [...this.#refused.values()].some((outcome) => outcome.kind !== "responded" || outcome.status >= 500);
   }
 
-  get isAccepted(): boolean {
-    return this.#refused.size === 0;
+  /** The request that begins its flow was refused. */
+  get isRefusedAtStart(): boolean {
+    return [...this.#refused.keys()].some(({ isOpening }) => isOpening);
   }
 
   hasAccepted(member: Member): boolean {
     return this.#accepted.has(member);
-  }
-
-  /** Nothing is delivered again, because the trial is not judged. */
-  giveUp(): void {
-    this.#refused.clear();
   }
 
   /** Sends the members at once, each to the replica that `replicaOf` names. */
@@ -79,7 +81,7 @@ export class Trial implements RelatedObject {
   }
 
   build(member: Member, replica: number): BuiltAttempt {
-    this.#sent.push(member.name);
+    if (!(member.isOpening && this.#sent.includes(member.name))) this.#sent.push(member.name);
     return this.#built(member, replica);
   }
 
@@ -90,7 +92,10 @@ export class Trial implements RelatedObject {
     sender.checkTarget();
     for (const [index, member] of members.entries()) {
       const outcome = landed[index]?.outcome;
-      if (outcome !== undefined && isAccepted(member, outcome)) this.#accepted.add(member);
+      if (outcome !== undefined && isAccepted(member, outcome)) {
+        this.#accepted.add(member);
+        if (member.isOpening) this.response = outcome;
+      }
       if (this.#accepted.has(member)) this.#refused.delete(member);
       else if (outcome !== undefined) this.#refused.set(member, outcome);
     }
@@ -99,7 +104,8 @@ export class Trial implements RelatedObject {
 
   record(values: RelatedTrial["values"]): RelatedTrial {
     const { secrets, target } = this.#tools.stage;
-    const { kind, words } = this.#facts;
+    const { kind, words, story } = this.plan;
+    const failed = faultOf(this.plan);
     const refused = [...this.#refused].map(([{ name }, last]) => {
       const outcome = redactedOutcome(last, secrets, target.file.redact);
       return [name, `${describe(outcome)} ${outcome.kind === "responded" ? excerpt(outcome.body.text) : ""}`.trim()];
@@ -108,6 +114,8 @@ export class Trial implements RelatedObject {
     return {
       reference: this.marker,
       kind,
+      ...(story !== undefined && { story }),
+      ...(failed && { fault: { id: failed.fault.id, member: failed.member, place: failed.fault.at.place } }),
       words,
       sent: this.#sent,
       refused: Object.fromEntries(refused),
@@ -119,7 +127,7 @@ export class Trial implements RelatedObject {
   #built(member: Member, replica: number): BuiltAttempt {
     const { stage, scenario, builder } = this.#tools;
     const { sessions, secrets, target, running } = stage;
-    const { variant } = this.#facts;
+    const { variant = "plain" } = this.plan;
     const message = member.message(this, variant) ?? member.message(this, "plain");
     if (message === null) throw new Error(`${member.name} has no plain message`);
     this.messages.push(message);
@@ -129,7 +137,7 @@ export class Trial implements RelatedObject {
     const ofCaller = Object.fromEntries(Object.entries(own).filter(([name, value]) => request.headers[name] === value));
     const caller = member.caller ?? "the sender";
     const attempt: Attempt = {
-      ...{ id: builder.nextId(), scenario, operation: `${this.#operation}/${member.name}`, reference: this.marker },
+      ...{ id: builder.nextId(), scenario, operation: this.namesOf(member).operation, reference: this.marker },
       ...{
         endpoint: member.endpoint ?? member.name,
         key: message.id,

@@ -1,85 +1,137 @@
-/** Trials that are not judged. They find out how late the target works, and which messages it acts on. */
-
-import { setTimeout as sleep } from "node:timers/promises";
-import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
-import type { Member } from "../related/group.ts";
-import { type FlowPlayer, NO_PAUSES, type Pauses } from "./flow-player.ts";
-import { beforeCallReturns, inTurn, type Setting } from "./flow-trials.ts";
-
-const LOOK_EVERY_MS = 25;
-/** The first look for late work is short, because most services have none. */
-const GLANCE_MS = 100;
-const PAUSE_MS = { least: 150, most: 5_000 };
-/** A service that never stops writing must not block the run. */
-const WATCH_MS_MAX = 10_000;
-
-/** `isLate`: work is known to come after a response. */
-export async function pausesOf(player: FlowPlayer, isLate: boolean): Promise<Pauses> {
-  const [glance] = isLate ? [] : [await delaysOf(player, GLANCE_MS)];
-  if (glance?.afterMessageMs === 0 && glance.afterRequestMs === 0) return NO_PAUSES;
-  // This also finds the tables that change all the time.
-  await player.watch.untilQuiet(PAUSE_MS.least);
-  const samples = [await delaysOf(player, EFFECT_WITHIN_MS), await delaysOf(player, EFFECT_WITHIN_MS)];
-  const pauseFor = (delaysMs: readonly number[], leastMs: number): number =>
-    Math.max(...delaysMs) === 0
-      ? leastMs
-      : Math.min(Math.max(2 * Math.max(...delaysMs), PAUSE_MS.least), PAUSE_MS.most);
-  const afterRequestMs = pauseFor(
-    samples.map((one) => one.afterRequestMs),
-    0,
-  );
-  const delaysMs = [...samples.map((one) => one.afterMessageMs), afterRequestMs / 2];
-  return { afterRequestMs, afterMessageMs: pauseFor(delaysMs, PAUSE_MS.least) };
-}
-
-/** The longest silence before a write that follows a response. 0: none came within `withinMs`. */
-async function delaysOf(player: FlowPlayer, withinMs: number): Promise<Pauses> {
-  const delays = { ...NO_PAUSES };
-  await player.survey(async (trial) => {
-    await player.begin(trial);
-    delays.afterRequestMs = await longestSilence(player, withinMs);
-    for (const [index, member] of player.first.messages.entries()) {
-      await player.send(trial, [member]);
-      const isLast = index === player.first.messages.length - 1;
-      const ms = await longestSilence(player, isLast ? withinMs : LOOK_EVERY_MS);
-      delays.afterMessageMs = Math.max(delays.afterMessageMs, ms, ms > 0 ? Math.min(withinMs, GLANCE_MS) : 0);
-    }
-  });
-  return delays;
-}
-
-async function longestSilence(player: FlowPlayer, withinMs: number): Promise<number> {
-  await player.newWrites();
-  const from = performance.now();
-  let [lastAt, longestMs] = [from, 0];
-  while (performance.now() - lastAt < withinMs && performance.now() - from < WATCH_MS_MAX) {
-    await sleep(LOOK_EVERY_MS);
-    if ((await player.newWrites()).length === 0) continue;
-    longestMs = Math.max(longestMs, performance.now() - lastAt);
-    lastAt = performance.now();
-  }
-  return longestMs;
-}
-
 /**
- * Most receivers ignore most types, and trials with those would only cost time. A message may do its work only if it
- * comes first, or early. If no write shows, only the queries can tell, and all messages stay.
+ * Finds out, in trials that are not judged, which messages the target acts on. Most receivers ignore most types, and trials
+ * with those would only cost time.
  */
-export async function activeMessages(player: FlowPlayer): Promise<Pick<Setting, "members" | "inboxes">> {
-  const { flow, first, places } = player;
-  const { messages, echoes } = first;
-  const stranger = flow.stranger;
-  player.isLearning = true;
-  if (stranger !== undefined)
-    await player.play("unknown-type", stranger.name, (trial) => player.sendOne(trial, stranger));
-  await inTurn(player, "clean", messages);
-  await inTurn(player, "order", messages.toReversed());
-  for (const one of messages.slice(1, -1)) await inTurn(player, "order", [one]);
-  if (echoes.length > 0) await beforeCallReturns(player, messages);
-  player.isLearning = false;
-  const ofAny = (stranger && places.get(stranger)) ?? new Set<string>();
-  const writesMore = (one: Member): boolean => [...(places.get(one) ?? [])].some((place) => !ofAny.has(place));
-  if (messages.some(writesMore)) return { members: messages.filter(writesMore), inboxes: ofAny };
-  places.clear();
-  return { members: messages, inboxes: new Set() };
+import type { ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
+import { cleanTrial, type FlowShape, type Story, storyTrial } from "../../plan/flow-trials.ts";
+import { inTurn, membersIn, trialOf } from "../../plan/trial-steps.ts";
+import type { ObjectRunner } from "../related/object-runner.ts";
+import { untilEndedOrBlocked } from "../related/object-steps.ts";
+import type { Trial } from "../related/trial.ts";
+import type { FirstFlow } from "./first-flow.ts";
+import { type Flow, STRANGER } from "./flow.ts";
+import { STORIES } from "./mailbox.ts";
+
+/** A message that takes longer probably waits for a lock of the held request. */
+const HEARD_WITHIN_MS = 200;
+
+export interface Survey {
+  /** The main story comes first. */
+  readonly stories: readonly [Story, ...Story[]];
+  readonly shape: FlowShape;
+  /** In sentences. */
+  readonly omitted: readonly string[];
+}
+
+export async function surveyOf(flow: Flow, first: FirstFlow, runner: ObjectRunner, rounds: number): Promise<Survey> {
+  const listener = new Listener(flow, runner);
+  const { messages, echoes, waiting, ofSetup } = first;
+  const places = new Map<string, readonly string[]>();
+  const canHoldCommits = runner.tools.stage.running.storeProxies.length > 0;
+  const shape = { request: flow.name, echoes, waiting, ofSetup, places, canHoldCommits, rounds };
+  const opening: ObjectStep = { do: "deliver", members: [flow.name] };
+  const all: Story = { opening, before: [], members: messages };
+  // A message may do its work only if it comes first, or early.
+  const orders = [messages.toReversed(), ...messages.slice(1, -1).map((one) => [one])];
+  const plans = [cleanTrial(all), ...orders.map((order) => storyTrial(all, "order", inTurn(order)))];
+  await listener.play(trialOf("unknown-type", inTurn([STRANGER]), { words: STRANGER }));
+  for (const plan of plans) await listener.play(plan);
+  if (echoes.length > 0) await listener.playEarly(opening, echoes);
+  // If no write shows, only the queries can tell, and all messages stay.
+  const isVisible = messages.some((one) => listener.placesOf(one).length > 0);
+  const activeAmong = (names: readonly string[]) =>
+    names.filter((one) => !isVisible || listener.placesOf(one).length > 0);
+  const main = { ...all, members: activeAmong(messages) };
+  const stories: [Story, ...Story[]] = [main];
+  const add = async (story: Story): Promise<readonly string[]> => {
+    const members = activeAmong(await listener.playStory(story));
+    if (members.length === 0) return [];
+    stories.push({ ...story, members });
+    return members;
+  };
+  if (first.hasSubscription) {
+    const renewed = await add({ ...main, name: STORIES.renewal, before: main.members });
+    await add({ ...main, name: STORIES.cancellation, before: [...main.members, ...renewed] });
+  }
+  if (first.hasSession) {
+    const expired = await add({ ...main, name: STORIES.unpaid });
+    const twice: ObjectStep = { do: "hold", member: flow.name, at: "call", meanwhile: [flow.name] };
+    if (expired.length > 0) await add({ ...main, name: STORIES.otherSession, opening: twice, precedesMain: true });
+    await add({ ...main, name: STORIES.dashboard });
+  }
+  if (isVisible) for (const one of stories.flatMap(({ members }) => members)) places.set(one, listener.placesOf(one));
+  return { stories, shape, omitted: listener.refusals };
+}
+
+/** Takes steps, and notes the tables and routes that each message writes. */
+class Listener {
+  readonly refusals: string[] = [];
+  readonly #flow: Flow;
+  readonly #runner: ObjectRunner;
+  readonly #places = new Map<string, ReadonlySet<string>>();
+
+  constructor(flow: Flow, runner: ObjectRunner) {
+    this.#flow = flow;
+    this.#runner = runner;
+  }
+
+  /** Without the inboxes, which an event of any type writes. */
+  placesOf(member: string): readonly string[] {
+    return [...(this.#places.get(member) ?? [])].filter((place) => !this.#places.get(STRANGER)?.has(place));
+  }
+
+  /** Only the event of an unknown type is judged. */
+  play(plan: TrialPlan): Promise<void> {
+    return this.#runner.playOwn(plan, async (trial) => {
+      await this.#take(trial, plan.steps);
+      return plan.kind === "unknown-type";
+    });
+  }
+
+  /** Sends those of the `echoes` that each call has made, before its response. */
+  async playEarly(opening: ObjectStep, echoes: readonly string[]): Promise<void> {
+    const left = new Set(echoes);
+    const ends: Promise<void>[] = [];
+    await this.#runner.playOwn(trialOf("early", []), async (trial) => {
+      const arrive = async (): Promise<void> => {
+        const due = this.#flow.newest.namesOf().filter((name) => left.delete(name));
+        const ended = this.#take(trial, inTurn(due));
+        ends.push(ended);
+        await untilEndedOrBlocked(ended, due.length * (HEARD_WITHIN_MS + this.#runner.pace.afterMessageMs));
+      };
+      await this.#flow.duringCalls(arrive, () => this.#runner.step(trial, opening));
+      await Promise.all(ends);
+      return false;
+    });
+  }
+
+  /** Resolves to the story's own messages that the target accepts. */
+  async playStory(story: Story): Promise<readonly string[]> {
+    const plan = storyTrial(story, "clean", []);
+    let accepted: readonly string[] = [];
+    await this.#runner.playOwn(plan, async (trial) => {
+      await this.#take(trial, plan.steps);
+      this.#flow.newest.happen(story.name);
+      const own = this.#flow.newest.namesOf(story.name);
+      await this.#take(trial, inTurn(own));
+      // One may have waited for a later one.
+      await this.#take(trial, inTurn(own.filter((name) => trial.open.includes(this.#flow.member(name)))));
+      accepted = own.filter((name) => trial.hasAccepted(this.#flow.member(name)));
+      const { refused } = trial.record({});
+      for (const name of own.filter((one) => one in refused))
+        this.refusals.push(`after ${this.#flow.name}, ${name} got ${refused[name]}, so it was left out`);
+      return false;
+    });
+    return accepted;
+  }
+
+  async #take(trial: Trial, steps: readonly ObjectStep[]): Promise<void> {
+    for (const step of steps) await this.#hear(membersIn(step)[0] ?? "", () => this.#runner.step(trial, step));
+  }
+
+  async #hear(member: string, send: () => Promise<void>): Promise<void> {
+    await this.#runner.watch.newPlaces();
+    await send();
+    this.#places.set(member, new Set([...(this.#places.get(member) ?? []), ...(await this.#runner.watch.newPlaces())]));
+  }
 }

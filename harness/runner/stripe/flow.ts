@@ -1,151 +1,131 @@
-/** One operation and what follows it at Stripe: its events, the customer's payment, and the browser's return. */
+/** One operation and what follows it at Stripe, as a group: its events, the customer's payment, and the browser's return. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { News, OpenPayment, StripeEvent } from "../../environment/dependencies/news-feed.ts";
+import type { News } from "../../environment/dependencies/news-feed.ts";
 import { newId } from "../../environment/dependencies/preset.ts";
-import type { Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
+import { RETURN } from "../../plan/stripe-facts.ts";
 import { UNKNOWN_TYPE } from "../related/envelope.ts";
 import { membersOf } from "../related/file-members.ts";
-import type { Member, Message } from "../related/group.ts";
-import type { Trial } from "../related/trial.ts";
-import { paidAfter } from "../sending/customer.ts";
+import type { Group, Member, Message, RelatedObject } from "../related/group.ts";
 import type { Stage } from "../stage.ts";
 import { ENDPOINTS } from "./endpoints.ts";
+import { Mailbox, SETUP, storyOf } from "./mailbox.ts";
 
-export const RETURN = "the customer's return";
+export const STRANGER = "an event of an unknown type";
 const LOOK_EVERY_MS = 20;
 
-/** What Stripe has for one object. */
-interface Mailbox {
-  readonly messages: Map<Member, () => Message>;
-  readonly payments: OpenPayment[];
-  /** The ids of Stripe's objects, which tie rows and calls to the trial. */
-  readonly ids: Record<string, string>;
-}
-
-export class Flow {
+export class Flow implements Group {
+  readonly kind = "inOrder";
+  readonly flow = this;
   readonly name: string;
   readonly request: Member;
-  /** Runs while the call that made these events waits for its response. */
-  onEvents: ((members: readonly Member[]) => Promise<void>) | null = null;
+  /** The request, and the messages that do something. */
+  members: readonly Member[];
+  hasSetup = false;
+  /** Only the newest object has requests in flight. */
+  newest = new Mailbox();
+  /** A worker makes the calls of the operation, and gets this long for those that lead to these messages. */
+  late = { withinMs: 0, messages: [] as readonly string[] };
   readonly #stage: Stage;
   readonly #caller: string;
   readonly #members = new Map<string, Member>();
   readonly #mailboxes = new Map<string, Mailbox>();
-  /** Only the newest object has requests in flight. */
-  #newest: Mailbox = emptyMailbox();
-  #firstEvent: StripeEvent | undefined;
+  #held: (() => Promise<void>) | null = null;
 
   constructor(stage: Stage, name: string) {
     const [request] = membersOf(stage, [name], "inOrder");
     if (request === undefined) throw new Error(`the target file has no operation ${name}`);
     this.name = name;
-    this.request = request;
+    this.request = { ...request, isOpening: true };
+    this.members = [this.request];
     this.#stage = stage;
     this.#caller = Object.keys(stage.target.file.callers)[0] ?? "";
   }
 
-  /** The events and the return that the newest object has so far, in the order in which they happened. */
-  get messages(): readonly Member[] {
-    return [...this.#newest.messages.keys()];
-  }
-
-  /** No call has had a consequence for the newest object. */
-  get isSilent(): boolean {
-    return this.#newest.messages.size + this.#newest.payments.length === 0;
-  }
-
-  /** An event that no receiver knows, about an object of no trial. Undefined: there was no event to copy. */
-  get stranger(): Member | undefined {
-    const event = this.#firstEvent;
-    const message = (): Message | null => {
-      const id = newId("evt");
-      return event === undefined ? null : { id, request: event.request({ id, type: UNKNOWN_TYPE }) };
-    };
-    return event && { name: "an event of an unknown type", way: "webhook", endpoint: ENDPOINTS.webhook, message };
-  }
-
-  /** `late`: the number of the setup's event that is kept back, from 0. It becomes the first of `messages`. */
-  async setUp(marker: string, late?: number): Promise<{ values: Values; events: number }> {
+  async setUp({ marker, plan: { withheld } }: RelatedObject): Promise<Values> {
     const { sessions, target, running } = this.#stage;
     const { events } = sessions;
     if (events === undefined) throw new Error("no dependency sends webhooks");
-    this.#newest = emptyMailbox();
-    this.#mailboxes.set(marker, this.#newest);
-    let count = 0;
+    this.newest = new Mailbox();
+    this.#mailboxes.set(marker, this.newest);
     events.takes = (event) => {
-      const isLate = count++ === late;
-      this.#newest.ids[event.objectId] = event.objectId;
-      this.#firstEvent ??= event;
-      if (isLate) this.#add(event, `${event.type} of the setup`);
-      return isLate;
+      this.hasSetup = true;
+      return this.newest.add(event, SETUP) === withheld;
     };
     try {
-      const how = {
-        place: `operations.${this.name}.setup`,
-        url: running.urls[0],
-        ...(late !== undefined && { tries: 1 }),
-      };
+      const place = `operations.${this.name}.setup`;
+      const how = { place, url: running.urls[0], ...(withheld !== undefined && { tries: 1 }) };
       const steps = target.file.operations[this.name]?.setup ?? {};
-      return { values: await sessions.setUp(this.#caller, steps, how, { operation: marker }), events: count };
+      return await sessions.setUp(this.#caller, steps, how, { operation: marker });
     } finally {
       events.takes = () => false;
     }
   }
 
   /** For the news of every call outside a setup. */
-  readonly listener = async ({ events, payments }: News): Promise<void> => {
-    this.#newest.payments.push(...payments);
-    const members = events.map((event) => this.#add(event));
-    if (members.length > 0) await this.onEvents?.(members);
+  readonly listener = async ({ events, payments, sequels }: News): Promise<void> => {
+    this.newest.payments.push(...payments);
+    this.newest.sequels.push(...sequels);
+    for (const event of events) this.newest.add(event);
+    await this.#held?.();
   };
 
-  /** Sends the operation's request to the first replica. */
-  async begin(trial: Trial): Promise<Outcome | undefined> {
-    const [outcome] = await trial.send([this.request], () => 0);
-    this.#noteIds(trial);
-    return outcome;
+  async duringCalls(held: () => Promise<void>, work: () => Promise<void>): Promise<void> {
+    this.#held = held;
+    await work().finally(() => {
+      this.#held = null;
+    });
   }
 
-  /** The customer pays. A worker gets `withinMs` to make the calls that `isComplete` waits for. */
-  async pay(trial: Trial, response: Outcome | undefined, isComplete: () => boolean, withinMs: number): Promise<void> {
-    const text = response?.kind === "responded" ? response.body.text : "";
-    const until = performance.now() + withinMs;
+  async goOn(object: RelatedObject): Promise<void> {
+    const { marker, response, plan } = object;
+    const { sessions } = this.#stage;
+    const request = this.request.message(object, "plain")?.request ?? { headers: {} };
+    const visit = {
+      cookies: sessions.cookiesOf(marker),
+      callerHeaders: sessions.headersOf(this.#caller),
+      request,
+      response,
+    };
+    const mailbox = this.newest;
+    const until = performance.now() + (plan.withheld === undefined ? this.late.withinMs : 0);
     for (;;) {
-      for (const { events, back } of paidAfter(text, this.#newest.payments.splice(0))) {
-        for (const event of events) this.#add(event);
-        if (back !== null)
-          this.#newest.messages.set(this.#member(RETURN, "request"), () => ({ request: back, id: null }));
-      }
-      if (isComplete() || performance.now() > until) return this.#noteIds(trial);
+      mailbox.goOn(plan.story, visit);
+      const hasOwn = plan.story !== undefined && mailbox.namesOf(plan.story).length > 0;
+      if (hasOwn || this.late.messages.every((name) => mailbox.messages.has(name)) || performance.now() > until) break;
       await sleep(LOOK_EVERY_MS, undefined, { signal: this.#stage.signal });
     }
+    object.values = { ...mailbox.ids, ...object.values };
   }
 
-  #noteIds(trial: Trial): void {
-    trial.values = { ...this.#newest.ids, ...trial.values };
+  memberOf(object: RelatedObject, name: string): Member | undefined {
+    if (name === this.name) return this.request;
+    const mailbox = this.#mailboxes.get(object.marker);
+    mailbox?.happen(storyOf(name));
+    object.values = { ...mailbox?.ids, ...object.values };
+    const exists = name === STRANGER ? this.#stranger() !== null : mailbox?.messages.has(name);
+    return exists ? this.member(name) : undefined;
   }
 
-  #add(event: StripeEvent, name = event.type): Member {
-    const member = this.#member(name, "webhook");
-    this.#newest.ids[event.objectId] = event.objectId;
-    this.#newest.messages.set(member, () => ({ id: event.id, request: event.request() }));
-    this.#firstEvent ??= event;
+  /** The same member stands for this message of every object. */
+  member(name: string): Member {
+    const way = name.startsWith(RETURN) ? "request" : "webhook";
+    const member: Member = this.#members.get(name) ?? {
+      name,
+      way,
+      endpoint: ENDPOINTS[way],
+      ...(way === "request" && { caller: this.#caller }),
+      message: ({ marker }) =>
+        name === STRANGER ? this.#stranger() : (this.#mailboxes.get(marker)?.messages.get(name)?.message() ?? null),
+    };
+    this.#members.set(name, member);
     return member;
   }
 
-  /** The same member stands for this message of every object. A second one of a type gets a number. */
-  #member(type: string, way: keyof typeof ENDPOINTS, number = 1): Member {
-    const name = number === 1 ? type : `${type} (${number})`;
-    const member: Member = this.#members.get(name) ?? {
-      ...{ name, way, endpoint: ENDPOINTS[way], ...(way === "request" && { caller: this.#caller }) },
-      message: ({ marker }) => this.#mailboxes.get(marker)?.messages.get(member)?.() ?? null,
-    };
-    this.#members.set(name, member);
-    return this.#newest.messages.has(member) ? this.#member(type, way, number + 1) : member;
+  /** An event that no receiver knows, about an object of no trial. */
+  #stranger(): Message | null {
+    const id = newId("evt");
+    const event = [...this.#mailboxes.values()].find(({ firstEvent }) => firstEvent)?.firstEvent;
+    return event === undefined ? null : { id, request: event.request({ id, type: UNKNOWN_TYPE }) };
   }
-}
-
-function emptyMailbox(): Mailbox {
-  return { messages: new Map(), payments: [], ids: {} };
 }

@@ -1,15 +1,15 @@
 /** Holds one commit of a replica, so that another message finds its writes missing. */
+import type { HoldPoint } from "../../model/run/trial-plan.ts";
 import { StatementWatch } from "../../store-proxy/statement-watch.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 
-export interface Hold {
-  /** Which commit, from 1. A write outside of a transaction has a commit too. */
-  readonly number: number;
-  /** Only these commits count. `tables` is what one publishes. */
-  counts(tables: readonly string[]): boolean;
+/** A write outside of a transaction has a commit too. */
+type Hold = Exclude<HoldPoint, "call"> & {
+  /** Commits count only while this is true. */
+  isDue(): boolean;
   /** The commit waits for it. */
   meanwhile(): Promise<void>;
-}
+};
 
 /** Resolves to how many commits counted while `work` ran. */
 export async function holdingCommit(proxy: StoreProxy, hold: Hold, work: () => Promise<unknown>): Promise<number> {
@@ -20,16 +20,23 @@ export async function holdingCommit(proxy: StoreProxy, hold: Hold, work: () => P
     isHolding = false;
     return "go";
   };
+  const counts = (table: string): boolean =>
+    table === "*" || (hold.tables?.some((place) => isSameTable(place, table)) ?? true);
   const stop = new StatementWatch([proxy], {
     ownerOf: () => null,
     likelyOwnerOf: () => null,
     decide({ step: { publishes, statement } }, position) {
-      const isCommit = position === "before" && publishes.length > 0 && statement.kind !== "rollback";
-      if (!isCommit || isHolding || !hold.counts(publishes)) return null;
+      const isCommit = position === "before" && publishes.some(counts) && statement.kind !== "rollback";
+      if (!isCommit || isHolding || !hold.isDue()) return null;
       count += 1;
-      return count === hold.number ? wait() : null;
+      return count === hold.commit ? wait() : null;
     },
   }).begin();
   await work().finally(stop);
   return count;
+}
+
+function isSameTable(place: string, table: string): boolean {
+  const [one, other] = [place, table].map((name) => name.replace(/.*[.:]/, "").toLowerCase());
+  return one === other;
 }

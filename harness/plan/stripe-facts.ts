@@ -1,6 +1,6 @@
 /** Which of Stripe's messages announce the same thing. A receiver may act on any of them, but only once. */
-import type { Member } from "../related/group.ts";
-import { RETURN } from "./flow.ts";
+
+export const RETURN = "the customer's return";
 
 const FACTS: readonly (readonly string[])[] = [
   [
@@ -19,16 +19,16 @@ const RIVALS = [
   ...["invoice.paid", "invoice.payment_succeeded"],
 ];
 
-export function isSameFact(one: Member, other: Member): boolean {
+export function isSameFact(one: string, other: string): boolean {
   return FACTS.some((fact) => areAmong(fact, one, other));
 }
 
-export function mayRace(one: Member, other: Member): boolean {
+export function mayRace(one: string, other: string): boolean {
   return one === other || isSameFact(one, other) || areAmong(RIVALS, one, other);
 }
 
-/** A second event of a type has a number, such as `charge.succeeded (2)`, and is about another object. */
-function areAmong(types: readonly string[], one: Member, other: Member): boolean {
-  const [first, second] = [one, other].map(({ name }) => /^(.*?)( \(\d+\))?$/.exec(name) ?? []);
+/** Words after the type, as in `charge.succeeded (2)` or `invoice.paid of the renewal`, name another object. */
+function areAmong(types: readonly string[], one: string, other: string): boolean {
+  const [first, second] = [one, other].map((name) => /^(\w+\.[\w.]+|.*?)( \(\d+\)| of .*)?$/.exec(name) ?? []);
   return first?.[2] === second?.[2] && [first, second].every((parts) => types.includes(parts?.[1] ?? ""));
 }

@@ -1,0 +1,58 @@
+/** What happens to one fresh object, as data. The groups of a target file and Stripe's flows have the same steps. */
+import type { RelatedTrial, TrialKind } from "./related.ts";
+
+/** `unknown-type`: no receiver knows the type of the event. `equal-times`: all events have one timestamp. */
+export type Variant = "plain" | "unknown-type" | "equal-times";
+
+export interface TrialPlan {
+  readonly kind: TrialKind;
+  /** Such as `return-page, then payment-succeeded`. */
+  readonly words: string;
+  readonly steps: readonly ObjectStep[];
+  /** Default: `plain`. */
+  readonly variant?: Variant;
+  /** What happens at the sender. Default: its main story. */
+  readonly story?: string;
+  /** The event of the setup that is kept back, until a step delivers it. */
+  readonly withheld?: string;
+}
+
+/** A step leaves out a member that its object does not have. A trial whose hold or fault is not reached is not judged. */
+export type ObjectStep =
+  /** At once. They go to one replica or to several: a lock in the process may hide a race, and a cache may cause one. */
+  | { readonly do: "deliver"; readonly members: readonly string[]; readonly isOneReplica?: boolean }
+  /** The others arrive one after another while the member's handler is held. Those that do not exist yet follow it. */
+  | { readonly do: "hold"; readonly member: string; readonly at: HoldPoint; readonly meanwhile: readonly string[] }
+  /** The statements of two members run in this order. */
+  | { readonly do: "interleave"; readonly members: readonly string[]; readonly moves: readonly string[] }
+  /** The member's handler gets the fault once. Its sender then delivers it until it is acknowledged. */
+  | { readonly do: "fail"; readonly member: string; readonly fault: HandlerFault };
+
+/** `call`: each response of the sender's API. A `commit` counts from 1, among those that publish one of the `tables`. */
+export type HoldPoint = "call" | { readonly commit: number; readonly tables?: readonly string[] };
+
+/** Something that a handler was seen to do. */
+export interface HandlerPoint {
+  /** A `write` changes rows. A `commit` publishes them. A `call` has an effect at a dependency, and a `lookup` has none. */
+  readonly kind: "write" | "commit" | "call" | "lookup";
+  /** The table or the route. */
+  readonly place: string;
+  /** Left out for a call or a lookup. `nth` counts the statements of this name, from 1. */
+  readonly statement?: { readonly name: string; readonly nth: number };
+  /** The commit of a write outside of a transaction. The handler cannot tell the two apart. */
+  readonly isImplicit?: boolean;
+}
+
+export interface HandlerFault {
+  readonly id: NonNullable<RelatedTrial["fault"]>["id"];
+  readonly at: HandlerPoint;
+  /** Only for a kill. Default: it comes before the point. */
+  readonly isAfter?: boolean;
+}
+
+/** What a command looks for in each group, for `ms`. `fuzz` adds random trials. `explore` runs only interleavings. */
+export interface GroupSearch {
+  readonly do: "fuzz" | "explore";
+  readonly ms: number;
+  readonly seed: number;
+}

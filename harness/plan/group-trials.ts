@@ -1,0 +1,108 @@
+/** The trials of a group of a target file. */
+import type { TrialKind } from "../model/run/related.ts";
+import type { TrialPlan, Variant } from "../model/run/trial-plan.ts";
+import type { GroupKind } from "../model/target/related.ts";
+import { type GroupPlan, inTurn, trialOf } from "./trial-steps.ts";
+
+interface GroupShape {
+  readonly kind: GroupKind;
+  /** In the declared order. */
+  readonly members: readonly string[];
+  /** Those that a sender delivers. The others are requests of a client. */
+  readonly events: readonly string[];
+}
+
+/** `rounds`: how often a race is repeated. */
+export function groupPlan(shape: GroupShape, rounds: number): GroupPlan {
+  const { kind, members, events } = shape;
+  const isSame = kind === "same";
+  const clean = [[], ...(isSame ? members.map((one) => [one]) : shorterRuns(members)), members].map((sent) =>
+    sequence("clean", sent),
+  );
+  const whole = sequence("clean", members);
+  const orders = ordersOf(members).slice(1);
+  return {
+    clean,
+    twins: clean,
+    others: [
+      ...events.map((one) => sequence("unknown-type", [one], "unknown-type")),
+      ...orders.map((order) => sequence("order", order)),
+      ...(isSame ? ofSameFact : ofEvents)(shape, rounds),
+    ],
+    races: (isSame ? racesOfSameFact : racesOfEvents)(shape),
+    // Another member of one fact would repair what a fault has lost.
+    faulted: isSame
+      ? events.map((one) => ({ sequence: sequence("clean", [one]), events }))
+      : [{ sequence: whole, events }],
+    disturbable: [{ sequence: whole, movable: members, repeatable: isSame ? members : events }],
+  };
+}
+
+/** The other parts of a run race a delivery with itself. */
+function racesOfSameFact({ members, events }: GroupShape): readonly TrialPlan[] {
+  return members.flatMap((one, index) =>
+    members
+      .slice(events.includes(one) ? index + 1 : index)
+      .map((other) => trialOf("interleaving", [{ do: "deliver", members: [one, other] }])),
+  );
+}
+
+/** Each event meets its duplicate, and the next event. */
+function racesOfEvents({ members, events }: GroupShape): readonly TrialPlan[] {
+  const steps = inTurn(members);
+  return members.flatMap((one, index) => {
+    const [next = ""] = members.slice(index + 1);
+    const race = (kind: TrialKind, other: string, count: number) =>
+      trialOf(kind, steps.toSpliced(index, count, { do: "deliver", members: [one, other] }));
+    if (!events.includes(one)) return [];
+    return [race("at-once", one, 1), ...(events.includes(next) ? [race("interleaving", next, 2)] : [])];
+  });
+}
+
+function ofSameFact({ members, events }: GroupShape, rounds: number): readonly TrialPlan[] {
+  const requests = members.filter((one) => !events.includes(one));
+  const races = [members, ...requests.map((one) => [one, one])];
+  return [
+    ...members.map((one) => sequence("repeat", [one, one])),
+    sequence("repeat", [...members, ...members]),
+    ...races.flatMap((race) => atOnce(rounds, (round) => [round % 2 === 0 ? race : race.toReversed()])),
+  ];
+}
+
+function ofEvents({ members, events }: GroupShape, rounds: number): readonly TrialPlan[] {
+  const twice = members.map((one) => (events.includes(one) ? [one, one] : [one]));
+  return [
+    ...events.map((one) => sequence("repeat", [...members, one])),
+    ...(events.length === 0 ? [] : atOnce(rounds, () => twice)),
+    ...[members, members.toReversed()].map((order) => sequence("equal-times", order, "equal-times")),
+  ];
+}
+
+function atOnce(rounds: number, turnsOf: (round: number) => readonly (readonly string[])[]): readonly TrialPlan[] {
+  return Array.from({ length: rounds }, (_, round) =>
+    trialOf(
+      "at-once",
+      turnsOf(round).map((members) => ({ do: "deliver", members, isOneReplica: round % 3 === 2 })),
+    ),
+  );
+}
+
+function sequence(kind: TrialKind, members: readonly string[], variant?: Variant): TrialPlan {
+  return trialOf(kind, inTurn(members), variant && { variant });
+}
+
+/** What each event adds, and what a receiver sees if it skips stale events: the older ones are missing, and the newest is last. */
+function shorterRuns(members: readonly string[]): readonly (readonly string[])[] {
+  const older = members.slice(0, -1);
+  const prefixes = older.map((_, index) => members.slice(0, index + 1));
+  const subsets = Array.from({ length: 2 ** older.length }, (_, bits) =>
+    older.filter((__, index) => bits & (1 << index)),
+  );
+  return [...prefixes, ...subsets.slice(0, -1).map((some) => [...some, ...members.slice(-1)])];
+}
+
+/** The declared order comes first. */
+function ordersOf(members: readonly string[]): readonly (readonly string[])[] {
+  if (members.length < 2) return [members];
+  return members.flatMap((first, index) => ordersOf(members.toSpliced(index, 1)).map((rest) => [first, ...rest]));
+}

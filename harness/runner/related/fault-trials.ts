@@ -1,0 +1,58 @@
+/** Runs a clean sequence once to hear its handlers, and then once for each fault in them. */
+import type { HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
+import { faultOf, faultTrials } from "../../plan/handler-faults.ts";
+import { type Faulted, faultInWords, membersIn } from "../../plan/trial-steps.ts";
+import { pointsDuring } from "./handler-fault.ts";
+import type { ObjectRunner } from "./object-runner.ts";
+
+/** Resolves to what was left out, in sentences. `killsMax`: each kill costs the start of a replica. */
+export async function playFaults(
+  runner: ObjectRunner,
+  all: readonly Faulted[],
+  killsMax: number,
+): Promise<readonly string[]> {
+  if (all.every(({ events }) => events.length === 0)) return [];
+  const { running, target } = runner.tools.stage;
+  const plans: TrialPlan[] = [];
+  for (const one of all) plans.push(...(await faultTrialsOf(runner, one)));
+  const kills = plans.filter((plan) => faultOf(plan)?.fault.id === "kill");
+  // A kill would also end the jobs of other objects.
+  const canKill = running.controls.kill !== undefined && !runner.pace.isInStep && target.file.start !== undefined;
+  const spared = canKill ? spread(kills).slice(killsMax) : kills;
+  await runner.play(plans.filter((plan) => !spared.includes(plan)));
+  const left = plans.flatMap((plan) =>
+    runner.trials.some((trial) => trial.plan === plan) ? [] : (faultOf(plan) ?? []),
+  );
+  const words = left.map(({ member, fault }) => `${member} with ${faultInWords(fault)}`);
+  return [
+    ...(words.length === 0 ? [] : [`these faults were not injected: ${[...new Set(words)].join("; ")}`]),
+    ...(running.storeProxies.length === 0
+      ? ["no handler got a refused write or a kill, because no store proxy sees the database"]
+      : []),
+    ...(runner.pace.afterMessageMs > 0 ? ["the work after the response to an event got no faults"] : []),
+  ];
+}
+
+async function faultTrialsOf(runner: ObjectRunner, { sequence, events }: Faulted): Promise<readonly TrialPlan[]> {
+  if (events.length === 0) return [];
+  const points = new Map<string, readonly HandlerPoint[]>();
+  await runner.playOwn(sequence, async (trial) => {
+    if (runner.pace.isInStep) await runner.pause("afterSetupMs");
+    for (const step of sequence.steps) {
+      const [member = ""] = membersIn(step);
+      const hear = async (send: () => Promise<unknown>) => {
+        points.set(member, await pointsDuring(runner.tools.stage, send));
+      };
+      await runner.step(trial, step, events.includes(member) ? hear : undefined);
+    }
+    return false;
+  });
+  return faultTrials(sequence, (member) => points.get(member) ?? []);
+}
+
+/** The first kill of each handler comes before the second kill of any. */
+function spread(kills: readonly TrialPlan[]): readonly TrialPlan[] {
+  const rankOf = (plan: TrialPlan): number =>
+    kills.filter((one) => faultOf(one)?.member === faultOf(plan)?.member).indexOf(plan);
+  return kills.toSorted((one, other) => rankOf(one) - rankOf(other));
+}

@@ -1,0 +1,126 @@
+/**
+ * Runs the trials of one group, be it that of a target file or a flow of Stripe, and records what they left behind.
+ *
+ * The trials first follow each other without a pause, which suits a service that works before it responds. If work turns
+ * up later and the pace may have mattered, they run again with waits that fit that work. Faults come last.
+ */
+import { randomOf } from "../../core/random.ts";
+import type { RelatedGroup } from "../../model/run/related.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { faultOf } from "../../plan/handler-faults.ts";
+import { randomTrial } from "../../plan/random-trials.ts";
+import type { Disturbable, GroupPlan } from "../../plan/trial-steps.ts";
+import type { ChangeLog } from "../../probes/tables/change-log.ts";
+import { openLogs } from "../tables/open-logs.ts";
+import { playFaults } from "./fault-trials.ts";
+import { playInterleavings } from "./interleaved-trials.ts";
+import { type Lateness, overdueIn, settle } from "./late-work.ts";
+import type { ObjectRunner } from "./object-runner.ts";
+import { ObjectWatch } from "./object-watch.ts";
+import { recordOf } from "./record-group.ts";
+import type { TrialTools } from "./trial.ts";
+
+/** Random trials are drawn in waves. Each look at the tables reads those of all earlier objects, so their number has a limit. */
+const RANDOM_TRIALS = { wave: 10, most: 300 };
+
+export type RelatedStep = Extract<Step, { do: "related" }>;
+
+/** A group, after the first requests that are not judged. */
+export interface Course {
+  readonly runner: ObjectRunner;
+  readonly plan: GroupPlan;
+  /** In sentences. */
+  readonly omitted: readonly string[];
+  /** Work has come after the responses. Resolves to the course with pauses, or to this one if its trials hold. */
+  slowedBy(late: Lateness): Promise<Course>;
+}
+
+export async function runGroup(
+  step: RelatedStep,
+  tools: TrialTools,
+  begin: (watch: ObjectWatch) => Promise<Course>,
+): Promise<RelatedGroup> {
+  const opened: ChangeLog[] = [];
+  try {
+    const logs = await openLogs(tools.stage, false, opened);
+    const beganMs = Date.now();
+    const watch = new ObjectWatch(tools.stage, logs.logs);
+    const first = await begin(watch);
+    const respondedAt = performance.now();
+    const isDone = await playOrders(first, step, true);
+    const late = await settle(watch, respondedAt);
+    const course = late.quietMs > 0 ? await first.slowedBy(late) : first;
+    if (course !== first || !isDone) await playOrders(course, step, false);
+    const omitted = [...course.omitted, ...(await playLast(course, step))];
+    await course.runner.play(course.plan.twins);
+    return await recordOf(course.runner, { logs, beganMs, omitted, isQuiet: late.isQuiet });
+  } finally {
+    await Promise.all(opened.map((log) => log[Symbol.asyncDispose]()));
+  }
+}
+
+/** The trials without faults. Resolves to false if it has stopped early. */
+async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: boolean): Promise<boolean> {
+  const { only, search, withoutInterleavings } = step;
+  const others = only?.trials.filter((one) => !faultOf(one)) ?? (search?.do === "explore" ? [] : plan.others);
+  if (runner.pace.isInStep) await runner.play([...plan.clean, ...others]);
+  else {
+    await runner.play(plan.clean);
+    // Events that wait for a worker together would race, so they run again in any case.
+    const isHasty = isFirst && runner.group.kind === "inOrder" && runner.pace.afterMessageMs === 0;
+    if (isHasty && (await overdueIn(runner.watch)).length > 0) return false;
+    await runner.play(others);
+  }
+  if (runner.group.kind === "same" && !only && !search && withoutInterleavings === null)
+    await playInterleavings(runner, plan.races);
+  return true;
+}
+
+/** What costs most runs once, when the pace is known. Resolves to what was left out, in sentences. */
+async function playLast({ runner, plan }: Course, step: RelatedStep): Promise<readonly string[]> {
+  const { only, search, withoutInterleavings, rounds } = step;
+  const endsAt = performance.now() + (search?.ms ?? 0);
+  const needsInterleavings = search === undefined ? runner.group.kind === "same" : search.do === "explore";
+  const unexplored =
+    needsInterleavings && withoutInterleavings ? [`no interleaving was run: ${withoutInterleavings}`] : [];
+  if (only !== undefined) {
+    await runner.play(only.trials.filter(faultOf));
+    return [];
+  }
+  if (search?.do === "explore") {
+    if (withoutInterleavings === null) await playInterleavings(runner, plan.races, search.ms);
+    return [
+      ...unexplored,
+      "`explore` injects no fault into handlers, and keeps messages in their order: `run` does both",
+    ];
+  }
+  const unfaulted = await playFaults(runner, plan.faulted, search === undefined ? rounds : Infinity);
+  if (search !== undefined) await playRandom(runner, plan.disturbable, search.seed, endsAt);
+  return [...unexplored, ...unfaulted];
+}
+
+async function playRandom(
+  runner: ObjectRunner,
+  clean: readonly Disturbable[],
+  seed: number,
+  endsAt: number,
+): Promise<void> {
+  const random = randomOf(seed).fork(runner.group.name);
+  // Each kill has had its trial, and would cost the start of a replica.
+  const faulty = runner.trials.flatMap(({ plan }): Disturbable | [] => {
+    const { member = "", fault } = faultOf(plan) ?? {};
+    return fault === undefined || fault.id === "kill" ? [] : { sequence: plan, movable: [], repeatable: [member] };
+  });
+  const draw = (): readonly TrialPlan[] => {
+    const some = faulty.length > 0 && random.below(3) === 0 ? faulty : clean;
+    const one = some[random.below(some.length)];
+    return one === undefined ? [] : [randomTrial(one, random)];
+  };
+  for (
+    let count = 0;
+    count === 0 || (count < RANDOM_TRIALS.most && performance.now() < endsAt);
+    count += RANDOM_TRIALS.wave
+  )
+    await runner.play(Array.from({ length: RANDOM_TRIALS.wave }, draw).flat());
+}

@@ -1,0 +1,95 @@
+/** Learns what the handler of a message does, and injects a fault there. Only that message is in flight meanwhile. */
+import type { FaultStep } from "../../model/run/fault.ts";
+import { siteOf } from "../../model/run/outbound.ts";
+import type { HandlerFault, HandlerPoint } from "../../model/run/trial-plan.ts";
+import { rowsIn, type StepResult } from "../../store-proxy/held-session.ts";
+import { type Passing, StatementWatch, shortName, type WatchHooks } from "../../store-proxy/statement-watch.ts";
+import type { Arm } from "../faults/placed-fault.ts";
+import type { Stage } from "../stage.ts";
+import type { Member } from "./group.ts";
+import type { Trial, TrialTools } from "./trial.ts";
+
+type Statement = NonNullable<HandlerPoint["statement"]>;
+type Decide = (statement: Statement, ...heard: Parameters<WatchHooks["decide"]>) => ReturnType<WatchHooks["decide"]>;
+
+/** Resolves to the writes, commits, and calls while `send` ran, in order. */
+export async function pointsDuring(stage: Stage, send: () => Promise<unknown>): Promise<readonly HandlerPoint[]> {
+  const calls = stage.running.dependencies?.log.calls ?? [];
+  const earlier = calls.length;
+  const seen: { readonly at: number; readonly point: HandlerPoint }[] = [];
+  /** The last table that each open transaction has changed. */
+  const changed = new Map<object, string>();
+  const stop = watchStatements(stage, (statement, passing, _, result) => {
+    if (result === undefined) return null;
+    const { session, isSplitCommit, statement: parsed } = passing.step;
+    const note = (point: HandlerPoint): void => void seen.push({ at: performance.now(), point });
+    const place = placeWrittenBy(passing, result);
+    if (place !== undefined) note({ kind: "write", place, statement });
+    const last = place ?? changed.get(session);
+    if (session.isInTransaction && last !== undefined) changed.set(session, last);
+    else changed.delete(session);
+    if (last !== undefined && !session.isInTransaction && parsed.kind !== "rollback")
+      note({ kind: "commit", place: last, statement, isImplicit: isSplitCommit || place !== undefined });
+    return null;
+  });
+  await send().finally(stop);
+  for (const call of calls.slice(earlier).filter(({ result }) => result !== "undeclared"))
+    seen.push({ at: call.at, point: { kind: call.noun === null ? "lookup" : "call", place: siteOf(call) } });
+  return seen.sort((one, other) => one.at - other.at).map(({ point }) => point);
+}
+
+/** Resolves to whether the fault fired. */
+export function underFault(
+  { stage, faults }: TrialTools,
+  trial: Trial,
+  member: Member,
+  { id, at: { statement: due, place }, isAfter }: HandlerFault,
+  send: () => Promise<unknown>,
+): Promise<boolean> {
+  const names = trial.namesOf(member);
+  if (due === undefined) {
+    const behaviours = [{ do: "outage-before" }] as const;
+    return faults.around({ fault: "processor", operation: names.operation, behaviours, call: place }, names, send);
+  }
+  const fault: FaultStep = id === "kill" ? { fault: "kill-replica" } : { fault: "write-refused" };
+  const arm: Arm = (strike) =>
+    watchStatements(stage, ({ name, nth }, passing, position) => {
+      if (name !== due.name || nth !== due.nth || position !== (isAfter ? "after" : "before")) return null;
+      const words = `${id === "kill" ? `${position} ` : ""}${shortName(passing.name)}`;
+      // Healing throws the error of an injection.
+      return strike(passing.replica, words).then(
+        () => (id === "kill" ? "cut" : "refuse"),
+        () => "go",
+      );
+    });
+  return faults.around(fault, names, send, arm);
+}
+
+/** Numbers the statements of each name. The returned function ends the watch. */
+function watchStatements({ running }: Stage, decide: Decide): () => void {
+  const counts = new Map<string, number>();
+  const numbered = new WeakMap<Passing, Statement>();
+  return new StatementWatch(running.storeProxies, {
+    ownerOf: () => null,
+    likelyOwnerOf: () => null,
+    decide(passing, position, result) {
+      const { namesKeys, text } = passing.step.statement;
+      // The key in a command differs from one object to the next.
+      const name = namesKeys ? text.replace(/ .*/s, "") : passing.name;
+      const statement = numbered.get(passing) ?? { name, nth: (counts.get(name) ?? 0) + 1 };
+      if (position === "before") counts.set(name, statement.nth);
+      numbered.set(passing, statement);
+      return decide(statement, passing, position, result);
+    },
+  }).begin();
+}
+
+/** Undefined: it has changed nothing, as a poll or a lock. */
+function placeWrittenBy({ step, name }: Passing, result: StepResult): string | undefined {
+  const { kind, writes, calls = [], namesKeys, text } = step.statement;
+  const isIdle = result.hasChangedNothing || result.hasOnlyLocked || rowsIn(result.result) === 0;
+  if (kind !== "write" || step.isSplitCommit || isIdle) return undefined;
+  if (namesKeys) return `${step.session.database} (${text.replace(/ .*/s, "")})`;
+  if (/^select\b/.test(text)) return calls.length > 0 ? `${calls.join(", ")}()` : undefined;
+  return writes[0] ?? shortName(name);
+}

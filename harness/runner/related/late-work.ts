@@ -1,0 +1,40 @@
+/** Finds out whether a service works after its responses, and how long a pause in that work can be. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import type { Booking, ObjectWatch } from "./object-watch.ts";
+
+/** The shortest wait for work after a response. */
+const QUIET_MS = 300;
+const QUIET_MS_MAX = 10_000;
+
+export interface Lateness {
+  /** How long a pause between two pieces of late work can be. 0: no work came late. */
+  readonly quietMs: number;
+  /** Some of it names no object. */
+  readonly isUnnamed: boolean;
+  /** An object is not complete when its setup has responded. */
+  readonly isOfSetup: boolean;
+  readonly isQuiet: boolean;
+}
+
+/** `respondedAt`: when the first object had its responses. A job for it would have run by the end of the first wait. */
+export async function settle(watch: ObjectWatch, respondedAt: number): Promise<Lateness> {
+  await watch.idle();
+  const idleAt = performance.now();
+  await sleep(Math.max(0, respondedAt + EFFECT_WITHIN_MS - QUIET_MS - performance.now()));
+  let isQuiet = await watch.untilQuiet(QUIET_MS);
+  if ((await overdueIn(watch)).length === 0) return { quietMs: 0, isUnnamed: false, isOfSetup: false, isQuiet };
+  isQuiet &&= await watch.untilQuiet(EFFECT_WITHIN_MS);
+  const work = await overdueIn(watch);
+  // Work without a name is known to be late only after the last trial.
+  const from = work.some(({ isNamed }) => isNamed) ? respondedAt : idleAt;
+  const times = [from, ...work.map(({ at }) => at).sort((one, other) => one - other)];
+  const pauseMs = times.reduce((most, at, index) => Math.max(most, at - (times[index - 1] ?? at)), 0);
+  const quietMs = work.length === 0 ? 0 : Math.min(Math.max(QUIET_MS, 1.5 * pauseMs), QUIET_MS_MAX);
+  const isOfSetup = work.some(({ trial }) => trial?.messages.length === 0);
+  return { quietMs, isUnnamed: work.some(({ isNamed }) => !isNamed), isOfSetup, isQuiet };
+}
+
+export async function overdueIn(watch: ObjectWatch): Promise<readonly Booking[]> {
+  return (await watch.activity()).filter(({ isOverdue }) => isOverdue);
+}

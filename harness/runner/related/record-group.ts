@@ -1,0 +1,83 @@
+/** Waits for the last work of a group, and records what each of its trials has left behind. */
+import { routeLine, siteOf } from "../../model/run/outbound.ts";
+import type { RelatedGroup } from "../../model/run/related.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { speaksOfWork } from "../../model/target/target-work.ts";
+import type { Logs } from "../tables/open-logs.ts";
+import { rulesOf } from "../tables/table-rules.ts";
+import { CellReader } from "./cell-reader.ts";
+import { Measures } from "./measures.ts";
+import type { ObjectRunner } from "./object-runner.ts";
+import { measureCalls, measureQueries, measureReads } from "./other-measures.ts";
+import { measureTables } from "./table-measures.ts";
+
+interface Played extends Pick<RelatedGroup, "omitted" | "isQuiet"> {
+  readonly logs: Logs;
+  readonly beganMs: number;
+}
+
+export async function recordOf(runner: ObjectRunner, played: Played): Promise<RelatedGroup> {
+  const {
+    watch,
+    trials,
+    pace,
+    tools: { stage },
+  } = runner;
+  const { name, kind, members, read } = runner.group;
+  const { logs, beganMs } = played;
+  const { file } = stage.target;
+  // A job for an early or a failed event may come back.
+  const lastMs = Math.max(pace.afterMessageMs, EFFECT_WITHIN_MS, file.work?.comesBackMs ?? 0);
+  const isLate = pace.afterMessageMs > 0;
+  const isQuiet = isLate ? await watch.untilQuiet(lastMs) : played.isQuiet;
+  await watch.activity();
+  const hasPolls = stage.running.storeProxies.some((proxy) => proxy.hasBackground);
+  const hasBackgroundWork = isLate || hasPolls || watch.background.size > 0 || speaksOfWork(file);
+  const tables = logs.logs.flatMap((log) => log.tables().map(({ name: table }) => table));
+  const readers = new Map(trials.map((trial) => [trial, new CellReader(stage, trial, beganMs)]));
+  const measures = new Measures();
+  const overwritten = measureTables(watch, measures, readers);
+  measureCalls(watch, measures);
+  const queries = await measureQueries(stage, measures, readers);
+  const ofRead = read && (await measureReads(stage, read, measures, readers));
+  const calls = watch.calls().map(({ call }) => call);
+  const undeclared = calls
+    .filter(({ result }) => result === "undeclared")
+    .map(
+      (call) =>
+        `the stand-in refused ${siteOf(call)}: add \`${routeLine({ ...call, ...(call.made.parameter && { parameter: call.made.parameter }) })}\``,
+    );
+  const omitted = [
+    ...logs.omitted(),
+    ...played.omitted,
+    ...(overwritten.length > 0
+      ? [`${overwritten.join(", ")}: all objects of ${name} share the row, so its state was not compared`]
+      : []),
+    ...[...watch.background].map(
+      (place) => `${place} changes all the time, so only what names an object was compared there`,
+    ),
+  ];
+  const obstacles = [
+    ...(typeof queries === "string" ? [queries] : []),
+    ...(ofRead ? [ofRead] : []),
+    ...new Set(undeclared),
+  ];
+  const clean = (text: string): string => redacted(text, stage.secrets);
+  return {
+    name,
+    kind,
+    members: members.map((one) => one.name),
+    tables,
+    isQuiet,
+    hasBackgroundWork,
+    rules: rulesOf(file),
+    measures: measures.all,
+    trials: trials.map((trial) => trial.record(measures.valuesOf(trial))),
+    dependencies: [...new Set(stage.running.dependencies?.log.calls.map(({ dependency }) => dependency))],
+    queries: typeof queries === "string" ? [] : queries,
+    ignoredFields: read?.ignore ?? null,
+    omitted: omitted.map(clean),
+    obstacles: obstacles.map(clean),
+  };
+}
