@@ -39,7 +39,9 @@ test("a handler is killed in each gap between two effects, and each of its calls
 
 test("a loop is refused at its first and its last turn", () => {
   const plans = faultTrials(trialOf("clean", inTurn(["paid"])), () => [1, 2, 3, 4].map((nth) => write("items", nth)));
-  expect(plans.map(({ steps }) => steps[0])).toMatchObject([1, 4].map((nth) => ({ fault: { at: { statement: { nth } } } })));
+  expect(plans.map(({ steps }) => steps[0])).toMatchObject(
+    [1, 4].map((nth) => ({ fault: { at: { statement: { nth } } } })),
+  );
 });
 
 test("a fault keeps the other steps and the story of its sequence", () => {

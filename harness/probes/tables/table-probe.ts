@@ -52,7 +52,7 @@ export interface ReadingOptions {
 }
 
 export class TableProbe {
-  readonly #databases: readonly WatchedDatabase[];
+  readonly databases: readonly WatchedDatabase[];
   readonly #shared: SharedNames;
   #samples: NotedSample[] = [];
   readonly #setups: (readonly [fromMs: number, untilMs: number])[] = [];
@@ -64,7 +64,7 @@ export class TableProbe {
   #bytes = 0;
 
   constructor(logs: readonly ChangeLog[], shared: SharedNames) {
-    this.#databases = logs.map((log) => new WatchedDatabase(log));
+    this.databases = logs.map((log) => new WatchedDatabase(log));
     this.#shared = shared;
   }
 
@@ -73,7 +73,7 @@ export class TableProbe {
     for (const { reference, values } of setups) {
       for (const value of Object.values(values)) this.#shared.names.noteSetup(reference, String(value));
     }
-    for (const database of this.#databases) await database.noteSetups(setups);
+    for (const database of this.databases) await database.noteSetups(setups);
     this.disown(fromMs);
   }
 
@@ -84,14 +84,14 @@ export class TableProbe {
 
   /** Call it before a sample is sent. No other request may be in flight until `noteSample` has resolved. */
   async openWindow(): Promise<void> {
-    for (const database of this.#databases) await database.openWindow();
+    for (const database of this.databases) await database.openWindow();
   }
 
   /** Call it as soon as the sample has its last response. `untilDone`: waits for its job. */
   async noteSample(sample: NotedSample, untilDone?: () => Promise<void>): Promise<void> {
-    for (const database of this.#databases) await database.mark(sample);
+    for (const database of this.databases) await database.mark(sample);
     await (untilDone?.() ?? sleep(LOG_WITHIN_MS));
-    for (const database of this.#databases) await database.mark(sample);
+    for (const database of this.databases) await database.mark(sample);
     this.#samples.push(sample);
   }
 
@@ -112,7 +112,7 @@ export class TableProbe {
   async collect(): Promise<ReadonlySet<string>> {
     const written = new Set<string>();
     const fromMs = Date.now();
-    for (const { log, commits } of this.#databases) {
+    for (const { log, commits } of this.databases) {
       for await (const batch of log.read()) {
         addChangedColumns(this.#shared.changedColumns, batch);
         for (const commit of batch) {
@@ -198,16 +198,16 @@ export class TableProbe {
   }
 
   #view() {
-    const divided = this.#databases.map((database) => ({ database, ...database.divided(this.#shared.names) }));
+    const divided = this.databases.map((database) => ({ database, ...database.divided(this.#shared.names) }));
     const samples = this.#samples.map((sample) => ({
       ...sample,
       changes: divided.flatMap((one) => one.database.changesOf(sample, one)),
     }));
-    const lives = new Map(this.#databases.flatMap(({ commits }) => [...livesIn(commits)]));
+    const lives = new Map(this.databases.flatMap(({ commits }) => [...livesIn(commits)]));
     return {
       divisions: divided,
       samples,
-      commits: this.#databases.flatMap(({ commits }) => commits),
+      commits: this.databases.flatMap(({ commits }) => commits),
       lives,
       timers: timersOf(samples, lives, this.#collectedAtMs),
     };

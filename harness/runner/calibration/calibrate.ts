@@ -154,12 +154,13 @@ function withTarget(stage: Stage, target: Target): Stage {
 }
 
 /** Each group of related messages has clean trials of its own. */
-function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefined): Calibration {
+async function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefined): Promise<Calibration> {
   const { name } = stages[0].target.file;
   if (run === undefined || "isShared" in run)
     throw new Failure("usage", `${name}: found only groups of related messages, which only \`idemproof run\` tests`);
   const found = { repeatsReference: true, notes: [], foreignColumns: {}, totals: {}, bestMs: {} };
-  return { ...found, stages, [Symbol.asyncDispose]: async () => undefined };
+  const tables = await watchTables(stages[0], run.backends);
+  return { ...found, stages, [Symbol.asyncDispose]: async () => tables[Symbol.asyncDispose]() };
 }
 
 /** The statements come after the speed, because the time for which a request is held depends on the timeout. */

@@ -11,13 +11,11 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { faultOf } from "../../plan/handler-faults.ts";
 import { randomTrial } from "../../plan/random-trials.ts";
 import type { Disturbable, GroupPlan } from "../../plan/trial-steps.ts";
-import type { ChangeLog } from "../../probes/tables/change-log.ts";
-import { openLogs } from "../tables/open-logs.ts";
+import { Bookings } from "./bookings.ts";
 import { playFaults } from "./fault-trials.ts";
 import { playInterleavings } from "./interleaved-trials.ts";
 import { type Lateness, overdueIn, settle } from "./late-work.ts";
 import type { ObjectRunner } from "./object-runner.ts";
-import { ObjectWatch } from "./object-watch.ts";
 import { recordOf } from "./record-group.ts";
 import type { TrialTools } from "./trial.ts";
 
@@ -39,25 +37,19 @@ export interface Course {
 export async function runGroup(
   step: RelatedStep,
   tools: TrialTools,
-  begin: (watch: ObjectWatch) => Promise<Course>,
+  begin: (bookings: Bookings) => Promise<Course>,
 ): Promise<RelatedGroup> {
-  const opened: ChangeLog[] = [];
-  try {
-    const logs = await openLogs(tools.stage, false, opened);
-    const beganMs = Date.now();
-    const watch = new ObjectWatch(tools.stage, logs.logs);
-    const first = await begin(watch);
-    const respondedAt = performance.now();
-    const isDone = await playOrders(first, step, true);
-    const late = await settle(watch, respondedAt);
-    const course = late.quietMs > 0 ? await first.slowedBy(late) : first;
-    if (course !== first || !isDone) await playOrders(course, step, false);
-    const omitted = [...course.omitted, ...(await playLast(course, step))];
-    await course.runner.play(course.plan.twins);
-    return await recordOf(course.runner, { logs, beganMs, omitted, isQuiet: late.isQuiet });
-  } finally {
-    await Promise.all(opened.map((log) => log[Symbol.asyncDispose]()));
-  }
+  const beganMs = Date.now();
+  const bookings = await Bookings.begin(tools.stage);
+  const first = await begin(bookings);
+  const respondedAt = performance.now();
+  const isDone = await playOrders(first, step, true);
+  const late = await settle(bookings, respondedAt);
+  const course = late.quietMs > 0 ? await first.slowedBy(late) : first;
+  if (course !== first || !isDone) await playOrders(course, step, false);
+  const omitted = [...course.omitted, ...(await playLast(course, step))];
+  await course.runner.play(course.plan.twins);
+  return recordOf(course.runner, { beganMs, omitted, isQuiet: late.isQuiet });
 }
 
 /** The trials without faults. Resolves to false if it has stopped early. */
@@ -69,7 +61,7 @@ async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: 
     await runner.play(plan.clean);
     // Events that wait for a worker together would race, so they run again in any case.
     const isHasty = isFirst && runner.group.kind === "inOrder" && runner.pace.afterMessageMs === 0;
-    if (isHasty && (await overdueIn(runner.watch)).length > 0) return false;
+    if (isHasty && (await overdueIn(runner.bookings)).length > 0) return false;
     await runner.play(others);
   }
   if (runner.group.kind === "same" && !only && !search && withoutInterleavings === null)

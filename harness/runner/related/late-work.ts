@@ -1,7 +1,7 @@
 /** Finds out whether a service works after its responses, and how long a pause in that work can be. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
-import type { Booking, ObjectWatch } from "./object-watch.ts";
+import type { Booking, Bookings } from "./bookings.ts";
 
 /** The shortest wait for work after a response. */
 const QUIET_MS = 300;
@@ -18,14 +18,14 @@ export interface Lateness {
 }
 
 /** `respondedAt`: when the first object had its responses. A job for it would have run by the end of the first wait. */
-export async function settle(watch: ObjectWatch, respondedAt: number): Promise<Lateness> {
-  await watch.idle();
+export async function settle(bookings: Bookings, respondedAt: number): Promise<Lateness> {
+  await bookings.idle();
   const idleAt = performance.now();
   await sleep(Math.max(0, respondedAt + EFFECT_WITHIN_MS - QUIET_MS - performance.now()));
-  let isQuiet = await watch.untilQuiet(QUIET_MS);
-  if ((await overdueIn(watch)).length === 0) return { quietMs: 0, isUnnamed: false, isOfSetup: false, isQuiet };
-  isQuiet &&= await watch.untilQuiet(EFFECT_WITHIN_MS);
-  const work = await overdueIn(watch);
+  let isQuiet = await bookings.untilQuiet(QUIET_MS);
+  if ((await overdueIn(bookings)).length === 0) return { quietMs: 0, isUnnamed: false, isOfSetup: false, isQuiet };
+  isQuiet &&= await bookings.untilQuiet(EFFECT_WITHIN_MS);
+  const work = await overdueIn(bookings);
   // Work without a name is known to be late only after the last trial.
   const from = work.some(({ isNamed }) => isNamed) ? respondedAt : idleAt;
   const times = [from, ...work.map(({ at }) => at).sort((one, other) => one - other)];
@@ -35,6 +35,6 @@ export async function settle(watch: ObjectWatch, respondedAt: number): Promise<L
   return { quietMs, isUnnamed: work.some(({ isNamed }) => !isNamed), isOfSetup, isQuiet };
 }
 
-export async function overdueIn(watch: ObjectWatch): Promise<readonly Booking[]> {
-  return (await watch.activity()).filter(({ isOverdue }) => isOverdue);
+export async function overdueIn(bookings: Bookings): Promise<readonly Booking[]> {
+  return (await bookings.activity()).filter(({ isOverdue }) => isOverdue);
 }

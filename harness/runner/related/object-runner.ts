@@ -3,9 +3,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import type { ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trial-steps.ts";
+import type { Bookings } from "./bookings.ts";
 import type { Group, Member } from "./group.ts";
 import { ObjectSteps, REDELIVERY_MS } from "./object-steps.ts";
-import type { ObjectWatch } from "./object-watch.ts";
 import { Trial, type TrialTools } from "./trial.ts";
 
 /** For how long work must have stopped before the next step. 0: it follows at once. */
@@ -25,14 +25,14 @@ export class ObjectRunner {
   readonly trials: Trial[] = [];
   readonly tools: TrialTools;
   readonly group: Group;
-  readonly watch: ObjectWatch;
+  readonly bookings: Bookings;
   pace: Pace;
   readonly #steps: ObjectSteps;
 
-  constructor(tools: TrialTools, group: Group, watch: ObjectWatch, pace: Pace) {
+  constructor(tools: TrialTools, group: Group, bookings: Bookings, pace: Pace) {
     this.tools = tools;
     this.group = group;
-    this.watch = watch;
+    this.bookings = bookings;
     this.pace = pace;
     this.#steps = new ObjectSteps(
       tools,
@@ -58,7 +58,7 @@ export class ObjectRunner {
   async playOwn(plan: TrialPlan, work: (trial: Trial) => Promise<unknown>): Promise<void> {
     const trial = await this.#setUp(plan);
     if (!this.pace.isInStep && this.group.hasSetup) await this.pause("afterSetupMs");
-    if ((await this.watch.during(trial, () => work(trial))) === false) return;
+    if ((await this.bookings.during(trial, () => work(trial))) === false) return;
     if (!this.pace.isInStep) await this.pause("afterMessageMs");
     await this.#redeliver([trial]);
     this.trials.push(trial);
@@ -85,7 +85,7 @@ export class ObjectRunner {
       let hasSent = false;
       for (const trial of batch) {
         const step = trial.plan.steps[index];
-        if (step && (await this.watch.during(trial, () => this.#steps.run(trial, step)))) hasSent = true;
+        if (step && (await this.bookings.during(trial, () => this.#steps.run(trial, step)))) hasSent = true;
       }
       if (hasSent) await this.pause("afterMessageMs");
     }
@@ -106,22 +106,22 @@ export class ObjectRunner {
       await sleep(ms, undefined, { signal: this.tools.stage.signal });
       for (const trial of open) {
         for (const member of trial.open)
-          await this.watch.during(trial, () => trial.sendAgain(member, this.#steps.nextReplica()));
+          await this.bookings.during(trial, () => trial.sendAgain(member, this.#steps.nextReplica()));
       }
       await this.pause("afterMessageMs");
     }
-    await this.watch.afterResponse();
+    await this.bookings.afterResponse();
   }
 
   async #setUp(plan: TrialPlan): Promise<Trial> {
-    const names = this.tools.builder.namesOf(`${this.group.name}-${this.watch.objectCount + 1}`);
+    const names = this.tools.builder.namesOf(`${this.group.name}-${this.bookings.objectCount + 1}`);
     const trial = new Trial(this.tools, names, plan);
-    this.watch.add(trial);
-    trial.values = await this.watch.during(trial, () => this.group.setUp(trial));
+    this.bookings.add(trial);
+    trial.values = await this.bookings.during(trial, () => this.group.setUp(trial));
     return trial;
   }
 
   async pause(pause: Exclude<keyof Pace, "isInStep">): Promise<void> {
-    if (this.pace[pause] > 0) await this.watch.untilQuiet(this.pace[pause]);
+    if (this.pace[pause] > 0) await this.bookings.untilQuiet(this.pace[pause]);
   }
 }

@@ -4,10 +4,10 @@ import { movesMoney, NEW_TERMS, siteOf } from "../../model/run/outbound.ts";
 import { describe, type Outcome } from "../../model/target/operation.ts";
 import { ROW_SOURCES } from "../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../stage.ts";
+import type { Bookings } from "./bookings.ts";
 import type { Cell, CellReader } from "./cell-reader.ts";
 import type { Read } from "./group.ts";
 import type { Measures } from "./measures.ts";
-import type { ObjectWatch } from "./object-watch.ts";
 import type { Trial } from "./trial.ts";
 
 type Readers = ReadonlyMap<Trial, CellReader>;
@@ -15,7 +15,7 @@ type Readers = ReadonlyMap<Trial, CellReader>;
 const READ = "the read request";
 const READ_BYTES_MAX = 1024 * 1024;
 
-export function measureCalls(watch: ObjectWatch, measures: Measures): void {
+export function measureCalls(watch: Bookings, measures: Measures): void {
   const terms = new Set<string>();
   for (const { trial, call, isNamed: named, isLate: late } of watch.calls()) {
     if (trial === null || call.noun === null || call.result !== "executed") continue;

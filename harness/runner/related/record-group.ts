@@ -4,7 +4,6 @@ import type { RelatedGroup } from "../../model/run/related.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { speaksOfWork } from "../../model/target/target-work.ts";
-import type { Logs } from "../tables/open-logs.ts";
 import { rulesOf } from "../tables/table-rules.ts";
 import { CellReader } from "./cell-reader.ts";
 import { Measures } from "./measures.ts";
@@ -13,35 +12,35 @@ import { measureCalls, measureQueries, measureReads } from "./other-measures.ts"
 import { measureTables } from "./table-measures.ts";
 
 interface Played extends Pick<RelatedGroup, "omitted" | "isQuiet"> {
-  readonly logs: Logs;
   readonly beganMs: number;
 }
 
 export async function recordOf(runner: ObjectRunner, played: Played): Promise<RelatedGroup> {
   const {
-    watch,
+    bookings,
     trials,
     pace,
     tools: { stage },
   } = runner;
   const { name, kind, members, read } = runner.group;
-  const { logs, beganMs } = played;
+  const { beganMs } = played;
   const { file } = stage.target;
   // A job for an early or a failed event may come back.
   const lastMs = Math.max(pace.afterMessageMs, EFFECT_WITHIN_MS, file.work?.comesBackMs ?? 0);
   const isLate = pace.afterMessageMs > 0;
-  const isQuiet = isLate ? await watch.untilQuiet(lastMs) : played.isQuiet;
-  await watch.activity();
+  const isQuiet = isLate ? await bookings.untilQuiet(lastMs) : played.isQuiet;
+  await bookings.activity();
   const hasPolls = stage.running.storeProxies.some((proxy) => proxy.hasBackground);
-  const hasBackgroundWork = isLate || hasPolls || watch.background.size > 0 || speaksOfWork(file);
-  const tables = logs.logs.flatMap((log) => log.tables().map(({ name: table }) => table));
+  const hasBackgroundWork = isLate || hasPolls || bookings.background.size > 0 || speaksOfWork(file);
+  const { tables = [], omitted: unwatched = [], failure = [] } = stage.state.tables?.scope ?? {};
   const readers = new Map(trials.map((trial) => [trial, new CellReader(stage, trial, beganMs)]));
   const measures = new Measures();
-  const overwritten = measureTables(watch, measures, readers);
-  measureCalls(watch, measures);
+  // A lost stream would show every later effect as missing.
+  const overwritten = failure.length > 0 ? [] : measureTables(bookings, measures, readers);
+  measureCalls(bookings, measures);
   const queries = await measureQueries(stage, measures, readers);
   const ofRead = read && (await measureReads(stage, read, measures, readers));
-  const calls = watch.calls().map(({ call }) => call);
+  const calls = bookings.calls().map(({ call }) => call);
   const undeclared = calls
     .filter(({ result }) => result === "undeclared")
     .map(
@@ -49,16 +48,17 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
         `the stand-in refused ${siteOf(call)}: add \`${routeLine({ ...call, ...(call.made.parameter && { parameter: call.made.parameter }) })}\``,
     );
   const omitted = [
-    ...logs.omitted(),
+    ...unwatched,
     ...played.omitted,
     ...(overwritten.length > 0
       ? [`${overwritten.join(", ")}: all objects of ${name} share the row, so its state was not compared`]
       : []),
-    ...[...watch.background].map(
+    ...[...bookings.background].map(
       (place) => `${place} changes all the time, so only what names an object was compared there`,
     ),
   ];
   const obstacles = [
+    ...failure,
     ...(typeof queries === "string" ? [queries] : []),
     ...(ofRead ? [ofRead] : []),
     ...new Set(undeclared),

@@ -3,32 +3,32 @@
 import { groupPlan } from "../../plan/group-trials.ts";
 import { membersIn, trialOf } from "../../plan/trial-steps.ts";
 import { learnSecret } from "../calibration/signing-secret.ts";
+import type { Bookings } from "./bookings.ts";
 import type { Group, Member } from "./group.ts";
 import { type Course, type RelatedStep, runGroup } from "./group-run.ts";
 import { groupsOf } from "./groups.ts";
 import { AT_ONCE, ObjectRunner } from "./object-runner.ts";
-import type { ObjectWatch } from "./object-watch.ts";
 import type { Trial, TrialTools } from "./trial.ts";
 
 export async function runGroups(step: RelatedStep, tools: TrialTools): Promise<void> {
   const { stage, scenario } = tools;
   for (const group of groupsOf(stage)) {
     if (group.kind !== step.kind || group.name !== (step.only?.group ?? group.name)) continue;
-    const found = await runGroup(step, tools, (watch) => courseOf(group, step.rounds, tools, watch));
+    const found = await runGroup(step, tools, (bookings) => courseOf(group, step.rounds, tools, bookings));
     stage.journal.record({ type: "related", at: stage.now(), scenario, group: found });
   }
 }
 
-async function courseOf(group: Group, rounds: number, tools: TrialTools, watch: ObjectWatch): Promise<Course> {
+async function courseOf(group: Group, rounds: number, tools: TrialTools, bookings: Bookings): Promise<Course> {
   const { kind, members } = group;
-  const first = await warmUp(new ObjectRunner(tools, group, watch, AT_ONCE));
+  const first = await warmUp(new ObjectRunner(tools, group, bookings, AT_ONCE));
   const namesOf = (some: readonly Member[]) => some.map(({ name }) => name);
   const events = namesOf(members.filter(({ way }) => way !== "request"));
   const all = groupPlan({ kind, members: namesOf(members), events }, rounds);
   const others = all.others.filter(({ steps, variant = "plain" }) =>
     members.some((one) => steps.flatMap(membersIn).includes(one.name) && one.message(first, variant)),
   );
-  const runner = new ObjectRunner(tools, group, watch, AT_ONCE);
+  const runner = new ObjectRunner(tools, group, bookings, AT_ONCE);
   const course: Course = {
     runner,
     plan: { ...all, others },
@@ -38,7 +38,7 @@ async function courseOf(group: Group, rounds: number, tools: TrialTools, watch: 
       runner.pace = { afterSetupMs: quietMs, afterOpeningMs: 0, afterMessageMs: quietMs, isInStep: !isUnnamed };
       const needsPauses =
         kind === "inOrder" || isUnnamed || isOfSetup || runner.trials.some(({ open }) => open.length > 0);
-      return needsPauses ? { ...course, runner: new ObjectRunner(tools, group, watch, runner.pace) } : course;
+      return needsPauses ? { ...course, runner: new ObjectRunner(tools, group, bookings, runner.pace) } : course;
     },
   };
   return course;

@@ -4,14 +4,14 @@ import { cellsOf } from "../../probes/tables/cell-values.ts";
 import type { RowChange, Values } from "../../probes/tables/change-log.ts";
 import { differencesOf } from "../../probes/tables/differences.ts";
 import { livesIn } from "../../probes/tables/row-lives.ts";
+import type { BookedChange, Bookings } from "./bookings.ts";
 import type { Cell, CellReader } from "./cell-reader.ts";
 import type { Measures } from "./measures.ts";
-import type { BookedChange, ObjectWatch } from "./object-watch.ts";
 import type { Trial } from "./trial.ts";
 
 /** Returns the columns that objects share and overwrite, which show no object's state. */
 export function measureTables(
-  watch: ObjectWatch,
+  watch: Bookings,
   measures: Measures,
   readers: ReadonlyMap<Trial, CellReader>,
 ): readonly string[] {

@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { inTurn, trialOf } from "../../plan/trial-steps.ts";
+import type { Bookings } from "../related/bookings.ts";
 import type { ObjectRunner, Pace } from "../related/object-runner.ts";
-import type { ObjectWatch } from "../related/object-watch.ts";
 
 const LOOK_EVERY_MS = 25;
 /** The first look for late work is short, because most services have none. */
@@ -20,7 +20,7 @@ export async function paceOf(runner: ObjectRunner, sent: readonly string[], isLa
   const [glance] = isLate ? [] : [await delaysOf(runner, sent, GLANCE_MS)];
   if (glance?.afterMessageMs === 0 && glance.afterOpeningMs === 0) return runner.pace;
   // This also finds the tables that change all the time.
-  await runner.watch.untilQuiet(PAUSE_MS.least);
+  await runner.bookings.untilQuiet(PAUSE_MS.least);
   const samples = [await delaysOf(runner, sent, EFFECT_WITHIN_MS), await delaysOf(runner, sent, EFFECT_WITHIN_MS)];
   const pauseFor = (delayMs: number): number => Math.min(Math.max(2 * delayMs, PAUSE_MS.least), PAUSE_MS.most);
   const openingMs = Math.max(...samples.map((one) => one.afterOpeningMs));
@@ -36,7 +36,7 @@ async function delaysOf(runner: ObjectRunner, sent: readonly string[], withinMs:
     for (const [index, step] of inTurn(sent).entries()) {
       await runner.step(trial, step);
       const ms = await longestSilence(
-        runner.watch,
+        runner.bookings,
         index === 0 || index === sent.length - 1 ? withinMs : LOOK_EVERY_MS,
       );
       if (index === 0) delays.afterOpeningMs = ms;
@@ -47,13 +47,13 @@ async function delaysOf(runner: ObjectRunner, sent: readonly string[], withinMs:
   return delays;
 }
 
-async function longestSilence(watch: ObjectWatch, withinMs: number): Promise<number> {
-  await watch.newPlaces();
+async function longestSilence(bookings: Bookings, withinMs: number): Promise<number> {
+  await bookings.newPlaces();
   const from = performance.now();
   let [lastAt, longestMs] = [from, 0];
   while (performance.now() - lastAt < withinMs && performance.now() - from < WATCH_MS_MAX) {
     await sleep(LOOK_EVERY_MS);
-    if ((await watch.newPlaces()).length === 0) continue;
+    if ((await bookings.newPlaces()).length === 0) continue;
     longestMs = Math.max(longestMs, performance.now() - lastAt);
     lastAt = performance.now();
   }

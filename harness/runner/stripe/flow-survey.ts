@@ -130,8 +130,11 @@ class Listener {
   }
 
   async #hear(member: string, send: () => Promise<void>): Promise<void> {
-    await this.#runner.watch.newPlaces();
+    await this.#runner.bookings.newPlaces();
     await send();
-    this.#places.set(member, new Set([...(this.#places.get(member) ?? []), ...(await this.#runner.watch.newPlaces())]));
+    this.#places.set(
+      member,
+      new Set([...(this.#places.get(member) ?? []), ...(await this.#runner.bookings.newPlaces())]),
+    );
   }
 }

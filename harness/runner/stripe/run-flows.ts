@@ -5,9 +5,9 @@ import type { RelatedGroup } from "../../model/run/related.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { flowPlan } from "../../plan/flow-trials.ts";
 import { isSameFact, RETURN } from "../../plan/stripe-facts.ts";
+import type { Bookings } from "../related/bookings.ts";
 import { type Course, type RelatedStep, runGroup } from "../related/group-run.ts";
 import { AT_ONCE, ObjectRunner } from "../related/object-runner.ts";
-import type { ObjectWatch } from "../related/object-watch.ts";
 import type { TrialTools } from "../related/trial.ts";
 import { checkAccepted, type FirstFlow, firstFlow, remarksOn } from "./first-flow.ts";
 import { Flow } from "./flow.ts";
@@ -58,8 +58,8 @@ export async function runFlows(step: RelatedStep, tools: TrialTools): Promise<vo
 async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, tools: TrialTools): Promise<Played> {
   const remarks = remarksOn(flow, first);
   let hasWritten = false;
-  const courseOf = async (watch: ObjectWatch, isLate = false): Promise<Course> => {
-    const runner = new ObjectRunner(tools, flow, watch, { ...AT_ONCE, afterSetupMs: first.afterSetupMs });
+  const courseOf = async (bookings: Bookings, isLate = false): Promise<Course> => {
+    const runner = new ObjectRunner(tools, flow, bookings, { ...AT_ONCE, afterSetupMs: first.afterSetupMs });
     runner.pace = await paceOf(runner, [flow.name, ...first.messages], isLate);
     const { stories, shape, omitted } = await surveyOf(flow, first, runner, step.rounds);
     const names = new Set(stories.flatMap(({ members }) => members));
@@ -70,7 +70,7 @@ async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, tools: T
       plan: flowPlan(stories, shape),
       omitted: [...remarks.omitted, ...omitted, ...(shape.canHoldCommits ? [] : [UNHELD])],
       // A worker that polls slowly shows only after the trials.
-      slowedBy: () => courseOf(watch, true),
+      slowedBy: () => courseOf(bookings, true),
     };
   };
   const found = await runGroup(step, tools, courseOf);

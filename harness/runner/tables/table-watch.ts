@@ -13,6 +13,7 @@ import {
   type Trait,
 } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import type { Commit } from "../../probes/tables/change-log.ts";
 import { tableOfWork } from "../../probes/tables/lateness.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
@@ -159,6 +160,25 @@ export class TableWatch {
     return { ...tied, quiet: true };
   }
 
+  /** For a group, which books them itself: all commits of each database. */
+  async commits(): Promise<readonly (readonly Commit[])[]> {
+    await this.#inTurn(() => this.#use((probe) => probe.collect()));
+    return this.#parts.probe?.databases.map(({ commits }) => commits) ?? [];
+  }
+
+  /** Where the log of each database stands. */
+  positions(): Promise<readonly bigint[] | undefined> {
+    return this.#inTurn(() => this.#use(({ databases }) => Promise.all(databases.map(({ log }) => log.position()))));
+  }
+
+  /** What is watched, what is not, and why a stream was lost. */
+  get scope(): Readonly<Record<"tables" | "omitted" | "failure", readonly string[]>> {
+    const { probe, omitted } = this.#parts;
+    const tables = probe?.databases.flatMap(({ log }) => log.tables().map(({ name }) => name)) ?? [];
+    const failure = this.#failure === null ? [] : [`${LOST_STREAM}, so no table was judged: ${this.#failure}`];
+    return { tables: failure.length > 0 ? [] : tables, omitted: omitted(), failure };
+  }
+
   /** A log cannot tell its position while it is read. */
   #inTurn<Value>(work: () => Promise<Value>): Promise<Value> {
     const done = this.#turn.then(work);
@@ -175,7 +195,7 @@ export class TableWatch {
   }
 
   async #read(learn: () => Promise<Lessons | undefined>): Promise<TableReading> {
-    const { stage, rules, omitted } = this.#parts;
+    const { stage, rules } = this.#parts;
     const clean = (text: string): string => redacted(text, stage.secrets);
     const spanOf = (fromMs: number, untilMs: number): Span => ({
       from: Math.floor(fromMs - this.#startMs - CLOCK_MS) * 1000,
@@ -186,8 +206,8 @@ export class TableWatch {
       await probe.collect();
       return lessons && probe.reading(lessons, { isPublic: (text) => clean(text) === text, spanOf });
     });
-    const failure = this.#failure === null ? [] : [`${LOST_STREAM}, so no table was judged: ${this.#failure}`];
-    const sentences = [...omitted(), ...failure].map(clean);
+    const { omitted, failure } = this.scope;
+    const sentences = [...omitted, ...failure].map(clean);
     const quiet = this.#busy?.length === 0;
     return {
       written: null,

@@ -72,6 +72,8 @@ async function begin(first: Stage, logs: readonly ChangeLog[], shared: SharedNam
       open.delete(event.attemptId);
     }
   });
+  // A group has its clean trials instead.
+  if (target.isRelated) return;
   await sendSamples(first, watch, shared.names);
   // A load adds such writes up as a whole.
   if (isRun && (await watch.findStrayWork(speaksOfWork(target.file))))

@@ -1,12 +1,12 @@
 /**
- * Books every change and every call to the object of a trial: by a name if it has one, and otherwise by its time. Only
+ * Books the changes that the table watch has recorded, and the calls, to the object of a trial: by a name if it has one, and otherwise by its time. Only
  * one object has requests in flight at any moment.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import { namesInText } from "../../environment/dependencies/names.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
-import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
+import type { Commit, RowChange } from "../../probes/tables/change-log.ts";
 import { differencesOf } from "../../probes/tables/differences.ts";
 import { OperationNames } from "../../probes/tables/operation-names.ts";
 import { changesByOperation } from "../../probes/tables/row-owners.ts";
@@ -49,11 +49,14 @@ export type BookedCall = Booking & { readonly call: SeenCall };
 
 type Activity = Booking & { readonly place: string; readonly write: object };
 
-export class ObjectWatch {
+export class Bookings {
+  /** Those of each database, as far as `activity` has read them. */
+  commits: readonly (readonly Commit[])[] = [];
   /** Tables and routes that change all the time. What names no object there is left out. */
   readonly background = new Set<string>();
   readonly #stage: Stage;
-  readonly #logs: readonly { readonly log: ChangeLog; readonly commits: Commit[] }[];
+  /** How many commits of each database came before the group. */
+  readonly #earlier: readonly number[];
   readonly #trials: Trial[] = [];
   readonly #windows: Window[] = [];
   readonly #firstCall: number;
@@ -63,18 +66,22 @@ export class ObjectWatch {
   /** The last result of `activity`, and how much it had seen. */
   #known: { readonly size: number; readonly activity: readonly Activity[] } = { size: 0, activity: [] };
 
-  constructor(stage: Stage, logs: readonly ChangeLog[]) {
+  static async begin(stage: Stage): Promise<Bookings> {
+    const earlier = (await stage.state.tables?.commits()) ?? [];
+    return new Bookings(
+      stage,
+      earlier.map(({ length }) => length),
+    );
+  }
+
+  private constructor(stage: Stage, earlier: readonly number[]) {
     this.#stage = stage;
-    this.#logs = logs.map((log) => ({ log, commits: [] }));
+    this.#earlier = earlier;
     this.#firstCall = stage.running.dependencies?.log.calls.length ?? 0;
   }
 
   get objectCount(): number {
     return this.#trials.length;
-  }
-
-  get commits(): readonly (readonly Commit[])[] {
-    return this.#logs.map(({ commits }) => commits);
   }
 
   add(trial: Trial): void {
@@ -114,7 +121,8 @@ export class ObjectWatch {
 
   /** The changes and calls that are work. A new timestamp and a cleanup are none. */
   async activity(): Promise<readonly Activity[]> {
-    for (const { log, commits } of this.#logs) for await (const batch of log.read()) commits.push(...batch);
+    const read = (await this.#stage.state.tables?.commits()) ?? [];
+    this.commits = read.map((commits, index) => commits.slice(this.#earlier[index]));
     const sizes = [...this.commits, this.#stage.running.dependencies?.log.calls ?? []].map(({ length }) => length);
     const size = sizes.reduce((sum, one) => sum + one, this.background.size);
     if (size === this.#known.size) return this.#known.activity;
@@ -147,7 +155,7 @@ export class ObjectWatch {
     }
     const byMarker = new Map(this.#trials.map((trial) => [trial.marker, trial]));
     const clockMs = Date.now() - performance.now();
-    return this.#logs.flatMap(({ commits }, index) => {
+    return this.commits.flatMap((commits, index) => {
       const windowOf = ({ position }: Commit) =>
         this.#windows.findLast((one) => (one.positions[index] ?? 0n) < position);
       const owners = new Map<RowChange, Trial | undefined>();
@@ -190,7 +198,7 @@ export class ObjectWatch {
 
   async #open(trial: Trial | null, isInFlight: boolean): Promise<void> {
     const at = performance.now();
-    const positions = await Promise.all(this.#logs.map(({ log }) => log.position()));
+    const positions = (await this.#stage.state.tables?.positions()) ?? [];
     this.#windows.push({ trial, isInFlight, positions, at });
   }
 }
