@@ -72,6 +72,17 @@ test.each(["each-write-refused", "retries-after-failure", "acknowledged-once"])(
   },
 );
 
+test("an operation that writes nothing gets none of the errors that the database raises at a write", () => {
+  const scenario = scenarios.find(({ id }) => id === "database-errors") ?? expect.fail();
+  const faultsOf = (writesNothing: boolean) => {
+    const endpoints = [{ ...richTarget.endpoints[0], writesNothing }] as const;
+    const plan = planIfPossible(scenario, { ...contextFor(richTarget, scenario), endpoints });
+    return [...new Set(JSON.stringify(plan).match(/(?<="fault":")[\w-]+/g))];
+  };
+  expect(faultsOf(false)).toContain("serialization-failure");
+  expect(faultsOf(true)).toEqual(["connections-exhausted"]);
+});
+
 test("no record is left of a scenario that is gone", async () => {
   const known = scenarios.map(({ id }) => `${id}.txt`);
   const files = await readdir(PLANS);

@@ -76,10 +76,16 @@ function databaseCell(fault: DatabaseFault, name: string): Cell {
   return { name, kind: "alone", isPossible: ({ hasDatabase }) => hasDatabase, step: (at) => ({ fault, at }) };
 }
 
+/** The database raises these errors at a write, or at its commit. */
+function isWriting({ hasDatabase }: PlanContext, { writesNothing }: Endpoint): boolean {
+  return hasDatabase && !writesNothing;
+}
+
 function statementErrorCell(fault: DatabaseFault, name: string): Cell {
   return {
     ...databaseCell(fault, name),
-    isPossible: (context, endpoint, phase) => context.hasDatabase && !isAfterDatabase(context, endpoint, phase),
+    isPossible: (context, endpoint, phase) =>
+      isWriting(context, endpoint) && !isAfterDatabase(context, endpoint, phase),
   };
 }
 
@@ -101,6 +107,7 @@ const databaseCrashed: Cell = {
 export const databaseErrorCells: readonly Cell[] = [
   {
     ...databaseCell("serialization-failure", "the transaction cannot be serialized"),
+    isPossible: isWriting,
     phases: ["before-commit", "intent-recorded"],
   },
   {
