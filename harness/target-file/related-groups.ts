@@ -34,15 +34,21 @@ export function sharedStepsOf(file: unknown, member: string): readonly string[] 
   return groupsWith(file, member).flatMap((group) => Object.keys(setupOfGroup(file, group)));
 }
 
-/** An operation is also tested alone if it has its own `setup`, or if it needs none and the file names a contract for its key. */
+/**
+ * An operation is also tested alone if its own `setup` gives all that it needs. Without one, it must need no step and no
+ * earlier member of a group, and the file must name a contract for its key.
+ */
 export function isOnlyMember(file: unknown, operation: string): boolean {
   if (groupsWith(file, operation).length === 0) return false;
   const own = Object.keys(mapIn(file, ["operations", operation, "setup"]));
-  const request = mapIn(file, ["operations", operation, "request"]);
+  const written = mapIn(file, ["operations", operation]);
   const shared = sharedStepsOf(file, operation);
-  if (request["method"] === "GET") return true;
-  if (own.length === 0) return shared.length > 0 || valueIn(file, ["contract"]) === undefined;
-  return namesIn(JSON.stringify(request)).some((name) => shared.includes(name) && !own.includes(name));
+  if (valueIn(written, ["request", "method"]) === "GET") return true;
+  if (own.length === 0) {
+    const isLater = groupsWith(file, operation).every((group) => followsAnother(file, group, operation));
+    return shared.length > 0 || isLater || valueIn(file, ["contract"]) === undefined;
+  }
+  return namesIn(JSON.stringify(written)).some((name) => shared.includes(name) && !own.includes(name));
 }
 
 /**
@@ -51,6 +57,10 @@ export function isOnlyMember(file: unknown, operation: string): boolean {
 export function setupOfDelivery(file: unknown, delivery: string): Json | null {
   const groups = groupsWith(file, delivery);
   if (groups.length === 0) return mapIn(file, ["deliveries", delivery, "setup"]);
-  const group = groups.find((one) => listIn(file, ["related", one, "inOrder"]).indexOf(delivery) <= 0);
+  const group = groups.find((one) => !followsAnother(file, one, delivery));
   return group === undefined ? null : setupOfGroup(file, group);
+}
+
+function followsAnother(file: unknown, group: string, member: string): boolean {
+  return listIn(file, ["related", group, "inOrder"]).indexOf(member) > 0;
 }

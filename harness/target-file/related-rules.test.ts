@@ -44,6 +44,24 @@ test("a delivery has the setup of its group, which the first caller sends with t
   expect([contract.key.placement, setupContract?.id]).toEqual([{ body: "/id" }, "strict"]);
 });
 
+test.each([
+  ["needs the group's setup", '{ request: { method: POST, path: "/orders/${order}/refund" } }', "[paid, refund]"],
+  [
+    "has a step that needs the group's setup",
+    '{ setup: { line: { request: { path: "/orders/${order}/lines" }, value: /id } }, request: { method: POST, path: "/lines/${line}" } }',
+    "[paid, refund]",
+  ],
+  ["follows another member", '{ request: { method: POST, path: "/plans/${operation}/refund" } }', "[created, refund]"],
+])("an operation that %s is sent only by its group", (_, refund, members) => {
+  const group = members.includes("paid") ? "same: [return-page, paid]" : "inOrder: [created, cancelled]";
+  const text = `${SHOP}contract: neutral\n`
+    .replace("deliveries:", () => `  refund: ${refund}\ndeliveries:`)
+    .replace(group, `inOrder: ${members}`)
+    .replace(/ {2}return-page:.*\n/, (line) => (members.includes("paid") ? "" : line));
+  expect(Object.keys(partOf(text, null).file.operations)).toEqual(["checkout"]);
+  expect(partOf(text, "related").onlyMembers).toContain("refund");
+});
+
 test("the header of a read request is a secret", () => {
   expect(secretsOf(partOf(SHOP, "related").file)).toContain("key-of-the-admin");
 });
