@@ -13,6 +13,7 @@ import { upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { addSizeOptions, collect, folderPath, several } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
+import { keylessNotice } from "./output/keyless-notice.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { progressOn } from "./output/progress.ts";
 import { showVerdict } from "./output/verdict.ts";
@@ -97,7 +98,9 @@ async function runAndPrint(path: string | undefined, options: Options): Promise<
       progress.end();
       const isNarrowed = Boolean(options.only ?? options.except);
       const isStrictByDefault = options.url !== undefined && options.contract === undefined;
-      const notice = isStrictByDefault && whole.result === "fail" ? STRICT_BY_DEFAULT : null;
+      const ofUrl = isStrictByDefault && whole.result === "fail" ? STRICT_BY_DEFAULT : null;
+      const notice =
+        whole.parts[0]?.judgement.result === "fail" ? (keylessNotice(parts[0].target, path) ?? ofUrl) : ofUrl;
       return showVerdict(whole, {
         json,
         directory: resolve(options.reportDir),
