@@ -46,6 +46,8 @@ interface StageState {
   healedAt?: number;
   /** A clean request failed while the tables were watched. */
   hasFailedSample?: true;
+  /** The operations that refused the retry of a sample. */
+  readonly refusesRetries: Set<string>;
   /** Left out until the tables are watched, and if there is no database to watch. */
   tables?: TableWatch;
 }
@@ -81,7 +83,7 @@ export function openStage(
     background: new BackgroundClients(),
     jobs: new Jobs(),
     habits: new RequestHabits(),
-    state: { respondedAt: -Infinity, isBroken: false, played: new Map(), plans: new Map() },
+    state: { respondedAt: -Infinity, isBroken: false, refusesRetries: new Set(), played: new Map(), plans: new Map() },
   };
 }
 

@@ -48,7 +48,15 @@ async function execute(db: pg.PoolClient, path: string, amount: number): Promise
   return [201, await row("insert into entries (account, amount) values ($1, $2) returning id", id, change)];
 }
 
+async function isClosed(db: pg.PoolClient, path: string): Promise<boolean> {
+  const { rowCount } = await db.query("select from payments where id = $1 and status <> 'open'", [
+    /\d+/.exec(path)?.[0],
+  ]);
+  return rowCount === 1;
+}
+
 async function once(db: pg.PoolClient, { url = "", headers }: IncomingMessage, body: string): Promise<Result> {
+  if (defect === "no-keys" || (defect === "state-first" && (await isClosed(db, url)))) return execute(db, url, 0);
   const key = `${defect === "route-only" ? url.replaceAll(/\d+/g, "") : url} ${headers["idempotency-key"]}`;
   if (defect !== "no-locks") await db.query("select pg_advisory_xact_lock(hashtext($1))", [key]);
   const [stored] = (await db.query("select request, result from keys where key = $1", [key])).rows;

@@ -125,6 +125,17 @@ test("a capture whose retries are refused under new keys fails permanently", () 
   expect(judged(retried(lost), calls).verdict.result).toBe("pass");
 });
 
+test("a refund of an amount fails permanently if the provider refuses each retry under a new key", () => {
+  const calls = [charge(10), charge(40, { key: "other", result: "refused" })];
+  expect(judged(retried(lost, answer(502)), calls).verdict).toMatchObject({ violations: [{ harm: "fails-for-good" }] });
+  expect(judged(retried(lost), calls).verdict.result).toBe("pass");
+  // The refused call may be the second of two that the operation makes.
+  expect(
+    judged(retried(lost, answer(502)), calls, { sites: [{ ...CHARGE, count: 2, isAwaited: true, isNamed: true }] })
+      .kinds,
+  ).toEqual([]);
+});
+
 test("a repeated mail fails, unless a fault-free operation sends as many", () => {
   expect(judged(retried(), [mail(10), mail(40)]).verdict).toMatchObject({ violations: [{ harm: "twice" }] });
   expect(judged(retried(), [mail(10), mail(11)], { mails: 2 }).verdict.result).toBe("pass");

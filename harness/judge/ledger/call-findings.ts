@@ -69,12 +69,13 @@ function kindOf(
   return openKeys(history, calls, all) > allowed ? "changed-key" : null;
 }
 
-/** Its capture took effect, each retry was refused under a new key, and it never succeeded. */
-export function isLockedOut(history: History, { use, calls, effects }: RouteCalls): boolean {
+/** Its capture or refund took effect, each retry was refused under a new key, and it never succeeded. */
+export function isLockedOut(history: History, { use, calls, effects, unit }: RouteCalls): boolean {
   const last = calls.at(-1);
   return (
     last?.result === "refused" &&
-    last.isGuarded === true &&
+    // Another call may be a further step of the operation, unless all of those have taken effect.
+    (last.isGuarded === true || (effects.length >= unit && last.cut === undefined)) &&
     effects.some(({ key }) => key === null || key !== last.key) &&
     use.operations.length === 1 &&
     !use.attempts.some((one) => isSuccess(history, one))

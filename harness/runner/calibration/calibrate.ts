@@ -7,7 +7,8 @@
  * 4. the calls to dependencies,
  * 5. the writes to tables,
  * 6. the speed,
- * 7. the statements.
+ * 7. the statements,
+ * 8. how a service without keys refuses a repeat.
  *
  * No two phases overlap, so a sample never has a request of another phase in flight beside it. The other environments may
  * start during the first five. The speed is measured when they are up, because their start would make the run smaller.
@@ -33,6 +34,7 @@ import { learnStatements, type StatementLesson } from "./learn-statements.ts";
 import { teachCalls, teachSetups, teachStatements } from "./lessons.ts";
 import { measureSpeed, warmUpReplicas } from "./measure-speed.ts";
 import { checkPlainRequests, type Found } from "./readiness.ts";
+import { learnRefusedRepeats } from "./refused-repeats.ts";
 import { sizingOf } from "./sizing.ts";
 import { webhookNotes } from "./webhook-notes.ts";
 import { learnWithoutWrites } from "./without-writes.ts";
@@ -69,6 +71,8 @@ export interface Calibration extends Found, AsyncDisposable {
   /** The operations that were seen to write nothing to the database. */
   readonly withoutWrites?: readonly string[];
 }
+
+type Fitted = Pick<Calibration, "stages" | "fit" | "statements" | "withoutWrites">;
 
 export interface Fit extends FittedLoad {
   readonly speed: Speed;
@@ -108,10 +112,15 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
     return [first, ...others];
   };
   try {
-    const fitted = "isShared" in run ? { stages: [first] as const } : await fitTo(first, run, found, join);
+    const fitted: Fitted = "isShared" in run ? { stages: [first] as const } : await fitTo(first, run, found, join);
+    const repeats = await learnRefusedRepeats(first, { ...found, ...fitted });
     teachCalls(fitted.stages, await learnCallsAgain(first));
     await settleAll(fitted.stages.map(async ({ state }) => state.tables?.drain()));
-    return { ...found, ...fitted, [Symbol.asyncDispose]: close };
+    const stages = repeats
+      ? changed(fitted.stages, ({ target }) => ({ target: { ...target, contract: repeats.contract } }))
+      : fitted.stages;
+    const notes = [...found.notes, ...(repeats?.notes ?? [])];
+    return { ...found, ...fitted, stages, notes, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;
@@ -164,12 +173,7 @@ async function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefin
 }
 
 /** The statements come after the speed, because the time for which a request is held depends on the timeout. */
-async function fitTo(
-  first: Stage,
-  run: PlannedRun,
-  found: Found,
-  join: () => Promise<Stages>,
-): Promise<Pick<Calibration, "stages" | "fit" | "statements" | "withoutWrites">> {
+async function fitTo(first: Stage, run: PlannedRun, found: Found, join: () => Promise<Stages>): Promise<Fitted> {
   await run.later;
   const fit = await fitOf(first, run, found);
   const given = await join();

@@ -16,6 +16,7 @@ import type { Stage } from "../stage.ts";
 import type { TableWatch } from "../tables/table-watch.ts";
 import { isError } from "./clean-requests.ts";
 import { failureOfJob } from "./plain-job.ts";
+import { isRefusal } from "./refused-repeats.ts";
 
 /**
  * Three samples that agree are no coincidence, and neither are two retries. One of those comes first, so that the ids of
@@ -78,7 +79,7 @@ async function sample(parts: Parts, plan: AttemptPlan, what: Pick<NotedSample, "
       if (what.kind !== "varied") parts.stage.state.hasFailedSample = true;
       return null;
     }
-    if (what.kind === "retried") await send(parts, plan);
+    if (what.kind === "retried") await send(parts, plan, true);
     if (what.kind === "again")
       await send(parts, { ...plan, operation: `${plan.operation}-again`, reference: plan.operation });
     return { ...sent, ...what };
@@ -101,7 +102,7 @@ async function sendOtherRequests({ stage, builder, watch }: Parts, plan: Attempt
 }
 
 /** Null: it did not succeed. The scenarios judge that. */
-async function send({ stage, builder, names }: Parts, plan: AttemptPlan): Promise<SentSample | null> {
+async function send({ stage, builder, names }: Parts, plan: AttemptPlan, isRetry = false): Promise<SentSample | null> {
   const { target, secrets, signal } = stage;
   const built = builder.build(plan);
   const { attempt } = built;
@@ -116,6 +117,9 @@ async function send({ stage, builder, names }: Parts, plan: AttemptPlan): Promis
   }
   // Only the amount differs, so the marker is still that of the effect.
   const asPlain = { ...attempt, payload: { kind: "original" } } as const;
-  if (response.kind !== "responded" || !isAcknowledged(target, asPlain, outcome)) return null;
+  if (response.kind !== "responded" || !isAcknowledged(target, asPlain, outcome)) {
+    if (isRetry && isRefusal(outcome)) stage.state.refusesRetries.add(plan.endpoint);
+    return null;
+  }
   return (await failureOfJob(stage, attempt, outcome)) === null ? { attempt, response } : null;
 }

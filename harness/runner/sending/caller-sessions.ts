@@ -71,8 +71,12 @@ export class CallerSessions {
   setUp(caller: string, steps: Setup, how: SetupCall, given: Values = {}): Promise<Values> {
     const { events } = this;
     const jar = new Map<string, string>();
+    const reference = given["operation"]?.toString();
+    const names = this.#options.running?.dependencies?.log.owners.names;
+    // A later call, such as a refund, may have only the id of the payment.
+    const onPaid = (ids: string): void => void (reference && names?.noteIds({ reference, key: null }, ids));
     // Only a return page needs the cookies later.
-    if (events !== undefined && "operation" in given) this.#cookies.set(String(given["operation"]), jar);
+    if (events !== undefined && reference !== undefined) this.#cookies.set(reference, jar);
     return runSteps(steps, {
       ...this.#options,
       ...how,
@@ -81,7 +85,7 @@ export class CallerSessions {
       senderFor: (headers) => (this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null),
       andThen: (send, cookies) => {
         if (events === undefined || how.place.startsWith("related")) return send;
-        return events.after(send, () => ({ cookies, callerHeaders: this.headersOf(caller) }));
+        return events.after(send, () => ({ cookies, callerHeaders: this.headersOf(caller) }), onPaid);
       },
       jar,
     });

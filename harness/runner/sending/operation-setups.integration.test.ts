@@ -86,6 +86,19 @@ describe("operations with a setup", { timeout: 180_000 }, () => {
     expect(violations, stderr).toContainEqual(expect.stringMatching(violation));
   });
 
+  test.each([
+    ["no-keys", 0],
+    ["state-first", 1],
+  ])("a service with %s that refuses a second capture exits with %i", async (defect, expected) => {
+    const { code, stderr, violations } = await run(
+      { ...FILES.capture, contract: "neutral" },
+      "retry-after-answer",
+      defect,
+    );
+    expect(code, stderr + violations).toBe(expected);
+    expect(violations.some((one) => one.startsWith("refusal-is-true"))).toBe(expected === 1);
+  });
+
   test("a query that shows only the setup is refused", async () => {
     const { code, stderr } = await run(
       { ...FILES.cancel, effects: sql("select id as operation from payments") },

@@ -12,6 +12,7 @@ import { EventSender } from "./event-sender.ts";
 
 /** A receiver may call Stripe, which makes further events. This limit ends a loop. */
 export const EVENTS_MAX = 60;
+const PAID_IDS = /\b(pi|ch|sub|in)_[0-9a-f]{12,}/g;
 
 export class SetupEvents {
   /** Keeps an event from the target, if it returns true. */
@@ -24,7 +25,12 @@ export class SetupEvents {
     this.#feed = feed;
   }
 
-  after(send: typeof sendOnce, browser: () => Pick<Visit, "cookies" | "callerHeaders">): typeof sendOnce {
+  /** `onPaid` gets the ids of the payments and subscriptions that the customer has made. */
+  after(
+    send: typeof sendOnce,
+    browser: () => Pick<Visit, "cookies" | "callerHeaders">,
+    onPaid?: (ids: string) => void,
+  ): typeof sendOnce {
     return (url, request, options) => {
       const news: News[] = [];
       const collect = (one: News, call: SeenCall): void => void (isOfSetup(call) && news.push(one));
@@ -34,6 +40,9 @@ export class SetupEvents {
         const paid = paidAfter(
           outcome.body.text,
           news.flatMap(({ payments }) => payments),
+        );
+        onPaid?.(
+          paid.flatMap(({ events }) => events.flatMap((one) => one.request().body.match(PAID_IDS) ?? [])).join(" "),
         );
         news.push(...paid.map(({ events, sequels }) => ({ events, payments: [], sequels })));
         await this.#deliver(news, url, options);
