@@ -20,14 +20,15 @@ export interface Session {
 }
 
 export function sessionOf(replay: RecordedViolation): Session {
-  const { report, violation, target, scenario } = replay;
+  const { report, violation, target, scenario, ofRecipe } = replay;
   const recipe = report.causes?.find((cause) => cause.violation === violation.id)?.recipe;
   const isQueued = Object.values(target.file.deliveries ?? {}).some(({ queue }) => queue !== undefined);
   const { expected, actual, operation: endpoint = "" } = recipe?.failure ?? violation;
   const failure = [`Expected: ${expected}`, `Found in the run: ${actual}`];
   const expires = target.file.operations[endpoint]?.sign === undefined ? [] : [SIGNED];
   if (recipe !== undefined) {
-    const session = isQueued ? queuedSession(recipe) : recipeSession(recipe, expires);
+    const ofGroup = ofRecipe && groupSession(ofRecipe.scenario);
+    const session = ofGroup ?? (isQueued ? queuedSession(recipe) : recipeSession(recipe, expires));
     const before = [`Recipe: ${recipe.words.join(", ")}`, ...failure, ...session.before];
     return { ...session, before, recipe: recipe.steps as readonly Step[] };
   }
@@ -59,6 +60,12 @@ function recipeSession(recipe: ReportedRecipe, expires: readonly string[]): Sess
   ];
   const before = isPlayed ? ["Idemproof has played the steps that curl cannot, such as a fault:"] : [];
   return { scenario: { ...recipeScenario(recipe), plan: () => played }, isPlayed, manual, before, words };
+}
+
+function groupSession(scenario: Scenario): Session {
+  const before = ["Idemproof has played it to its end. A recipe of related messages has no curl lines:"];
+  const words = ["Clean sequences with other objects run before and after the recipe. They are not shown."];
+  return { scenario, isPlayed: true, manual: [], before, words };
 }
 
 function queuedSession(recipe: ReportedRecipe): Session {

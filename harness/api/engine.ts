@@ -46,6 +46,8 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly onEvent?: (event: Event) => void;
   /** Should the failures of this judgement be minimised? Default: no. */
   readonly minimises?: (judgement: Judgement) => boolean;
+  /** What switches that off. Default: `--no-minimise`. */
+  readonly skippedBy?: string;
   /** Called with the verdict while everything still runs. The environments stop when it has resolved. */
   readonly whileUp?: (judgement: Judgement, copies: RunningEnvironments) => Promise<void>;
 }
@@ -137,7 +139,9 @@ async function record(
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
       const minimising = { ...options, stages, until: size.scenariosUntil };
-      return isDue ? await minimise(judgement, minimising) : await withOverheardTraces(judgement, stages, invariants);
+      // A history takes no traces of the run after its first trial.
+      const traced = await withOverheardTraces(judgement, stages, invariants);
+      return isDue ? await minimise(traced, minimising) : traced;
     }
     work = next;
   }

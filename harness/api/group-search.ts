@@ -6,6 +6,7 @@ import type { GroupSearch } from "../model/run/trial-plan.ts";
 import { groupOutlinesOf } from "../model/target/related.ts";
 import type { Target } from "../model/target/target.ts";
 import { type RunOptions, run } from "./engine.ts";
+import { minimisesByDefault } from "./minimise/minimise.ts";
 import { scenariosOfPart } from "./part-scenarios.ts";
 import { loadScenarios } from "./scenarios.ts";
 
@@ -29,5 +30,10 @@ export async function searchGroups(
       return "length" in plan ? plan.map((step) => (step.do === "related" ? { ...step, search: own } : step)) : plan;
     },
   });
-  return run(target, scenariosOfPart(target, await loadScenarios()).map(searching), invariants, options);
+  return run(target, scenariosOfPart(target, await loadScenarios()).map(searching), invariants, {
+    ...options,
+    // Only its recipe can repeat a random trial.
+    minimises: minimisesByDefault,
+    skippedBy: "IDEMPROOF_NO_MINIMISE=1",
+  });
 }

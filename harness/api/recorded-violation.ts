@@ -3,8 +3,10 @@
 import { dirname, join } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { invariants } from "../judge/invariants/list.ts";
+import { trialIn } from "../model/run/recipe.ts";
 import { isDescribedAsIn, type ReplaySettings } from "../model/run/replay-settings.ts";
-import type { Scenario } from "../model/run/scenario.ts";
+import type { Scenario, Step } from "../model/run/scenario.ts";
+import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { batchScenario } from "../plan/sequence-batch.ts";
 import type { Report, ReportedViolation } from "../report/report.ts";
@@ -19,9 +21,18 @@ export interface RecordedViolation {
   readonly recipe: ReplaySettings;
   readonly violation: ReportedViolation;
   readonly scenario: Scenario;
+  /** For a failure of a group that has a recipe: the same scenario, with only that recipe as its plan. */
+  readonly ofRecipe?: GroupRecipe;
   readonly target: DescribedTarget;
   /** Why the plans may differ from those of the run. */
   readonly notes: readonly string[];
+}
+
+export interface GroupRecipe {
+  readonly scenario: Scenario;
+  readonly steps: readonly Step[];
+  readonly trial: TrialPlan;
+  readonly words: readonly string[];
 }
 
 /** Throws a `usage` failure when this version cannot run the same plans again. */
@@ -50,9 +61,18 @@ export async function recordedViolation(given: string, named: string, again: Giv
   }
   const target = await targetAgain(recipe.source, again);
   const notes = [...versionNotes(report), ...changeNotes(recipe, target, violation)];
-  // A group of related messages needs its clean trials, so it runs as a whole.
+  if (!target.isRelated) return { report, recipe, violation, scenario, target, notes };
+  // An interleaving of a group cannot be judged without its clean trials.
   const { order: _, ...whole } = violation;
-  return { report, recipe, violation: target.isRelated ? whole : violation, scenario, target, notes };
+  const ofRecipe = groupRecipeOf(report, id, scenario);
+  return { report, recipe, violation: whole, scenario, target, notes, ...(ofRecipe && { ofRecipe }) };
+}
+
+function groupRecipeOf({ causes }: Report, id: string, scenario: Scenario): GroupRecipe | undefined {
+  const recipe = causes?.find(({ violation }) => violation === id)?.recipe;
+  const steps = (recipe?.steps ?? []) as readonly Step[];
+  const trial = trialIn(steps);
+  return recipe && trial && { scenario: { ...scenario, plan: () => steps }, steps, trial, words: recipe.words };
 }
 
 function versionNotes(report: Report): readonly string[] {

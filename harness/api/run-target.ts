@@ -20,6 +20,7 @@ import { concluded, type FinishedRun, finish, type PartObserver } from "./finish
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { checkHosts } from "./hosts.ts";
 import { knownFiles, withKnown } from "./known-reports.ts";
+import { minimisesByDefault } from "./minimise/minimise.ts";
 import { partsWithScenarios, scenariosOfPart } from "./part-scenarios.ts";
 import { runCall, withRepeatCalls } from "./repeat-calls.ts";
 import { type Observer, runParts } from "./run-parts.ts";
@@ -192,10 +193,8 @@ async function runOnce(
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
     knowsFailures: Boolean(choices.known?.length),
-    // The trials of a group are small already.
     minimises: (judged) =>
-      !part.target.isRelated &&
-      (choices.minimise ?? !process.env["IDEMPROOF_NO_MINIMISE"]) &&
+      (choices.minimise ?? minimisesByDefault()) &&
       (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
     shard,
     onEvent: watch.onEvent,

@@ -33,7 +33,7 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
     play: async ([first, ...others], ...rest) => {
       const stage = { ...first, skipsRecovery: true } as const;
       const played: string[] = [];
-      if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`));
+      if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session.recipe);
       if (session.isPlayed) await runAll([stage, ...others], ...rest);
       progress.end();
       if (!signal.aborted) await handOver(stage, { ...session, before: [...session.before, ...played] }, directory);
@@ -63,7 +63,7 @@ async function handOver(stage: Stage, session: Session, directory: string): Prom
   const all = session.recipe === undefined ? "the scenario" : "the whole recipe";
   print(`To let Idemproof play ${all} with new keys, run: kill -USR2 ${process.pid}`);
   print(`To stop it, press Ctrl-C or run: kill ${process.pid}`);
-  showNews(stage, print, session.recipe !== undefined);
+  showNews(stage, print, session.recipe);
   await untilStopped(stage.signal);
 }
 

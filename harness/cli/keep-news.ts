@@ -1,5 +1,7 @@
 /** One line for each response and call while `again --keep` runs. They are in no database and no log. */
 import { escaped } from "../core/escaped.ts";
+import { trialIn } from "../model/run/recipe.ts";
+import type { Step } from "../model/run/scenario.ts";
 import type { Attempt } from "../model/target/operation.ts";
 import { describe, excerpt } from "../model/target/operation.ts";
 import type { Stage } from "../runner/stage.ts";
@@ -9,11 +11,15 @@ type Print = (line: string) => void;
 /** By environment. */
 const stops = new WeakMap<Stage["state"], () => void>();
 
-/** Replaces an earlier `print`. A whole scenario has too many responses to show. */
-export function showNews(stage: Stage, print: Print, withResponses = true): void {
+/** Replaces an earlier `print`. Without a `recipe` the whole scenario runs, which has too many responses to show. */
+export function showNews(stage: Stage, print: Print, recipe: readonly Step[] | undefined): void {
   stops.get(stage.state)?.();
-  if (withResponses) stops.set(stage.state, showResponses(stage, print));
-  showCalls(stage, print);
+  const trial = trialIn(recipe ?? []);
+  // The clean sequences of a group have objects of their own.
+  const isShown = ({ reference }: Attempt): boolean => !trial || stage.state.trialPlans.get(reference) === trial;
+  const inFlight = new Map<string, Attempt>();
+  if (recipe !== undefined) stops.set(stage.state, showResponses(stage, print, inFlight, isShown));
+  showCalls(stage, (line) => ([...inFlight.values()].every(isShown) ? print(line) : undefined));
 }
 
 function showCalls({ running }: Stage, print: Print): void {
@@ -28,12 +34,18 @@ function showCalls({ running }: Stage, print: Print): void {
 }
 
 /** Those of Idemproof's own requests. */
-function showResponses({ journal }: Stage, print: Print): () => void {
-  const sent = new Map<string, Attempt>();
+function showResponses(
+  { journal }: Stage,
+  print: Print,
+  inFlight: Map<string, Attempt>,
+  isShown: (attempt: Attempt) => boolean,
+): () => void {
   return journal.listen((event) => {
-    if (event.type === "invoked") sent.set(event.attempt.id, event.attempt);
-    const attempt = event.type === "completed" ? sent.get(event.attemptId) : undefined;
+    if (event.type === "invoked") inFlight.set(event.attempt.id, event.attempt);
+    const attempt = event.type === "completed" ? inFlight.get(event.attemptId) : undefined;
     if (event.type !== "completed" || attempt === undefined) return;
+    inFlight.delete(attempt.id);
+    if (!isShown(attempt)) return;
     const [{ request, key }, { outcome }] = [attempt, event];
     const body = outcome.kind === "responded" ? excerpt(outcome.body.text) : "";
     print(

@@ -10,7 +10,7 @@ import { prefixed } from "../api/run-parts.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { reportOf } from "../report/make-report.ts";
-import { countOf, type Repeat, repeatIn } from "../report/replay.ts";
+import { countOf, hasTrialHeld, type Repeat, repeatIn } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { progressOn } from "./output/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
@@ -26,7 +26,7 @@ export interface Repeating extends EnvironmentChoices {
   readonly endsAtFailure?: boolean;
 }
 
-/** Runs the scenario or the interleaving of a violation several times. */
+/** Runs the scenario, the recipe of a group, or the interleaving of a violation several times. */
 export async function repeatsOf(
   replay: RecordedViolation,
   options: Repeating,
@@ -41,12 +41,36 @@ export async function repeatsOf(
   const { order } = replay.violation;
   if (order !== undefined) for (const repeat of await interleavingsRun(replay, order, options, signal)) add(repeat);
   while (order === undefined && repeats.length < options.times) {
-    const judgement = await runOnce(replay, repeats.length + 1, options, signal);
-    if (judgement === null) break;
-    add(repeatIn(judgement, replay.violation));
+    const repeat = await repeatAfter(repeats, replay, options, signal);
+    if (repeat === null) break;
+    add(repeat);
     if (options.endsAtFailure && countOf(repeats, "failed") > 0) break;
   }
   return repeats;
+}
+
+/**
+ * The recipe of a group cannot show a repair alone: its fault may no longer be reached, or the defect may have moved. So
+ * the whole scenario decides a repeat that the recipe leaves open, and the last one if none has failed.
+ */
+async function repeatAfter(
+  earlier: readonly Repeat[],
+  replay: RecordedViolation,
+  options: Repeating,
+  signal: AbortSignal,
+): Promise<Repeat | null> {
+  const { ofRecipe, violation } = replay;
+  const number = earlier.length + 1;
+  if (ofRecipe !== undefined) {
+    const judgement = await runOnce({ ...replay, scenario: ofRecipe.scenario }, number, options, signal);
+    if (judgement === null) return null;
+    const repeat = repeatIn(judgement, violation);
+    const mustConfirm = number === options.times && countOf(earlier, "failed") === 0;
+    const hasHeld = repeat.result === "held" && hasTrialHeld(judgement, ofRecipe.trial, violation);
+    if (repeat.result === "failed" || (hasHeld && !mustConfirm)) return repeat;
+  }
+  const judgement = await runOnce(replay, number, options, signal);
+  return judgement && repeatIn(judgement, violation);
 }
 
 /** One run repeats the interleaving several times, each time with a new key. */

@@ -57,18 +57,23 @@ async function replayViolation(path: string, id: string, options: Options): Prom
   return exitCodeOf(replayVerdict(repeats));
 }
 
-function headOf({ report, recipe, violation, scenario, notes }: RecordedViolation): string {
-  const { seed, rounds, samples, concurrency } = recipe.size;
+function headOf(replay: RecordedViolation): string {
+  const { report, violation, notes } = replay;
   const lines = [
     `replay of ${violation.id} in ${report.target}: ${violation.message}`,
-    violation.order !== undefined
-      ? `each repeat runs the same interleaving with a new key: ${interleavingTitle(violation.order)}`
-      : violation.sequence !== undefined
-        ? "each repeat runs the same generated sequence with new keys"
-        : `each repeat runs the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`,
+    `each repeat runs ${playedIn(replay)}`,
     ...notes.map((note) => `note: ${note}`),
   ];
   return `${lines.map(escaped).join("\n")}\n`;
+}
+
+function playedIn({ recipe, violation: { order, sequence }, scenario, ofRecipe }: RecordedViolation): string {
+  if (ofRecipe !== undefined)
+    return `the recipe with a new object: ${ofRecipe.words.join(", ")}. If it never fails, the whole scenario ${scenario.id} runs too`;
+  if (order !== undefined) return `the same interleaving with a new key: ${interleavingTitle(order)}`;
+  if (sequence !== undefined) return "the same generated sequence with new keys";
+  const { seed, rounds, samples, concurrency } = recipe.size;
+  return `the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`;
 }
 
 function inWords(repeat: Repeat): string {
@@ -94,7 +99,7 @@ function tailOf(repeats: readonly Repeat[], { times, reportDir }: Options): stri
 }
 
 function asJson(
-  { report, recipe, violation, notes }: RecordedViolation,
+  { report, recipe, violation, notes, ofRecipe }: RecordedViolation,
   repeats: readonly Repeat[],
   isInterrupted: boolean,
 ): string {
@@ -104,7 +109,7 @@ function asJson(
     violation: id,
     invariant,
     scenario,
-    played: violation.order === undefined ? "scenario" : "order",
+    played: ofRecipe ? "recipe" : violation.order === undefined ? "scenario" : "order",
     target: report.target,
     seed: recipe.size.seed,
     notes,

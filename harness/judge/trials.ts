@@ -4,6 +4,8 @@ import { withFootprints } from "./footprints/footprints.ts";
 
 /** Gives the trials their tallies. They are too few to show what an operation writes, so the run's scenarios help. */
 export function withTrialFootprints(run: RunHistory, trials: RunHistory): RunHistory {
+  // A group has its own clean trials.
+  if (run.run?.isRelated) return withFootprints(trials);
   if (trials.tables === undefined) return trials;
   const tables = new Map([...(run.tables ?? []), ...trials.tables]);
   const { scenarios } = withFootprints({ ...trials, tables, scenarios: [...run.scenarios, ...trials.scenarios] });

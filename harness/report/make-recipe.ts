@@ -1,6 +1,6 @@
 /** Makes the recipe of a cause for the report. */
 import type { History } from "../model/run/history.ts";
-import { allSteps, INGREDIENTS, ingredientsOf, type Recipe, requestsIn } from "../model/run/recipe.ts";
+import { allSteps, INGREDIENTS, ingredientsOf, type Recipe, requestsIn, trialIn } from "../model/run/recipe.ts";
 import { neededIngredients, provingControls } from "./advice/experiment.ts";
 import { withTrueVictim } from "./fault-words.ts";
 import { lettersOf, recipeWords } from "./recipe-words.ts";
@@ -19,7 +19,8 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
   };
   const wordsOf = (some: Recipe["steps"]) => recipeWords(some, wording).map((words) => withTrueVictim(words, trial));
   // That a failure needs its retry is worth a line only if it needs nothing else.
-  const telling = fine.filter(({ without }) => without !== "retry" || ingredientsOf(steps).length === 1);
+  const others = ingredientsOf(steps).filter((one) => one !== "second-replica" || trialIn(steps) === undefined);
+  const telling = fine.filter(({ without }) => without !== "retry" || others.length === 1);
   const controls = telling.map((one) => {
     return { without: one.without, words: wordsOf(one.steps), fine: one.fine, tries: one.tries };
   });

@@ -3,6 +3,7 @@
 import { grouped } from "../core/grouped.ts";
 import { plannedKey, requestsIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
+import type { TrialPlan } from "../model/run/trial-plan.ts";
 import { hasSharedText } from "../model/target/operation.ts";
 import { faultClause } from "./fault-clause.ts";
 
@@ -43,6 +44,17 @@ export function recipeWords(steps: readonly Step[], wording: Wording): readonly 
   return folded.length > STEPS_MAX
     ? [...folded.slice(0, STEPS_MAX - 1), `${folded.length - STEPS_MAX + 1} more steps`]
     : folded;
+}
+
+function trialWords({ words, steps, withheld }: TrialPlan): readonly string[] {
+  const all = steps.length === 0 ? [] : words.split(", then ");
+  const sent = all.flatMap((one, index) => {
+    const step = steps[index];
+    if (step?.do === "fail") return [`send ${one}`, "send it again until it is acknowledged"];
+    const isAgain = step?.do === "deliver" && step.members.length === 1 && all.indexOf(one) < index;
+    return `send ${one}${isAgain ? " again" : ""}`;
+  });
+  return [...(withheld === undefined ? [] : [`keep back ${withheld} of the setup`]), ...sent];
 }
 
 class Words {
@@ -86,6 +98,8 @@ class Words {
         return this.#during(step);
       case "interleavings":
         return step.cases.flatMap((one) => this.#interleaving(one, step.limits.only?.moves !== undefined));
+      case "related":
+        return step.only?.trials.flatMap(trialWords) ?? [];
       case "settle":
         return this.#sent.length === 0 || step.untilBack ? [] : ["let the work finish"];
       case "wait":

@@ -4,7 +4,9 @@
  */
 
 import type { Judgement } from "../judge/judge.ts";
+import { differsAt, relatedEntriesOf } from "../judge/ledger/related-entries.ts";
 import type { Result } from "../model/run/invariant.ts";
+import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { ReportedViolation } from "./report.ts";
 
 /** What one of these runs says about the violation. */
@@ -35,6 +37,12 @@ export function repeatIn(
     default:
       return { result: "inconclusive", because: `${invariant} was not checked in ${scenario}` };
   }
+}
+
+/** Has a trial of a group reached its situation, and ended as its clean sequence where the violation did not? */
+export function hasTrialHeld({ history }: Judgement, { words }: TrialPlan, violation: ReportedViolation): boolean {
+  const own = history.scenarios.flatMap(relatedEntriesOf).filter(({ trial }) => trial.words === words);
+  return own.length > 0 && !own.some((entry) => differsAt(entry, violation));
 }
 
 export function countOf(repeats: readonly Repeat[], result: Repeat["result"]): number {

@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import type { Repeat } from "../model/run/repeat.ts";
 import type { Step } from "../model/run/scenario.ts";
+import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import { sqlAt } from "../stores/list.ts";
@@ -42,6 +43,8 @@ interface StageState {
   readonly played: Map<string, Again>;
   /** By id: the steps of each scenario that has begun here, and the target with the links that they use. */
   readonly plans: Map<string, { readonly steps: readonly Step[]; readonly running: StageParts["running"] }>;
+  /** By marker: the plan of each object of a group. */
+  readonly trialPlans: Map<string, TrialPlan>;
   /** When the last fault was healed, by the clock of `performance.now`. */
   healedAt?: number;
   /** A clean request failed while the tables were watched. */
@@ -83,7 +86,14 @@ export function openStage(
     background: new BackgroundClients(),
     jobs: new Jobs(),
     habits: new RequestHabits(),
-    state: { respondedAt: -Infinity, isBroken: false, refusesRetries: new Set(), played: new Map(), plans: new Map() },
+    state: {
+      respondedAt: -Infinity,
+      isBroken: false,
+      refusesRetries: new Set(),
+      played: new Map(),
+      plans: new Map(),
+      trialPlans: new Map(),
+    },
   };
 }
 

@@ -13,12 +13,13 @@ import type { Progress } from "../../runner/progress.ts";
 import type { Stages } from "../../runner/running-order.ts";
 import { firstRecipes } from "./first-recipes.ts";
 import { Search } from "./search.ts";
+import { failedTrialOf, TrialSearch } from "./trial-search.ts";
 import { Trials } from "./trials.ts";
 
 const CAUSES_MAX = 5;
 /** For each cause. A slow target gets more, as it does for every request. */
 const CAUSE_MS = 15_000;
-/** A failure whose requests time out takes as long in a trial. Its cause gets at most this much more. */
+/** A failure whose requests time out takes as long in a trial. Its cause gets at most this much more, as does a group. */
 const WAITING_MS_MAX = 45_000;
 /** With less of the budget left, not even the plain recipes could be judged. */
 const CAUSE_MS_MIN = 3_000;
@@ -30,9 +31,14 @@ export interface Minimising {
   readonly timeoutMs: number;
   /** The end of `--budget`, on the clock of `performance.now`. */
   readonly until: number | undefined;
+  readonly skippedBy?: string;
 }
 
 type Result = readonly [Finding, Found];
+
+export function minimisesByDefault(): boolean {
+  return !process.env["IDEMPROOF_NO_MINIMISE"];
+}
 
 export async function minimise(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const { stages, progress } = minimising;
@@ -45,7 +51,7 @@ export async function minimise(judgement: Judgement, minimising: Minimising): Pr
     const [lead] = candidates;
     if (lead === undefined) break;
     const failure = `scenario ${lead.scenario} violated ${lead.invariant}: ${excerpt(redacted(lead.violation.message, secrets))}`;
-    progress.failure?.(`${failure}. Minimising it; --no-minimise skips this`);
+    progress.failure?.(`${failure}. Minimising it; ${minimising.skippedBy ?? "--no-minimise"} skips this`);
     progress.step(`minimising failure ${count}`, causeMsOf(lead, minimising));
     const found = await experiment(candidates, judgement, trials, minimising).catch((error: unknown): Result[] => {
       const why = signal.aborted ? "It was interrupted" : `A trial could not run: ${messageOf(error)}`;
@@ -74,7 +80,7 @@ async function experiment(
   if (until - began < CAUSE_MS_MIN) return candidates.map((one) => [one, { reason: "The time of --budget was over." }]);
   const end = began + causeMsOf(candidates[0], minimising);
   const results: Result[] = [];
-  const begun: { readonly finding: Finding; readonly search: Search; readonly rate: number }[] = [];
+  const begun: { readonly finding: Finding; readonly search: Search | TrialSearch; readonly rate: number }[] = [];
   for (const finding of candidates) {
     // A rare recipe needs the rest of the time for its controls.
     const isLate = performance.now() > (began + end) / 2 && begun.some(({ rate }) => rate > 0);
@@ -92,8 +98,9 @@ async function experiment(
 }
 
 /** No trial of this cause begins after this time. */
-function causeMsOf(lead: Finding | undefined, { timeoutMs, until = Infinity }: Minimising): number {
-  return Math.min(until - performance.now(), stretchedMs(CAUSE_MS, timeoutMs) + waitingMsOf(lead));
+function causeMsOf(lead: Finding | undefined, { stages, timeoutMs, until = Infinity }: Minimising): number {
+  const moreMs = stages[0].target.isRelated ? WAITING_MS_MAX : waitingMsOf(lead);
+  return Math.min(until - performance.now(), stretchedMs(CAUSE_MS, timeoutMs) + moreMs);
 }
 
 function waitingMsOf(finding: Finding | undefined): number {
@@ -110,11 +117,13 @@ function searchFor(
   finding: Finding,
   { history: { scenarios } }: Judgement,
   { trials, stages, end }: { readonly trials: Trials; readonly stages: Stages; readonly end: number },
-): Search | string {
+): Search | TrialSearch | string {
   const history = scenarios.find(({ scenario }) => scenario.id === finding.scenario);
   const given = stages.find(({ name }) => name === history?.scenario.stage);
   const played = given?.state.plans.get(finding.scenario);
   if (given?.state.isBroken) return "The service did not recover, so no trial could run.";
+  const failed = given && history && failedTrialOf(given, history, finding);
+  if (given && failed) return new TrialSearch(trials, given, finding, failed, end);
   const isLate = given?.groundTruth.isLate === true || (given?.running.workers?.delayMs ?? 0) > 0;
   const first =
     history && played && firstRecipes(history, played.steps, finding, { replicas: played.running.urls.length, isLate });

@@ -6,7 +6,7 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
 import { withTrialFootprints } from "../../judge/trials.ts";
 import type { Event } from "../../model/run/event.ts";
-import type { RunHistory } from "../../model/run/history.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
 import { type BrokenInvariant, ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import { quietMsOf } from "../../model/run/work.ts";
@@ -17,6 +17,7 @@ import { watchMachine } from "../../runner/machine-watch.ts";
 import { runRecipe } from "../../runner/run-recipe.ts";
 import { manyListeners } from "../../runner/running-order.ts";
 import type { Stage } from "../../runner/stage.ts";
+import { overhear, overheardTrace } from "../../runner/trace/overheard.ts";
 import { recordTraces, traced } from "../../runner/trace/recorder.ts";
 
 /** The operations that follow a recipe have names that begin so. Their own violations do not count. */
@@ -30,6 +31,7 @@ const BACKLOG_TIMES = 4;
 export interface Trial {
   readonly id: string;
   readonly ms: number;
+  readonly history: History;
   readonly isFine: boolean;
   /** Those that fail a run. */
   readonly violations: readonly BrokenInvariant[];
@@ -87,10 +89,16 @@ export class Trials implements AsyncDisposable {
       const { steps = [], ms = 0, id = "" } = begun.find((one) => one.id === verdict.history.scenario.id) ?? {};
       const violations = violationsIn(verdict);
       const isFine = verdict.result === "pass" || (verdict.result === "fail" && violations.length === 0);
-      const trial = { id, ms, isFine, violations };
+      const trial = { id, ms, history: verdict.history, isFine, violations };
       this.#done.set(JSON.stringify([stage.name, steps]), [...this.of(stage, steps), trial]);
     }
     this.#judgingMs = performance.now() - from;
+  }
+
+  /** A trial of a group has many objects. Only the steps about this one reach the history. */
+  traceObject(stage: Stage, { id, history }: Trial, marker: string): void {
+    const trace = overheardTrace(stage, id, [history.attempts.filter(({ attempt }) => attempt.reference === marker)]);
+    if (trace !== undefined) this.#journal.record({ type: "trace", at: stage.now(), scenario: id, trace });
   }
 
   history(): RunHistory {
@@ -116,11 +124,9 @@ export class Trials implements AsyncDisposable {
         if (begun.length > 0 && ingredientsOf(steps).includes("fault")) await untilWorkIsDone(stage, until);
         const from = performance.now();
         const id = this.#nextId();
-        await traced({ ...stage, signal }, id, dirname(this.#history.path), (one) => runRecipe(one, id, steps)).catch(
-          (error: unknown) => {
-            if (!signal.aborted) throw error;
-          },
-        );
+        await this.#playOne({ ...stage, signal }, id, steps).catch((error: unknown) => {
+          if (!signal.aborted) throw error;
+        });
         if (signal.aborted) return begun;
         lastMs = performance.now() - from;
         spentMs += lastMs;
@@ -128,6 +134,12 @@ export class Trials implements AsyncDisposable {
       }
     }
     return begun;
+  }
+
+  async #playOne(stage: Stage, id: string, steps: readonly Step[]): Promise<void> {
+    using overheard = overhear(stage, id, steps);
+    const play = (one: Stage): Promise<void> => runRecipe(one, id, steps);
+    await (overheard ? play(stage) : traced(stage, id, dirname(this.#history.path), play));
   }
 
   /** The trials of different shards have different ids. */

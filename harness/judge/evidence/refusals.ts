@@ -3,6 +3,8 @@ import type { FaultWindow, History } from "../../model/run/history.ts";
 import { isSuccess } from "./responses.ts";
 
 export function refusalNotes(history: History): readonly string[] {
+  // The trials of a group show what each refusal has left behind.
+  if (history.related !== undefined) return [];
   const refusals = history.faults.filter(({ fault, struck }) => fault === "write-refused" && struck !== undefined);
   return [...unnoticed(history, refusals), ...untried(history, refusals)];
 }

@@ -1,5 +1,6 @@
 /** The ledger of related messages. All messages about one object together are one operation. */
 import type { History } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
 import { type RelatedGroup, type RelatedTrial, storyOf } from "../../model/run/related.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { oncePerHistory } from "../evidence/once.ts";
@@ -57,4 +58,11 @@ export function oldStateOf({ group, trial }: RelatedEntry, site: string): OldSta
     return { late, older, wentBack: older.sent.length > 0 && (newer ?? whole)?.values[site] === whole?.values[site] };
   }
   return undefined;
+}
+
+/** Does the trial differ from its clean sequence where the violation does, or leave that open? It need not be proved. */
+export function differsAt({ tallies }: RelatedEntry, { expected }: Pick<Violation, "expected">): boolean {
+  return tallies.some(
+    ({ amounts, most }) => most === Infinity || (amounts && expected.startsWith(`${amounts.what}: `)),
+  );
 }

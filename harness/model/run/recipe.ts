@@ -6,11 +6,16 @@ import type { RunHistory } from "./history.ts";
 import type { Violation } from "./invariant.ts";
 import type { Minimised } from "./minimised.ts";
 import type { AttemptPlan, Step } from "./scenario.ts";
+import { isOverlap, type TrialPlan } from "./trial-plan.ts";
 
-/** What a recipe has beyond a single plain request. `other-request`: another payload, caller, header, or form of key. */
+/**
+ * What a recipe has beyond a single plain request, or the clean sequence of a group. `other-request`: another payload,
+ * caller, header, or form of key. `order`: the members of a group come in another order.
+ */
 export const INGREDIENTS = [
   "fault",
   "overlap",
+  "order",
   "other-request",
   "other-key",
   "second-replica",
@@ -102,8 +107,16 @@ export function hasFault(steps: readonly Step[]): boolean {
   return allSteps(steps).some((step) => step.do === "during") || requestsIn(steps).some(isFaulted);
 }
 
+/** For the recipe of a group: what happens to its object. */
+export function trialIn(steps: readonly unknown[]): TrialPlan | undefined {
+  const [step] = steps as readonly Step[];
+  return step?.do === "related" ? step.only?.trials[0] : undefined;
+}
+
 /** In the order of `INGREDIENTS`. */
 export function ingredientsOf(steps: readonly Step[]): readonly Ingredient[] {
+  const trial = trialIn(steps);
+  if (trial !== undefined) return ingredientsOfTrial(trial);
   const all = allSteps(steps);
   const requests = requestsIn(steps);
   const count = (read: (one: AttemptPlan) => unknown): number => new Set(requests.map(read)).size;
@@ -113,11 +126,26 @@ export function ingredientsOf(steps: readonly Step[]): readonly Ingredient[] {
   const has: Record<Ingredient, boolean> = {
     fault: hasFault(steps) || pairs.some(({ start }) => start === "orphaned"),
     overlap: all.some(overlaps),
+    order: false,
     "other-request": requests.some(isUnusual) || count(({ operation }) => operation) > count(plannedKey),
     "other-key": count(plannedKey) > 1,
     "second-replica": pairs.length > 0 || count(({ replica }) => replica) > 1,
     wait: all.some((step) => step.do === "wait"),
     retry: requests.length > count(({ operation }) => operation),
+  };
+  return INGREDIENTS.filter((one) => has[one]);
+}
+
+function ingredientsOfTrial({ kind, steps }: TrialPlan): readonly Ingredient[] {
+  const races = steps.filter(isOverlap);
+  const members = steps.flatMap((step) => ("members" in step ? step.members : step.member));
+  const has: Partial<Record<Ingredient, boolean>> = {
+    fault: kind === "fault",
+    overlap: races.length > 0,
+    order: kind === "order" || kind === "late-setup",
+    // Other deliveries go to the replicas in turn.
+    "second-replica": races.length === 0 || races.some((step) => step.do !== "deliver" || !step.isOneReplica),
+    retry: kind === "repeat" || new Set(members).size < members.length,
   };
   return INGREDIENTS.filter((one) => has[one]);
 }

@@ -56,3 +56,8 @@ export interface GroupSearch {
   readonly ms: number;
   readonly seed: number;
 }
+
+/** Two handlers are at work at once. */
+export function isOverlap(step: ObjectStep): boolean {
+  return step.do === "hold" || ("members" in step && step.members.length > 1);
+}

@@ -54,15 +54,17 @@ function diagnosisOf(incident: Incident): Diagnosis {
   const { history, recipe } = incident;
   const found = provenRepair(incident) ?? { repair: null, facts: [], attempts: provingAttempts(incident) };
   const attempts = inOrder([...found.attempts, ...interleaved(incident)]);
+  // The trial of a group has other objects too.
+  const ofTrial = history.run.isRelated ? faultsAround(history, incident.witnesses) : history.faults;
   if (recipe !== null)
     return {
       ...found,
       attempts,
-      faults: history.faults,
+      faults: ofTrial,
       mayBeChance: false,
       isOfJob: isOfJob(incident),
       gap: gapOf(incident),
-      ...triggerOfRecipe(recipe, history),
+      ...triggerOfRecipe(recipe, ofTrial),
     };
   const faults = found.repair === null ? incident.faults : faultsAround(history, attempts);
   const trigger = triggerOf(incident, attempts, faults);

@@ -1,5 +1,5 @@
 /** The ingredients of a violation: those that its scenario had, or those that its recipe needs. */
-import type { History } from "../../model/run/history.ts";
+import type { FaultWindow } from "../../model/run/history.ts";
 import { INGREDIENTS, type Ingredient, type Recipe } from "../../model/run/recipe.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
@@ -18,6 +18,7 @@ export function ingredientsIn({ attempts, first, faults, history }: Incident): r
   const has: Record<Ingredient, boolean> = {
     fault: faults.length + history.faults.length > 0 || attempts.some(hasUnknownOutcome),
     overlap: some.some((one) => some.some((other) => overlap(one, other))),
+    order: history.related !== undefined,
     "other-request":
       first.attempt.payload.kind !== "original" ||
       attempts.some((one) => !isSameRequest(first, one) || hasOtherCredential(first, one)),
@@ -59,7 +60,7 @@ function wrongTallies({ history, last }: Incident): readonly Tally[] {
 
 export function triggerOfRecipe(
   recipe: Recipe,
-  { faults }: History,
+  faults: readonly FaultWindow[],
 ): { readonly trigger: Trigger; readonly ingredients: readonly Ingredient[] } {
   const ingredients = neededIngredients(recipe);
   const ofFault = TRIGGERS.findLast((trigger) => faults.some((fault) => triggerOfFault(fault) === trigger));

@@ -1,7 +1,7 @@
 /** Replaces what a history suggests about a violation by what its recipe proves. */
 import { historyNamed } from "../../judge/trials.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { type BrokenInvariant, foundFor, isSameFailure } from "../../model/run/recipe.ts";
+import { type BrokenInvariant, foundFor, isSameFailure, trialIn } from "../../model/run/recipe.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Diagnose } from "./diagnosis.ts";
 import { fits, isFineWithout } from "./experiment.ts";
@@ -45,6 +45,8 @@ export function covers(one: Finding, other: Finding): boolean {
   const recipe = one.experiment?.recipe;
   if (recipe === undefined || one.handler !== other.handler) return false;
   if (JSON.stringify(recipe.steps) === JSON.stringify(other.experiment?.recipe.steps)) return true;
+  // The members of a group have different handlers, so their like failures may be different defects.
+  if (trialIn(recipe.steps) !== undefined) return false;
   // A service that executes a retry again executes another payload too.
   const isAlike = ({ invariant, violation }: BrokenInvariant): boolean =>
     invariant === other.invariant && violation.kind === "extra-effect" && other.violation.harm === "twice";

@@ -4,7 +4,14 @@ import { callDifferences, changedCalls, secondCalls, wrongCalls } from "./call-m
 import type { Case } from "./case.ts";
 import { missedLookup, sharedLookup } from "./lookup-notes.ts";
 import { repeatNotes } from "./repeat-notes.ts";
-import { earlyResponses, leftovers, namedEffects, turningPoint, wrongResponse } from "./response-marks.ts";
+import {
+  acknowledgedFault,
+  earlyResponses,
+  leftovers,
+  namedEffects,
+  turningPoint,
+  wrongResponse,
+} from "./response-marks.ts";
 import type { Deed, Remark } from "./timeline.ts";
 import { outsideWrites, takenJob } from "./transaction-notes.ts";
 import { lastWrite, lostWrites, secondFunction, secondWrites } from "./write-marks.ts";
@@ -14,6 +21,7 @@ export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; r
   const losses = harm === "lost" ? lostWrites(found) : { remarks: [], missing: [] };
   const isAboutCalls = harm !== "lost" && (call !== undefined || /charge|call|provider/.test(kind));
   const searches = [
+    () => (kind === "missing-effect" ? acknowledgedFault(found) : []),
     () => losses.remarks,
     () => (kind === "wrong-final-state" ? lastWrite(found) : []),
     () => (isAboutCalls ? wrongCalls(found) : []),

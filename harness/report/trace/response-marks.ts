@@ -88,6 +88,18 @@ export function namedEffects({ victims, history }: Case): readonly Remark[] {
   ];
 }
 
+/** For a message of a group whose handler met a fault. */
+export function acknowledgedFault({ victims, history }: Case): readonly Remark[] {
+  const trials = history.related?.flatMap((group) => group.trials);
+  const member = trials?.find(({ reference }) => reference === victims[0]?.attempt.reference)?.fault?.member;
+  const success = victims.find(
+    ({ attempt, outcome }) =>
+      attempt.operation.endsWith(`/${member}`) && outcome.kind === "responded" && outcome.status < 300,
+  );
+  if (member === undefined || success === undefined) return [];
+  return [mark(success, () => "a success after the fault, so the sender stops. But its effect is missing at the end")];
+}
+
 /** For a violation that lies in a response. */
 export function wrongResponse({ witnesses, violation, history }: Case): readonly Remark[] {
   const named = witnesses.filter(({ attempt }) => violation.attempts.includes(attempt.id));

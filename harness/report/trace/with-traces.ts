@@ -1,6 +1,7 @@
 /** Adds a trace to the violation that shows each cause: that of its recipe, or else the one that leads it. */
 import { historyNamed, trialsOf } from "../../judge/trials.ts";
 import type { RunHistory } from "../../model/run/history.ts";
+import { trialIn } from "../../model/run/recipe.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import type { Letters } from "./labels.ts";
 import { traceOf } from "./make-trace.ts";
@@ -18,7 +19,10 @@ export function withTraces(report: Report, run: RunHistory): Report {
   };
   const causes = report.causes.map((cause) => {
     const { recipe } = cause;
-    return recipe ? { ...cause, recipe: { ...recipe, failure: traced(recipe.failure, recipe.labels) } } : cause;
+    if (recipe === undefined) return cause;
+    // The trial of a group has other objects too, as its scenario has.
+    const letters = trialIn(recipe.steps) ? undefined : recipe.labels;
+    return { ...cause, recipe: { ...recipe, failure: traced(recipe.failure, letters) } };
   });
   const leads = new Set(told.flatMap(({ violation, recipe }) => (recipe ? [] : violation)));
   const invariants = report.invariants.map((one) => ({

@@ -116,6 +116,7 @@ export class ObjectRunner {
   async #setUp(plan: TrialPlan): Promise<Trial> {
     const names = this.tools.builder.namesOf(`${this.group.name}-${this.bookings.objectCount + 1}`);
     const trial = new Trial(this.tools, names, plan);
+    this.tools.stage.state.trialPlans.set(trial.marker, plan);
     this.bookings.add(trial);
     trial.values = await this.bookings.during(trial, () => this.group.setUp(trial));
     return trial;

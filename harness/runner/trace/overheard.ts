@@ -1,6 +1,6 @@
 /**
- * Related messages cannot be repeated as a recipe. So the recorder listens while their scenario runs, and keeps the steps
- * in memory. Only those around a failure reach the history.
+ * A group runs many objects in one step. The recorder listens meanwhile, and keeps the steps of the service in memory.
+ * Only those around a failure reach the history.
  */
 
 import { distinctNamesOf } from "../../environment/request-names.ts";
