@@ -1,7 +1,7 @@
 /** The steps of a recipe, in words. Its operations are called A, B, and so on. */
 
 import { grouped } from "../core/grouped.ts";
-import { plannedKey, requestsIn } from "../model/run/recipe.ts";
+import { plannedKey, requestsIn, trialIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../model/run/scenario.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
 import { hasSharedText } from "../model/target/operation.ts";
@@ -30,6 +30,8 @@ export interface Wording {
 }
 
 export function recipeWords(steps: readonly Step[], wording: Wording): readonly string[] {
+  const trial = trialIn(steps);
+  if (trial !== undefined) return trialWords(trial);
   // Only a request with a fault is likely to need its retries, and a later step may name them anyway.
   const all = new Words(wording)
     .of(steps)
@@ -46,11 +48,12 @@ export function recipeWords(steps: readonly Step[], wording: Wording): readonly 
     : folded;
 }
 
+/** The members of a group have names, so they need no letters. */
 function trialWords({ words, steps, withheld }: TrialPlan): readonly string[] {
   const all = steps.length === 0 ? [] : words.split(", then ");
   const sent = all.flatMap((one, index) => {
     const step = steps[index];
-    if (step?.do === "fail") return [`send ${one}`, "send it again until it is acknowledged"];
+    if (step?.do === "fail") return [`send ${one}`, MAY_RETRY];
     const isAgain = step?.do === "deliver" && step.members.length === 1 && all.indexOf(one) < index;
     return `send ${one}${isAgain ? " again" : ""}`;
   });
@@ -98,8 +101,6 @@ class Words {
         return this.#during(step);
       case "interleavings":
         return step.cases.flatMap((one) => this.#interleaving(one, step.limits.only?.moves !== undefined));
-      case "related":
-        return step.only?.trials.flatMap(trialWords) ?? [];
       case "settle":
         return this.#sent.length === 0 || step.untilBack ? [] : ["let the work finish"];
       case "wait":
