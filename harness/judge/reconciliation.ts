@@ -5,6 +5,7 @@
 
 import type { History, KeyGroup } from "../model/run/history.ts";
 import type { Violation } from "../model/run/invariant.ts";
+import { isUnderLoad } from "../model/run/shed-load.ts";
 import { HARM_IDS, type Harm } from "../model/target/harm.ts";
 import { describe } from "../model/target/operation.ts";
 import { mainCallsOf } from "./evidence/calls-of.ts";
@@ -101,7 +102,9 @@ export function reconcile(history: History, violations: readonly Violation[]): R
       continue;
     }
     const holdings = withChargeOfKey(history, use, holdingsOf(history, entry));
-    const found = harmed ?? classOf(entry, holdings);
+    // In a load, the effect may come with the payment. A client that gave up leaves its Checkout Session unpaid.
+    const isUnpaid = isUnderLoad(history.scenario) && !entry.isAcknowledged && !holdings.isMoney && !holdings.effects;
+    const found = harmed ?? classOf(entry, isUnpaid ? { ...holdings, charged: null } : holdings);
     counts[found] = (counts[found] ?? 0) + 1;
     // How a target treats a value that it may refuse does not make the run inconclusive.
     const isOdd = use.attempts.every(({ attempt }) => isVariation(attempt) || attempt.malformed !== null);

@@ -10,6 +10,10 @@ export const FAULT_IDS = [
   "reset-after-execution",
   "black-hole-answer",
   "sessions-ended",
+  "write-refused",
+  "kill-worker",
+  "job-write-refused",
+  "job-call-failed",
 ] as const;
 
 export type FaultId = (typeof FAULT_IDS)[number];
@@ -34,8 +38,20 @@ const HAPPENS: Readonly<Record<keyof typeof LINKS, string>> = {
   "black-hole-answer": "drops responses",
 };
 
-/** The ways to inject a fault at one replica. Empty: this target does not allow it. */
+const OF_JOBS = ["kill-worker", "job-write-refused", "job-call-failed"] as const;
+
+export function isOfJobs(id: FaultId): boolean {
+  return OF_JOBS.some((one) => one === id);
+}
+
+/** It waits for a write or a call, so only the samples show whether the target allows it. */
+export function isAimed(id: FaultId): id is "write-refused" | (typeof OF_JOBS)[number] {
+  return id === "write-refused" || isOfJobs(id);
+}
+
+/** The ways to inject a fault at one replica. Empty: this target does not allow it, or it is aimed. */
 export function waysOf(id: FaultId, { controls, links }: RunningTarget, replica: number): readonly LoadFault[] {
+  if (isAimed(id)) return [];
   switch (id) {
     case "kill-replica":
       return controls.kill ? [{ step: { fault: id, replica }, label: `replica ${replica} is killed` }] : [];

@@ -6,8 +6,10 @@ import { inject } from "../faults/list.ts";
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { Disruption } from "../report/load-report.ts";
-import { type FaultId, type LoadFault, waysOf } from "./fault-list.ts";
+import type { Aim } from "./aimed-faults.ts";
+import { type FaultId, isAimed, type LoadFault, waysOf } from "./fault-list.ts";
 import { RecoveryWatch } from "./figures/recovery-watch.ts";
+import { type Bounds, injectAimed } from "./inject-aimed.ts";
 import { sleepUntil } from "./shapes/open-step.ts";
 import type { RunningLoad } from "./shapes/running-load.ts";
 import { latencyLimitOf } from "./thresholds.ts";
@@ -20,6 +22,17 @@ const PAUSE_MS = 4_500;
 const FAULTS_MAX = 100;
 /** Until then, the next fault waits for the service. */
 const RECOVERY_MS_MAX = 30_000;
+/** An aimed fault ends when it has hit. The shares are those of the load's duration. */
+const AIMED = {
+  usualMs: 1_000,
+  pauseMs: 1_500,
+  lookMs: 250,
+  comesBackMsMax: 10_000,
+  untilShare: 0.9,
+  repeatsShare: 1 / 3,
+};
+
+type Turn = Aim | (LoadFault & { readonly id: FaultId });
 
 interface Span {
   readonly from: Micros;
@@ -31,21 +44,19 @@ export async function injectFaults(load: RunningLoad, span: Span, traffic: () =>
   await settleAll([traffic(), load.faults.length > 0 ? followSchedule(load, span) : undefined]);
 }
 
-/** Names the faults whose turn never came. Null: each had its turn. */
-export function untriedFaultsNote({ faults, triedFaults, plan }: RunningLoad): string | null {
-  const untried = faults.filter((id) => !triedFaults.has(id));
-  if (untried.length === 0) return null;
-  const lastsMs = Math.min(plan.timeoutMs * FAULT.timeouts, FAULT.msMax);
-  const neededMs = FIRST_AFTER_MS + (faults.length - 1) * (lastsMs + PAUSE_MS) + 2 * lastsMs;
-  const advice = `All need ${Math.ceil(neededMs / 1000)} s, and more if the service recovers slowly. --fault chooses among them`;
-  return `the load had no time for the fault${untried.length === 1 ? "" : "s"} ${untried.join(", ")}. ${advice}`;
+/** About how long a load must be, so that each fault has its turn. */
+export function neededMsOf(load: RunningLoad): number {
+  const lastsMs = Math.min(load.plan.timeoutMs * FAULT.timeouts, FAULT.msMax);
+  const timed = load.faults.filter((id) => !isAimed(id)).length;
+  const aimedMs = load.aims.reduce((sum, aim) => sum + AIMED.usualMs + pauseMsAfter(aim, load), 0);
+  return FIRST_AFTER_MS + aimedMs + (timed === 0 ? 0 : (timed - 1) * (lastsMs + PAUSE_MS) + 2 * lastsMs);
 }
 
 async function followSchedule(load: RunningLoad, { from, durationMs }: Span): Promise<void> {
   const { stage, meter, plan, signal } = load;
   const lastsMs = Math.min(plan.timeoutMs * FAULT.timeouts, FAULT.msMax, durationMs * FAULT.shareMax);
   const everyMs = Math.max(lastsMs + PAUSE_MS, durationMs / FAULTS_MAX);
-  const faults = faultsOf(load);
+  const turns = turnsOf(load);
   const watchFrom = (at: Micros): RecoveryWatch => new RecoveryWatch(at, latencyLimitOf(plan.thresholds));
   meter.recovery = watchFrom(from);
   /** The last fault, if the service was healthy before it and has not recovered yet. */
@@ -59,37 +70,66 @@ async function followSchedule(load: RunningLoad, { from, durationMs }: Span): Pr
     if (open?.recovery !== "unknown") open = null;
     return recoveryMs !== null;
   };
-  for (let atMs = Math.min(FIRST_AFTER_MS, durationMs / 4); atMs + 2 * lastsMs <= durationMs; atMs += everyMs) {
-    await sleepUntil(load, from + atMs * 1000);
+  const at = (ms: number): Micros => from + ms * 1000;
+  const until = at(durationMs * AIMED.untilShare);
+  const boundsNow = (): Bounds => ({
+    until,
+    repeatsUntil: Math.min(until, stage.now() + durationMs * AIMED.repeatsShare * 1000),
+  });
+  const onOver = (time: Micros): void => {
+    meter.recovery = watchFrom(time);
+  };
+  let turn = turns.next().value;
+  let atMs = Math.min(load.aims.length > 0 ? AIMED.pauseMs : FIRST_AFTER_MS, durationMs / 4);
+  // A kill is over at once, so it needs only the time to recover.
+  const hasTime = (): boolean =>
+    "step" in turn ? atMs + (turn.id === "kill-replica" ? 1 : 2) * lastsMs <= durationMs : at(atMs) < until;
+  for (let stepMs = everyMs; hasTime(); atMs += stepMs) {
+    await sleepUntil(load, at(atMs));
     if (signal.aborted) break;
     const wasHealthy = look();
-    if (open !== null || stage.now() > from + (atMs + lastsMs) * 1000) continue;
-    const fault = faults.next().value;
-    load.triedFaults.add(fault.id);
-    const disruption = await injectOne(load, fault, lastsMs, (at) => {
-      meter.recovery = watchFrom(at);
-    });
+    if (open !== null || stage.now() > at(atMs + lastsMs)) continue;
+    load.triedFaults.add(turn.id);
+    const disruption = await ("step" in turn
+      ? injectOne(load, turn, lastsMs, onOver)
+      : aimOne(load, turn, boundsNow(), onOver));
+    stepMs = "step" in turn ? everyMs : AIMED.lookMs;
+    if (!("step" in turn)) atMs = (stage.now() - from) / 1000 + pauseMsAfter(turn, load) - stepMs;
+    turn = turns.next().value;
     if (disruption === null) continue;
     load.disruptions.push(disruption);
     if (wasHealthy) open = disruption;
   }
-  await sleepUntil(load, from + durationMs * 1000);
+  await sleepUntil(load, at(durationMs));
   look();
 }
 
+/** A job that one fault has met must come back before the next, or its loss proves nothing. */
+function pauseMsAfter({ id }: Aim, { measured }: RunningLoad): number {
+  const { comesBackMs = Infinity } = measured.target.file.work ?? {};
+  const isDecided = (id === "kill-worker" || id === "job-write-refused") && comesBackMs <= AIMED.comesBackMsMax;
+  return isDecided ? comesBackMs + AIMED.lookMs : AIMED.pauseMs;
+}
+
 /**
- * Every kind once, in a seeded order, and then again. All shards get the same. A short load has time for few, so the
- * first is a kill: it does the most harm.
+ * Every fault once, and then again. All shards get the same. A short load has time for few, so the aimed faults lead,
+ * and the kill of a replica comes early: they do the most harm. The others follow in a seeded order.
  */
-function* faultsOf({ plan, faults, stage, replicas }: RunningLoad): Generator<LoadFault & { id: FaultId }, never> {
+function* turnsOf({ plan, faults, aims, stage, replicas }: RunningLoad): Generator<Turn, never> {
   const random = randomOf(plan.seed).fork("faults");
-  for (let kill = faults.indexOf("kill-replica"); ; ) {
-    for (const left = [...faults]; left.length > 0; kill = -1) {
-      const [id] = left.splice(kill >= 0 ? kill : random.below(left.length), 1);
-      const ways = id === undefined ? [] : waysOf(id, stage.running, random.below(replicas.length));
-      const way = ways[random.below(ways.length)];
-      if (id !== undefined && way !== undefined) yield { ...way, id };
-    }
+  const isFirst = (aim: Aim): boolean => aim.id !== "job-write-refused" && aims.find(({ id }) => id === aim.id) === aim;
+  const timed = faults.filter((id) => !isAimed(id));
+  const turnOf = (id: FaultId | undefined): readonly Turn[] => {
+    const ways = id === undefined ? [] : waysOf(id, stage.running, random.below(replicas.length));
+    const way = ways[random.below(ways.length)];
+    return id === undefined || way === undefined ? [] : [{ ...way, id }];
+  };
+  for (let kill = timed.indexOf("kill-replica"); ; kill = -1) {
+    const left = [...timed];
+    yield* aims.filter(isFirst);
+    if (kill >= 0) yield* turnOf(left.splice(kill, 1)[0]);
+    yield* aims.filter((aim) => !isFirst(aim));
+    while (left.length > 0) yield* turnOf(left.splice(random.below(left.length), 1)[0]);
   }
 }
 
@@ -100,21 +140,13 @@ async function injectOne(
   lastsMs: number,
   onOver: (at: Micros) => void,
 ): Promise<Disruption | null> {
-  const { stage, windows, meter } = load;
-  const { now, running } = stage;
+  const { now, running } = load.stage;
   const from = now();
-  const facts = {
-    type: "fault",
-    scenario: LOAD_SCENARIO,
-    id: `${LOAD_SCENARIO}/f${Math.round(from / 1000)}`,
-    fault: step.fault,
-    replica: step.replica ?? null,
-    ...("link" in step && { link: step.link }),
-  } as const;
+  const facts = { ...factsOf(step.fault, step.replica, from), ...("link" in step && { link: step.link }) };
   const { heal } = await inject(step, { controls: running.controls, replica: step.replica ?? 0, referenceOf: String });
   let until = now();
   try {
-    windows.recordFault({ ...facts, at: until, from, state: "injected" });
+    load.windows.recordFault({ ...facts, at: until, from, state: "injected" });
     if (step.fault !== "kill-replica" && step.fault !== "sessions-ended") await sleepUntil(load, from + lastsMs * 1000);
     until = now();
     onOver(until);
@@ -123,7 +155,43 @@ async function injectOne(
     throw error;
   }
   const { hasFired } = await heal();
-  windows.recordFault({ ...facts, at: now(), state: "healed" });
+  load.windows.recordFault({ ...facts, at: now(), state: "healed" });
+  return hasFired ? disruptionOf(load, { id: step.fault, label }, from, until) : null;
+}
+
+/** Null: it has hit nothing. */
+async function aimOne(
+  load: RunningLoad,
+  aim: Aim,
+  bounds: Bounds,
+  onOver: (at: Micros) => void,
+): Promise<Disruption | null> {
+  const { now } = load.stage;
+  const from = now();
+  const begun: ReturnType<typeof factsOf>[] = [];
+  const struck = await injectAimed(load, aim, bounds, (fault, replica) => {
+    const facts = factsOf(fault, replica, from);
+    begun.push(facts);
+    load.windows.recordFault({ ...facts, at: now(), from, state: "injected" });
+  });
+  const until = now();
+  onOver(until);
+  await struck?.heal?.();
+  for (const facts of begun) load.windows.recordFault({ ...facts, at: now(), state: "healed" });
+  return struck && disruptionOf(load, { id: aim.id, label: struck.label }, from, until);
+}
+
+function factsOf(fault: string, replica: number | null | undefined, from: Micros) {
+  const id = `${LOAD_SCENARIO}/f${Math.round(from / 1000)}`;
+  return { type: "fault", scenario: LOAD_SCENARIO, id, fault, replica: replica ?? null } as const;
+}
+
+function disruptionOf(
+  { meter }: RunningLoad,
+  names: Pick<Disruption, "id" | "label">,
+  from: Micros,
+  until: Micros,
+): Disruption {
   const [atMs = 0, untilMs = 0] = [from, until].map((time) => Math.round((time - meter.began) / 1000));
-  return hasFired ? { id: step.fault, label, atMs, untilMs, recovery: "unknown", recoveryMs: null } : null;
+  return { ...names, atMs, untilMs, recovery: "unknown", recoveryMs: null };
 }

@@ -39,6 +39,7 @@ export function runningLoad(
     windows,
     requests: new Requests(measured, stage, plan.shard),
     meter,
+    followUps: { sender: ready.followUps, transport: directTransport(patientSender, replicas), signal: stop.signal },
   };
   return {
     ...parts,
@@ -53,6 +54,8 @@ export function runningLoad(
     faults,
     disruptions: [],
     triedFaults: new Set(),
+    aims: ready.aims,
+    hits: { targets: new Set(), failure: null },
     deadline,
     endTraffic: () => deadline.begin(Math.max(0, Math.min(meter.durationMs, (stage.now() - meter.began) / 1000))),
     signal: stop.signal,

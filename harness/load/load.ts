@@ -19,6 +19,7 @@ import type { Progress } from "../runner/progress.ts";
 import { conclude, type MeasuredLoad } from "./conclusion.ts";
 import { type Deadline, TIME_IS_OVER } from "./deadline.ts";
 import { injectFaults } from "./fault-schedule.ts";
+import { followUpNotes, unacknowledgedGap } from "./follow-up-notes.ts";
 import { type Findings, withoutOpenLosses } from "./judging/findings.ts";
 import type { JudgeThread } from "./judging/judge-thread.ts";
 import { showLiveLine, showTimeLeft } from "./live-line.ts";
@@ -73,10 +74,17 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
   const { lastMarker, stillDown, gap } = await waitForService(load, { traffic, supervisor, usualMs, progress });
   stop.abort(DONE);
   const found = await lastFindings(load, judge, lastMarker, progress);
-  const findings = gap === null ? found : withoutOpenLosses(found, gap);
+  const gaps = [gap, unacknowledgedGap(ready.followUps)].filter((one) => one !== null);
+  const findings = gaps.reduce(withoutOpenLosses, found);
+  const notes = await followUpNotes(load);
   const end = endOf(ready, stop.signal.reason, signal);
   progress.step("stopping");
-  return measuredLoad(load, ready, options, { ...end, findings, stillDown: end.ending === "done" ? stillDown : null });
+  return measuredLoad(load, ready, options, {
+    ...end,
+    findings,
+    notes,
+    stillDown: end.ending === "done" ? stillDown : null,
+  });
 }
 
 /** Reasons why the clients stop, beside errors. */

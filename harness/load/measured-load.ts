@@ -7,8 +7,8 @@ import { joinedWatched, NOTHING_WATCHED, type Watched } from "../report/load-wat
 import { countText } from "../report/reporters/load-words.ts";
 import { isQuestion } from "../report/reporters/questions.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
-import { FAULT_IDS, usesToxiproxy } from "./fault-list.ts";
-import { untriedFaultsNote } from "./fault-schedule.ts";
+import { usesToxiproxy } from "./fault-list.ts";
+import { faultNotes } from "./fault-notes.ts";
 import type { Findings } from "./judging/findings.ts";
 import type { Mix } from "./load-plan.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
@@ -19,6 +19,8 @@ export type LoadEnd = Pick<LoadReport, "ending" | "endingMessage">;
 
 interface Outcome extends LoadEnd {
   readonly findings: Findings;
+  /** What it has sent and injected beside the requests, and what it has left out. */
+  readonly notes: readonly string[];
   readonly stillDown: string | null;
 }
 
@@ -35,7 +37,7 @@ export function measuredLoad(
 ): MeasuredLoad {
   const { meter, plan, measured } = load;
   const { facts, origin } = ready;
-  const { findings: found, ...end } = outcome;
+  const { findings: found, notes, ...end } = outcome;
   const findings = { ...found, weakEvidence: found.weakEvidence.concat(ready.question ?? []) };
   const beganMs = meter.began / 1000;
   const { shape, pace, timeoutMs, mix, lateMicrosMax } = plan;
@@ -47,7 +49,7 @@ export function measuredLoad(
   const faultGaps = hasNoFault && end.ending === "done" ? ["no fault was injected: run the load for longer"] : [];
   return {
     format: 1,
-    notes: notesOf(load, ready, options, { findings, hasGroundTruth }),
+    notes: [...notes, ...notesOf(load, ready, options, { findings, hasGroundTruth })],
     target: facts.target,
     operation: measured.operations.map(({ name }) => name).join(", "),
     contract: facts.contract.id,
@@ -162,7 +164,6 @@ function notesOf(
   const { rows, file } = measured.target;
   const dataFile = typeof file.data === "object" ? file.data.file : file.data;
   const mismatch = operations.every(({ changedField }) => changedField === null) ? operations[0].whyNoMismatch : null;
-  const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id)) : [];
   const notes = [
     !hasGroundTruth && "only the responses were checked: add `effects` to the target file, to check the database too",
     plan.mix.mismatches > 0 && mismatch !== null && `no mismatch was sent: ${mismatch}`,
@@ -173,8 +174,7 @@ function notesOf(
     meter.setupFailure !== null && `some operations were not sent, because their setup failed: ${meter.setupFailure}`,
     rows !== undefined && `the requests took their values from ${counted(rows.count, "row")} of ${dataFile}`,
     ...(load.stage.running.sandboxNotes?.() ?? []),
-    untriedFaultsNote(load),
-    impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
+    ...faultNotes(load),
     faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",
     findings.limited > 0 &&
       `harm that the target file documents in \`limits\` was seen ${countText(findings.limited)} times`,

@@ -20,14 +20,17 @@ import { type CheckUndisturbed, withSecondTry } from "../runner/second-try/secon
 import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { STORES } from "../stores/list.ts";
+import { type Aim, aimsOf } from "./aimed-faults.ts";
 import type { Deadline } from "./deadline.ts";
-import { FAULT_IDS, type FaultId, usesToxiproxy, waysOf } from "./fault-list.ts";
+import { FAULT_IDS, type FaultId, isAimed, usesToxiproxy, waysOf } from "./fault-list.ts";
+import { checkAccepted } from "./follow-up-notes.ts";
 import { type FoundEffects, foundEffects } from "./found-effects.ts";
 import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.ts";
 import type { LoadPlan } from "./load-plan.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
-import { isInMix, type OperationMix } from "./traffic/operation-mix.ts";
-import { withoutCustomer } from "./unpaid-setup.ts";
+import { FollowUpSender } from "./traffic/follow-up-sender.ts";
+import { hasFollowUps, isInMix, type OperationMix } from "./traffic/operation-mix.ts";
+import { SampleFollower } from "./traffic/sample-follower.ts";
 import { type WatchSettings, watchSettingsOf } from "./watching/watch-settings.ts";
 
 /** For requests before and after the load. */
@@ -55,6 +58,9 @@ export interface ReadyTarget extends AsyncDisposable {
   readonly facts: RunFacts;
   readonly replicas: number;
   readonly faults: readonly FaultId[];
+  readonly aims: readonly Aim[];
+  /** It knows which follow-ups the target accepts. */
+  readonly followUps: FollowUpSender;
   /** When the clock of `stage` began, in milliseconds since 1970. */
   readonly origin: number;
   /** Null: the load watches neither tables nor calls. */
@@ -106,10 +112,15 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
   };
   try {
     const running = (await environment.target.lateLinks?.open()) ?? environment.target;
-    const faults = possibleFaults(plan.faults, running);
+    if (plan.faults !== "all")
+      possibleFaults(
+        plan.faults.filter((id) => !isAimed(id)),
+        running,
+        [],
+      );
     const began = performance.now();
     const stage = await narrowedStage({
-      name: faults.length > 0 ? "faulty-1" : "calm",
+      name: wanted.length > 0 ? "faulty-1" : "calm",
       runId: newRunId(),
       target: given.target,
       running,
@@ -120,13 +131,20 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
       timeoutMs: Math.max(PLAIN_TIMEOUT_MS, plan.timeoutMs),
     });
     progress.step("checking that the target works");
+    const followUps = new FollowUpSender(stage.sessions);
+    if (given.operations.some((one) => hasFollowUps(given, one)))
+      stage.sessions.follower = new SampleFollower(stage, given, followUps);
     const checked = await checkedTarget(given, stage, options, check);
+    checkAccepted(given, followUps);
+    followUps.stopLearning();
+    const aims = aimsOf(checked.stage, checked.watch).filter(({ id }) => wanted.includes(id));
+    const faults = possibleFaults(plan.faults, running, aims);
     signal.removeEventListener("abort", abort);
     const origin = performance.timeOrigin + began;
-    return { ...checked, faults, replicas: running.urls.length, origin, [Symbol.asyncDispose]: end };
+    return { ...checked, faults, aims, followUps, replicas: running.urls.length, origin, [Symbol.asyncDispose]: end };
   } catch (error) {
     await end();
-    throw withoutCustomer(given, error) ?? error;
+    throw error;
   }
 }
 
@@ -202,14 +220,15 @@ async function checkedTarget(
   };
 }
 
-function possibleFaults(wanted: LoadPlan["faults"], running: RunningTarget): readonly FaultId[] {
-  const possible = FAULT_IDS.filter((id) => waysOf(id, running, 0).length > 0);
+function possibleFaults(wanted: LoadPlan["faults"], running: RunningTarget, aims: readonly Aim[]): readonly FaultId[] {
+  const possible = FAULT_IDS.filter((id) => waysOf(id, running, 0).length > 0 || aims.some((aim) => aim.id === id));
   const missing =
     wanted === "all" ? (possible.length === 0 ? FAULT_IDS : []) : wanted.filter((id) => !possible.includes(id));
   if (missing.length === 0) return wanted === "all" ? possible : wanted;
   const { client } = running.links;
-  const why =
-    typeof client === "object" && missing.some(usesToxiproxy)
+  const why = missing.every(isAimed)
+    ? "the samples showed no such write or call. A load must watch the tables and calls, and refuses writes only in a PostgreSQL database that it starts"
+    : typeof client === "object" && missing.some(usesToxiproxy)
       ? `Toxiproxy is not available (${"lacking" in client ? client.lacking : client.skip})`
       : "Idemproof can kill or pause only what it starts (`start`), and Toxiproxy needs an http:// URL";
   throw new Failure("usage", `this target does not allow the faults ${missing.join(", ")}: ${why}`);

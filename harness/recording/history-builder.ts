@@ -78,6 +78,9 @@ export class HistoryBuilder {
       case "setup":
         // The readings of a load leave out what its setups wrote.
         return;
+      case "follow-up":
+        if (event.sent.isResent) this.#draft(event.scenario).resent.add(event.sent.reference);
+        return;
       case "statement": {
         const { type: _, ...step } = event;
         this.#steps.push(step);

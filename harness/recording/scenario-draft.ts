@@ -23,6 +23,7 @@ export class ScenarioDraft {
   readonly #jobs = new Map<string | undefined, Job>();
   /** By name. A repeat replaces them. */
   readonly related = new Map<string, RelatedGroup>();
+  readonly resent = new Set<string>();
   readonly recoveries: RecoveryCheck[] = [];
   readonly #interleavings: RunInterleaving[] = [];
   #explored: Explored[] = [];
@@ -161,6 +162,7 @@ export class ScenarioDraft {
       interleavings: this.#interleavings,
       explored: this.#explored,
       ...(this.related.size > 0 && { related: [...this.related.values()] }),
+      ...(this.resent.size > 0 && { resent: this.resent }),
       faults: this.faults.windows,
       ...around,
       recoveries: this.recoveries,

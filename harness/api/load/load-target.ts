@@ -18,12 +18,10 @@ import { backendsOf } from "../backends.ts";
 import { checkHosts } from "../hosts.ts";
 import { ownCommand } from "../own-command.ts";
 import { version } from "../package.ts";
-import { withoutGroups } from "../part-scenarios.ts";
 import type { Observer } from "../run-parts.ts";
 import { saveThenShow } from "../save-then-show.ts";
 import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
 import type { TargetPart } from "../target-parts.ts";
-import { warnOfUnfaultedWork } from "../work-warning.ts";
 import { readBaseline } from "./baseline-file.ts";
 import { argumentsOf, flagsOf, type LoadChoices, planOf } from "./load-choices.ts";
 import { checkWindowsAreOurs, LOAD_FILES, pageCode, saveLoad, withEvidencePage } from "./load-files.ts";
@@ -37,21 +35,21 @@ export interface LoadObserver extends Pick<Observer, "signal" | "progress"> {
   readonly endsWithinMs?: number;
 }
 
-/** `parts`: the operations of a target file, and its deliveries if it has both. `words`: what names the target on a command line. */
+/** `parts`: those of a target file. `words`: what names the target on a command line. */
 export async function loadTarget(
   parts: readonly [Part, ...Part[]],
   words: readonly string[],
   given: LoadChoices,
   { signal, progress, onConcluded, endsWithinMs }: LoadObserver,
 ): Promise<LoadReport> {
-  const [{ target }, ...others] = withoutGroups(parts, "load");
+  const [{ target }, ...others] = parts;
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);
   const weights = choices.operation === undefined ? undefined : weightsOf(choices.operation);
-  const mix = operationMixOf([startedForLoad(target), ...others.map((part) => startedForLoad(part.target))], weights);
+  const started = [startedForLoad(target), ...others.map((part) => startedForLoad(part.target))] as const;
+  const mix = operationMixOf(started, weights, whyNoGroups(plan));
   checkTarget(mix, plan);
-  if (plan.faults.length > 0) warnOfUnfaultedWork(mix.target, "load");
   const directory = resolve(choices.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await checkWindowsAreOurs(directory);
@@ -110,6 +108,12 @@ async function metricsAt(port: number | undefined): Promise<MetricsServer | unde
   return port === undefined
     ? undefined
     : (await import("../../load/metrics/metrics-server.ts")).MetricsServer.start(port);
+}
+
+function whyNoGroups({ shape, watches, shard }: LoadPlan): string | null {
+  if (shape.mode === "connections") return "a closed loop sends single requests";
+  if (shard.count > 1) return "the load has shards";
+  return watches ? null : "the load watches no tables";
 }
 
 function startedForLoad(target: DescribedTarget): DescribedTarget {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { writeCreditTarget } from "../../dev/testing/credit-target.ts";
+import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { loadSchema } from "../../report/load-report.ts";
 
 const directory = await mkdtemp(join(tmpdir(), "idemproof-watching-"));
@@ -62,5 +63,30 @@ describe.concurrent("a load without an effects query", { timeout: 240_000 }, () 
     const { code, report } = await overloaded({ EFFECT: "credit", FENCED: "no", ...SQLITE }, "--no-watch");
     expect(report.watched).toMatchObject({ tables: [], omitted: [expect.stringContaining("--no-watch")] });
     expect(code).toBe(3);
+  });
+});
+
+describe.concurrent("a load that refuses the write of a handler of Stripe's events", { timeout: 240_000 }, () => {
+  const server = join(import.meta.dirname, "..", "..", "dev", "testing", "top-up-server.js");
+  /** A duplicate of an event would repair a loss. */
+  const load = "--rate 5 --duration 5 --mix duplicates=0,retries=0 --fault write-refused --timeout 30s --lateness 60s";
+
+  test.each([
+    ["fails a handler that swallows the error", "yes", 1, ["lost"]],
+    ["passes one that lets the event come again", "", 0, []],
+  ])("%s", async (_, SWALLOWS, expected, harms) => {
+    const env = { PORT: "${port}", DATABASE_URL: "${postgres}", STRIPE_API_BASE: "${dependency.stripe}", SWALLOWS };
+    const folder = await writeTargetFolder(join(directory, String(++count)), {
+      start: { command: `exec ${process.execPath} ${server}`, env },
+      dependencies: { stripe: { preset: "stripe", webhook: { route: "POST /hooks", secret: "whsec_example" } } },
+      contract: { extends: "neutral" },
+      effects: undefined,
+    });
+    const args = ["load", folder, ...load.split(" "), "--json", "--report-dir", join(folder, "reports")];
+    const { code, stdout, stderr } = await idemproof(args);
+    expect(stdout, stderr).not.toBe("");
+    const { violations, notes } = loadSchema.parse(JSON.parse(stdout));
+    expect(notes).toContain("the fault write-refused hit: an insert into credits");
+    expect([code, violations.map(({ harm }) => harm)]).toEqual([expected, harms]);
   });
 });

@@ -24,6 +24,9 @@ const IMPLIED: Readonly<Record<string, Fields>> = {
   "customer.subscription.deleted": { status: "canceled" },
 };
 
+/** A long load announces more objects than it can keep. */
+const OBJECTS_MAX = 100_000;
+
 export class AnnouncedObjects {
   readonly #byId = new Map<string, Fields>();
 
@@ -35,6 +38,8 @@ export class AnnouncedObjects {
     if (typeof type !== "string" || typeof id !== "string") return;
     const kind = type.replace(/^customer\.(?=.*\.)|\.[^.]*$/g, "");
     this.#byId.set(id, { object: kind, ...this.#byId.get(id), ...IMPLIED[type], ...(object as Fields) });
+    const [oldest = ""] = this.#byId.keys();
+    if (this.#byId.size > OBJECTS_MAX) this.#byId.delete(oldest);
   }
 
   /** The preset, with the announced fields in each object that a call retrieves. */

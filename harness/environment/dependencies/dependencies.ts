@@ -63,7 +63,7 @@ export class Dependencies implements Disposable {
     if (options.isLoad) {
       const directory = await reaper.makeDirectory("idemproof-proxy-");
       opened.thread = new StandInThread({ file, options: { secrets: options.secrets }, directory }, opened);
-      for (const [replica, names] of await opened.thread.names) opened.#names.set(replica, names);
+      for (const [caller, names] of await opened.thread.names) opened.#names.set(caller, names);
       return opened;
     }
     const hosts = opened.#standIns.flatMap(({ file }) => file.host ?? []);
@@ -80,11 +80,11 @@ export class Dependencies implements Disposable {
     return Object.fromEntries(this.#standIns.map(({ name, facts }) => [name, facts]));
   }
 
-  /** Gives a worker addresses of its own, so that its calls show it. In a load all workers share theirs. */
+  /** Gives a worker addresses of its own, so that its calls show it. In a load, the services of a compose file share theirs. */
   async openFor(caller: Caller): Promise<Names> {
-    if (this.thread !== undefined) return this.namesOf(null);
     const known = this.#names.get(caller);
     if (known !== undefined) return known;
+    if (this.thread !== undefined) return this.namesOf(null);
     const { certificates, bundle } = this.#tls ?? {};
     const hasHosts = this.#standIns.some(({ file }) => file.host !== undefined);
     const proxy = certificates && hasHosts && { proxy: await this.#openProxy(certificates, caller) };
@@ -104,6 +104,8 @@ export class Dependencies implements Disposable {
 
   /** The target is about to get this event of its target file. */
   announce(body: string): void {
+    // A failure of the thread ends the load with its own message.
+    this.thread?.ask("announce", body).catch(() => undefined);
     for (const { file, announced } of this.#standIns) if (file.preset === "stripe") announced.add(body);
   }
 

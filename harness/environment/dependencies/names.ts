@@ -16,6 +16,11 @@ export function namesInText(text: string): readonly string[] {
   return [...new Set(words.filter((word) => /\d/.test(word) && /[a-z-]/.test(word)))].slice(0, NAMES_MAX);
 }
 
+/** For a name that `namesInText` has found. */
+export function isMarker(name: string): boolean {
+  return /^ip[0-9a-f]{8}-/.test(name);
+}
+
 /** The ids that a response has made, such as that of the charge of a payment. A later call may have only one of them. */
 export function newNamesIn(response: string | Buffer, known: readonly string[]): string {
   const names = namesInText(String(response)).filter((name) => !known.includes(name));

@@ -8,8 +8,10 @@ import type { CallPosition } from "../../model/run/outbound.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { ServerOptions } from "../server-options.ts";
 import type { Names } from "../target-command.ts";
+import type { CallCut, CutCaller } from "./call-cuts.ts";
 import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";
+import type { Claim, PlainNews, PlainPaid, Unclaimed } from "./held-news.ts";
 import type { Arrival, SeenCall } from "./seen-call.ts";
 
 export interface StandInSettings {
@@ -19,14 +21,30 @@ export interface StandInSettings {
   readonly directory: string;
 }
 
-type CallEnd = Pick<SeenCall, "result" | "made" | "isGuarded">;
-type AllNames = readonly (readonly [replica: number | null, names: Names])[];
+type CallEnd = Pick<SeenCall, "result" | "made" | "isGuarded" | "cut">;
+type AllNames = readonly (readonly [caller: number | string | null, names: Names])[];
+
+/** What the thread does on request. */
+export interface StandInControls {
+  take(claim: Claim): PlainNews;
+  pay(number: number): PlainPaid | null;
+  unclaimed(_: null): Unclaimed;
+  /** As `Dependencies.announce`. */
+  announce(body: string): void;
+  /** As `CallCuts.arm` and `CallCuts.release`. */
+  cut(cut: CallCut): Promise<CutCaller | null>;
+  release(_: null): void;
+}
+
+type Control = keyof StandInControls;
 
 export type ToStandIns =
+  | { readonly type: "ask"; readonly id: number; readonly control: Control; readonly value: unknown }
   | { readonly type: "go"; readonly id: number }
   | { readonly type: "hand-over"; readonly port: MessagePort | null };
 
 export type FromStandIns =
+  | { readonly type: "answer"; readonly id: number; readonly value: unknown }
   | { readonly type: "listening"; readonly names: AllNames }
   | { readonly type: "added"; readonly id: number; readonly arrival: Arrival }
   | { readonly type: "pass"; readonly id: number; readonly position: CallPosition }
@@ -52,6 +70,8 @@ export class StandInThread implements Disposable {
   readonly #log: CallLog;
   readonly #faults: CallFaults;
   readonly #open = new Map<number, SeenCall>();
+  readonly #asked = new Map<number, { resolve(value: never): void; reject(error: Error): void }>();
+  #questions = 0;
   #failure: string | null = null;
 
   constructor(settings: StandInSettings, { log, faults }: { readonly log: CallLog; readonly faults: CallFaults }) {
@@ -71,6 +91,7 @@ export class StandInThread implements Disposable {
       this.#worker.on("error", (error) => {
         this.#failure = `the stand-ins of the dependencies failed: ${messageOf(error)}`;
         reject(error);
+        for (const one of this.#asked.values()) one.reject(new Error(this.#failure));
       });
     });
   }
@@ -84,7 +105,22 @@ export class StandInThread implements Disposable {
     this.#worker.postMessage({ type: "hand-over", port } satisfies ToStandIns, port === null ? [] : [port]);
   }
 
+  /** Rejects if the thread has failed. */
+  ask<Name extends Control>(
+    control: Name,
+    value: Parameters<StandInControls[Name]>[0],
+  ): Promise<Awaited<ReturnType<StandInControls[Name]>>> {
+    if (this.#failure !== null) return Promise.reject(new Error(this.#failure));
+    const id = ++this.#questions;
+    this.#worker.postMessage({ type: "ask", id, control, value } satisfies ToStandIns);
+    return new Promise((resolve, reject) => this.#asked.set(id, { resolve, reject }));
+  }
+
   async #mirror(message: Exclude<FromStandIns, { type: "listening" }>): Promise<void> {
+    if (message.type === "answer") {
+      this.#asked.get(message.id)?.resolve(message.value as never);
+      return void this.#asked.delete(message.id);
+    }
     if (message.type === "refused") return this.#log.refuse(message.host);
     if (message.type === "added") return void this.#open.set(message.id, this.#log.add(message.arrival));
     const { id } = message;

@@ -1,10 +1,20 @@
 /** The thread that serves the stand-ins of a load. `stand-in-thread.ts` starts it. */
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { CallPosition } from "../../model/run/outbound.ts";
+import { besideNamesOf } from "../worker.ts";
+import { CallCuts } from "./call-cuts.ts";
 import { CallFaults } from "./call-faults.ts";
 import { Dependencies } from "./dependencies.ts";
+import { HeldNews } from "./held-news.ts";
 import type { Arrival, SeenCall } from "./seen-call.ts";
-import type { CallBatch, EndedCall, FromStandIns, StandInSettings, ToStandIns } from "./stand-in-thread.ts";
+import type {
+  CallBatch,
+  EndedCall,
+  FromStandIns,
+  StandInControls,
+  StandInSettings,
+  ToStandIns,
+} from "./stand-in-thread.ts";
 
 const SEND_EVERY_MS = 200;
 /** A key or an object stays for this long after its last use, and at a low rate for this many further calls. */
@@ -15,6 +25,7 @@ const { file, options, directory } = workerData as StandInSettings;
 const tell = (message: FromStandIns): void => parentPort?.postMessage(message);
 /** The calls that began during the calibration. */
 const ids = new WeakMap<SeenCall, number>();
+const cuts = new CallCuts();
 const held = new Map<number, () => void>();
 const ended: EndedCall[] = [];
 /** How many calls there were at earlier times. */
@@ -25,9 +36,9 @@ let port: MessagePort | null | undefined;
 
 /** The calibration holds a call, to see whether its request waits for it. */
 class AskingFaults extends CallFaults {
-  override async pass(call: SeenCall, position: CallPosition): Promise<"go"> {
+  override async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
     const id = ids.get(call);
-    if (id === undefined) return "go";
+    if (id === undefined) return cuts.pass(call, position);
     tell({ type: "pass", id, position });
     await new Promise<void>((resolve) => held.set(id, resolve));
     return "go";
@@ -44,15 +55,34 @@ dependencies.log.observer = {
     tell({ type: "added", id: count, arrival: arrivalOf(call) });
   },
   ended(call) {
-    const { result, made, isGuarded, at } = call;
+    const { result, made, isGuarded, at, cut } = call;
     const id = ids.get(call);
     if (id !== undefined) tell({ type: "ended", id, end: { result, made, isGuarded } });
-    else if (port) ended.push({ ...arrivalOf(call), result, made, atMs: Date.now() - (performance.now() - at) });
+    else if (port)
+      ended.push({
+        ...arrivalOf(call),
+        result,
+        made,
+        ...(cut && { cut }),
+        atMs: Date.now() - (performance.now() - at),
+      });
   },
   refused: (host) => tell({ type: "refused", host }),
 };
-parentPort?.on("message", (message: ToStandIns) => {
+const news = new HeldNews();
+dependencies.log.news.otherwise = (one, call) => news.add(one, call);
+const controls: StandInControls = {
+  take: (claim) => news.take(claim),
+  pay: (number) => news.pay(number),
+  unclaimed: () => news.unclaimed(),
+  announce: (body) => dependencies.announce(body),
+  cut: (cut) => cuts.arm(cut),
+  release: () => cuts.release(),
+};
+parentPort?.on("message", async (message: ToStandIns) => {
   if (message.type === "hand-over") port = message.port;
+  else if (message.type === "ask")
+    tell({ type: "answer", id: message.id, value: await controls[message.control](message.value as never) });
   else {
     held.get(message.id)?.();
     held.delete(message.id);
@@ -64,8 +94,9 @@ setInterval(() => {
     port?.postMessage({ calls: ended.splice(0), refusedHosts } satisfies CallBatch);
 }, SEND_EVERY_MS);
 setInterval(forget, FORGET_EVERY_MS);
-const replicas = [null, ...Array(file.start?.replicas ?? 0).keys()];
-tell({ type: "listening", names: replicas.map((replica) => [replica, dependencies.namesOf(replica)]) });
+const callers = [null, ...Array(file.start?.replicas ?? 0).keys(), ...besideNamesOf(file).map(({ name }) => name)];
+for (const caller of callers) await dependencies.openFor(caller);
+tell({ type: "listening", names: callers.map((caller) => [caller, dependencies.namesOf(caller)]) });
 
 function arrivalOf({ dependency, route, noun, key, digest, likeness, isGuarded, replica, names }: SeenCall): Arrival {
   return { dependency, route, noun, key, digest, likeness, isGuarded, replica, names };
@@ -76,5 +107,7 @@ function forget(): void {
   counts.push({ at: now, count });
   const index = counts.findLastIndex((one) => now - one.at > KEPT.ms && count - one.count > KEPT.calls);
   const last = counts.splice(0, index + 1).at(-1);
-  if (last !== undefined) dependencies.forgetBefore(last.at);
+  if (last === undefined) return;
+  dependencies.forgetBefore(last.at);
+  news.forgetBefore(last.at);
 }

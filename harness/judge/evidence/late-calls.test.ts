@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
-import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
+import { answer, effect, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { CallSite, OutboundCall } from "../../model/run/outbound.ts";
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { watchedCalls } from "../../report/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
@@ -15,6 +16,7 @@ const LEASE = { comesBackMs: 1_000 };
 interface Reading {
   readonly isSettled?: boolean;
   readonly comesBackMs?: number;
+  readonly isLoad?: boolean;
 }
 
 const tieTo = (reference: string) => ({ tie: { reference, endpoint: "create", by: "name" } }) as const;
@@ -29,13 +31,17 @@ const failedCall = () => sent().fault("processor", { replica: 0, operation: "op"
 const killed = (sketch = sent(), ms = 40) => sketch.fault("kill-replica", { replica: 0 }, ms, ms + 20);
 
 function judged(sketch: HistorySketch, calls: OutboundCall[], site: object = {}, reading: Reading = {}) {
-  const { isSettled = true, ...lease } = reading;
+  const { isSettled = true, isLoad, ...lease } = reading;
   const late = { isSettled };
   const footprints = { create: [{ ...SITE, ...site }] };
   const outbound = { calls, footprints, late, uncertain: [], called: ["mail"], refusedHosts: [] };
   const dependencies = { mail: { honoursKeys: false, atMostOnce: false } };
   const events = sketch
     .events()
+    .map(
+      (one): Event =>
+        isLoad ? JSON.parse(JSON.stringify(one).replaceAll(`"${SCENARIO}"`, `"${LOAD_SCENARIO}"`)) : one,
+    )
     .map((one): Event => (one.type === "run" ? { ...one, run: { ...one.run, dependencies, ...lease } } : one));
   const run = historyOf([...events, { type: "calls", at: 0, stage: "calm", outbound }]);
   const [history] = run.scenarios;
@@ -86,6 +92,15 @@ test("a job that may have met the fault of another operation is left to a repeat
   const once = () => workerKilled(withNext(), "op", 40);
   expect(judged(once(), calls, {}, LEASE).missing).toEqual(["op lost"]);
   expect(judged(workerKilled(once(), "next", 140), calls, {}, LEASE).missing).toEqual(["op met-again"]);
+});
+
+test("in a load, a job is lost only if it was due back from one kill before the next fault", () => {
+  const once = () => sent().fault("kill-worker", {}, 40, 60);
+  const missingAfter = (sketch: HistorySketch, reading: Reading = LEASE) =>
+    judged(sketch, [], {}, { ...reading, isLoad: true }).missing;
+  expect([missingAfter(once()), missingAfter(killed(once(), 1_100))]).toEqual([["op lost"], ["op lost"]]);
+  for (const missing of [missingAfter(killed(once(), 900)), missingAfter(once(), {}), missingAfter(killed())])
+    expect(missing).toEqual(["op may-come-back"]);
 });
 
 test("a slow commit excuses no missing job, unless the job may wait behind that of a killed worker", () => {

@@ -55,7 +55,7 @@ export function callShares(history: History): readonly Share[] {
     const calls = standing.filter((call) => siteOf(call) === name);
     const unit = Math.max(1, ...all.map((one) => unitOf(one, run.dependencies?.[site.dependency])));
     const isLate = all.every(({ due, isNamed, isRequired }) => due !== undefined && !isNamed && isRequired !== false);
-    const isCertain = isLate && outbound.late?.isSettled === true;
+    const isCertain = isLate && outbound.late?.isSettled === true && history.faults.length === 0;
     const proves = { twice: true, lost: isCertain || all.every((one) => one.isAwaited && mayBeRequired(one)) };
     return {
       id: name,

@@ -37,10 +37,28 @@ export function doubtAbout(history: History, { attempts, isOvertaken }: MissingW
     ? met.some(isOwn) || (met.length < all.length && !isOvertaken)
     : all.length > 0 || attempts.some((one) => !hasResponse(one) || isServerError(one));
   if (!isInWork && met.some(({ fault }) => STORE_LOSSES.includes(fault))) return "store-lost";
+  if (isUnderLoad(scenario) && all.length > 0) return isLostUnderLoad(history, attempts, met) ? null : "no-limit";
   if (isTouched && (run.comesBackMs === undefined || isUnderLoad(scenario))) return "no-limit";
   // A repeat runs alone, and waits for each job before the next fault.
   const isRepeat = from >= (scenario.repeats?.[0]?.at ?? Infinity);
   return isInWork && !isRepeat && !met.every(isOwn) ? "met-again" : null;
+}
+
+/**
+ * A job of a load may meet many faults, and then rightly give up. So its work is lost only if its other writes say that it
+ * is done, or if it was due back from one hit before the next fault came.
+ */
+function isLostUnderLoad(
+  { run, footprints }: History,
+  [first]: readonly Recorded[],
+  met: readonly FaultWindow[],
+): boolean {
+  const [fault, next] = met;
+  if (run.comesBackMs === undefined || first === undefined) return false;
+  if (footprints?.finished?.has(first.attempt.reference)) return true;
+  return (
+    fault !== undefined && isWorkFault(fault.fault) && (next?.from ?? Infinity) > fault.until + run.comesBackMs * 1000
+  );
 }
 
 /** The faults of the environment that can have failed the job, or one that it waits behind. */

@@ -68,7 +68,7 @@ export function writtenUses(
       isPlain,
       isComparable: isPlain && operations.length === 1 && remembered.has(use),
       hasOwnKey: valid.has(use) && kinds.every(({ key }) => FINDABLE_KEY.test(key ?? "")),
-      isDisturbed: history.faults.length > 0 || attempts.some(hasFailed),
+      isDisturbed: history.faults.length > 0 || attempts.some(hasFailed) || history.resent?.has(reference) === true,
       mayHaveFailed: history.faults.some(
         (fault) => fault.fault === "processor" && operations.some(({ operation }) => operation === fault.operation),
       ),

@@ -2,9 +2,11 @@
  * Finds lost operations: the client got a success, but the database has no effect, or the processor has no charge
  * although the operation needs one.
  */
+
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
+import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { name } from "../evidence/responses.ts";
 import { isLost } from "../ledger/harm.ts";
@@ -28,16 +30,17 @@ export const acknowledgedEffectExists = {
       const lacking = mains.find((tally) => isLost(tally, entry));
       if (lacking === undefined) continue;
       if (lacking.calls !== undefined) violations.push(missingLate(entry, lacking, lacking.calls));
-      else violations.push(lacking.most < entry.must ? missing(entry, lacking) : unstored(entry, lacking));
+      else violations.push(lacking.most < entry.must ? missing(history, entry, lacking) : unstored(entry, lacking));
     }
     if (checked === 0 && !effects.known) return withoutGroundTruth(effects);
     return verdictOf(checked, violations, "no operation got a success response");
   },
 } as const satisfies Invariant;
 
-function missing({ use, witnesses, must, tallies }: Entry, tally: Tally): Violation {
+function missing({ scenario }: History, { use, witnesses, must, tallies }: Entry, tally: Tally): Violation {
   const [noun, place] = [nounOf(tally), placeOf(tally)];
-  const others = tally.source === "table" ? otherWritesOf(tallies) : [];
+  // A load adds up the other writes of all its operations, so it does not know those of this one.
+  const others = tally.source === "table" && !isUnderLoad(scenario) ? otherWritesOf(tallies) : [];
   const where = others.length === 0 ? place : `${tally.site}, although it changed ${others.join(" and ")}`;
   return violation(witnesses, {
     kind: noun === "charge" ? "missing-charge" : noun === "call" ? "missing-call" : "missing-effect",

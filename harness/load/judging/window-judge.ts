@@ -198,7 +198,9 @@ export class WindowJudge implements AsyncDisposable {
     await this.#follow(true);
     const began = performance.now();
     const lateMs = this.#watch?.tables?.sampled.lateMs ?? 0;
-    const patienceMs = this.#settings.watch?.calls?.patienceMs ?? 0;
+    const { calls, comesBackMs } = this.#settings.watch ?? {};
+    const hasFaults = (this.#watch?.parts.sent.faultsAfter(0).length ?? 0) > 0;
+    const patienceMs = Math.max(calls?.patienceMs ?? 0, hasFaults && comesBackMs ? comesBackMs + EFFECT_WITHIN_MS : 0);
     const countsCalls = this.#watch?.calls?.hasUnnamedLateCalls ?? false;
     for (let changedAt = began, failures = 0; ; await sleep(BETWEEN_READINGS_MS)) {
       const from = performance.now();
@@ -218,7 +220,7 @@ export class WindowJudge implements AsyncDisposable {
       const quietMs = stableMs && Math.max(stableMs, Math.min(LATE_QUIET_FACTOR * lateMs, LATE_QUIET_MS_MAX));
       const idleMs = this.#watch?.idleMs(countsCalls || from - began < RESTLESS_MS) ?? Infinity;
       if (result !== "unreadable" && (stableMs === 0 || (from - changedAt >= stableMs && idleMs >= quietMs))) {
-        const doubt = `a late call may take ${Math.round(patienceMs / 1000)} s, and the load had to end before that`;
+        const doubt = `late work may take ${Math.round(patienceMs / 1000)} s, and the load had to end before that`;
         return { quietMs, doubt: mayLack && stableMs < patienceMs ? doubt : null };
       }
       this.#tell({ type: "looked", isChanging: result === "changed" || idleMs < EFFECT_WITHIN_MS });

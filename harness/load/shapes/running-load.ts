@@ -2,6 +2,7 @@
 import type { Sender } from "../../bench/sender/sender.ts";
 import type { Random } from "../../core/random.ts";
 import type { Disruption } from "../../report/load-report.ts";
+import type { Aim } from "../aimed-faults.ts";
 import type { Deadline } from "../deadline.ts";
 import type { FaultId } from "../fault-list.ts";
 import type { LoadPlan } from "../load-plan.ts";
@@ -25,6 +26,10 @@ export interface RunningLoad extends TrafficParts {
   readonly disruptions: Disruption[];
   /** The faults whose turn has come, also those that had no effect. */
   readonly triedFaults: Set<FaultId>;
+  /** The turns of those among `faults` that are aimed. */
+  readonly aims: readonly Aim[];
+  /** Each target is the id of a fault and what it has hit. `failure`: why no write could be refused. */
+  readonly hits: { readonly targets: Set<string>; failure: string | null };
   readonly deadline: Deadline;
   /** Starts the deadline. Call it when the last operation has begun, before any wait. */
   endTraffic(): void;

@@ -5,6 +5,7 @@ import { isRetryInTime, retryAfterMs } from "../../model/run/retry-policy.ts";
 import { UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { contractOf } from "../../model/target/target.ts";
+import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import type { StepTally } from "../figures/step-tally.ts";
 import type { LoadPlan } from "../load-plan.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
@@ -22,6 +23,8 @@ const BACKOFF_MS = 200;
 const LATE_MS_MAX = 1_000;
 /** A client that is told to wait for longer gives up. */
 const RETRY_AFTER_MS_MAX = 5_000;
+/** The stand-in may forget a Checkout Session after two minutes. A later success could not be paid, and would look lost. */
+const PAYABLE_MICROS = 100_000_000;
 
 export class Clients {
   readonly #unresolved: UnresolvedKeys;
@@ -119,15 +122,21 @@ export class Clients {
     const { duplicates, retries, mismatches } = this.#plan.mix;
     const draw = this.#kinds.next() * 100;
     const first = this.#untilFinal(operation, transport, dueAt);
+    const { followUps } = operation;
+    // Only an operation that is sent twice gets its follow-ups twice. The judge takes any other one as a clean sample.
     if (draw < duplicates) {
-      await Promise.all([first, this.#untilFinal(operation, transport, dueAt)]);
+      await Promise.all([first, this.#untilFinal(operation, transport, dueAt), followUps?.race()]);
+      await followUps?.send(true);
       return;
     }
     await first;
+    if (followUps !== null) await followUps.send();
     if (!operation.hasSucceeded || draw >= duplicates + retries + mismatches) return;
     const kind = draw < duplicates + retries ? "plain" : "mismatch";
     if (kind === "mismatch" && !operation.canMismatch) return;
-    if (await this.#wait(operation, this.#waits.next() * LATE_MS_MAX)) await operation.send(transport, kind);
+    if (!(await this.#wait(operation, this.#waits.next() * LATE_MS_MAX))) return;
+    await operation.send(transport, kind);
+    if (kind === "plain") await followUps?.sendAgain();
   }
 
   async #untilFinal(operation: Operation, transport: Transport, dueAt: Micros | undefined): Promise<void> {
@@ -156,6 +165,7 @@ export class Clients {
   /** Will the target still know the key when a request that is sent in `ms` times out? Later, it may execute it again. */
   #isRemembered({ begunAt, mixed }: Operation, ms: number): boolean {
     const { target, now } = this.#parts.stage;
+    if (webhooksOf(target.file).length > 0 && now() - begunAt > PAYABLE_MICROS) return false;
     const contract = contractOf(target, mixed.name);
     const { retentionMs } = contract;
     if (retentionMs === "undocumented") return true;

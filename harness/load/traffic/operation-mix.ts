@@ -3,6 +3,8 @@ import { baselineOf, unknownOperation, whyNoMismatchOf } from "../../bench/measu
 import { Failure } from "../../core/fail.ts";
 import { changeableFields } from "../../model/target/payload.ts";
 import { contractOf, type Target, type TargetOperation } from "../../model/target/target.ts";
+import { webhooksOf } from "../../model/target/target-dependencies.ts";
+import { type LoadGroup, type LoadGroups, loadGroupsOf } from "./load-groups.ts";
 
 export interface MixedOperation {
   readonly name: string;
@@ -11,6 +13,8 @@ export interface MixedOperation {
   /** The field that differs in a mismatch. Null: it gets no mismatch. */
   readonly changedField: string | null;
   readonly whyNoMismatch: string | null;
+  /** Set if it stands for a group of `related`. */
+  readonly group?: LoadGroup;
 }
 
 export interface OperationMix {
@@ -20,6 +24,8 @@ export interface OperationMix {
   readonly caller: string;
   /** The only operation without its key layer. Null: there are several, or the target file has no such request. */
   readonly baseline: string | null;
+  /** Which groups the load leaves out, and how it judges the others. */
+  readonly notes: readonly string[];
 }
 
 /** By the names of operations and deliveries. Only their ratios count. */
@@ -43,21 +49,37 @@ export function weightsOf(text: string): Weights {
 }
 
 /**
- * `parts`: the operations of a target file, and its deliveries if it has both. Without `weights`, the load sends the
- * first operation.
+ * `all`: the parts of a target file. Without `given`, the load sends the first operation and the groups.
+ * `whyNoGroups`: why it sends a group only if `given` names it.
  */
-export function operationMixOf(parts: readonly [Target, ...Target[]], given: Weights | undefined): OperationMix {
-  const names = parts.flatMap(({ file }) => Object.keys(file.operations));
-  const weights = given ?? new Map([[names[0] ?? "", 1]]);
+export function operationMixOf(
+  all: readonly [Target, ...Target[]],
+  given: Weights | undefined,
+  whyNoGroups: string | null = null,
+): OperationMix {
+  const found = loadGroupsOf(all);
+  const { groups, unsendable } = found;
+  const [main, other] = found.parts;
+  const [impossible] = [...unsendable].filter(([name]) => main === undefined || given?.get(name));
+  if (main === undefined || impossible !== undefined)
+    throw new Failure("usage", `${all[0].file.name}: ${unsendableNote(impossible ?? ["", "it has no members"])}`);
+  const names = found.parts.flatMap(({ file }) => Object.keys(file.operations));
+  const { effects, totals } = main.file;
+  const whyLeftOut = whyNoGroups ?? ((effects ?? totals) && "`effects` and `totals` describe single operations");
+  const usual = [names[0] ?? "", ...(whyLeftOut ? [] : groups.map(({ name }) => name))];
+  const weights = given ?? new Map(usual.map((name) => [name, 1]));
   const unknown = [...weights.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) throw unknownOperation(unknown, names);
   const chosen = [...weights].filter(([, weight]) => weight > 0);
   const sum = chosen.reduce((all, [, weight]) => all + weight, 0);
-  const target = targetWith(parts, new Set(chosen.map(([name]) => name)));
+  const sent = groups.filter(({ name }) => weights.get(name));
+  const whole = targetWith(main, other, new Set(chosen.map(([name]) => name)));
+  const target = sent.length > 0 ? withoutQueries(whole) : whole;
   const [first, ...others] = Object.entries(target.file.operations).map(([name, operation]): MixedOperation => {
     const whyNoMismatch = whyNoMismatchOf(contractOf(target, name), operation);
     const changedField = whyNoMismatch === null ? (changeableFields(operation)[0] ?? null) : null;
-    return { name, share: (weights.get(name) ?? 0) / sum, changedField, whyNoMismatch };
+    const group = sent.find((one) => one.name === name);
+    return { name, share: (weights.get(name) ?? 0) / sum, changedField, whyNoMismatch, ...(group && { group }) };
   });
   if (first === undefined) throw new Error("a load sends at least one operation");
   const baseline = others.length === 0 ? baselineOf(target.file, first.name) : {};
@@ -66,7 +88,36 @@ export function operationMixOf(parts: readonly [Target, ...Target[]], given: Wei
     operations: [first, ...others],
     caller: Object.keys(target.file.callers)[0] ?? "",
     baseline: Object.keys(baseline)[0] ?? null,
+    notes: [
+      ...groupNotes(found, sent, given ? "--operation does not name it" : (whyLeftOut ?? "")),
+      ...(sent.length > 0 && (effects ?? totals)
+        ? ["`effects` and `totals` were not read, because they describe single operations and the load sent a group"]
+        : []),
+    ],
   };
+}
+
+/** Do other messages follow its request: the members of its group, or Stripe's events? */
+export function hasFollowUps({ target }: OperationMix, { group }: MixedOperation): boolean {
+  return group !== undefined || webhooksOf(target.file).length > 0;
+}
+
+function groupNotes({ groups, unsendable }: LoadGroups, sent: readonly LoadGroup[], why: string): readonly string[] {
+  const noteOf = (group: LoadGroup): string => {
+    const { name, hasAnyOrder, members } = group;
+    if (!sent.includes(group)) return `the group ${name} was not sent, because ${why}. --operation ${name} sends it`;
+    const orders = hasAnyOrder ? "one after another, and at once for an object with a duplicate" : "only in this order";
+    return `the group ${name} was sent as ${members.join(", ")}, ${orders}. It was compared with clean objects, so a harm that each of them has does not show: \`idemproof run\` compares the members and their orders`;
+  };
+  return [...groups.map(noteOf), ...[...unsendable].map(unsendableNote)];
+}
+
+function unsendableNote([name, why]: readonly [string, string]): string {
+  return `a load does not send the group ${name}: ${why}. \`idemproof run\` tests it`;
+}
+
+function withoutQueries({ file: { effects: _, totals: __, ...file }, ...target }: Target): Target {
+  return { ...target, file };
 }
 
 /** Is this one of the operations that the load sends with keys? */
@@ -75,7 +126,7 @@ export function isInMix({ operations }: OperationMix, name: string): boolean {
 }
 
 /** One target with the chosen operations of both parts. An operation hides a delivery of the same name. */
-function targetWith([main, other]: readonly [Target, ...Target[]], chosen: ReadonlySet<string>): Target {
+function targetWith(main: Target, other: Target | undefined, chosen: ReadonlySet<string>): Target {
   const only = <One>(all: Readonly<Record<string, One>> = {}, hidden = {}): Record<string, One> =>
     Object.fromEntries(Object.entries(all).filter(([name]) => chosen.has(name) && !Object.hasOwn(hidden, name)));
   const having = (part: Target, operations: Record<string, TargetOperation>): Target => ({

@@ -2,8 +2,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
-import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
+import type { Attempt, Headers, Micros, Outcome } from "../../model/target/operation.ts";
 import { redacted, redactedOutcome } from "../../model/target/secrets.ts";
+import { announceObject } from "../../runner/sending/call-owners.ts";
 import { refusesToken } from "../../runner/sending/caller-sessions.ts";
 import type { Followed } from "../../runner/sending/jobs.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
@@ -13,7 +14,8 @@ import type { StepTally } from "../figures/step-tally.ts";
 import type { AcceptedJobs } from "./accepted-jobs.ts";
 import { completedLine } from "./completed-line.ts";
 import { namesOf } from "./markers.ts";
-import type { MixedOperation, OperationMix } from "./operation-mix.ts";
+import { type FollowUpParts, OperationFollowUps } from "./operation-follow-ups.ts";
+import { hasFollowUps, type MixedOperation, type OperationMix } from "./operation-mix.ts";
 import type { OwnRequests } from "./own-requests.ts";
 import { PublishedMessages } from "./published-messages.ts";
 import { type RequestResult, resultOf } from "./request-result.ts";
@@ -28,6 +30,7 @@ export interface TrafficParts {
   readonly requests: Requests;
   readonly windows: Windows;
   readonly meter: Meter;
+  readonly followUps: FollowUpParts;
 }
 
 /** What the clients of a load add. */
@@ -49,6 +52,8 @@ export class Operation {
   readonly names: OperationNames;
   readonly window: Window;
   readonly hasSetup: boolean;
+  /** Null: nothing follows its request. */
+  readonly followUps: OperationFollowUps | null = null;
   /** After its setup. */
   begunAt: Micros;
   /** Null: its requests count in no figure. */
@@ -78,6 +83,17 @@ export class Operation {
     this.hasSetup = this.#own !== null && operations[turn.mixed.name]?.setup !== undefined;
     if (this.#own !== null && deliveries?.[turn.mixed.name]?.queue !== undefined)
       this.#messages = new PublishedMessages(stage, this.window, requests.nextId);
+    if (this.#own === null || !hasFollowUps(measured, turn.mixed)) return;
+    const { caller, sessions } = this.#own;
+    this.followUps = new OperationFollowUps(stage, parts.meter, parts.followUps, {
+      marker: this.names.reference,
+      window: this.window,
+      group: turn.mixed.group,
+      number,
+      caller,
+      callerHeaders: () => sessions.headersOf(caller),
+    });
+    if (!this.hasSetup) this.followUps.begin({});
   }
 
   get canMismatch(): boolean {
@@ -89,7 +105,7 @@ export class Operation {
   async setUp(transport: Transport): Promise<string | null> {
     const { now, secrets } = this.#parts.stage;
     const from = now();
-    const found = await this.#own?.setUp(transport, this.#turn).catch((error: unknown) => {
+    const found = await this.#own?.setUp(transport, this.#turn, this.followUps).catch((error: unknown) => {
       if (error instanceof Failure) return error;
       throw error;
     });
@@ -98,6 +114,7 @@ export class Operation {
     const setup = { reference: this.names.reference, endpoint: this.mixed.name, from, values };
     this.window.journal.record({ type: "setup", at: now(), scenario: LOAD_SCENARIO, setup });
     if (found instanceof Failure) return found.message;
+    this.followUps?.begin(found ?? {});
     // A timer counts from the start of the event loop's turn, so it can fire early.
     for (const end = now() + AFTER_SETUP_MS * 1000; now() < end; ) await sleep(AFTER_SETUP_MS);
     this.begunAt = now();
@@ -114,6 +131,7 @@ export class Operation {
     const probe = this.#sent === 0 && this.step !== null ? meter.recovery?.probe(this.begunAt) : undefined;
     let attemptId = "";
     let attempt: Attempt | undefined;
+    let headers: Headers = {};
     let from = 0;
     let outcome: Outcome;
     this.#sent += 1;
@@ -121,12 +139,15 @@ export class Operation {
     if (own !== null && this.#messages !== null) {
       from = stage.now();
       const built = own.build(requests.planOf(this.mixed, kind, 0, caller), kind === "patient");
+      announceObject(stage, this.mixed.name, built.request.body);
       outcome = await this.#messages.publish(built, this.step === null ? stage.timeoutMs : timeoutMs);
     } else {
       outcome = await transport(this.#turn++, (replica) => {
         if (own !== null) {
           const built = own.build(requests.planOf(this.mixed, kind, replica, caller), kind === "patient");
           attempt = built.attempt;
+          headers = built.request.headers;
+          announceObject(stage, this.mixed.name, built.request.body);
           attemptId = attempt.id;
           from = stage.now();
           journal.record({ type: "invoked", at: from, attempt });
@@ -134,6 +155,7 @@ export class Operation {
         }
         const { id, request, text } = requests.write(this.mixed, kind, replica, this.names);
         attemptId = id;
+        announceObject(stage, this.mixed.name, request.body);
         from = stage.now();
         journal.recordText(`{"type":"invoked","at":${from},"attempt":${text}}`);
         return request;
@@ -154,14 +176,25 @@ export class Operation {
       if (version === stage.sessions.version) await stage.sessions.renew(caller);
       result = "failed";
     }
+    if (
+      own !== null &&
+      result === "success" &&
+      kind !== "mismatch" &&
+      kind !== "baseline" &&
+      outcome.kind === "responded"
+    ) {
+      const key = attempt?.key ?? null;
+      this.followUps?.noteSuccess({ key, cookies: own.cookies, request: { headers }, response: outcome });
+    }
     const latency = at - (dueAt ?? from);
     probe?.(result === "success" || result === "conflict", latency);
     this.#count(kind, { outcome, result }, at, latency);
     return { outcome, result };
   }
 
-  /** Follows the jobs that its requests have started. Then it no longer holds its window. */
+  /** Sends the follow-ups that are due, and follows the jobs of its requests. Then it no longer holds its window. */
   async end(): Promise<void> {
+    if (this.followUps !== null) await this.followUps.send();
     if (this.#own !== null && this.#jobs !== null)
       await this.#parts.jobs.follow(this.#own, this.#jobs.splice(0), this.window);
     this.#messages?.end();

@@ -1,6 +1,6 @@
 /**
- * The requests of one operation that fits no template, because it has a setup, a job, a queue, or a row. The code of
- * `run` builds them. All that it remembers is here, and goes with the operation, so a soak needs no more memory.
+ * The requests of one operation that fits no template, because it has a setup, a job, a queue, a row, or follow-ups. The
+ * code of `run` builds them. All that it remembers is here, and goes with the operation, so a soak needs no more memory.
  */
 import { Failure } from "../../core/fail.ts";
 import { fieldIn } from "../../core/field.ts";
@@ -10,10 +10,12 @@ import { changeableFields, plainText, renderBody } from "../../model/target/payl
 import type { Values } from "../../model/target/payload-format.ts";
 import type { Target } from "../../model/target/target.ts";
 import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../runner/sending/attempt-builder.ts";
+import { isDone } from "../../runner/sending/caller-request.ts";
 import { refusesToken } from "../../runner/sending/caller-sessions.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import { runSteps } from "../../runner/sending/setup-steps.ts";
 import type { Stage } from "../../runner/stage.ts";
+import type { OperationFollowUps } from "./operation-follow-ups.ts";
 import type { TakenRow } from "./row-turns.ts";
 import type { Transport } from "./transport.ts";
 
@@ -33,6 +35,8 @@ export class OwnRequests {
   readonly target: Target;
   readonly caller: string;
   readonly row: TakenRow | null;
+  /** Those that its setup has set. */
+  readonly cookies = new Map<string, string>();
   readonly #builder: AttemptBuilder;
   readonly #parts: OwnParts;
   #values: Values = {};
@@ -74,7 +78,7 @@ export class OwnRequests {
   }
 
   /** Sends each step once, since retries would add to an overload. Throws a `Failure` that says what a step got. */
-  async setUp(transport: Transport, turn: number): Promise<Values> {
+  async setUp(transport: Transport, turn: number, followUps: OperationFollowUps | null): Promise<Values> {
     const { stage, target, endpoint, caller, names } = this.#parts;
     const { secrets, timeoutMs, signal, running } = stage;
     const place = `operations.${endpoint}.setup`;
@@ -90,6 +94,13 @@ export class OwnRequests {
       given: { ...this.sessions.valuesOf(caller), operation: names.reference },
       callerHeaders: () => this.sessions.headersOf(caller),
       senderFor: () => send,
+      jar: this.cookies,
+      andThen: (sendStep, cookies) => async (url, request, options) => {
+        const response = await sendStep(url, request, options);
+        if (followUps === null || response.kind !== "responded" || !isDone(response)) return response;
+        if (await followUps.afterStep({ cookies, request, response })) return response;
+        throw new Failure("not-ready", `${place}: the target did not acknowledge Stripe's events after a step`);
+      },
     });
     return this.#values;
   }

@@ -5,7 +5,7 @@ import type { Shard } from "../../model/run/shard.ts";
 import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../../runner/sending/operation-names.ts";
 import type { Stage } from "../../runner/stage.ts";
-import type { MixedOperation, OperationMix } from "./operation-mix.ts";
+import { hasFollowUps, type MixedOperation, type OperationMix } from "./operation-mix.ts";
 import { OwnRequests } from "./own-requests.ts";
 import { RowTurns } from "./row-turns.ts";
 import type { Turn } from "./turns.ts";
@@ -37,7 +37,9 @@ export class Requests {
     this.#rows = new Map(mix.operations.map((mixed) => [mixed, RowTurns.of(mix, mixed.name, shard)]));
     this.#withoutTemplate = new Set(
       mix.operations.filter(
-        ({ name }) => (operations[name]?.setup ?? operations[name]?.pending ?? deliveries?.[name]?.queue) !== undefined,
+        (one) =>
+          (operations[one.name]?.setup ?? operations[one.name]?.pending ?? deliveries?.[one.name]?.queue) !==
+            undefined || hasFollowUps(mix, one),
       ),
     );
   }

@@ -4,7 +4,7 @@
  */
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import type { Event } from "../../model/run/event.ts";
+import type { Event, SentFollowUp } from "../../model/run/event.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { windowOf } from "../traffic/markers.ts";
 import { historyOfWindow } from "../traffic/windows.ts";
@@ -32,6 +32,8 @@ export interface AttemptListener {
   /** For the first attempt of an operation, and for each outcome. */
   note(attempt: Attempt, outcome: Outcome | null): void;
   noteSetup(reference: string, values: Readonly<Record<string, string>>): void;
+  /** For the ids of its follow-ups. */
+  noteIds(reference: string, ids: string): void;
 }
 
 interface Tail {
@@ -146,6 +148,7 @@ export class SentOperations {
     this.latestAt = Math.max(this.latestAt, event.at);
     if (event.type === "invoked") this.#begin(event.attempt, event.at, tail);
     else if (event.type === "completed") this.#end(event, tail);
+    else if (event.type === "follow-up") this.#follow(event.sent, event.at, tail);
     else if (event.type === "setup")
       for (const listener of this.#listeners) listener.noteSetup(event.setup.reference, event.setup.values ?? {});
     else if (event.type === "fault") {
@@ -186,6 +189,16 @@ export class SentOperations {
     operation.isInterrupted ||= outcome.kind === "responded" ? outcome.status >= 500 : outcome.kind !== "refused";
     if (operation.open === 0 && !operation.isInterrupted) operation.until = at;
     for (const listener of this.#listeners) listener.note(attempt, outcome);
+  }
+
+  #follow({ reference, ids, status, isResent }: SentFollowUp, at: Micros, { operations }: Tail): void {
+    for (const listener of this.#listeners) listener.noteIds(reference, ids.join(" "));
+    // It may belong to the setup, which comes before the operation.
+    const operation = operations.get(reference);
+    if (operation === undefined) return;
+    if (isResent) operation.attempts += 1;
+    operation.isInterrupted ||= status === null || status >= 500;
+    operation.until = operation.isInterrupted ? Infinity : Math.max(operation.until, at);
   }
 
   #pathOf(window: number): string {

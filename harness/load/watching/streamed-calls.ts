@@ -55,7 +55,11 @@ export class StreamedCalls implements AttemptListener {
   }
 
   noteSetup(reference: string, values: Readonly<Record<string, string>>): void {
-    this.#owners.names.noteIds({ reference, key: null }, Object.values(values).join(" "));
+    this.noteIds(reference, Object.values(values).join(" "));
+  }
+
+  noteIds(reference: string, ids: string): void {
+    this.#owners.names.noteIds({ reference, key: null }, ids);
   }
 
   /** Books the calls that arrived up to this time. */
@@ -77,9 +81,9 @@ export class StreamedCalls implements AttemptListener {
     return sites.some(({ due, isNamed }) => due !== undefined && !isNamed);
   }
 
-  /** A fault can touch the job of any window, so a missing call is then not decided. */
+  /** A fault can touch the job of any window, so without `comesBackMs` a missing call is then not decided. */
   get #hasFault(): boolean {
-    return this.#parts.sent.faultsAfter(0).length > 0;
+    return !this.#settings.outlastsFaults && this.#parts.sent.faultsAfter(0).length > 0;
   }
 
   /** All its writing calls went to routes that no sample is known to call. */

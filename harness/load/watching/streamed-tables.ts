@@ -33,7 +33,8 @@ export class StreamedTables implements AttemptListener {
     this.#shapes = shapes;
     this.#parts = parts;
     this.#names = new OperationNames(parts.shard.count > 1 ? null : parts.runId);
-    for (const { attempt, response } of calibration.samples) {
+    for (const { attempt, response, ids = "" } of calibration.samples) {
+      this.noteIds(attempt.reference, ids);
       this.note(attempt, null);
       this.note(attempt, response);
       if (parts.withSetup.includes(attempt.endpoint))
@@ -53,6 +54,10 @@ export class StreamedTables implements AttemptListener {
   noteSetup(reference: string, values: Readonly<Record<string, string>>): void {
     for (const value of Object.values(values)) this.#names.noteSetup(reference, value);
     noteSetupRows(this.#setupRows, this.#shapes, { reference, values });
+  }
+
+  noteIds(reference: string, ids: string): void {
+    this.#names.noteSetup(reference, ids);
   }
 
   /** `later`: the commits that follow them. They show what became of a row. */

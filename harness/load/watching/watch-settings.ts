@@ -26,6 +26,8 @@ export interface CallSettings {
   readonly late: LateReading;
   /** A call after the response is missing only after a silence of this length. 0: there are no such calls. */
   readonly patienceMs: number;
+  /** That silence is long enough for a job that a fault has met. */
+  readonly outlastsFaults: boolean;
   /** The dependencies that the calibration saw called. */
   readonly called: readonly string[];
   /** The routes that setups or jobs call too. */
@@ -38,6 +40,8 @@ export interface WatchSettings {
   readonly calls: CallSettings | null;
   /** The operations that have a `setup`. */
   readonly withSetup: readonly string[];
+  /** As `work.comesBackMs`. Null: the target file does not say it. */
+  readonly comesBackMs: number | null;
 }
 
 /** Call it at the end of the calibration. `file`: as the user wrote it. */
@@ -59,6 +63,7 @@ export function watchSettingsOf(
     },
     calls: dependencies === undefined ? null : callSettingsOf(dependencies, file),
     withSetup: Object.entries(file.operations).flatMap(([name, { setup }]) => (setup ? name : [])),
+    comesBackMs: file.work?.comesBackMs ?? null,
   };
 }
 
@@ -79,6 +84,7 @@ function callSettingsOf(dependencies: Dependencies, file: TargetFile): CallSetti
     patienceMs: late.isSettled
       ? Math.max(dependencies.late.patienceMs, (file.work?.comesBackMs ?? 0) + dependencies.late.quietMs)
       : 0,
+    outlastsFaults: file.work?.comesBackMs !== undefined,
     called: [...new Set(log.calls.map(({ dependency }) => dependency))],
     crowded: [...new Set(strays.map(({ call }) => siteOf(call)))],
   };

@@ -110,6 +110,16 @@ export interface WrittenTables {
 export interface OwnWrites extends WrittenTables {
   /** In lower case. A row with one of these texts is the request's, in any table. */
   readonly names: readonly string[];
+  /** For a load, whose requests overlap: the writes of this kind count, and no others. */
+  readonly kind?: WriteKind;
+}
+
+export interface WriteKind {
+  readonly table: string;
+  /** An update changes at least these. Null: it is an insert. */
+  readonly columns: readonly string[] | null;
+  /** It stands for the commit of a transaction with such a write. */
+  readonly isCommit: boolean;
 }
 
 /** As PostgreSQL reports it. */

@@ -181,6 +181,21 @@ export interface LoadSetup {
   readonly values: Readonly<Record<string, string>> | null;
 }
 
+/** A message of a load that followed the request of an operation, such as an event of Stripe. */
+export interface SentFollowUp {
+  /** The marker of the operation. */
+  readonly reference: string;
+  /** The type of the event, or the name of the member. */
+  readonly name: string;
+  /** Rows and calls with one of these belong to the operation. */
+  readonly ids: readonly string[];
+  readonly from: Micros;
+  /** Null: it got no response. */
+  readonly status: number | null;
+  /** It was sent before, and was not acknowledged then. */
+  readonly isResent?: true;
+}
+
 export type Ending = "done" | "interrupted" | "target-lost" | "failed";
 
 /**
@@ -239,6 +254,7 @@ export type Event =
     }
   | { readonly type: "job"; readonly at: Micros; readonly scenario: string; readonly job: Job }
   | { readonly type: "setup"; readonly at: Micros; readonly scenario: string; readonly setup: LoadSetup }
+  | { readonly type: "follow-up"; readonly at: Micros; readonly scenario: string; readonly sent: SentFollowUp }
   | { readonly type: "related"; readonly at: Micros; readonly scenario: string; readonly group: RelatedGroup }
   | { readonly type: "released"; readonly at: Micros; readonly receipt: RaceReceipt }
   | {

@@ -162,6 +162,8 @@ export interface History {
   readonly explored: readonly Explored[];
   /** The groups of related messages that it ran. Left out if there are none. */
   readonly related?: readonly RelatedGroup[];
+  /** In a load: the markers of the operations with a follow-up that failed and was sent again. */
+  readonly resent?: ReadonlySet<string>;
   readonly faults: readonly FaultWindow[];
   /** Faults of the other scenarios in the same environment. Their consequences may last for a while. */
   readonly otherFaults: readonly FaultWindow[];

@@ -10,6 +10,8 @@ import { idsIn, type OperationNames } from "./operation-names.ts";
 export interface SentSample {
   readonly attempt: Attempt;
   readonly response: Responded;
+  /** In a load: the ids of the messages that followed its request. */
+  readonly ids?: string;
 }
 
 type WithChanges = SentSample & { readonly changes: readonly OwnedChange[] };

@@ -1,15 +1,14 @@
-/** Says which of Stripe's events a run or a load does not send. */
+/** Says which of Stripe's events a run does not send. */
 import type { TargetFile } from "../../model/target/target.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import type { Stage } from "../stage.ts";
 
 export function webhookNotes({ target, running }: Stage): readonly string[] {
-  if (webhooksOf(target.file).length === 0) return [];
-  return running.dependencies?.thread === undefined
-    ? [
-        "these operations get Stripe's events only during `setup`: the part `related` of `idemproof run` tests the webhook",
-      ]
-    : ["a load sends none of Stripe's events, and no customer pays: `idemproof run` tests the webhook"];
+  // A load says itself what it has sent.
+  if (webhooksOf(target.file).length === 0 || running.dependencies?.thread !== undefined) return [];
+  return [
+    "these operations get Stripe's events only during `setup`: the part `related` of `idemproof run` tests the webhook",
+  ];
 }
 
 /** For a request whose effect is missing. */

@@ -12,13 +12,22 @@ export function expectCalls(
   { running, target }: Pick<Stage, "running" | "target">,
   { attempt, request, isMessage }: BuiltAttempt,
 ): ((outcome: Outcome) => void) | undefined {
-  const { deliveries, related } = target.file;
-  // A group says itself which of its events have happened.
-  const isAboutObject =
-    !target.isRelated && deliveries?.[attempt.endpoint] && (related ?? deliveries[attempt.endpoint]?.setup);
-  if (isAboutObject) running.dependencies?.announce(request.body);
+  announceObject({ running, target }, attempt.endpoint, request.body);
   const land = running.dependencies?.log.owners.request(attempt, isMessage ? null : attempt.replica);
   return land && ((outcome) => land(landingOf(target.contract, outcome)));
+}
+
+/** Call it before a delivery is sent, so that a receiver that fetches its object finds it. */
+export function announceObject(
+  { running, target }: Pick<Stage, "running" | "target">,
+  endpoint: string,
+  body: string,
+): void {
+  const { deliveries, related } = target.file;
+  // A group says itself which of its events have happened.
+  const isOfGroup = target.isRelated || related?.[endpoint] !== undefined;
+  if (!isOfGroup && deliveries?.[endpoint] && (related ?? deliveries[endpoint]?.setup))
+    running.dependencies?.announce(body);
 }
 
 function landingOf(contract: Contract, outcome: Outcome): Landing {

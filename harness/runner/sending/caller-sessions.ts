@@ -14,6 +14,7 @@ import { webhooksOf } from "../../model/target/target-dependencies.ts";
 import { CallerLogin } from "./caller-login.ts";
 import type { AskOptions } from "./caller-request.ts";
 import type { Cookies } from "./cookies.ts";
+import type { Follower } from "./follower.ts";
 import { OperationSetups } from "./operation-setups.ts";
 import { SetupEvents } from "./setup-events.ts";
 import { runSteps, type SetupCall } from "./setup-steps.ts";
@@ -37,6 +38,8 @@ export class CallerSessions {
   readonly setups: OperationSetups;
   /** Undefined: no dependency sends webhooks. */
   readonly events: SetupEvents | undefined;
+  /** In a load it takes the place of `events`. */
+  follower: Follower | undefined;
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -69,14 +72,14 @@ export class CallerSessions {
 
   /** Sends the steps as this caller. Resolves to their values. */
   setUp(caller: string, steps: Setup, how: SetupCall, given: Values = {}): Promise<Values> {
-    const { events } = this;
+    const { events, follower } = this;
     const jar = new Map<string, string>();
     const reference = given["operation"]?.toString();
     const names = this.#options.running?.dependencies?.log.owners.names;
     // A later call, such as a refund, may have only the id of the payment.
     const onPaid = (ids: string): void => void (reference && names?.noteIds({ reference, key: null }, ids));
     // Only a return page needs the cookies later.
-    if (events !== undefined && reference !== undefined) this.#cookies.set(reference, jar);
+    if ((events ?? follower) !== undefined && reference !== undefined) this.#cookies.set(reference, jar);
     return runSteps(steps, {
       ...this.#options,
       ...how,
@@ -84,6 +87,7 @@ export class CallerSessions {
       callerHeaders: () => this.headersOf(caller),
       senderFor: (headers) => (this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null),
       andThen: (send, cookies) => {
+        if (follower !== undefined) return follower.afterStep(send, { marker: reference ?? null, caller, cookies });
         if (events === undefined || how.place.startsWith("related")) return send;
         return events.after(send, () => ({ cookies, callerHeaders: this.headersOf(caller) }), onPaid);
       },

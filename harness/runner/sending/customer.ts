@@ -1,5 +1,5 @@
 /** The customer, who pays what a response of the target asks for, and whose browser then returns. */
-import type { OpenPayment, Paid } from "../../environment/dependencies/news-feed.ts";
+import type { OpenPayment } from "../../environment/dependencies/news-feed.ts";
 import type { Headers, HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { type Cookies, cookiesIn, cookiesSentIn, withCookies } from "./cookies.ts";
 
@@ -14,7 +14,10 @@ export interface Visit {
 }
 
 /** `response` is the body that the customer's browser got. A payment intent without its secret there stays open. */
-export function paidAfter(response: string, payments: readonly OpenPayment[]): readonly Paid[] {
+export function paidAfter<Paid extends object>(
+  response: string,
+  payments: readonly (Pick<OpenPayment, "clientSecret"> & { pay(): Paid | null })[],
+): readonly Paid[] {
   return payments.flatMap(({ clientSecret, pay }) =>
     clientSecret === null || response.includes(clientSecret) ? (pay() ?? []) : [],
   );

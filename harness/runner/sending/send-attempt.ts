@@ -11,7 +11,8 @@ type Sender = Pick<Stage, "running" | "target" | "signal" | "timeoutMs" | "sessi
 
 export async function sendAttempt(sender: Sender, built: BuiltAttempt): Promise<Outcome> {
   const land = expectCalls(sender, built);
-  const outcome = await send(sender, built);
+  const { follower } = sender.sessions;
+  const outcome = await (follower?.around(built, () => send(sender, built)) ?? send(sender, built));
   land?.(outcome);
   return outcome;
 }

@@ -235,3 +235,15 @@ test("a lock that no statement waited for says so", async () => {
   expect(await heal()).toEqual({ hasFired: false });
   await write("free");
 });
+
+test("a fault for one kind of write lets all other kinds pass", async () => {
+  await pool.query("create table carts (note text, status text)");
+  const takeBack = await controls.readyToFail(CONFLICT);
+  const kind = { table: "carts", columns: ["status"], isCommit: false };
+  const heal = await controls.failOnce(1, { names: [], all: null, unnamed: [], ofJobs: [], kind });
+  await write("other table");
+  await pool.query("insert into carts values ('new', 'open'); update carts set note = 'changed'");
+  await expect(pool.query("update carts set status = 'paid'")).rejects.toMatchObject({ code: CONFLICT.sqlState });
+  expect(await heal()).toEqual({ hasFired: true, place: "an update of carts" });
+  await takeBack();
+});

@@ -33,6 +33,9 @@ const failWith = ({ sqlState, message }: DatabaseError): string => `
       moments bigint;
       is_commit boolean := tg_when = 'AFTER';
     begin
+      if not idemproof_faults.is_of_kind(tg_relid, tg_op, is_commit, old, new) then
+        return new;
+      end if;
       if current_setting('idemproof_faults.owner', true) is distinct from 'request' then
         if not idemproof_faults.is_own(tg_relid, lower(new::text)) then
           return new;

@@ -1,5 +1,6 @@
-/** Defines the SQL function by which the triggers of a fault tell a request's writes from those of background jobs. */
-import type { OwnWrites } from "../../model/run/controls.ts";
+/** Defines the SQL functions by which the triggers of a fault tell a request's writes from those of background jobs. */
+import type { OwnWrites, WriteKind } from "../../model/run/controls.ts";
+import { baseNameOf } from "../../model/run/writes.ts";
 
 const ANY_MARKER = "ip[0-9a-f]{8}-[0-9a-f]{16}";
 
@@ -7,7 +8,19 @@ const ANY_MARKER = "ip[0-9a-f]{8}-[0-9a-f]{16}";
 export function isOwnFunction(own?: OwnWrites): string {
   return `
     create or replace function idemproof_faults.is_own(relation oid, written text) returns boolean language sql as $$
-      select ${own === undefined ? "true" : conditionOf(own)} $$`;
+      select ${own === undefined || own.kind !== undefined ? "true" : conditionOf(own)} $$;
+    create or replace function idemproof_faults.is_of_kind(
+      relation oid, verb text, is_commit boolean, earlier anyelement, later anyelement) returns boolean language sql as $$
+      select ${own?.kind === undefined ? "true" : conditionOfKind(own.kind)} $$`;
+}
+
+function conditionOfKind({ table, columns, isCommit }: WriteKind): string {
+  return `
+    lower(relname) = any (${arrayOf([baseNameOf(table)])})
+      and verb = '${columns === null ? "INSERT" : "UPDATE"}' and is_commit = ${isCommit}
+      and not exists (select from unnest(${arrayOf(columns ?? [])}) as changed
+        where to_jsonb(earlier) -> changed = to_jsonb(later) -> changed)
+    from pg_class where oid = coalesce(pg_partition_root(relation), relation)`;
 }
 
 /**

@@ -1,0 +1,66 @@
+/** Cuts the next call of a kind, whichever operation of a load makes it. */
+import { RecentMap } from "../../core/recent-map.ts";
+import { type CallPosition, siteOf } from "../../model/run/outbound.ts";
+import { isMarker } from "./names.ts";
+import type { SeenCall } from "./seen-call.ts";
+
+export interface CallCut {
+  readonly site: string;
+  /** Its place among the calls of one operation to this route, from 1. Default: any. */
+  readonly nth?: number;
+  readonly position: CallPosition;
+  /** The call fails only after `release`, so that its process can be killed first. */
+  readonly holds: boolean;
+  readonly withinMs: number;
+}
+
+export type CutCaller = Pick<SeenCall, "replica" | "worker">;
+
+/** More operations than have a job at work. */
+const OPERATIONS_MAX = 20_000;
+
+export class CallCuts {
+  /** By route and by the name of the operation. */
+  readonly #counts = new RecentMap<string, number>(OPERATIONS_MAX);
+  #armed: { readonly cut: CallCut; fire(caller: CutCaller | null): void } | null = null;
+  #release = (): void => undefined;
+
+  /** Resolves to the process that made the call, or to null if none came in time. */
+  arm(cut: CallCut): Promise<CutCaller | null> {
+    return new Promise((resolve) => {
+      const fire = (caller: CutCaller | null): void => {
+        clearTimeout(timer);
+        this.#armed = null;
+        resolve(caller);
+      };
+      const timer = setTimeout(fire, cut.withinMs, null);
+      this.#armed = { cut, fire };
+    });
+  }
+
+  release(): void {
+    this.#release();
+  }
+
+  /** As `CallFaults.pass`. */
+  async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
+    if (position === "before" && call.noun !== null) this.#count(call);
+    if (this.#armed === null) return "go";
+    const { cut, fire } = this.#armed;
+    const isAimedAt = cut.site === siteOf(call) && (cut.nth ?? call.nth) === call.nth;
+    if (!isAimedAt || cut.position !== position || (position === "after" && call.result !== "executed")) return "go";
+    call.cut = position;
+    fire({ replica: call.replica, worker: call.worker });
+    if (cut.holds)
+      await new Promise<void>((resolve) => {
+        this.#release = resolve;
+      });
+    return "fail";
+  }
+
+  #count(call: SeenCall): void {
+    const name = `${siteOf(call)} ${call.names.find(isMarker) ?? call.names[0]}`;
+    call.nth = (this.#counts.get(name) ?? 0) + 1;
+    this.#counts.set(name, call.nth);
+  }
+}

@@ -1,0 +1,42 @@
+/** What a load says about its faults: which it has injected where, and which it has left out. */
+import { targetsOf } from "./aimed-faults.ts";
+import { FAULT_IDS, isOfJobs } from "./fault-list.ts";
+import { neededMsOf } from "./fault-schedule.ts";
+import type { RunningLoad } from "./shapes/running-load.ts";
+
+export function faultNotes(load: RunningLoad): readonly string[] {
+  const { plan, faults, triedFaults, aims, hits, measured, stage } = load;
+  if (faults.length === 0) return [];
+  const { work, operations, dependencies } = measured.target.file;
+  const untried = faults.filter((id) => !triedFaults.has(id));
+  const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id) && !isOfJobs(id)) : [];
+  const hasJobs =
+    work !== undefined ||
+    Object.values(operations).some(({ pending }) => pending) ||
+    (stage.running.workers?.all.length ?? 0) > 0 ||
+    aims.some(({ id }) => isOfJobs(id));
+  const notAtJobs =
+    plan.faults === "all" && hasJobs ? FAULT_IDS.filter((id) => !faults.includes(id) && isOfJobs(id)) : [];
+  const notes = [
+    ...faults
+      .filter((id) => triedFaults.has(id))
+      .flatMap((id) => {
+        const targets = aims.flatMap((aim) => (aim.id === id ? targetsOf(aim) : []));
+        const hit = targets.filter((one) => hits.targets.has(`${id} ${one}`));
+        const missed = targets.filter((one) => !hit.includes(one));
+        return [
+          hit.length > 0 && `the fault ${id} hit: ${hit.join("; ")}`,
+          missed.length > 0 &&
+            `the fault ${id} did not hit: ${missed.join("; ")}. A longer load may, and \`idemproof run\` does`,
+        ];
+      }),
+    hits.failure !== null && `the database could not be made to refuse writes: ${hits.failure}`,
+    untried.length > 0 &&
+      `the load had no time for the fault${untried.length === 1 ? "" : "s"} ${untried.join(", ")}. All need about ${Math.ceil(neededMsOf(load) / 1000)} s, and more if the service recovers slowly. --fault chooses among them`,
+    impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
+    notAtJobs.length > 0 &&
+      `its jobs did not get the faults ${notAtJobs.join(", ")}, because the samples showed no such step: \`idemproof run\` also sees statements`,
+    dependencies !== undefined && "a load fails no call that a request or a webhook waits for: `idemproof run` does",
+  ];
+  return notes.filter((note) => typeof note === "string");
+}

@@ -1,0 +1,82 @@
+/** Injects one aimed fault, and notes what it has hit. */
+import { counted } from "../core/counted.ts";
+import { inject } from "../faults/list.ts";
+import type { Micros } from "../model/target/operation.ts";
+import { type Aim, callText, targetsOf } from "./aimed-faults.ts";
+import { refuseWrites } from "./refused-writes.ts";
+import type { RunningLoad } from "./shapes/running-load.ts";
+
+/** A duplicate of a message can repair what one refusal has lost. It will not happen three times in a row. */
+const ROUNDS = 3;
+/** A job that polls may make its next call only after seconds. */
+const CALL_MS_MAX = 4_000;
+
+export interface Bounds {
+  /** What it has not hit by then, it leaves out. */
+  readonly until: Micros;
+  /** After this it hits nothing a second time, so that other faults get their turns. */
+  readonly repeatsUntil: Micros;
+}
+
+export interface Struck {
+  readonly label: string;
+  /** For a kill: resolves when the process is back. */
+  readonly heal?: () => Promise<unknown>;
+}
+
+/** `begin` records the fault in the histories, under its name there. Null: it has hit nothing. */
+export async function injectAimed(
+  load: RunningLoad,
+  aim: Aim,
+  { until, repeatsUntil }: Bounds,
+  begin: (fault: "write-refused" | "worker-error" | "processor" | "kill-worker", replica?: number | null) => void,
+): Promise<Struck | null> {
+  const { running, now } = load.stage;
+  const thread = running.dependencies?.thread;
+  const note = (targets: readonly string[]): void => {
+    for (const target of targets) load.hits.targets.add(`${aim.id} ${target}`);
+  };
+  const withinMs = (): number => Math.min(CALL_MS_MAX, (until - now()) / 1000);
+  if ("writes" in aim) {
+    const isOfJob = aim.id === "job-write-refused";
+    begin(isOfJob ? "worker-error" : "write-refused");
+    const writes = isOfJob ? aim.writes.map((one) => ({ ...one, count: 1 })) : aim.writes;
+    const rounds = [until, ...Array<Micros>(isOfJob ? 0 : ROUNDS - 1).fill(repeatsUntil)];
+    const hit = await refuseWrites(load, { writes, rounds });
+    note(hit);
+    const what = isOfJob ? `${hit.join("")} in a job` : `${counted(hit.length, "kind")} of write in turn`;
+    return hit.length === 0 ? null : { label: `the database refuses ${what}` };
+  }
+  if ("calls" in aim) {
+    begin("processor");
+    const hit: string[] = [];
+    for (const call of aim.calls) {
+      if (load.signal.aborted || withinMs() <= 0) break;
+      const cut = { ...call, position: "before", holds: false, withinMs: withinMs() } as const;
+      if (await thread?.ask("cut", cut)) hit.push(callText(call));
+    }
+    note(hit);
+    return hit.length === 0
+      ? null
+      : { label: `${counted(hit.length, "call")} of jobs ${hit.length === 1 ? "fails" : "fail"}` };
+  }
+  const caller =
+    "worker" in aim
+      ? { replica: null, worker: aim.worker }
+      : await thread?.ask("cut", { site: aim.site, position: aim.position, holds: true, withinMs: withinMs() });
+  try {
+    if (!caller) return null;
+    const { replica, worker } = caller;
+    // The workers of a compose file share their addresses, so a call does not show which one made it. It only fails then.
+    const isKnown = (replica ?? worker) !== undefined;
+    begin(isKnown ? "kill-worker" : "processor", replica);
+    if (!isKnown) return null;
+    const surroundings = { controls: running.controls, replica: replica ?? 0, worker, referenceOf: String };
+    const { heal } = await inject({ fault: "kill-worker" }, surroundings);
+    note(targetsOf(aim));
+    const where = "site" in aim ? ` ${aim.position} ${aim.site}` : "";
+    return { label: `${worker ?? `replica ${replica}`} is killed${where}`, heal };
+  } finally {
+    await thread?.ask("release", null);
+  }
+}

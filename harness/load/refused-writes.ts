@@ -1,0 +1,64 @@
+/** Refuses each kind of write in turn, in whichever operation makes it next. */
+import { messageOf } from "../core/fail.ts";
+import { inject, prepare } from "../faults/list.ts";
+import type { Surroundings } from "../model/run/injection.ts";
+import type { Micros } from "../model/target/operation.ts";
+import { sleepUntil } from "./shapes/open-step.ts";
+import type { RunningLoad } from "./shapes/running-load.ts";
+import { type SampledWrite, writeText } from "./write-kinds.ts";
+
+/** How long each try waits for its write. Most come at once, and those of a job that polls take seconds. */
+const WAITS_MS = [0, 0, 250, 750, 2_000];
+/** A request may insert hundreds of lines. */
+const MOMENTS_MAX = 4;
+
+export interface Refusals {
+  readonly writes: readonly SampledWrite[];
+  /** Until when each round may go on. */
+  readonly rounds: readonly Micros[];
+}
+
+/** Resolves to the kinds that it has hit, in words. */
+export async function refuseWrites(load: RunningLoad, { writes, rounds }: Refusals): Promise<readonly string[]> {
+  const hit = new Set<string>();
+  const cure = await prepare(stepAt(1), surroundingsOf(load)).catch((error: unknown) => {
+    load.hits.failure = messageOf(error);
+  });
+  if (cure === undefined) return [];
+  try {
+    for (const [round, until] of rounds.entries()) {
+      for (const write of round === 0 ? writes : writes.filter((one) => hit.has(writeText(one)))) {
+        // An operation may write twice to one table, in its request and in a handler.
+        for (let moment = 1; moment <= Math.min(write.count, MOMENTS_MAX); moment += 1)
+          if (await refuseOne(load, write, moment, until)) hit.add(writeText(write));
+      }
+    }
+  } catch (error) {
+    // An overloaded database may have no connection left for the fault.
+    load.hits.failure = messageOf(error);
+  } finally {
+    // A long transaction of the target can keep the triggers in place. They refuse nothing then.
+    await cure().catch(() => undefined);
+  }
+  return [...hit];
+}
+
+async function refuseOne(load: RunningLoad, kind: SampledWrite, moment: number, until: Micros): Promise<boolean> {
+  const { now } = load.stage;
+  const ownWrites = { names: [], all: null, unnamed: [], ofJobs: [], kind };
+  for (const ms of WAITS_MS) {
+    if (load.signal.aborted || now() >= until) break;
+    const { heal } = await inject(stepAt(moment), { ...surroundingsOf(load), ownWrites });
+    await sleepUntil(load, Math.min(until, now() + ms * 1000));
+    if ((await heal()).hasFired) return true;
+  }
+  return false;
+}
+
+function stepAt(moment: number) {
+  return { fault: "write-refused", moment, isLastTried: false } as const;
+}
+
+function surroundingsOf({ stage }: RunningLoad): Surroundings {
+  return { controls: stage.running.controls, replica: 0, referenceOf: String };
+}

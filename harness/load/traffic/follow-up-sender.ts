@@ -1,0 +1,114 @@
+/** Sends follow-ups until they are acknowledged, as Stripe does, and counts them for the report. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
+import { type CallerSessions, refusesToken } from "../../runner/sending/caller-sessions.ts";
+import { type FollowUp, type FollowUps, isAcknowledged, isRefusal } from "./follow-up.ts";
+
+/** Stripe tries for days. These pauses outlast a short lease on an event. */
+export const SAMPLE_PAUSES_MS = [100, 400, 1_500];
+/** These outlast a fault and the recovery from it. */
+export const LOAD_PAUSES_MS = [200, 400, 800, 1_600, 3_000, 3_000, 3_000, 6_000, 6_000, 8_000, 8_000];
+
+export interface Channel {
+  send(followUp: FollowUp, request: HttpRequest, isResent: boolean): Promise<Outcome>;
+  /** Before each further try. */
+  readonly pausesMs: readonly number[];
+  /** After it, nothing is sent again. */
+  readonly signal: AbortSignal;
+}
+
+/** `racing`: each message goes twice at once, and the browser returns while the events arrive. */
+export type Timing = "events-first" | "return-first" | "racing";
+
+export class FollowUpSender {
+  readonly counts = { sent: 0, twice: 0, resent: 0, unacknowledged: 0 };
+  /** The last message that was never acknowledged, and what it got. */
+  lastRefusal: string | null = null;
+  readonly #sessions: Pick<CallerSessions, "loginOf" | "renew" | "version">;
+  readonly #accepted = new Set<string>();
+  /** By name: what the last try got. */
+  readonly #refused = new Map<string, string>();
+  /** The name and the status of each refusal that a clean request got. Any other may be a failure, so it is sent again. */
+  readonly #usualRefusals = new Set<string>();
+  #isLearning = true;
+
+  constructor(sessions: Pick<CallerSessions, "loginOf" | "renew" | "version">) {
+    this.#sessions = sessions;
+  }
+
+  /** By name: the messages that the target has refused in each sample. They are sent once, and nothing is expected of them. */
+  get unwanted(): ReadonlyMap<string, string> {
+    return new Map([...this.#refused].filter(([name]) => !this.#accepted.has(name)));
+  }
+
+  get accepted(): ReadonlySet<string> {
+    return this.#accepted;
+  }
+
+  /** Ends the calibration. From now on it counts. */
+  stopLearning(): void {
+    this.#isLearning = false;
+  }
+
+  /** False: some message was never acknowledged. */
+  async sendAll({ ordered, returns }: FollowUps, timing: Timing, channel: Channel): Promise<boolean> {
+    if (timing === "racing") {
+      const results = await Promise.all([ordered, returns].map((list) => this.#sendList(list, 2, channel)));
+      return !results.includes(false);
+    }
+    return this.#sendList(timing === "return-first" ? [...returns, ...ordered] : [...ordered, ...returns], 1, channel);
+  }
+
+  /** A message waits for the one before it, because only their clean order has samples. */
+  async #sendList(list: readonly FollowUp[], copies: number, channel: Channel): Promise<boolean> {
+    for (const followUp of list) {
+      const refusal = await this.#untilAcknowledged(followUp, copies, channel);
+      if (refusal === null || this.#isUnwanted(followUp) || this.#isLearning) continue;
+      this.counts.unacknowledged += 1;
+      this.lastRefusal = `${followUp.name} got ${refusal}`;
+      return false;
+    }
+    return true;
+  }
+
+  /** Resolves to what its last try got, or to null if it was acknowledged. */
+  async #untilAcknowledged(followUp: FollowUp, copies: number, channel: Channel): Promise<string | null> {
+    const { name } = followUp;
+    if (copies > 1) this.counts.twice += 1;
+    for (let tries = 0; ; tries += 1) {
+      const sent = Array.from({ length: tries === 0 ? copies : 1 }, () => this.#send(followUp, tries > 0, channel));
+      const refusals = await Promise.all(sent);
+      // Stripe repeats each delivery that failed. Its twin may have been acknowledged only because this one was in flight.
+      const refusal = refusals.find((one) => one !== null) ?? null;
+      const pauseMs = channel.pausesMs[tries];
+      if (refusal === null || this.#isUnwanted(followUp)) return refusal;
+      if (pauseMs !== undefined) await sleep(pauseMs);
+      if (pauseMs !== undefined && !channel.signal.aborted) continue;
+      if (this.#isLearning) this.#refused.set(name, refusal);
+      return refusal;
+    }
+  }
+
+  async #send(followUp: FollowUp, isResent: boolean, channel: Channel): Promise<string | null> {
+    const { name, caller } = followUp;
+    const { version } = this.#sessions;
+    if (!this.#isLearning) this.counts[isResent ? "resent" : "sent"] += 1;
+    const outcome = await channel.send(followUp, followUp.request(), isResent);
+    const hasOldToken = caller !== null && refusesToken(outcome) && this.#sessions.loginOf(caller) !== undefined;
+    if (hasOldToken && version === this.#sessions.version) await this.#sessions.renew(caller);
+    if (isAcknowledged(followUp, outcome)) {
+      if (this.#isLearning) this.#accepted.add(name);
+      return null;
+    }
+    if (hasOldToken || !isRefusal(followUp, outcome)) return describe(outcome);
+    if (this.#isLearning) {
+      this.#usualRefusals.add(`${name} ${outcome.status}`);
+      this.#refused.set(name, describe(outcome));
+    }
+    return this.#usualRefusals.has(`${name} ${outcome.status}`) ? null : describe(outcome);
+  }
+
+  #isUnwanted({ name }: FollowUp): boolean {
+    return this.#refused.has(name) && !this.#accepted.has(name);
+  }
+}

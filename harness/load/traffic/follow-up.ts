@@ -1,0 +1,30 @@
+/** A message that follows the request of an operation. What its handler writes belongs to that operation. */
+import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
+
+export interface FollowUp {
+  /** The type of the event, or the name of the member. */
+  readonly name: string;
+  readonly ids: readonly string[];
+  /** Whose token it carries. Null: it is a webhook. */
+  readonly caller: string | null;
+  /** Called right before each send, so that each delivery is signed anew. */
+  request(): HttpRequest;
+}
+
+/** Each list has a fixed order. The two lists may arrive in any order. */
+export interface FollowUps {
+  readonly ordered: readonly FollowUp[];
+  readonly returns: readonly FollowUp[];
+}
+
+export const NO_FOLLOW_UPS: FollowUps = { ordered: [], returns: [] };
+
+/** Only a 2xx acknowledges a webhook. A client or a browser also stops at a redirect. */
+export function isAcknowledged({ caller }: FollowUp, outcome: Outcome): boolean {
+  return outcome.kind === "responded" && outcome.status < (caller === null ? 300 : 400);
+}
+
+/** A request may rightly be refused, for example because the order is paid already. */
+export function isRefusal({ caller }: FollowUp, outcome: Outcome): outcome is Responded {
+  return caller !== null && outcome.kind === "responded" && outcome.status < 500 && outcome.status !== 429;
+}

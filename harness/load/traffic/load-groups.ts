@@ -1,0 +1,72 @@
+/**
+ * Turns the groups of `related` into operations of a load. One member leads: it is the request of the operation, with all
+ * its retries. The other members are its follow-ups.
+ */
+import type { GroupKind } from "../../model/target/related.ts";
+import type { Target } from "../../model/target/target.ts";
+
+export interface LoadGroup {
+  readonly name: string;
+  readonly kind: GroupKind;
+  /** In the declared order, with the leading one. */
+  readonly members: readonly string[];
+  readonly leader: string;
+  /** The other members may come before the leading one, which must succeed all the same. */
+  readonly hasAnyOrder: boolean;
+  /** The part of the target file that has all members. */
+  readonly target: Target;
+}
+
+export interface LoadGroups {
+  /** Each has an operation for every group that it leads, with the name of the group. */
+  readonly parts: readonly Target[];
+  readonly groups: readonly LoadGroup[];
+  /** By group: why a load cannot send it. */
+  readonly unsendable: ReadonlyMap<string, string>;
+}
+
+export function loadGroupsOf(all: readonly Target[]): LoadGroups {
+  const related = all.find(({ isRelated }) => isRelated);
+  let parts = all.filter((part) => part !== related);
+  const [groups, unsendable] = [[] as LoadGroup[], new Map<string, string>()];
+  for (const name of Object.keys(related?.file.related ?? {})) {
+    const group = related && groupOf(name, related, parts);
+    if (typeof group === "string") unsendable.set(name, group);
+    if (typeof group !== "object") continue;
+    groups.push(group);
+    parts = parts.map((part) => withGroup(part, group));
+  }
+  return { parts, groups, unsendable };
+}
+
+/** A text says why a load cannot send it. */
+function groupOf(name: string, target: Target, parts: readonly Target[]): LoadGroup | string {
+  const { related, operations, deliveries = {} } = target.file;
+  const { same, inOrder = [] } = related?.[name] ?? {};
+  const members = same ?? inOrder;
+  const keyed = (same ?? inOrder.slice(0, 1)).filter((one) => parts.some(({ file }) => file.operations[one]));
+  const leader = keyed.find((one) => deliveries[one]?.queue) ?? keyed.find((one) => deliveries[one]) ?? keyed[0];
+  if (Object.hasOwn(operations, name)) return "an operation or a delivery has the same name";
+  if (leader === undefined)
+    return `${same ? "none of its members is a" : "its first member is no"} delivery or operation with an idempotency key, so a load cannot judge its retries`;
+  const queued = members.find((one) => one !== leader && deliveries[one]?.queue !== undefined);
+  if (queued !== undefined) return `${queued} comes from a queue, and is not its leading member`;
+  const hasAnyOrder = same !== undefined && deliveries[leader] !== undefined;
+  return { name, kind: same ? "same" : "inOrder", members, leader, hasAnyOrder, target };
+}
+
+function withGroup(part: Target, { name, leader, target }: LoadGroup): Target {
+  const { operations, deliveries } = part.file;
+  const [operation, delivery] = [operations[leader], deliveries?.[leader]];
+  if (operation === undefined) return part;
+  const { setup = {} } = target.file.related?.[name] ?? {};
+  const ofGroup = Object.keys(setup).length > 0 && { setup };
+  const file = { ...part.file, operations: { ...operations, [name]: { ...operation, ...ofGroup } } };
+  if (delivery === undefined) return { ...part, file };
+  const delivered = { ...file, deliveries: { ...deliveries, [name]: { ...delivery, ...ofGroup } } };
+  const hasClients = Object.keys(target.file.operations).some((one) => target.file.deliveries?.[one] === undefined);
+  if (!hasClients || part.setupContract !== undefined) return { ...part, file: delivered };
+  // The requests of the group need a caller, whose headers the deliveries must not get.
+  const callers = Object.fromEntries(Object.entries(target.file.callers).slice(0, 1));
+  return { ...part, file: { ...delivered, callers }, setupContract: target.contract };
+}

@@ -1,0 +1,35 @@
+/** The members of a group that go with its leading one, for one object. */
+import type { Headers } from "../../model/target/operation.ts";
+import type { Values } from "../../model/target/payload-format.ts";
+import { membersOf } from "../../runner/related/file-members.ts";
+import { lowerCased } from "../../runner/sending/attempt-headers.ts";
+import type { Stage } from "../../runner/stage.ts";
+import type { FollowUp } from "./follow-up.ts";
+import type { LoadGroup } from "./load-groups.ts";
+
+export interface GroupObject {
+  readonly marker: string;
+  /** Of its setup. */
+  readonly values: Values;
+  readonly caller: string;
+  callerHeaders(): Headers;
+}
+
+/** Call it before the leading member is sent. Stripe's stand-in then knows the object that this member announces. */
+export function memberFollowUps(stage: Stage, group: LoadGroup, object: GroupObject): readonly FollowUp[] {
+  // The members remember each object, so every operation gets members of its own.
+  const members = membersOf({ ...stage, target: group.target }, group.members, group.kind);
+  members.find(({ name }) => name === group.leader)?.message(object, "plain");
+  return members.flatMap((member): FollowUp | [] => {
+    if (member.name === group.leader) return [];
+    const ids: string[] = [];
+    const request = () => {
+      const message = member.message(object, "plain");
+      if (message === null) throw new Error(`the member ${member.name} has no plain message`);
+      if (message.id !== null) ids[0] = message.id;
+      const ofCaller = member.caller === undefined ? {} : lowerCased(object.callerHeaders());
+      return { ...message.request, headers: { ...ofCaller, ...message.request.headers } };
+    };
+    return { name: member.name, ids, caller: member.way === "request" ? object.caller : null, request };
+  });
+}

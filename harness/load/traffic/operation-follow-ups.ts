@@ -1,0 +1,105 @@
+/** The follow-ups of one operation of a load. It records each in the operation's window. They count in no figure. */
+import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import type { Values } from "../../model/target/payload-format.ts";
+import type { Stage } from "../../runner/stage.ts";
+import type { Meter } from "../figures/meter.ts";
+import type { FollowUp, FollowUps } from "./follow-up.ts";
+import { type Channel, type FollowUpSender, LOAD_PAUSES_MS, type Timing } from "./follow-up-sender.ts";
+import type { LoadGroup } from "./load-groups.ts";
+import { memberFollowUps } from "./member-follow-ups.ts";
+import { type Success, stripeFollowUps } from "./stripe-follow-ups.ts";
+import type { Transport } from "./transport.ts";
+import type { Window } from "./windows.ts";
+
+export interface FollowUpParts {
+  readonly sender: FollowUpSender;
+  /** It has a long timeout, as Stripe does. */
+  readonly transport: Transport;
+  readonly signal: AbortSignal;
+}
+
+export interface FollowedOperation extends Pick<Success, "caller" | "callerHeaders"> {
+  readonly marker: string;
+  readonly window: Window;
+  readonly group: LoadGroup | undefined;
+  /** Among all operations of the load. */
+  readonly number: number;
+}
+
+type Response = Pick<Success, "key" | "cookies" | "request" | "response">;
+
+export class OperationFollowUps {
+  readonly #stage: Stage;
+  readonly #meter: Meter;
+  readonly #parts: FollowUpParts;
+  readonly #operation: FollowedOperation;
+  readonly #channel: Channel;
+  #members: readonly FollowUp[] = [];
+  /** The members were sent beside the request. */
+  #hasRaced = false;
+  #success: Success | null = null;
+  #all: FollowUps | null = null;
+  #turn: number;
+
+  constructor(stage: Stage, meter: Meter, parts: FollowUpParts, operation: FollowedOperation) {
+    this.#stage = stage;
+    this.#meter = meter;
+    this.#parts = parts;
+    this.#operation = operation;
+    this.#turn = operation.number;
+    this.#channel = { send: this.#send, pausesMs: LOAD_PAUSES_MS, signal: parts.signal };
+  }
+
+  /** For a step of the setup. False: the target has not acknowledged all that follows it. */
+  async afterStep(step: Omit<Response, "key">): Promise<boolean> {
+    const all = await stripeFollowUps(this.#stage, { ...this.#operation, ...step, key: null, atMs: Date.now() });
+    return this.#parts.sender.sendAll(all, "events-first", this.#channel);
+  }
+
+  /** Call it after the setup, before the first request. */
+  begin(values: Values): void {
+    const { group } = this.#operation;
+    if (group !== undefined) this.#members = memberFollowUps(this.#stage, group, { ...this.#operation, values });
+  }
+
+  /** Call it right after the first request has begun. Members that may come in any order then race it. */
+  async race(): Promise<void> {
+    if (!this.#operation.group?.hasAnyOrder) return;
+    this.#hasRaced = true;
+    await this.#parts.sender.sendAll({ ordered: this.#members, returns: [] }, "racing", this.#channel);
+  }
+
+  noteSuccess(response: Response): void {
+    this.#success ??= { ...this.#operation, ...response, atMs: Date.now() };
+  }
+
+  /** Sends nothing before the first success, and nothing a second time. */
+  async send(isRacing = false): Promise<void> {
+    if (this.#success === null || this.#all !== null) return;
+    const { ordered, returns } = await stripeFollowUps(this.#stage, this.#success);
+    this.#all = { ordered: [...ordered, ...this.#members], returns };
+    const due = this.#hasRaced ? { ordered, returns } : this.#all;
+    await this.#parts.sender.sendAll(due, isRacing ? "racing" : this.#timing, this.#channel);
+  }
+
+  /** As a sender does that has missed the acknowledgements. */
+  async sendAgain(): Promise<void> {
+    if (this.#all !== null) await this.#parts.sender.sendAll(this.#all, "events-first", this.#channel);
+  }
+
+  get #timing(): Timing {
+    return this.#operation.number % 2 === 0 ? "return-first" : "events-first";
+  }
+
+  readonly #send: Channel["send"] = async ({ name, ids }, request, isResent) => {
+    const { marker: reference, window } = this.#operation;
+    const from = this.#stage.now();
+    this.#meter.inFlight += 1;
+    const outcome = await this.#parts.transport(this.#turn++, () => request);
+    this.#meter.inFlight -= 1;
+    const status = outcome.kind === "responded" ? outcome.status : null;
+    const sent = { reference, name, ids, from, status, ...(isResent && { isResent }) };
+    window.journal.record({ type: "follow-up", at: this.#stage.now(), scenario: LOAD_SCENARIO, sent });
+    return outcome;
+  };
+}

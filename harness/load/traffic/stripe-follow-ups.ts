@@ -1,0 +1,64 @@
+/** What follows a successful request at Stripe: the customer pays, the events arrive, and the browser returns. */
+import type { PlainEvent } from "../../environment/dependencies/held-news.ts";
+import { textWithIds } from "../../model/run/name-index.ts";
+import { formsOfKey } from "../../model/target/key-forms.ts";
+import type { Headers, Responded } from "../../model/target/operation.ts";
+import { signatureOf } from "../../model/target/signature.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import { webhooksOf } from "../../model/target/target-dependencies.ts";
+import { lowerCased } from "../../runner/sending/attempt-headers.ts";
+import type { Cookies } from "../../runner/sending/cookies.ts";
+import { paidAfter, returnRequest } from "../../runner/sending/customer.ts";
+import type { Stage } from "../../runner/stage.ts";
+import { type FollowUp, type FollowUps, NO_FOLLOW_UPS } from "./follow-up.ts";
+
+export const RETURN_PAGE = "the return page";
+
+export interface Success {
+  readonly marker: string | null;
+  readonly key: string | null;
+  readonly caller: string;
+  /** They change with the caller's token. */
+  callerHeaders(): Headers;
+  /** Of its setup. */
+  readonly cookies: Cookies;
+  readonly request: { readonly headers: Headers };
+  readonly response: Responded;
+  /** By `Date.now()`. */
+  readonly atMs: number;
+}
+
+export async function stripeFollowUps({ running, target }: Stage, success: Success): Promise<FollowUps> {
+  const thread = running.dependencies?.thread;
+  if (thread === undefined || webhooksOf(target.file).length === 0) return NO_FOLLOW_UPS;
+  const { marker, key, caller, response, atMs } = success;
+  const names = [marker ?? "", ...(key === null ? [] : formsOfKey(key))];
+  const news = await thread.ask("take", { names, response: textWithIds(response), untilMs: atMs });
+  const open = news.payments.map(({ clientSecret, number }) => ({
+    clientSecret,
+    pay: () => thread.ask("pay", number),
+  }));
+  const paid = (await Promise.all(paidAfter(response.body.text, open))).filter((one) => one !== null);
+  const returns = paid.flatMap(({ back }): FollowUp | [] => {
+    if (back === null) return [];
+    const request = () => {
+      const callerHeaders = success.callerHeaders();
+      const headers = { ...lowerCased(callerHeaders), ...back.headers };
+      return returnRequest({ ...back, headers }, { ...success, callerHeaders });
+    };
+    return { name: RETURN_PAGE, ids: [], caller, request };
+  });
+  const events = [news, ...paid].flatMap((one) => one.events);
+  return { ordered: events.map((event) => followUpOf(event, target.file)), returns };
+}
+
+function followUpOf({ id, type, objectId, dependency, request }: PlainEvent, file: TargetFile): FollowUp {
+  const secret = file.dependencies?.[dependency]?.webhook?.secret ?? "";
+  const signature = () => signatureOf({ scheme: "stripe", secret }, id, request.body, Math.floor(Date.now() / 1000));
+  return {
+    name: type,
+    ids: [id, objectId],
+    caller: null,
+    request: () => ({ ...request, headers: { ...request.headers, ...signature() } }),
+  };
+}

@@ -1,0 +1,51 @@
+/** The kinds of write that the operations of a load make. The samples show them, also those of handlers and jobs. */
+import { grouped } from "../core/grouped.ts";
+import type { WriteKind } from "../model/run/controls.ts";
+import { MESSAGE_TABLE } from "../probes/tables/change-log.ts";
+import { kindOfWork } from "../probes/tables/lateness.ts";
+import type { SampleChange, SeenSample } from "../probes/tables/samples.ts";
+
+export interface SampledWrite extends WriteKind {
+  /** How often one operation makes it. */
+  readonly count: number;
+  /** It follows the response. */
+  readonly isOfJob: boolean;
+}
+
+/** Those that most samples of some operation have. Deletes are left out, as in a run. */
+export function writeKindsOf(samples: readonly SeenSample[]): readonly SampledWrite[] {
+  const once = samples.filter(({ kind }) => kind === "once");
+  const usual = [...grouped(once, ({ attempt }) => attempt.endpoint).values()].flatMap((own) =>
+    [...grouped(own.flatMap(writesOf), writeText).values()].flatMap((same) =>
+      2 * same.length > own.length ? { ...same[0], isOfJob: same.some(({ isOfJob }) => isOfJob) } : [],
+    ),
+  );
+  return [...grouped(usual, (one) => `${one.isOfJob} ${writeText(one)}`).values()].map(([first]) => first);
+}
+
+/** Such as "an update of orders (status)". */
+export function writeText({ table, columns, isCommit }: WriteKind): string {
+  const changed = columns?.length ? ` (${columns.join(", ")})` : "";
+  return `${isCommit ? "the commit after " : ""}${columns === null ? "an insert into" : "an update of"} ${table}${changed}`;
+}
+
+/** Each kind once. The commit of a single write would add nothing. */
+function writesOf({ changes }: SeenSample): readonly SampledWrite[] {
+  const written = changes.filter(
+    ({ change }) => change.kind !== "delete" && !change.table.name.startsWith(MESSAGE_TABLE),
+  );
+  const lasts = [...grouped(written, ({ commit }) => commit)].flatMap(([{ isMerged }, own]) =>
+    isMerged || own.length === 1 ? [] : own.slice(-1),
+  );
+  const all = [...written.map((one) => writeOf(one, false)), ...lasts.map((one) => writeOf(one, true))];
+  return [...grouped(all, writeText).values()].map((same) => ({
+    ...same[0],
+    count: same.length,
+    isOfJob: same.every(({ isOfJob }) => isOfJob),
+  }));
+}
+
+function writeOf({ change, isLate }: SampleChange, isCommit: boolean): SampledWrite {
+  const [table = "", ...columns] = kindOfWork(change).split("\0");
+  return { table, columns: change.kind === "insert" ? null : columns, isCommit, count: 1, isOfJob: isLate };
+}
