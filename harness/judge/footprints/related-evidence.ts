@@ -24,10 +24,9 @@ export class GroupEvidence {
   readonly changed: readonly Measure[];
   /** Those of them that the file does not ignore. */
   readonly measures: readonly Measure[];
+  readonly #all = new Map<string, Measure>();
   readonly #sites = new Map<Measure, Site>();
   readonly #standards: Standards;
-  /** The tables with a row for each object, which later messages change. They are neither logs nor inboxes. */
-  readonly #states: ReadonlySet<Measure | undefined>;
   /** The names of the measures that an event of an unknown type writes. Only the main story sends one. */
   readonly #ofAnyEvent: readonly string[];
 
@@ -35,15 +34,16 @@ export class GroupEvidence {
     ({ kind: this.kind, members: this.members, trials: this.trials, sameFacts: this.sameFacts } = group);
     this.group = group;
     this.#standards = standardsOf(group);
-    const all = new Map<string, Measure>();
     for (const [name, facts] of Object.entries(group.measures)) {
-      const measure = new Measure({ ...facts, name }, group, this.#standards, all);
-      all.set(name, measure);
+      const measure = new Measure({ ...facts, name }, group, this.#standards, this.#all);
+      if (main) measure.ofMainStory = main.#all.get(name);
+      this.#all.set(name, measure);
       this.#sites.set(measure, { ...facts, name });
     }
-    this.changed = [...all.values()].filter((one) => one.isChanged && !(one.source === "call" && one.kind === "value"));
+    this.changed = [...this.#all.values()].filter(
+      (one) => one.isChanged && !(one.source === "call" && one.kind === "value"),
+    );
     this.measures = this.changed.filter((one) => !one.isIgnored);
-    this.#states = new Set(this.measures.filter((one) => isState(one, 0)).map((one) => one.rows));
     const written = this.measures.filter((one) => this.#isWrittenByUnknownType(one));
     this.#ofAnyEvent = [...(main ? main.#ofAnyEvent : []), ...written.map((one) => this.siteOf(one).name)];
   }
@@ -99,7 +99,7 @@ export class GroupEvidence {
 
   /** Could a log or an inbox look like this? */
   mayBeLog(measure: Measure): boolean {
-    if (measure.isCounted || this.#states.has(measure)) return false;
+    if (measure.isCounted || measure.holdsState) return false;
     if (measure.kind !== "count") return measure.has("envelope");
     return measure.has("message-id") || measure.has("consumed") || (measure.has("late") && !measure.has("named"));
   }
@@ -115,7 +115,7 @@ export class GroupEvidence {
     const rows = measure.rows ?? measure;
     if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
     if (this.#isBareInbox(rows) && this.hasOtherEffect(rows)) return "it holds only the id and the type of each event";
-    if (measure.has("envelope") && this.measures.some((one) => isState(one, 1)))
+    if (measure.has("envelope") && this.measures.some((one) => one.isStateFrom(1)))
       return "it repeats the last event, and the state is compared";
     // Two tables that both look like a queue must not excuse each other. A row of the setup is no job.
     const isLateWork = (one: Measure): boolean =>
@@ -126,11 +126,11 @@ export class GroupEvidence {
   }
 
   #isBareInbox(rows: Measure): boolean {
-    return rows.has("message-id") && !rows.has("substance") && !this.#states.has(rows);
+    return rows.has("message-id") && !rows.has("substance") && !rows.holdsState;
   }
 
   #isWrittenByAnyEvent(measure: Measure): boolean {
-    return this.#ofAnyEvent.includes(this.siteOf(measure).name) && !this.#states.has(measure);
+    return this.#ofAnyEvent.includes(this.siteOf(measure).name) && !measure.holdsState;
   }
 
   /** A receiver that never looks at the type does everything for such an event. Then the trial shows nothing. */
@@ -150,12 +150,4 @@ export class GroupEvidence {
   #elsewhere(measure: Measure): readonly Measure[] {
     return this.measures.filter((one) => this.siteOf(one).place !== this.siteOf(measure).place);
   }
-}
-
-/** Does a member from this position on change the value in a row that exists? An envelope or a version is no state. */
-function isState(column: Measure, from: number): boolean {
-  if (column.kind !== "value" || column.has("envelope") || column.mayBeVersion) return false;
-  return column.steps.some(
-    (_, at) => at >= from && !column.rows?.steps[at] && column.inOrder[at] !== column.inOrder[at + 1],
-  );
 }

@@ -92,7 +92,7 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
     ...omitted,
     ...(kind === "inOrder" && ignoredFields === null && histories.length > 0
       ? [
-          `${fewNames(histories)}: each event adds a row, so only the rows were counted. If the newest row is the state, ${readAdvice(evidence.group)}`,
+          `${fewNames(histories)}: each event adds a row, and the order of these rows was not compared. If the newest row is the state, ${readAdvice(evidence.group)}`,
         ]
       : []),
     ...Object.entries(unfinished?.refused ?? {}).map(

@@ -36,10 +36,10 @@ export class Measure {
   readonly steps: readonly number[];
   /** No member changes it in the declared order. */
   readonly isNeverDue: boolean;
-  /** It grows with the number of events, as a history or a version does. */
-  readonly grows: boolean;
   /** It is a number that only takes small steps upwards. */
   readonly mayBeVersion: boolean;
+  /** The same measure in the main story, if this is another story. */
+  ofMainStory: Measure | undefined;
   readonly #site: Site;
   readonly #all: ReadonlyMap<string, Measure>;
 
@@ -64,9 +64,8 @@ export class Measure {
     this.isTypeOrState = site.traits.includes("envelope") && this.inOrder.every(isWord);
     this.steps = this.inOrder.slice(1).map((value, at) => minus(value, this.inOrder[at]));
     this.isNeverDue = new Set(this.inOrder).size === 1;
-    const areSteps = (most: number): boolean => this.steps.every((step) => step >= 0 && step <= most);
-    this.grows = areSteps(kind === "count" ? Infinity : 1) && this.steps.filter((step) => step >= 1).length > 1;
-    this.mayBeVersion = kind !== "count" && found.some((one) => typeof one === "number") && areSteps(VERSION_STEP_MAX);
+    const areSmall = this.steps.every((step) => step >= 0 && step <= VERSION_STEP_MAX);
+    this.mayBeVersion = kind !== "count" && found.some((one) => typeof one === "number") && areSmall;
   }
 
   has(trait: RelatedTrait): boolean {
@@ -86,6 +85,17 @@ export class Measure {
     );
   }
 
+  /** Members change these rows after they were written, so the rows are no log, inbox, or history. */
+  get holdsState(): boolean {
+    return this.kind === "count" && (this.ofMainStory?.holdsState || this.columns.some((one) => one.isStateFrom(0)));
+  }
+
+  /** It grows with the number of events, as a history or a version does. */
+  get grows(): boolean {
+    const fits = (step: number): boolean => (this.kind === "count" ? step >= 0 : step === 0 || step === 1);
+    return this.steps.every(fits) && this.steps.filter((step) => step > 0).length > 1 && !this.holdsState;
+  }
+
   /** It moves money, or its rows hold a number that is no count of events. */
   get hasAmount(): boolean {
     const isAmount = (one: Measure) =>
@@ -96,6 +106,13 @@ export class Measure {
   /** A receiver that skips a stale event also skips its history row, its version, and its mail. */
   get followsEvents(): boolean {
     return !this.has("money") && (this.grows || this.source === "call");
+  }
+
+  /** Does a member from this position on change the value in a row that exists? An envelope or a version is no state. */
+  isStateFrom(position: number): boolean {
+    if (this.kind !== "value" || this.has("envelope") || this.mayBeVersion) return false;
+    const isChange = (at: number): boolean => !this.rows?.steps[at] && this.inOrder[at] !== this.inOrder[at + 1];
+    return this.steps.some((_, at) => at >= position && isChange(at));
   }
 
   valueIn({ values }: Pick<RelatedTrial, "values">): Value {

@@ -69,7 +69,9 @@ function mayBePerDelivery(evidence: Evidence, measure: Measure, trial: RelatedTr
 function isNamedAsEffect(evidence: GroupEvidence, measure: Measure, { needs, columns = [] }: Difference): boolean {
   const nameOf = (one: Measure): string => evidence.siteOf(one).column ?? "";
   const table = senseOfTable(evidence.siteOf(measure).place);
-  const isQuantity = table === "effect" || measure.columns.some((one) => senseOfColumn(nameOf(one)) === "quantity");
+  // The amount in a copy of the message does not make an inbox an effect.
+  const own = measure.columns.filter((one) => !one.has("envelope"));
+  const isQuantity = table === "effect" || own.some((one) => senseOfColumn(nameOf(one)) === "quantity");
   if (isNamedAsBookkeeping(evidence, measure) || columns.some((one) => SORT.test(nameOf(one)))) return false;
   if (!measure.isCounted && (measure.has("envelope") || ["keys", "log", "housekeeping"].includes(table))) return false;
   if (needs === "state-name") return STATE.test(nameOf(measure)) || isQuantity;

@@ -11,6 +11,7 @@ type Fault = NonNullable<RelatedTrial["fault"]>;
 const TRAITS: Readonly<Record<string, readonly RelatedTrait[]>> = {
   hooks: ["message-id", "substance"],
   refund: ["money"],
+  "hooks.amount": ["envelope"],
   "plans.last": ["envelope"],
   "plans.status": ["envelope"],
 };
@@ -43,7 +44,7 @@ function outcomeOf(clean: Record<string, Values>, others: readonly TrialSketch[]
 const order = (status: string, more: Values = {}): Values => ({ orders: 1, "orders.status": status, ...more });
 
 describe("a handler that met a fault", () => {
-  const hook = { hooks: 1, "hooks.status": "done", "hooks.tries": 1 };
+  const hook = { hooks: 1, "hooks.status": "done", "hooks.tries": 1, "hooks.amount": 900 };
   const credit = { credits: 1, "credits.amount": 900 };
   const log = { order_events: 1, "order_events.amount": 900 };
   const paid = order("paid", { ...hook, ...credit, ...log, mail: 1, "orders.mailed": "true", "orders.tried": 1 });
@@ -170,4 +171,12 @@ test("a column that repeats the type of the last event is compared if that is a 
   expect(ended("last", "plan.created", "plan.ended")).toBe("pass");
   expect(ended("last", "active", "ended")).toBe("plans.last?");
   expect(ended("status", "active", "ended")).toBe("lost");
+});
+
+test("a table of states is no history, although two members add a row to it", () => {
+  const plans = (...all: string[]): Values => ({ orders: all.length, "orders.status": all.join(", ") });
+  const clean = { a: plans("open"), "a b": plans("active", "open"), "a b c": plans("canceled", "open") };
+  const facts = { members: ["a", "b", "c"], sameFacts: [] };
+  expect(outcomeOf(clean, [["order", "a c b", plans("canceled", "open")]], facts).found).toBe("pass");
+  expect(outcomeOf(clean, [["order", "a c b", plans("active", "open")]], facts).found).toBe("lost");
 });

@@ -67,7 +67,7 @@ export function mayTakeOtherWay(evidence: Evidence, measure: Measure, trial: Rel
   if (!measure.followsEvents || measure.hasAmount) return !isMore && trial.kind === "late-setup";
   if (!isMore) return grows || trial.kind === "order" || trial.kind === "late-setup";
   const isVersion = kind !== "count" && !measure.isCountedColumn;
-  return grows && trial.kind !== "at-once" && !trial.fault && (source === "call" || isVersion);
+  return grows && trial.kind !== "at-once" && (source === "call" || isVersion);
 }
 
 /** Null: no fault explains it. */
@@ -75,7 +75,7 @@ function doubtOfFault(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   if (trial.fault === undefined) return null;
   const { rows } = measure;
   const isMore = measure.isLarger(trial, due);
-  const mayLoseCall = trial.fault.id !== "write-refused" || hasStaleEvents(evidence, trial);
+  const mayLoseCall = trial.fault.id !== "write-refused";
   const isPlainCall = (one: Measure): boolean => one.source === "call" && !one.has("money");
   const isLostCall = (one: Measure): boolean => mayLoseCall && isPlainCall(one) && one.isLarger(due, trial);
   // A call without a key cannot commit with a write, so it comes either at most once or at least once.
@@ -117,7 +117,7 @@ function doubtOfOrder(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   // No clean trial shows what the accepted members leave without the refused one.
   if (due.sent.length > doneIn(evidence, trial).length && hasFailedAttempt(trial) && !isMore) return "answer";
   // The rows may be a log of conflicts, or belong to an event that was rightly skipped.
-  const isSkipped = shorterRuns(evidence, measure, trial, due).some((one) => measure.isEqual(one, trial));
+  const isSkipped = shorterRuns(evidence, trial, due).some((one) => measure.isEqual(one, trial));
   if (measure.kind === "count" && (isSkipped || measure.isNeverDue)) return "answer";
   if (measure.rows?.grows && (hasStaleEvents(evidence, trial) || !measure.hasAmount)) return "answer";
   const isAgain = isMore && (trial.fault || (evidence.sameFacts && ["at-once", "repeat"].includes(trial.kind)));

@@ -14,7 +14,8 @@ export function rightEnds(evidence: Evidence, measure: Measure, trial: RelatedTr
 /** The members that count. A request that was refused out of turn or under a fault, and left nothing, did not happen. */
 export function doneIn(evidence: Evidence, trial: RelatedTrial): readonly string[] {
   return evidence.members.filter((one, index) => {
-    const isOutOfTurn = evidence.kind === "inOrder" && trial.kind === "order" && trial.sent[index] !== one;
+    const isOutOfTurn =
+      evidence.kind === "inOrder" && trial.kind === "order" && [...new Set(trial.sent)][index] !== one;
     const wasToldNo = one in trial.refused && !trial.isUnfinished && (isOutOfTurn || one === trial.fault?.member);
     return trial.sent.includes(one) && (!wasToldNo || evidence.hasTrace(one, trial));
   });
@@ -45,19 +46,18 @@ export function mayBeSkipped(evidence: Evidence, measure: Measure, trial: Relate
 function declaredOrder(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const due = evidence.clean(doneIn(evidence, trial)) ?? evidence.clean(evidence.members);
   const isSkippable = measure.followsEvents || (measure.kind === "count" && measure.isNeverDue);
-  return due === undefined ? [] : [due, ...(isSkippable ? shorterRuns(evidence, measure, trial, due) : [])];
+  return due === undefined ? [] : [due, ...(isSkippable ? shorterRuns(evidence, trial, due) : [])];
 }
 
 /** What a receiver sees if it skips the stale events of a trial: the newest one is still last. */
-export function shorterRuns(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): Ends {
-  if (!hasStaleEvents(evidence, trial) || (trial.fault && measure.hasAmount)) return [];
+export function shorterRuns(evidence: Evidence, trial: RelatedTrial, due: RelatedTrial): Ends {
+  if (!hasStaleEvents(evidence, trial)) return [];
   return evidence.trials.filter(({ kind, sent }) => kind === "clean" && sent.at(-1) === due.sent.at(-1));
 }
 
-/** May an event have come after a newer one? Only a flow sends different events at once. */
-export function hasStaleEvents({ sameFacts }: Evidence, { kind, sent, fault }: RelatedTrial): boolean {
-  if (kind === "fault") return fault?.member !== sent.at(-1);
-  return kind !== "clean" && kind !== "repeat" && (kind !== "at-once" || sameFacts !== undefined);
+/** May an event have come after a newer one? Only a flow sends different events at once, and a fault keeps the order. */
+export function hasStaleEvents({ sameFacts }: Evidence, { kind }: RelatedTrial): boolean {
+  return !["clean", "repeat", "fault"].includes(kind) && (kind !== "at-once" || sameFacts !== undefined);
 }
 
 /** `sameFacts`: even in the declared order, a message must not add what an earlier one about its fact has added. */

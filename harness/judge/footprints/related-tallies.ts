@@ -9,6 +9,8 @@ import { isHashed, type Measure } from "./related-measure.ts";
 import { isProof } from "./related-proof.ts";
 import { type Difference, differenceOf } from "./related-rule.ts";
 
+/** A message does not list a longer sequence twice. */
+const MEMBERS_NAMED_MAX = 3;
 const FAULTS = { "write-refused": "a refused write to", "call-failed": "a failed call to", kill: "a kill at" };
 
 /** By the marker of each trial that is judged. */
@@ -137,13 +139,14 @@ function amountsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTria
   };
   const things = source === "call" ? "calls to" : source === "read" ? "items in" : "rows in";
   const what = kind === "count" ? `the number of ${things} ${place}` : kind === "step" ? `the change of ${name}` : name;
-  const isTwin = trial.kind === "clean" && trial.words === due.words;
+  const isLong = trial.kind !== "clean" && due.sent.length > MEMBERS_NAMED_MAX;
+  const after = isLong ? "the clean sequence" : due.sent.length === 1 ? `${due.words} alone` : due.words;
   return {
     what,
     found: textOf(trial),
     expected: textOf(due),
     sent: sentIn(trial),
-    after: isTwin ? "an equal trial" : due.sent.length === 1 ? `${due.words} alone` : due.words,
+    after: trial.kind === "clean" && trial.words === due.words ? "an equal trial" : after,
   };
 }
 

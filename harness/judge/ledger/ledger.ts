@@ -45,7 +45,6 @@ export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
       rejections: NONE,
       allowed: 1,
       refusal: null,
-      awaited: undefined,
     };
     return relatedEntriesOf(history).map((entry) => ({ ...entry, ...told }));
   }

@@ -12,6 +12,8 @@ export interface RelatedEntry extends Account {
   readonly harms: readonly Harm[];
   readonly group: RelatedGroup;
   readonly trial: RelatedTrial;
+  /** After a fault, a job may still make an effect that is missing. */
+  readonly awaited: "no-limit" | undefined;
 }
 
 /** One execution is what the clean trials leave behind. */
@@ -25,7 +27,8 @@ export const relatedEntriesOf = oncePerHistory((history: History): readonly Rela
       if (use === undefined || tallies === undefined) return [];
       // Equal timestamps leave the order open, so no state is harm.
       const account = { ...ONCE, ...(trial.kind === "equal-times" && { must: 0, may: Infinity }), tallies };
-      return { ...account, use, group, trial, harms: harmsOf(account) };
+      const awaited = tallies.some(({ most }) => most === Infinity) ? "no-limit" : undefined;
+      return { ...account, use, group, trial, awaited, harms: harmsOf(account) };
     }),
   );
 });
@@ -47,15 +50,13 @@ export function oldStateOf({ group, trial }: RelatedEntry, site: string): OldSta
     const sent = members.filter((one) => some.includes(one)).join();
     return trials.find((one) => one.kind === "clean" && one.sent.join() === sent);
   };
-  // The member that met a fault may have come again after the others.
-  const sent = trial.fault ? [...trial.sent, trial.fault.member] : trial.sent;
-  for (const [index, late] of [...sent.entries()].toReversed()) {
-    const [age, before] = [members.indexOf(late), sent.slice(0, index)];
+  for (const [index, late] of [...trial.sent.entries()].toReversed()) {
+    const [age, before] = [members.indexOf(late), trial.sent.slice(0, index)];
     const older = cleanOf(members.slice(0, age + 1));
     if (older === undefined || older.values[site] !== trial.values[site]) continue;
     if (!before.some((one) => members.indexOf(one) > age)) continue;
     const [newer, whole] = [cleanOf(before), cleanOf(members)];
-    return { late, older, wentBack: older.sent.length > 0 && (newer ?? whole)?.values[site] === whole?.values[site] };
+    return { late, older, wentBack: (newer ?? whole)?.values[site] === whole?.values[site] };
   }
   return undefined;
 }
