@@ -31,7 +31,7 @@ export function sharesOf(
       if (own !== undefined) {
         const { due, spare } = slotsOf(use, own.part, false);
         // Where only the changes that name an operation count, its window has found a loss already.
-        must += own.part.bookings === null ? 0 : due.length;
+        must += own.part.bookings === null || isMovedOn(use, own.part) ? 0 : due.length;
         if (own.part.bookings !== null && rowMayLack(use, own.part, own.footprint)) mayLack += due.length;
         may +=
           due.length + (spare.length > 0 && mayHaveReached(use, own.part, own.footprint, traced) ? spare.length : 0);
@@ -64,6 +64,12 @@ export function sharesOf(
       proves,
     };
   });
+}
+
+/** Its row is there, and a job has left it in another state than usual, such as after a second try. */
+function isMovedOn({ writes, isDisturbed }: WrittenUse, part: Part): boolean {
+  const rows = part.kind === "rows" ? (writeOf(part, writes)?.net ?? 0) : 0;
+  return isDisturbed && part.traits.has("late-update") && rows >= (part.unit ?? Infinity);
 }
 
 /** Further rows raise the sums of their table, and the rows decide about that. A write of `sometimes` has only a limit. */

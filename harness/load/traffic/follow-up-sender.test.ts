@@ -30,8 +30,8 @@ test("an event comes again until it gets a 2xx, and a browser stops at a redirec
   expect(sent).toEqual(["created created created paid back back", true]);
 });
 
-test("a delivery that failed comes again although its twin was acknowledged", async () => {
-  const [names] = await sentBy(ofLoad(), { paid: [500] }, "racing");
+test("a delivery that failed comes again although its twin was acknowledged, and a request does not", async () => {
+  const [names] = await sentBy(ofLoad(), { paid: [500], back: [400] }, "racing");
   expect(names).toBe("created created back back paid paid paid");
 });
 

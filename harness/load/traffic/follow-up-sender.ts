@@ -78,8 +78,9 @@ export class FollowUpSender {
     for (let tries = 0; ; tries += 1) {
       const sent = Array.from({ length: tries === 0 ? copies : 1 }, () => this.#send(followUp, tries > 0, channel));
       const refusals = await Promise.all(sent);
-      // Stripe repeats each delivery that failed. Its twin may have been acknowledged only because this one was in flight.
-      const refusal = refusals.find((one) => one !== null) ?? null;
+      // One success is enough for a client. A sender of webhooks repeats each delivery that failed.
+      const isDone = followUp.caller !== null && refusals.includes(null);
+      const refusal = isDone ? null : (refusals.find((one) => one !== null) ?? null);
       const pauseMs = channel.pausesMs[tries];
       if (refusal === null || this.#isUnwanted(followUp)) return refusal;
       if (pauseMs !== undefined) await sleep(pauseMs);
