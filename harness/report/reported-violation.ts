@@ -74,7 +74,8 @@ function adviceOf({
 }
 
 /** A bench has only one scenario, and its command already contains the seed. */
-function repeatOf({ run: { command, seed }, scenario }: History): string {
+function repeatOf({ run: { command, seed }, scenario, related }: History): string {
+  if (related?.some(({ hasRandomTrials }) => hasRandomTrials)) return `${command} --seed ${seed}`;
   return isUnderLoad(scenario) ? command : `${command} --seed ${seed} --only ${scenario.id}`;
 }
 

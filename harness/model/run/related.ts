@@ -107,6 +107,8 @@ export interface RelatedGroup {
   readonly isQuiet: boolean;
   /** Workers, polls, or late work were seen, so the service may still retry what it has acknowledged. */
   readonly hasBackgroundWork?: boolean;
+  /** `fuzz` has run it. */
+  readonly hasRandomTrials?: true;
 }
 
 /** The longest clean trial of a story shows its declared order. */

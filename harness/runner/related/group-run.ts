@@ -49,13 +49,17 @@ export async function runGroup(
   if (course !== first || !isDone) await playOrders(course, step, false);
   const omitted = [...course.omitted, ...(await playLast(course, step))];
   await course.runner.play(course.plan.twins);
-  return recordOf(course.runner, { beganMs, omitted, isQuiet: late.isQuiet });
+  const group = await recordOf(course.runner, { beganMs, omitted, isQuiet: late.isQuiet });
+  return step.search?.do === "fuzz" ? { ...group, hasRandomTrials: true } : group;
 }
 
 /** The trials without faults. Resolves to false if it has stopped early. */
 async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: boolean): Promise<boolean> {
   const { only, search, withoutInterleavings } = step;
-  const others = only?.trials.filter((one) => !faultOf(one)) ?? (search?.do === "explore" ? [] : plan.others);
+  const chosen = only?.trials.filter((one) => !faultOf(one)) ?? (search?.do === "explore" ? [] : undefined);
+  // Without its repeats, the judge cannot tell a second effect of one fact from a row for each attempt.
+  const repeats = plan.others.filter(({ kind }) => kind === "repeat" && runner.group.kind === "same");
+  const others = chosen === undefined ? plan.others : [...chosen, ...repeats];
   if (runner.pace.isInStep) await runner.play([...plan.clean, ...others]);
   else {
     await runner.play(plan.clean);
