@@ -8,11 +8,17 @@ import { shardText } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
 import { HistoryBuilder } from "../../recording/history-builder.ts";
+import type { RunSize } from "../../runner/plan-context.ts";
 import { planContextOf } from "../../runner/plan-context.ts";
+import type { Progress } from "../../runner/progress.ts";
+import { runAll } from "../../runner/running-order.ts";
+import type { Stage } from "../../runner/stage.ts";
+import { WorkLesson } from "../../runner/work/work-lesson.ts";
 import { STORES } from "../../stores/list.ts";
 import { type RunOptions, run } from "../engine.ts";
 import { searchGroups } from "../group-search.ts";
 import { ownCommand } from "../own-command.ts";
+import { loadScenarios } from "../scenarios.ts";
 import { batchRunner } from "./batch-runner.ts";
 import { search } from "./search.ts";
 
@@ -43,6 +49,8 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
     onEvent: (event) => recorded.add(event),
     play: async ([first], _, size, progress) => {
       const stage = { ...first, running: (await first.running.lateLinks?.open()) ?? first.running };
+      const scenariosUntil = budgetMs === undefined ? undefined : (performance.now() + end) / 2;
+      if (shard.index === 1) await failJobs(stage, { ...size, scenariosUntil }, progress);
       stage.background.fit(hasLongLease(target.contract), stage.timeoutMs);
       await search({
         context: planContextOf(stage.target, stage.running, size, needs),
@@ -53,6 +61,13 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
       });
     },
   });
+}
+
+/** Jobs run one at a time, so their faults have scenarios of their own. They get half of a given budget. */
+async function failJobs(stage: Stage, size: RunSize, progress: Progress): Promise<void> {
+  if (!(await WorkLesson.begin([stage])).isExpected) return;
+  const scenarios = (await loadScenarios()).filter(({ id, usesWork }) => usesWork || id === "late-calls-fail");
+  await runAll([stage], scenarios, { ...size, takesTurns: true }, progress);
 }
 
 function usesStore({ file: { start } }: Target): boolean {

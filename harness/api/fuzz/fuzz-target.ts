@@ -16,7 +16,6 @@ import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-s
 import { filesOf } from "../shards/shard-plan.ts";
 import type { TargetPart, TargetParts } from "../target-parts.ts";
 import type { WholeRun } from "../whole-run.ts";
-import { warnOfUnfaultedWork } from "../work-warning.ts";
 import { fuzzRun } from "./fuzz-run.ts";
 
 /** Each batch reads the effects of all earlier ones, so a search slows down. */
@@ -30,7 +29,6 @@ export interface FuzzChoices extends EngineChoices, ShardChoices {
 /** The parts share a given budget. */
 export async function fuzzTarget(all: TargetParts, given: FuzzChoices, observer: Observer): Promise<WholeRun> {
   const parts = given.shard === undefined ? all : withoutGroups(all, "fuzz --shard");
-  warnOfUnfaultedWork(parts[0].target, "fuzz");
   const choices = withSharedSeed(given);
   if ((choices.budgetMs ?? 0) > BUDGET_MS_MAX) {
     throw new Failure("usage", "--budget: expected at most 1h. To search for longer, run `fuzz` several times");

@@ -258,9 +258,7 @@ export class PlacedFault {
       ...(step.fault === "undisturbed" ? { isControl: true } : {}),
       replica: this.#replica,
       ...("link" in step ? { link: step.link } : {}),
-      ...(step.fault === "write-refused" && step.moment !== undefined
-        ? { moment: step.moment, isLastTried: step.isLastTried }
-        : {}),
+      ...(step.fault === "write-refused" ? { moment: step.moment ?? 1, isLastTried: step.isLastTried ?? false } : {}),
       ...(operation === undefined ? {} : { operation: namesOf(operation).operation }),
       ...(step.at === undefined ? {} : { phase: step.at.phase }),
       state,
