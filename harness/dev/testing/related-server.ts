@@ -4,6 +4,7 @@
  */
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
 
 const TABLES = `
@@ -21,6 +22,7 @@ const TABLES = `
   insert into accounts values ('shop', 0) on conflict do nothing;
   commit`;
 const POLL_MS = 100;
+const RACE_MS = 50;
 
 interface Event {
   readonly id?: string;
@@ -81,6 +83,15 @@ const RECEIVERS: Readonly<Record<string, Receiver>> = {
   "grant-twice": (query, { data }) => query("insert into grants (payment, credits) values ($1, 50)", data.object.id),
   "grant-once": (query, { data }) =>
     query("insert into grants (payment, credits, once) values ($1, 50, $1) on conflict do nothing", data.object.id),
+  "grant-race": async (query, { data }) => {
+    const { rowCount } = await query("select from grants where payment = $1", data.object.id);
+    await sleep(RACE_MS);
+    if (rowCount === 0) await query("insert into grants (payment, credits) values ($1, 50)", data.object.id);
+  },
+  // Only one of its events grants. PostgreSQL turns the commit after an error into a rollback.
+  swallow: async (query, { type, data }) =>
+    type === "invoice.paid" &&
+    query("insert into grants (payment, credits) values ($1, 50)", data.object.id).catch(() => undefined),
   "seat-by-event": (query, { id, data }) => query("insert into seats values ($1, $2)", id, data.object.id),
   "balance-twice": credit,
   "late-balance-twice": async () => void setTimeout(credit, POLL_MS),
@@ -163,5 +174,5 @@ for (;;) {
     hasWorked = job !== undefined;
     await RECEIVERS[job?.receiver]?.(query, job.payload);
   });
-  if (!hasWorked) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  if (!hasWorked) await sleep(POLL_MS);
 }

@@ -36,7 +36,8 @@ export function countsText(report: Report): string {
   // Without its noun, the count reads like an HTTP status.
   const noun = report.watched?.groups && !isJoined(report) ? "object" : "operation";
   const once = `${counted(counts["exactly-once"], noun)} ${isCertain ? "took effect exactly once" : "without a finding"}`;
-  return [once, ...words, ...(notCompared > 0 ? [`${notCompared} reused after they had expired`] : [])].join(", ");
+  const why = noun === "object" ? "with equal timestamps, which allow any state" : "reused after they had expired";
+  return [once, ...words, ...(notCompared > 0 ? [`${notCompared} ${why}`] : [])].join(", ");
 }
 
 /** Only then may a line say "exactly once" or "0 lost": the run watched effects, and would have noticed a defect in them. */
