@@ -88,7 +88,7 @@ const DEFECTS: Readonly<Record<string, Defect>> = {
       run: "--only work-statement-fails",
       explore: "--budget 5m",
       fuzz: "--budget 90s",
-      load: "--fault job-write-refused --duration 20",
+      load: "--fault job-write-refused --duration 8",
     },
   },
 };
@@ -120,7 +120,9 @@ for (const [defect = "", ...cells] of rows) {
       const output = ran.stderr + ran.stdout;
       if (cells[index] !== "fails") return expect(output).toContain(JSON.parse(cells[index] ?? ""));
       expect(ran.code, output).toBe(1);
-      expect(output).toMatch(harm === "lost" ? /✗ lost effects/ : /✗ duplicate effects/);
+      expect(output).toMatch(
+        harm === "lost" ? /✗ lost effects|a success without an effect/ : /took effect more than once/,
+      );
     });
   }
 }

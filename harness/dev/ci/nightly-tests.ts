@@ -117,6 +117,12 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ],
   ],
   "harness/cli/client/stutter.long": [["'no retries'", "'runs once'", "'hidden effect'", "'new keys'"]],
+  "harness/cli/coverage.long": [
+    ["race", "group", "stripe"].flatMap((row) =>
+      ["run", "explore", "fuzz", "load"].map((one) => `the cell ${row} and ${one}`),
+    ),
+    ...["run", "explore", "fuzz", "load"].map((one) => `the cell job and ${one}`),
+  ],
   "harness/cli/examples.long": ["for fastapi", "for django", "example for go", "for spring-boot"],
   "harness/cli/explore.long": ["explore passes a correct service", "ends before the minimum of interleavings"],
   "harness/cli/first-run.long": [

@@ -4,6 +4,7 @@ import type { Footprints, WatchedTables } from "../../model/run/footprint.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
+import { isInterruptedCall } from "./related-rule.ts";
 import { comparedIn, isJudged, sentIn, talliesOf } from "./related-tallies.ts";
 
 /** Further names are left out of a sentence. */
@@ -88,8 +89,20 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
       .join(", ");
   const histories = comparedIn(evidence).filter((one) => one.source === "table" && one.kind === "count" && one.grows);
   const unfinished = trials.find((trial) => isJudged(evidence, trial) && trial.isUnfinished);
+  const repeated = comparedIn(evidence).filter(
+    (one) =>
+      one.kind === "count" &&
+      trials.some((trial) => {
+        const due = evidence.clean(trial.sent);
+        return due && one.isLarger(trial, due) && isInterruptedCall(one, trial, due);
+      }),
+  );
   return [
     ...omitted,
+    ...repeated.map(
+      (one) =>
+        `after a fault, a handler repeated ${evidence.siteOf(one).name}. Without keys, such a call is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,
+    ),
     ...(kind === "inOrder" && ignoredFields === null && histories.length > 0
       ? [
           `${fewNames(histories)}: each event adds a row, and the order of these rows was not compared. If the newest row is the state, ${readAdvice(evidence.group)}`,

@@ -89,8 +89,19 @@ describe("a handler that met a fault", () => {
     expect(ended("write-refused", { ...paid, "hooks.status": "received" }).found).toBe("hooks.status?");
   });
 
-  test("raises a question about a lost or repeated call without a key", () => {
-    expect(ended("kill", { ...paid, mail: 2 }).found).toBe("mail?");
+  test("may repeat a call without a key, unless its dependency forbids that or takes keys", () => {
+    const fault = { id: "kill", member: "b", place: "credits" } as const;
+    const mailed = (mail: number, trait: RelatedTrait) => {
+      const measures = Object.fromEntries(Object.keys(paid).map((name) => [name, measureOf(name)]));
+      const facts = { measures: { ...measures, mail: { ...measureOf("mail"), traits: [trait] } } };
+      return outcomeOf({ a: order("open"), "a b": paid }, [["fault", "a b", { ...paid, mail }, { fault }]], facts)
+        .found;
+    };
+    expect([mailed(2, "named"), mailed(2, "keyed"), mailed(2, "at-most-once")]).toEqual(["pass", "twice", "twice"]);
+    expect([mailed(0, "named"), mailed(0, "at-most-once")]).toEqual(["mail?", "pass"]);
+  });
+
+  test("raises a question about a lost call without a key", () => {
     expect(ended("call-failed", { ...paid, mail: 0, "orders.mailed": "false" }).found).toBe("mail?, orders.mailed?");
   });
 

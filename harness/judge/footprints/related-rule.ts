@@ -42,11 +42,19 @@ function isAllowed(evidence: Evidence, measure: Measure, trial: RelatedTrial, du
   if (measure.has("envelope") && (measure.source !== "table" || kind === "same" || sameFacts)) return true;
   // The sender has no acknowledgement, and goes on.
   if (trial.isUnfinished && !isMore && (kind === "same" || trial.fault)) return true;
-  if (isRecord(measure, trial, due)) return true;
+  if (isRecord(measure, trial, due) || isInterruptedCall(measure, trial, due)) return true;
   if (kind === "same") return isMore && measure.hasDistinctCalls(trial);
   // The rows of a history show the way, and another order takes another way.
   if (measure.rows?.grows && hasStaleEvents(evidence, trial)) return !measure.hasAmount;
   return mayTakeOtherWay(evidence, measure, trial, isMore);
+}
+
+/** A call without a key cannot commit with a write. After a fault it comes at least once, or with `atMostOnce` at most once. */
+export function isInterruptedCall(measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
+  const calls = measure.rows ?? measure;
+  if (trial.fault === undefined || calls.source !== "call" || calls.has("money") || calls.has("keyed")) return false;
+  if (!calls.has("at-most-once")) return calls.isLarger(trial, due);
+  return trial.fault.id !== "write-refused" && calls.isLarger(due, trial);
 }
 
 /** A note of an attempt that failed or came at a bad time. It overwrites nothing, and moves no amount. */
@@ -78,8 +86,7 @@ function doubtOfFault(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   const mayLoseCall = trial.fault.id !== "write-refused";
   const isPlainCall = (one: Measure): boolean => one.source === "call" && !one.has("money");
   const isLostCall = (one: Measure): boolean => mayLoseCall && isPlainCall(one) && one.isLarger(due, trial);
-  // A call without a key cannot commit with a write, so it comes either at most once or at least once.
-  if (isLostCall(measure) || (isMore && isPlainCall(measure))) return "never";
+  if (isLostCall(measure)) return "never";
   if (measure.hasAmount || measure.isCountedColumn) return null;
   // It may note that the lost call was made, be the state of an inbox row, or count the attempts.
   if (!isMore && evidence.measures.some(isLostCall) && evidence.hasTrace(trial.fault.member, trial)) return "answer";

@@ -1,6 +1,6 @@
 /** Counts the executions of each trial of a group. One execution is what the clean trials leave behind. */
 import type { Question } from "../../model/run/footprint.ts";
-import { safeLine } from "../../model/run/outbound.ts";
+import { dependencyLine, safeLine } from "../../model/run/outbound.ts";
 import { measureName, type RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
@@ -45,8 +45,14 @@ export function answersFor(evidence: GroupEvidence, measure: Measure): Question[
   const mayBeRare = measure.isVarying || measure.steps.every((step) => step === 0);
   if (measure.source === "table") return choicesFor([measureName(site)], rules, mayBeRare && !measure.isSometimes);
   const [, route, dependency] = /(.*) at (.*)/.exec(site.place) ?? [];
-  if (measure.source === "call" && route && dependency && !measure.has("money"))
-    return [{ when: "if this call is no effect", line: safeLine({ route, dependency }) }];
+  if (measure.source === "call" && route && dependency && !measure.has("money")) {
+    const isLostByFault = evidence.trials.some((one) => one.fault && measure.sizeIn(one) === 0);
+    const mayDrop = { when: "if only a fault may lose it", line: dependencyLine(dependency, "atMostOnce: true") };
+    return [
+      { when: "if this call is no effect", line: safeLine({ route, dependency }) },
+      ...(isLostByFault ? [mayDrop] : []),
+    ];
+  }
   const field = `${/ at (.*)/.exec(site.place)?.[1] ?? ""}${site.column ?? ""}`;
   if (measure.source !== "read" || !field.startsWith("/")) return [];
   const line = `related.${name}.read.ignore: [${[...(ignoredFields ?? []), field].join(", ")}]`;

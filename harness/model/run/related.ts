@@ -33,6 +33,9 @@ export type RelatedTrait =
   | "hours"
   /** It lists the number of each row, where the measure with the plain name adds them up. */
   | "by-row"
+  /** The call goes to a dependency with `atMostOnce`, or to one that honours keys. */
+  | "at-most-once"
+  | "keyed"
   | "money";
 
 /** The key of a measure in `measures` and `values`. With the trait `by-row`, the key has a suffix. */
@@ -105,7 +108,7 @@ export interface RelatedGroup {
   readonly obstacles: readonly string[];
   /** Work after the responses had stopped. */
   readonly isQuiet: boolean;
-  /** Workers, polls, or late work were seen, so the service may still retry what it has acknowledged. */
+  /** Workers, polls, or late work were seen, and no `work.comesBackMs` limits their retries of what was acknowledged. */
   readonly hasBackgroundWork?: boolean;
   /** `fuzz` has run it. */
   readonly hasRandomTrials?: true;

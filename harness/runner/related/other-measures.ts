@@ -15,14 +15,15 @@ type Readers = ReadonlyMap<Trial, CellReader>;
 const READ = "the read request";
 const READ_BYTES_MAX = 1024 * 1024;
 
-export function measureCalls(watch: Bookings, measures: Measures): void {
+export function measureCalls({ running }: Stage, bookings: Bookings, measures: Measures): void {
   const terms = new Set<string>();
-  for (const { trial, call, isNamed: named, isLate: late } of watch.calls()) {
+  for (const { trial, call, isNamed: named, isLate: late } of bookings.calls()) {
     if (trial === null || call.noun === null || call.result !== "executed") continue;
     // To set the same terms again changes nothing.
     if (call.noun === NEW_TERMS && terms.has(trial.marker + call.digest)) continue;
     terms.add(trial.marker + call.digest);
-    const traits = { named, late, money: movesMoney({ noun: call.noun }) };
+    const { atMostOnce = false, honoursKeys: keyed = false } = running.dependencies?.facts[call.dependency] ?? {};
+    const traits = { named, late, money: movesMoney({ noun: call.noun }), "at-most-once": atMostOnce, keyed };
     measures.add(trial, { source: "call", kind: "count", place: siteOf(call) }, 1, traits);
     if (call.likeness !== undefined)
       measures.add(trial, { source: "call", kind: "value", place: siteOf(call), column: "texts" }, call.likeness);

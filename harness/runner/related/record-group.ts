@@ -26,18 +26,20 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   const { beganMs } = played;
   const { file } = stage.target;
   // A job for an early or a failed event may come back.
-  const lastMs = Math.max(pace.afterMessageMs, EFFECT_WITHIN_MS, file.work?.comesBackMs ?? 0);
+  const { comesBackMs } = file.work ?? {};
+  const lastMs = Math.max(pace.afterMessageMs, EFFECT_WITHIN_MS, comesBackMs ?? 0);
   const isLate = pace.afterMessageMs > 0;
-  const isQuiet = isLate ? await bookings.untilQuiet(lastMs) : played.isQuiet;
+  const isQuiet = isLate || comesBackMs !== undefined ? await bookings.untilQuiet(lastMs) : played.isQuiet;
   await bookings.activity();
   const hasPolls = stage.running.storeProxies.some((proxy) => proxy.hasBackground);
-  const hasBackgroundWork = isLate || hasPolls || bookings.background.size > 0 || speaksOfWork(file);
+  const hasJobs = isLate || hasPolls || bookings.background.size > 0 || speaksOfWork(file);
+  const hasBackgroundWork = hasJobs && comesBackMs === undefined;
   const { tables = [], omitted: unwatched = [], failure = [] } = stage.state.tables?.scope ?? {};
   const readers = new Map(trials.map((trial) => [trial, new CellReader(stage, trial, beganMs)]));
   const measures = new Measures();
   // A lost stream would show every later effect as missing.
   const overwritten = failure.length > 0 ? [] : measureTables(bookings, measures, readers);
-  measureCalls(bookings, measures);
+  measureCalls(stage, bookings, measures);
   const queries = await measureQueries(stage, measures, readers);
   const ofRead = read && (await measureReads(stage, read, measures, readers));
   const calls = bookings.calls().map(({ call }) => call);

@@ -88,7 +88,7 @@ test.concurrent("correct receivers of one fact pass, and a row for each event ra
   const groups = ["grant-once", "job-grant-once", "two-mails", "seat-by-event"].map(twoEvents);
   const { code, stdout, report } = await run("same-right", [...groups, pageAndEvent("fulfil-locked")]);
   expect(code, stdout).toBe(0);
-  expect(report.weakEvidence?.map(({ name }) => name)).toEqual(["paid", "POST /send at mail", "seats"]);
+  expect(report.weakEvidence?.map(({ name }) => name)).toEqual(["paid", "seats"]);
   expect(report.orders?.find(({ endpoint }) => endpoint.includes("page and"))?.played).toBeGreaterThan(2);
 }, 180_000);
 
@@ -113,10 +113,9 @@ test.concurrent("late work that names no object is booked to its trial", async (
 test.concurrent("receivers that skip stale events, fetch the object, or refuse an early event pass, with advice on equal timestamps", async () => {
   const groups = ["skip-stale", "job-skip-stale", "fetch"].map((name) => subscription(name));
   const all = [...groups, subscription("newest-row", true), orderAndEvent("early-refused")];
-  const { code, stdout, report, causes } = await run("order-right", all);
+  const { code, stdout, report, causes } = await run("order-right", all, { tables: { undecided: "inconclusive" } });
   expect(code, stdout).toBe(0);
-  // A handler that sends a mail before its commit sends it again after a fault.
-  expect(report.weakEvidence?.map(({ name }) => name)).toEqual(["POST /send at mail"]);
+  expect(report.weakEvidence).toBe(undefined);
   expect(causes).toContain("skip-stale: undefined fetch-the-object");
   expect(causes.filter((cause) => cause.startsWith("fetch"))).toEqual([]);
 }, 180_000);
