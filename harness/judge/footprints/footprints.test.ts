@@ -168,6 +168,12 @@ test("a row that no job has finished is lost", () => {
   expect(failedWith({ updates: 4, states: { retried: 1 } })).toEqual([]);
 });
 
+test("a row that an acknowledged webhook has not updated is lost, also after a fault", () => {
+  const footprint = [learned("orders", ["marker", "in-response", "followed"], { updates: 1 })];
+  const failedWith = (more: Partial<Write>) => judged(crashed(), footprint, [rows("orders", 1, more)]).failed;
+  expect([failedWith({}), failedWith({ updates: 1 })]).toEqual([["totals-count-once"], []]);
+});
+
 test("a lost state fails, and a lost time in a transaction of its own raises a question", () => {
   const state = { column: "sent", kind: "state", transactions: [1] } as const;
   const footprint = (...traits: Trait[]) => [

@@ -11,7 +11,7 @@ export function isQueriedLate(part: Part, { writes }: WrittenUse, { queried }: T
   return part.traits.has("late") || (part.traits.has("late-update") && writeOf(part, writes) !== undefined);
 }
 
-/** A job updates the row of every sample, such as an order that it marks as paid. The row of this operation still waits. */
+/** A job or a webhook updates the row of every sample, such as an order that it marks as paid. The row of this operation still waits. */
 export function unfinishedAt(part: Part, use: WrittenUse, rules: TableRules): readonly Tally[] {
   const { finish, role, name } = part;
   const write = writeOf(part, use.writes);
@@ -24,7 +24,14 @@ export function unfinishedAt(part: Part, use: WrittenUse, rules: TableRules): re
   const what = `the number of updates of its row in ${name}`;
   return [
     {
-      ...{ source: "table", site: name, least: 0, most: 0, isProof: true, isMain: false, isLate: true },
+      source: "table",
+      site: name,
+      least: 0,
+      most: 0,
+      isProof: true,
+      isMain: false,
+      // A webhook that was acknowledged does not come back.
+      ...(part.traits.has("late-update") && { isLate: true }),
       amounts: { what, expected: String(finish.updates), found: String(found) },
       ...(role === "effect" && { permit: lineFor("ignore", rules, name) }),
     },
@@ -35,7 +42,9 @@ export function unfinishedAt(part: Part, use: WrittenUse, rules: TableRules): re
 export function looksFinished(parts: readonly Part[], { writes }: WrittenUse): boolean {
   const ofJob = parts.filter(
     ({ role, finish, traits, isOptional }) =>
-      (role === "effect" || role === "query") && !isOptional && (finish !== null || traits.has("late")),
+      (role === "effect" || role === "query") &&
+      !isOptional &&
+      ((finish !== null && traits.has("late-update")) || traits.has("late")),
   );
   return (
     ofJob.length > 0 &&

@@ -112,7 +112,8 @@ function measureOf(
 
 function finishOf(samples: readonly (SampleWrite | undefined)[]): Measure["finish"] {
   const updates = Math.min(...samples.map((one) => one?.updates ?? 0));
-  if (updates === 0 || !samples.some((one) => one?.traits.includes("late-update"))) return null;
+  const follows = (trait: Trait): boolean => trait === "late-update" || trait === "followed";
+  if (updates === 0 || !samples.some((one) => one?.traits.some(follows))) return null;
   return { updates, states: new Set(samples.flatMap((one) => Object.keys(one?.states ?? {}))) };
 }
 

@@ -67,12 +67,13 @@ export class SampleFollower implements Follower {
     this.#sent.set(operation, { ordered, returns });
     const due = { ordered: [...ordered, ...(early.length > 0 ? [] : members)], returns };
     await this.#sender.sendAll(due, isReversed ? "return-first" : "events-first", channel);
-    this.#ids.set(marker, [...ordered, ...members].flatMap(({ ids }) => ids).join(" "));
+    const all = [...ordered, ...returns, ...members];
+    if (all.length > 0) this.#ids.set(marker, all.flatMap(({ ids }) => ids).join(" "));
     return response;
   }
 
-  idsOf(marker: string): string {
-    return this.#ids.get(marker) ?? "";
+  idsOf(marker: string): string | undefined {
+    return this.#ids.get(marker);
   }
 
   #channelTo(url: URL): Channel {

@@ -54,7 +54,9 @@ export type Trait =
   /** They were committed after the response. */
   | "late"
   /** They were inserted, and updated after the response. */
-  | "late-update";
+  | "late-update"
+  /** In a load: messages followed the request, and its rows were updated by the time of their acknowledgements. */
+  | "followed";
 
 export interface SampleWrite extends Write {
   readonly traits: readonly Trait[];

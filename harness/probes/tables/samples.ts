@@ -48,6 +48,7 @@ export function samplesOf(
       const found: Readonly<Partial<Record<Trait, boolean>>> = {
         late: own.some(({ isLate }) => isLate),
         "late-update": sample.changes.some((change) => change.isLate && one.later?.includes(change)),
+        followed: sample.ids !== undefined && (one.later?.length ?? 0) > 0,
         untied: own.every(({ isUntied }) => isUntied),
         stamp: one.write.kind === "state" && own.every((change) => isStamped(change, one.write.column)),
         amount:

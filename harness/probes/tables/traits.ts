@@ -10,7 +10,7 @@ import { idsIn, type OperationNames } from "./operation-names.ts";
 export interface SentSample {
   readonly attempt: Attempt;
   readonly response: Responded;
-  /** In a load: the ids of the messages that followed its request. */
+  /** In a load: the ids of the messages that followed its request. Left out if none did. */
   readonly ids?: string;
 }
 

@@ -112,8 +112,8 @@ async function send({ stage, builder, names }: Parts, plan: AttemptPlan, isRetry
   const response = redactedOutcome(outcome, secrets, target.file.redact);
   names.note(attempt, null);
   names.note(attempt, response);
-  const ids = stage.sessions.follower?.idsOf(attempt.reference) ?? "";
-  names.noteSetup(attempt.reference, ids);
+  const ids = stage.sessions.follower?.idsOf(attempt.reference);
+  names.noteSetup(attempt.reference, ids ?? "");
   if (isThrottled(outcome) || isToldToWait(target.contract, outcome)) {
     await sleep(Math.min(retryAfterMs(outcome), WAIT_MS_MAX), undefined, { signal });
   }
@@ -123,5 +123,7 @@ async function send({ stage, builder, names }: Parts, plan: AttemptPlan, isRetry
     if (isRetry && isRefusal(outcome)) stage.state.refusesRetries.add(plan.endpoint);
     return null;
   }
-  return (await failureOfJob(stage, attempt, outcome)) === null ? { attempt, response, ids } : null;
+  return (await failureOfJob(stage, attempt, outcome)) === null
+    ? { attempt, response, ...(ids !== undefined && { ids }) }
+    : null;
 }

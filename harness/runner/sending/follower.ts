@@ -17,6 +17,6 @@ export interface Follower {
     sent: { readonly attempt: Attempt; readonly request: HttpRequest },
     send: () => Promise<Outcome>,
   ): Promise<Outcome>;
-  /** Of the messages that have followed the operation with this marker, in one text. */
-  idsOf(marker: string): string;
+  /** Of the messages that have followed the operation with this marker, in one text. Undefined: none has. */
+  idsOf(marker: string): string | undefined;
 }
