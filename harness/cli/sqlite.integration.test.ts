@@ -8,7 +8,12 @@ import type { Report } from "../report/report.ts";
 const SERVER = join(import.meta.dirname, "../dev/testing/sqlite-server.js");
 const SCENARIOS = ["each-write-refused", "holder-killed", "rolling-restart-under-load"];
 
-async function verdictsOf(name: string, env: object, only: readonly string[]): Promise<Record<string, string>> {
+async function verdictsOf(
+  name: string,
+  env: object,
+  only: readonly string[],
+  more = {},
+): Promise<Record<string, string>> {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-sqlite-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const file = {
@@ -23,6 +28,7 @@ async function verdictsOf(name: string, env: object, only: readonly string[]): P
     operations: { order: { request: { method: "POST", path: "/orders", body: { reference: "${operation}" } } } },
     contract: { extends: "neutral" },
     effects: { sql: "select reference as operation from orders", on: "sqlite://${scratch}/shop.db" },
+    ...more,
   };
   await writeFile(join(directory, "target.yaml"), JSON.stringify(file));
   const { stdout } = await idemproof(["run", ".", "--quick", "--json", "--only", only.join()], { directory });
@@ -38,4 +44,14 @@ test("a refused write and a kill each show that SQLite commits the effect before
     "each-write-refused": "fail",
     "holder-killed": "fail",
   });
+});
+
+test.each([
+  ["pass", {}],
+  ["fail", { SWALLOWS: 1 }],
+])("the handler of a group gets refused writes in SQLite, and its verdict is %s", async (verdict, env) => {
+  const event = { webhook: "POST /orders", id: { header: "idempotency-key" }, body: { reference: "${operation}" } };
+  const page = { request: { method: "GET", path: "/?order=${operation}" } };
+  const more = { operations: { page }, deliveries: { event }, related: { order: { same: ["page", "event"] } } };
+  expect(await verdictsOf("hook", env, ["same-fact"], more)).toEqual({ "same-fact": verdict });
 });

@@ -22,11 +22,11 @@ export function faultOf({ steps }: TrialPlan): { readonly member: string; readon
 
 function faultsAt(points: readonly HandlerPoint[]): readonly HandlerFault[] {
   // A loop sends one statement many times. Its first and its last turn stand for the others.
-  const nameOf = ({ statement, place }: HandlerPoint): string => statement?.name ?? place;
+  const nameOf = ({ statement, place, verb }: HandlerPoint): string => statement?.name ?? `${verb} ${place}`;
   const failures = points.flatMap((at, index): HandlerFault | [] => {
     const isFirst = points.findIndex((one) => nameOf(one) === nameOf(at)) === index;
     const isLast = points.findLastIndex((one) => nameOf(one) === nameOf(at)) === index;
-    if (at.statement === undefined) return isFirst ? { id: "call-failed", at } : [];
+    if (at.statement === undefined) return isFirst ? { id: at.verb ? "write-refused" : "call-failed", at } : [];
     return at.isImplicit || !(isFirst || isLast) ? [] : { id: "write-refused", at };
   });
   return [...failures, ...killsAmong(points.filter(({ kind }) => kind === "commit" || kind === "call"))];

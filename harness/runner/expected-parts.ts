@@ -60,7 +60,8 @@ function expectedControls(file: TargetFile, databases: readonly Database[]): Con
     ...(file.start?.redeploy && { redeployed: file.start.redeploy.env }),
     ...((namesInStart(file).has("processor") || hasDependencies(file)) && { instruct: never }),
     ...(database.length > 0 && { database: placeholders(database) }),
-    ...(database.length === 0 && sqliteFileOf(file) && { sqlite: placeholders(["learnWrites", "failOnce"]) }),
+    ...(database.length === 0 &&
+      sqliteFileOf(file) && { sqlite: placeholders(["learnWrites", "chooseWrite", "failOnce"]) }),
     ...(store.length > 0 && { store: placeholders(store) }),
   };
 }

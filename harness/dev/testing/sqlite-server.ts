@@ -1,10 +1,10 @@
-/** A service on SQLite. With `BROKEN`, it commits an order first and its key a moment later. */
+/** A service on SQLite. With `BROKEN`, it commits an order first and its key a moment later. With `SWALLOWS`, it hides errors. */
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import Database from "libsql";
 
-const { PORT, FILE = "", BROKEN } = process.env;
+const { PORT, FILE = "", BROKEN, SWALLOWS } = process.env;
 const database = new Database(FILE);
 database.exec(`
   pragma busy_timeout = 10000; pragma journal_mode = wal; pragma synchronous = off;
@@ -33,6 +33,6 @@ createServer(async (request, response) => {
     }
     response.writeHead(200).end("{}");
   } catch {
-    response.writeHead(500).end("{}");
+    response.writeHead(SWALLOWS ? 200 : 500).end("{}");
   }
 }).listen(Number(PORT), "127.0.0.1");

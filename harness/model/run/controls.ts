@@ -94,6 +94,13 @@ export interface DatabaseControls {
 export interface SqliteControls extends Pick<DatabaseControls, "failOnce"> {
   /** Prepares `failOnce`. It calls `send` twice, for one plain request each time. */
   learnWrites(send: () => Promise<unknown>): Promise<void>;
+  /** Instead of `learnWrites`: `failOnce` refuses this write, if the file has its table. */
+  chooseWrite(write: SqliteWrite): Promise<void>;
+}
+
+export interface SqliteWrite {
+  readonly table: string;
+  readonly verb: "insert" | "update" | "delete";
 }
 
 /** Where the requests of an operation write. Names of tables are in lower case and have no schema. */

@@ -1,4 +1,5 @@
 /** What happens to one fresh object, as data. The groups of a target file and Stripe's flows have the same steps. */
+import type { SqliteWrite } from "./controls.ts";
 import type { RelatedTrial, TrialKind } from "./related.ts";
 
 /** `unknown-type`: no receiver knows the type of the event. `equal-times`: all events have one timestamp. */
@@ -37,7 +38,9 @@ export interface HandlerPoint {
   readonly kind: "write" | "commit" | "call" | "lookup";
   /** The table or the route. */
   readonly place: string;
-  /** Left out for a call or a lookup. `nth` counts the statements of this name, from 1. */
+  /** No proxy sees the statements of SQLite, so a write there is known by what it does to its table. */
+  readonly verb?: SqliteWrite["verb"];
+  /** Only from the store proxy. `nth` counts the statements of this name, from 1. */
   readonly statement?: { readonly name: string; readonly nth: number };
   /** The commit of a write outside of a transaction. The handler cannot tell the two apart. */
   readonly isImplicit?: boolean;

@@ -27,7 +27,9 @@ export async function playFaults(
   return [
     ...(words.length === 0 ? [] : [`these faults were not injected: ${[...new Set(words)].join("; ")}`]),
     ...(running.storeProxies.length === 0
-      ? ["no handler got a refused write or a kill, because no store proxy sees the database"]
+      ? [
+          `no handler got ${running.controls.sqlite ? "" : "a refused write or "}a kill, because no store proxy sees the database`,
+        ]
       : []),
     ...(runner.pace.afterMessageMs > 0 ? ["the work after the response to an event got no faults"] : []),
   ];

@@ -32,21 +32,32 @@ export async function pointsDuring(stage: Stage, send: () => Promise<unknown>): 
       note({ kind: "commit", place: last, statement, isImplicit: isSplitCommit || place !== undefined });
     return null;
   });
+  const changesSoFar = async () =>
+    (stage.running.controls.sqlite && (await stage.state.tables?.commits()))
+      ?.flat()
+      .flatMap(({ changes }) => changes) ?? [];
+  const known = new Set(await changesSoFar());
   await send().finally(stop);
+  for (const { table, kind: verb } of (await changesSoFar()).filter((change) => !known.has(change)))
+    seen.push({ at: performance.now(), point: { kind: "write", place: table.name, verb } });
   for (const call of calls.slice(earlier).filter(({ result }) => result !== "undeclared"))
     seen.push({ at: call.at, point: { kind: call.noun === null ? "lookup" : "call", place: siteOf(call) } });
   return seen.sort((one, other) => one.at - other.at).map(({ point }) => point);
 }
 
 /** Resolves to whether the fault fired. */
-export function underFault(
+export async function underFault(
   { stage, faults }: TrialTools,
   trial: Trial,
   member: Member,
-  { id, at: { statement: due, place }, isAfter }: HandlerFault,
+  { id, at: { statement: due, place, verb }, isAfter }: HandlerFault,
   send: () => Promise<unknown>,
 ): Promise<boolean> {
   const names = trial.namesOf(member);
+  if (verb !== undefined) {
+    await stage.running.controls.sqlite?.chooseWrite({ table: place, verb });
+    return faults.around({ fault: "write-refused", moment: 1 }, names, send);
+  }
   if (due === undefined) {
     const behaviours = [{ do: "outage-before" }] as const;
     return faults.around({ fault: "processor", operation: names.operation, behaviours, call: place }, names, send);

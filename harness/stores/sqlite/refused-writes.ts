@@ -3,7 +3,7 @@
  * plain requests first show which kinds of write they make, and each kind is then refused during one whole request.
  */
 
-import type { SqliteControls } from "../../model/run/controls.ts";
+import type { SqliteControls, SqliteWrite } from "../../model/run/controls.ts";
 import { readSqlite, writeSqlite } from "./query.ts";
 import { isSqlite } from "./scratch-files.ts";
 
@@ -15,17 +15,15 @@ const WORDS = { insert: "an insert into", update: "an update of", delete: "a del
 const TABLES =
   "select name from pragma_table_list where schema = 'main' and type = 'table' and name not like 'sqlite%'";
 
-interface Write {
-  readonly table: string;
-  readonly verb: keyof typeof WORDS;
-}
-
 export async function sqliteControls(path: string, isGuess: boolean): Promise<SqliteControls | undefined> {
   if (isGuess && !(await isSqlite(path).catch(() => false))) return undefined;
-  let writes: readonly Write[] = [];
+  let writes: readonly SqliteWrite[] = [];
   return {
     async learnWrites(send) {
       writes = await recurringWrites(path, send);
+    },
+    async chooseWrite(write) {
+      writes = (await column(path, TABLES)).includes(write.table) ? [write] : [];
     },
     async failOnce(moment = 1) {
       const write = writes[moment - 1];
@@ -40,7 +38,7 @@ export async function sqliteControls(path: string, isGuess: boolean): Promise<Sq
 }
 
 /** In the order of their first rows. A background job rarely makes the same write during both requests. */
-async function recurringWrites(path: string, send: () => Promise<unknown>): Promise<readonly Write[]> {
+async function recurringWrites(path: string, send: () => Promise<unknown>): Promise<readonly SqliteWrite[]> {
   const all = (await column(path, TABLES)).flatMap((table) =>
     (["insert", "update", "delete"] as const).map((verb) => ({ table, verb })),
   );
@@ -61,7 +59,7 @@ async function recurringWrites(path: string, send: () => Promise<unknown>): Prom
   }
 }
 
-function trigger(name: string, when: "before" | "after", { table, verb }: Write, body: string): string {
+function trigger(name: string, when: "before" | "after", { table, verb }: SqliteWrite, body: string): string {
   return `create trigger ${name} ${when} ${verb} on "${table.replaceAll('"', '""')}" begin ${body}; end`;
 }
 
