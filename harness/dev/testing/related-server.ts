@@ -38,8 +38,13 @@ const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });
 pool.on("error", () => undefined);
 await pool.query(TABLES);
 
-const mail = (subject: string, id: string) =>
-  fetch(`${process.env["MAIL_URL"]}/send`, { method: "POST", body: JSON.stringify({ subject, id }) });
+async function mail(subject: string, id: string): Promise<void> {
+  const { ok } = await fetch(`${process.env["MAIL_URL"]}/send`, {
+    method: "POST",
+    body: JSON.stringify({ subject, id }),
+  });
+  if (!ok) throw new Error("the mail was not sent");
+}
 const isFirst = async (query: Query, id: string): Promise<boolean> =>
   (await query("insert into paid values ($1) on conflict do nothing", id)).rowCount === 1;
 const credit = () => pool.query("update accounts set balance = balance + 50");

@@ -18,6 +18,11 @@ dependencies:
 operations:
   pay:
     setup:
-      order: { request: { path: /orders, body: { note: "${operation}" } }, value: /token }
+      order: &order { request: { path: /orders, body: { note: "${operation}" } }, value: /token }
     request: { method: POST, path: "/orders/${order}/pay" }
+  refund:
+    setup:
+      order: *order
+      paid: { request: { path: "/orders/${order}/pay" } }
+    request: { method: POST, path: "/orders/${order}/refund" }
 contract: neutral
