@@ -56,5 +56,6 @@ function accuse(entry: RelatedEntry): Violation | null {
       ...(worst.permit && { permit: worst.permit }),
     }),
     key: null,
+    ...(harm === "lost" && rankOf(worst) < 2 && { isOfState: true }),
   };
 }

@@ -88,6 +88,8 @@ export interface Violation {
   readonly durationMs?: number;
   /** The line of the target file that permits this behaviour, if it is intended. */
   readonly permit?: string;
+  /** A state is wrong, such as a status. That tells a reader more than a wrong number with the same cause. */
+  readonly isOfState?: true;
   /** The route of a dependency that it is about. */
   readonly call?: Route;
   /** For a client: what to change in the program. */

@@ -157,6 +157,7 @@ function byTrigger(one: Finding, other: Finding): number {
     Number(one.rival !== undefined) - Number(other.rival !== undefined) ||
     (one.switches ?? Number.MAX_SAFE_INTEGER) - (other.switches ?? Number.MAX_SAFE_INTEGER) ||
     one.faults.length - other.faults.length ||
+    Number(!one.violation.isOfState) - Number(!other.violation.isOfState) ||
     one.violation.attempts.length - other.violation.attempts.length
   );
 }
