@@ -117,12 +117,12 @@ function ofEffects(harm: "twice" | "lost", report: Report, { blindSpot }: Seen):
   if (keys > 0)
     return { state: "inconclusive", reason: "some keys are counted as duplicated or lost, but no invariant failed" };
   const { undecided = 0 } = report.reconciliation.counts;
-  if (harm === "lost" && undecided > 0)
+  if (harm === "lost" && undecided > 0 && blindSpot === undefined)
     return { state: "partial", reason: `apart from ${counted(undecided, "operation")} that the run could not decide` };
   const { tables, queries, dependencies } = sourcesOf(report);
   if (tables.length + queries.length > 0)
     return blindSpot === undefined ? { state: "held" } : { state: "inconclusive", reason: blindSpot };
   return dependencies.length === 0
     ? { state: "unchecked", reason: "the run watched no effects" }
-    : { state: "partial", reason: `at ${dependencies.join(", ")}; no database was watched` };
+    : { state: "partial", reason: `at ${dependencies.join(", ")}; no table showed an effect` };
 }

@@ -21,6 +21,9 @@ import { fuzzRun } from "./fuzz-run.ts";
 /** Each batch reads the effects of all earlier ones, so a search slows down. */
 const BUDGET_MS_MAX = 3_600_000;
 
+/** The other parts need a minimum of sequences for a pass, and groups get their first trials in any case. */
+const GROUPS_WEIGHT = 0.25;
+
 export interface FuzzChoices extends EngineChoices, ShardChoices {
   readonly budgetMs?: number | undefined;
   readonly reportDir: string;
@@ -44,8 +47,11 @@ export async function fuzzTarget(all: TargetParts, given: FuzzChoices, observer:
     plan: { parts: parts.map(({ folder = "" }) => ({ folder })) },
   });
   // The report names one seed for all parts.
-  const shared = { ...choices, shard, seed: sizeOf(choices).seed, budgetMs: budgetMs && budgetMs / parts.length };
-  const run = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> => fuzzPart(part, shared, ofPart);
+  const shared = { ...choices, shard, seed: sizeOf(choices).seed };
+  const weightOf = ({ target }: TargetPart): number => (target.isRelated ? GROUPS_WEIGHT : 1);
+  const total = parts.reduce((sum, part) => sum + weightOf(part), 0);
+  const run = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> =>
+    fuzzPart(part, { ...shared, budgetMs: budgetMs && (budgetMs * weightOf(part)) / total }, ofPart);
   return await runParts({ parts, directory: resolve(choices.reportDir), run }, observer);
 }
 

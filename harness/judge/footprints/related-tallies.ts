@@ -11,6 +11,7 @@ import { type Difference, differenceOf } from "./related-rule.ts";
 
 /** A message does not list a longer sequence twice. */
 const MEMBERS_NAMED_MAX = 3;
+const SLOW_JOB = "work.comesBackMs (how long a job may take to retry the stored event)";
 const FAULTS = { "write-refused": "a refused write to", "call-failed": "a failed call to", kill: "a kill at" };
 
 /** By the marker of each trial that is judged. */
@@ -79,10 +80,12 @@ function tallyOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial)
   const difference = unallowedDifference(evidence, measure, trial);
   if (difference === null) return { ...place, least: 1, most: 1, isProof: true };
   const executions = executionsOf(evidence, measure, trial, difference);
-  if (executions === 0 && awaitsJob(evidence, trial)) return { ...place, least: 0, most: Infinity, isProof: false };
+  const mayAwaitJob = executions === 0 && awaitsJob(evidence, trial);
+  if (mayAwaitJob && evidence.group.hasBackgroundWork) return { ...place, least: 0, most: Infinity, isProof: false };
   // An effect has two rows that differ. Only the owner knows whether that column makes them two things.
   const [asked = measure] = measure.isCounted ? (difference.columns ?? []) : [];
-  const permit = permitOf(evidence, measure, executions);
+  // A job that looks seldom is not seen.
+  const permit = mayAwaitJob ? SLOW_JOB : permitOf(evidence, measure, executions);
   return {
     ...place,
     least: executions,
@@ -97,7 +100,7 @@ function tallyOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial)
 /** After a fault, a job makes the effect, or a row that may be the stored event is not as a clean trial leaves it. */
 function awaitsJob(evidence: GroupEvidence, trial: RelatedTrial): boolean {
   const due = evidence.clean(evidence.members.filter((one) => trial.sent.includes(one)));
-  if (!trial.fault || !evidence.group.hasBackgroundWork || due === undefined) return false;
+  if (!trial.fault || due === undefined) return false;
   return evidence.changed.some((one) => {
     const rows = one.rows ?? one;
     if (one.isEqual(trial, due) || !one.isComparable(trial, due)) return false;

@@ -1,4 +1,5 @@
 /** Runs a clean sequence once to hear its handlers, and then once for each fault in them. */
+import { counted } from "../../core/counted.ts";
 import type { HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
 import { faultOf, faultTrials } from "../../plan/handler-faults.ts";
 import { type Faulted, faultInWords, membersIn } from "../../plan/trial-steps.ts";
@@ -19,13 +20,16 @@ export async function playFaults(
   // A kill would also end the jobs of other objects.
   const canKill = running.controls.kill !== undefined && !runner.pace.isInStep && target.file.start !== undefined;
   const spared = canKill ? spread(kills).slice(killsMax) : kills;
-  await runner.play(plans.filter((plan) => !spared.includes(plan)));
-  const left = plans.flatMap((plan) =>
-    runner.trials.some((trial) => trial.plan === plan) ? [] : (faultOf(plan) ?? []),
-  );
+  const due = plans.filter((plan) => !spared.includes(plan));
+  await runner.play(due);
+  const left = due.flatMap((plan) => (runner.trials.some((trial) => trial.plan === plan) ? [] : (faultOf(plan) ?? [])));
+  const why = canKill ? "`fuzz` injects all" : "they need a started service without work after its responses";
   const words = left.map(({ member, fault }) => `${member} with ${faultInWords(fault)}`);
   return [
-    ...(words.length === 0 ? [] : [`these faults were not injected: ${[...new Set(words)].join("; ")}`]),
+    ...(words.length === 0 ? [] : [`these faults were not reached: ${[...new Set(words)].join("; ")}`]),
+    ...(spared.length === 0
+      ? []
+      : [`${runner.group.name} got ${kills.length - spared.length} of its ${counted(kills.length, "kill")}: ${why}`]),
     ...(running.storeProxies.length === 0
       ? [
           `no handler got ${running.controls.sqlite ? "" : "a refused write or "}a kill, because no store proxy sees the database`,

@@ -3,7 +3,6 @@ import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { speaksOfWork } from "../../model/target/target-work.ts";
 import { rulesOf } from "../tables/table-rules.ts";
 import { CellReader } from "./cell-reader.ts";
 import { Measures } from "./measures.ts";
@@ -32,7 +31,8 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   const isQuiet = isLate || comesBackMs !== undefined ? await bookings.untilQuiet(lastMs) : played.isQuiet;
   await bookings.activity();
   const hasPolls = stage.running.storeProxies.some((proxy) => proxy.hasBackground);
-  const hasJobs = isLate || hasPolls || bookings.background.size > 0 || speaksOfWork(file);
+  const hasWorkers = file.work !== undefined || Object.keys(file.start?.beside ?? {}).length > 0;
+  const hasJobs = isLate || hasPolls || hasWorkers || bookings.background.size > 0;
   const hasBackgroundWork = hasJobs && comesBackMs === undefined;
   const { tables = [], omitted: unwatched = [], failure = [] } = stage.state.tables?.scope ?? {};
   const readers = new Map(trials.map((trial) => [trial, new CellReader(stage, trial, beganMs)]));

@@ -89,7 +89,7 @@ export const confirmAfterCommit: Repair = {
   id: "confirm-after-commit",
   title: "confirm only work that can no longer be lost",
   code: "await commit; then respond",
-  text: "Respond with an error if a write or the commit fails. If a worker does the work later, keep its task stored until the effect is committed.",
+  text: "Respond with an error if a write or the commit fails. If a worker does the work later, keep its task stored until the effect is committed, and give the time until its retry as work.comesBackMs.",
   requires: "the first request got a success while a write or its process failed, and there is no effect",
   recipe: { with: ["fault"] },
   evidence(incident) {
