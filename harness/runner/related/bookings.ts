@@ -1,6 +1,6 @@
 /**
- * Books the changes that the table watch has recorded, and the calls, to the object of a trial: by a name if it has one, and otherwise by its time. Only
- * one object has requests in flight at any moment.
+ * Books the changes that the table watch has recorded, and the calls, to the object of a trial: by a name if they have
+ * one, and otherwise by their time. Only one object has requests in flight at any moment.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
