@@ -70,6 +70,8 @@ async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: 
   }
   if (runner.group.kind === "same" && !only && !search && withoutInterleavings === null)
     await playInterleavings(runner, plan.races);
+  // Late work without a name shows only after the last trial. A held request may outlast it, so a clean one comes last.
+  if (isFirst) await runner.play(plan.twins.filter(({ story }) => story === undefined).slice(-1));
   return true;
 }
 
