@@ -31,7 +31,7 @@ interface Event {
   readonly data: { readonly object: { readonly id: string; readonly status?: string; readonly seats?: number } };
 }
 type Query = (sql: string, ...values: unknown[]) => Promise<pg.QueryResult>;
-/** Resolves to a status if it refuses the event. */
+/** Resolves to a status if it refuses the event, or to a function that runs after the commit. */
 type Receiver = (query: Query, event: Event) => Promise<unknown>;
 
 const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });
@@ -48,6 +48,7 @@ async function mail(subject: string, id: string): Promise<void> {
 const isFirst = async (query: Query, id: string): Promise<boolean> =>
   (await query("insert into paid values ($1) on conflict do nothing", id)).rowCount === 1;
 const credit = () => pool.query("update accounts set balance = balance + 50");
+const creditLater = () => setTimeout(credit, POLL_MS);
 
 const fulfil =
   (lock: string): Receiver =>
@@ -99,8 +100,8 @@ const RECEIVERS: Readonly<Record<string, Receiver>> = {
     query("insert into grants (payment, credits) values ($1, 50)", data.object.id).catch(() => undefined),
   "seat-by-event": (query, { id, data }) => query("insert into seats values ($1, $2)", id, data.object.id),
   "balance-twice": credit,
-  "late-balance-twice": async () => void setTimeout(credit, POLL_MS),
-  "late-balance-once": async (query, { data }) => (await isFirst(query, data.object.id)) && setTimeout(credit, POLL_MS),
+  "late-balance-twice": async () => creditLater,
+  "late-balance-once": async (query, { data }) => (await isFirst(query, data.object.id)) && creditLater,
   "two-mails": async (query, { type, data }) =>
     (await isFirst(query, type + data.object.id)) && mail(type, data.object.id),
   "mail-twice": (_, { data }) => mail("receipt", data.object.id),
@@ -134,6 +135,7 @@ async function inTransaction(work: (query: Query) => Promise<unknown>): Promise<
     const status = await work((sql, ...values) => client.query(sql, values));
     await client.query(typeof status === "number" ? "rollback" : "commit");
     client.release();
+    if (typeof status === "function") status();
     return typeof status === "number" ? status : 200;
   } catch (error) {
     console.error(error);
