@@ -11,4 +11,4 @@ operations:
   buy:
     request: { method: POST, path: /orders, body: { amount: 1999, reference: "${operation}" } }
 contract: { extends: neutral, leaseMs: 1000 }
-tables: { undecided: inconclusive }
+tables: { undecided: inconclusive, ignore: [idempotency_keys] } # it holds hashes of the keys, which a run does not recognise

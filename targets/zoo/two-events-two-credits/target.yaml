@@ -11,4 +11,4 @@ operations:
   subscribe:
     request: { method: POST, path: /memberships, body: { amount: 900, reference: "${operation}" } }
 contract: { extends: neutral, leaseMs: 1000 }
-tables: { undecided: inconclusive }
+tables: { undecided: inconclusive, ignore: [idempotency_keys] } # it holds hashes of the keys, which a run does not recognise

@@ -13,4 +13,4 @@ operations:
       order: { request: { path: /orders, body: { amount: 5000, reference: "${operation}" } }, value: /order }
     request: { method: POST, path: "/orders/${order}/refunds", body: { amount: 500, reference: "${operation}" } }
 contract: { extends: neutral, leaseMs: 1000 }
-tables: { undecided: inconclusive }
+tables: { undecided: inconclusive, ignore: [idempotency_keys] } # it holds hashes of the keys, which a run does not recognise
