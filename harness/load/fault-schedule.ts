@@ -169,16 +169,16 @@ async function aimOne(
   const { now } = load.stage;
   const from = now();
   const begun: ReturnType<typeof factsOf>[] = [];
-  const struck = await injectAimed(load, aim, bounds, (fault, replica) => {
+  const aimedHit = await injectAimed(load, aim, bounds, (fault, replica) => {
     const facts = factsOf(fault, replica, from);
     begun.push(facts);
     load.windows.recordFault({ ...facts, at: now(), from, state: "injected" });
   });
   const until = now();
   onOver(until);
-  await struck?.heal?.();
+  await aimedHit?.heal?.();
   for (const facts of begun) load.windows.recordFault({ ...facts, at: now(), state: "healed" });
-  return struck && disruptionOf(load, { id: aim.id, label: struck.label }, from, until);
+  return aimedHit && disruptionOf(load, { id: aim.id, label: aimedHit.label }, from, until);
 }
 
 function factsOf(fault: string, replica: number | null | undefined, from: Micros) {

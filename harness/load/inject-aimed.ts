@@ -18,7 +18,7 @@ export interface Bounds {
   readonly repeatsUntil: Micros;
 }
 
-export interface Struck {
+export interface AimedHit {
   readonly label: string;
   /** For a kill: resolves when the process is back. */
   readonly heal?: () => Promise<unknown>;
@@ -30,7 +30,7 @@ export async function injectAimed(
   aim: Aim,
   { until, repeatsUntil }: Bounds,
   begin: (fault: "write-refused" | "worker-error" | "processor" | "kill-worker", replica?: number | null) => void,
-): Promise<Struck | null> {
+): Promise<AimedHit | null> {
   const { running, now } = load.stage;
   const thread = running.dependencies?.thread;
   const note = (targets: readonly string[]): void => {

@@ -1,17 +1,18 @@
 /** Places faults in the handlers of a clean sequence: one trial for each write, each call, and each gap between two effects. */
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../model/run/trial-plan.ts";
-import { trialOf } from "./trial-steps.ts";
+import { trialInStoryOf } from "./trial-steps.ts";
 
 /** `pointsOf`: what the handler of a member did in this sequence, in order. */
 export function faultTrials(
-  { steps, story }: TrialPlan,
+  sequence: TrialPlan,
   pointsOf: (member: string) => readonly HandlerPoint[],
 ): readonly TrialPlan[] {
+  const { steps } = sequence;
   return steps.flatMap((step, index) => {
     const [member] = step.do === "deliver" ? step.members : [];
     if (member === undefined) return [];
     return faultsAt(pointsOf(member)).map((fault) =>
-      trialOf("fault", steps.with(index, { do: "fail", member, fault }), story === undefined ? {} : { story }),
+      trialInStoryOf(sequence, "fault", steps.with(index, { do: "fail", member, fault })),
     );
   });
 }

@@ -2,7 +2,7 @@
 import type { Random } from "../core/random.ts";
 import type { ObjectStep, TrialPlan } from "../model/run/trial-plan.ts";
 import { faultOf } from "./handler-faults.ts";
-import { type Disturbable, inTurn, membersIn, trialOf } from "./trial-steps.ts";
+import { type Disturbable, inTurn, membersIn, trialInStoryOf } from "./trial-steps.ts";
 
 /** How many deliveries a trial gets beyond its clean sequence. */
 const EXTRAS_MAX = 3;
@@ -18,7 +18,7 @@ export function randomTrial({ sequence, movable, repeatable }: Disturbable, rand
     steps = withExtra(steps, repeatable[random.below(repeatable.length)] ?? "", random);
   const hasRace = steps.some((step) => membersIn(step).length > 1);
   const kind = hasFault ? "fault" : isReordered ? "order" : hasRace ? "at-once" : "repeat";
-  return trialOf(kind, steps, sequence.story === undefined ? {} : { story: sequence.story });
+  return trialInStoryOf(sequence, kind, steps);
 }
 
 /** The member comes again: together with its first delivery, or at any later time. */

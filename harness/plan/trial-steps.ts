@@ -41,6 +41,11 @@ export function trialOf(kind: TrialKind, steps: readonly ObjectStep[], more: Par
   return { kind, words: more.variant === "equal-times" ? `${words}, with equal timestamps` : words, steps, ...more };
 }
 
+/** Another trial in the story of the given one. */
+export function trialInStoryOf({ story }: TrialPlan, kind: TrialKind, steps: readonly ObjectStep[]): TrialPlan {
+  return trialOf(kind, steps, story === undefined ? {} : { story });
+}
+
 export function inTurn(members: readonly string[]): readonly ObjectStep[] {
   return members.map((member) => ({ do: "deliver", members: [member] }));
 }

@@ -1,7 +1,7 @@
 /** Searches the interleavings of each race of a group, those with the fewest switches first. Each interleaving is a trial. */
 import { FLOOR_SWITCHES } from "../../model/run/interleaving.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import { trialOf } from "../../plan/trial-steps.ts";
+import { trialInStoryOf } from "../../plan/trial-steps.ts";
 import { InterleavingSearch } from "../../store-proxy/interleaving-search.ts";
 import { schedulerPartsOf } from "../interleavings/interleavings.ts";
 import { type Interleave, interleave, pairInWords, type SchedulerParts } from "./interleave.ts";
@@ -37,11 +37,7 @@ async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms:
     const interleaving = search.next();
     if (interleaving === null) break;
     const step: Interleave = { do: "interleave", members, moves: interleaving.plan };
-    const plan = trialOf(
-      race.kind,
-      race.steps.with(index, step),
-      race.story === undefined ? {} : { story: race.story },
-    );
+    const plan = trialInStoryOf(race, race.kind, race.steps.with(index, step));
     await runner.playOwn(plan, async (trial) => {
       for (const earlier of race.steps.slice(0, index)) await runner.step(trial, earlier);
       const [one, other] = members.map((name) => runner.memberOf(trial, name));

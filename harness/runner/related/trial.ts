@@ -137,16 +137,21 @@ export class Trial implements RelatedObject {
     const ofCaller = Object.fromEntries(Object.entries(own).filter(([name, value]) => request.headers[name] === value));
     const caller = member.caller ?? "the sender";
     const attempt: Attempt = {
-      ...{ id: builder.nextId(), scenario, operation: this.namesOf(member).operation, reference: this.marker },
-      ...{
-        endpoint: member.endpoint ?? member.name,
-        key: message.id,
-        caller,
-        query: "",
-        replica: replica % running.urls.length,
-      },
-      ...{ payload: { kind: "original" }, fingerprint: `${this.marker} ${member.name}`, condition: null },
-      ...{ malformed: null, forged: false, persistent: false },
+      id: builder.nextId(),
+      scenario,
+      operation: this.namesOf(member).operation,
+      reference: this.marker,
+      endpoint: member.endpoint ?? member.name,
+      key: message.id,
+      caller,
+      query: "",
+      replica: replica % running.urls.length,
+      payload: { kind: "original" },
+      fingerprint: `${this.marker} ${member.name}`,
+      condition: null,
+      malformed: null,
+      forged: false,
+      persistent: false,
       request: {
         method: request.method,
         body: redacted(withHashesAt(request.body, target.file.redact ?? []), secrets),
@@ -156,8 +161,14 @@ export class Trial implements RelatedObject {
     };
     const hasLogin = member.caller !== undefined && sessions.loginOf(member.caller)?.isIn(request.headers);
     return {
-      ...{ attempt, request, isMessage: member.way === "queue", token: hasLogin ? "present" : null },
-      ...{ abortAfterMs: null, waitsUntilFired: false, isThroughLink: false, isAfterJob: false },
+      attempt,
+      request,
+      isMessage: member.way === "queue",
+      token: hasLogin ? "present" : null,
+      abortAfterMs: null,
+      waitsUntilFired: false,
+      isThroughLink: false,
+      isAfterJob: false,
     };
   }
 }

@@ -23,19 +23,35 @@ export function openInvoice(
     subscription["status"] === "trialing" ? 0 : totalOf(some).amount;
   const amount = amountOf(items);
   const lines = items.map((item) => ({
-    ...{ id: newId("il"), object: "line_item", invoice: id, subscription: subscription.id },
+    id: newId("il"),
+    object: "line_item",
+    invoice: id,
+    subscription: subscription.id,
     price: item.price,
     quantity: item.quantity,
-    ...{ amount: amountOf([item]), currency, metadata, period, description: null, livemode: false },
+    amount: amountOf([item]),
+    currency,
+    metadata,
+    period,
+    description: null,
+    livemode: false,
     parent: { type: "subscription_item_details", subscription_item_details: { subscription: subscription.id } },
     pricing: { type: "price_details", price_details: { price: item.price.id, product: item.price["product"] } },
   }));
   const details = { subscription: subscription.id, metadata };
   const fields = {
-    ...{ customer, currency, customer_email: objects.get("customer", String(customer))["email"] },
-    ...{ amount_due: amount, amount_remaining: amount, subtotal: amount, total: amount },
-    ...{ period_start: period.start, period_end: period.start, lines: inlineList(lines, `/v1/invoices/${id}/lines`) },
-    ...{ subscription: subscription.id, subscription_details: { metadata } },
+    customer,
+    currency,
+    customer_email: objects.get("customer", String(customer))["email"],
+    amount_due: amount,
+    amount_remaining: amount,
+    subtotal: amount,
+    total: amount,
+    period_start: period.start,
+    period_end: period.start,
+    lines: inlineList(lines, `/v1/invoices/${id}/lines`),
+    subscription: subscription.id,
+    subscription_details: { metadata },
     ...later,
     parent: { type: "subscription_details", quote_details: null, subscription_details: details },
   };
