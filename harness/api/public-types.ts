@@ -6,6 +6,9 @@ import type { Report as SavedReport } from "../report/report.ts";
 
 type Written = z.input<typeof targetSchema>;
 
+type WrittenOperation = NonNullable<Written["operations"]>[string];
+type Command = Pick<WrittenOperation, "setup"> & { command: string };
+
 /** Such as `"2s"`, instead of milliseconds. */
 type Time = `${number}${"ms" | "s" | "m" | "h" | "d"}`;
 
@@ -17,7 +20,9 @@ type DeepReadonly<Value> = Value extends readonly (infer Item)[]
     : Value;
 
 /** What a target file holds, as an object. */
-export interface Target extends DeepReadonly<Omit<Written, "contract">> {
+export interface Target extends DeepReadonly<Omit<Written, "contract" | "operations">> {
+  /** What clients can do, and the commands of scheduled runs. */
+  readonly operations?: DeepReadonly<Record<string, WrittenOperation | Command>> | undefined;
   /** The id of a profile, or a profile with the promises that differ from it. */
   readonly contract?: string | DeepReadonly<Written["contract"]>;
 }

@@ -49,6 +49,7 @@ export function lossInWords(outcome: Exclude<Outcome, { kind: "responded" }>, ti
     case "oversized":
       return "a response too large to read completely";
     case "aborted":
+    case "killed":
     case "open":
       return "no response";
   }

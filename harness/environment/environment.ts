@@ -11,6 +11,7 @@ import type { SqliteControls } from "../model/run/controls.ts";
 import { passwordIn } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { startBaseline, startCounted } from "./bench-replicas.ts";
+import { Commands } from "./commands.ts";
 import { withIsolationHint } from "./compose/isolation-hint.ts";
 import { unknownStoresIn } from "./compose/unknown-stores.ts";
 import { controlsOver } from "./controls.ts";
@@ -185,10 +186,13 @@ async function startTarget(
   const baseline = options.startsBaseline ? await startBaseline(reaper, start, shared) : [];
   const skewed = stack === null ? skewedClock() : await stack.skewedClock();
   const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed);
+  const namesOfReplicas = replicas.map((replica) => replica.names);
+  const commands = new Commands(reaper, { ...shared, start }, namesOfReplicas);
   const running = () =>
     [...replicas.filter((_, number) => !paused.has(number)), ...baseline]
       .map((one) => one.process)
-      .concat(beside.map(({ supervised }) => supervised.process).filter(({ exit }) => exit === null));
+      .concat(beside.map(({ supervised }) => supervised.process).filter(({ exit }) => exit === null))
+      .concat(commands.processes);
   const scratch = stack === null ? names.scratch : undefined;
   if (scratch !== undefined) await reaper.removeAtEnd(socketOf(scratch));
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
@@ -205,7 +209,8 @@ async function startTarget(
     broker: servers.broker,
     statements: storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused),
     workers,
-    controls: { ...controls, workers, ...(sqlite && { sqlite }) },
+    commands,
+    controls: { ...controls, workers, killCommand: (replica) => commands.kill(replica), ...(sqlite && { sqlite }) },
     ...(scratch !== undefined && { pauses: await servePauses(scratch, running) }),
     supervision: new Supervision(replicas, options.signal),
     baselineUrls: baseline.map(({ url }) => url),

@@ -7,6 +7,7 @@ import type { TargetFile } from "../model/target/target.ts";
 import type { StoreProxy } from "../store-proxy/store-proxy.ts";
 import type { CountedReplicas } from "./bench-replicas.ts";
 import type { Broker } from "./broker/broker.ts";
+import type { Commands } from "./commands.ts";
 import type { Dependencies } from "./dependencies/dependencies.ts";
 import type { Processor } from "./dependencies/running-processor.ts";
 import type { Failpoints } from "./failpoints.ts";
@@ -45,6 +46,8 @@ export interface RunningTarget {
   readonly statements: StatementFailpoints | null;
   /** Left out if Idemproof did not start the target. */
   readonly workers?: Workers;
+  /** Runs the commands of operations. Left out if Idemproof did not start the target. */
+  readonly commands?: Commands;
   readonly links: Readonly<Record<LinkName, LinkState>>;
   /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can be injected into a link yet. */
   readonly lateLinks?: LateLinks;

@@ -12,6 +12,7 @@ import { deadlock } from "./deadlock.ts";
 import { delay } from "./delay.ts";
 import { hang } from "./hang.ts";
 import { failingStep, slowStep } from "./held-step.ts";
+import { killCommand } from "./kill-command.ts";
 import { killReplica } from "./kill-replica.ts";
 import { killWorker } from "./kill-worker.ts";
 import { latency } from "./latency.ts";
@@ -40,6 +41,7 @@ import { writeRefused } from "./write-refused.ts";
 const faults: { readonly [Name in FaultStep["fault"]]: Fault<StepOf<Name>> } = {
   "pause-replica": pauseReplica,
   "kill-replica": killReplica,
+  "kill-command": killCommand,
   "stop-replica": stopReplica,
   redeploy,
   "skewed-clock": skewedClock,

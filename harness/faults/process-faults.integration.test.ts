@@ -94,6 +94,23 @@ const TESTS: Record<ProcessFault, () => Promise<void>> = {
   "kill-replica": () => ends({ fault: "kill-replica" }, false),
   "stop-replica": () => ends({ fault: "stop-replica" }, true),
 
+  async "kill-command"() {
+    const { start } = await replica();
+    await nextBeat();
+    const earlier = new Set(beats());
+    const run = environment.target.commands?.exchange(`(${SERVER} worker) & wait`, 0, 0);
+    run?.release();
+    const ofChild = await vi.waitUntil(() => beats().findLast((beat) => !earlier.has(beat)), PATIENCE);
+    await fired({ fault: "kill-command" }, () => undefined);
+    expect(await run?.outcome).toEqual({ kind: "indeterminate", reason: "killed", detail: "SIGKILL" });
+    // Beats that were on their way still arrive.
+    await sleep(SILENCE_MS);
+    const { length } = beats();
+    await vi.waitUntil(() => beats().length > length + 2, PATIENCE);
+    expect(beats().slice(length)).not.toContain(ofChild);
+    expect(await replica()).toMatchObject({ start });
+  },
+
   async redeploy() {
     await fired({ fault: "redeploy" }, async () => expect(await replica()).toMatchObject({ version: "second" }));
     expect(await replica()).toMatchObject({ version: "first" });

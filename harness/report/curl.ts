@@ -2,11 +2,14 @@
  * Formats an attempt as a command to paste: `curl`, or `rabbitmqadmin` for a message. The command reads the callers'
  * secrets from environment variables.
  */
+
 import type { RunFacts } from "../model/run/event.ts";
+import { isCommand } from "../model/target/command.ts";
 import type { Attempt, HttpRequest } from "../model/target/operation.ts";
 
 export function curlOf({ request, caller, replica }: Attempt, run: RunFacts): string {
   if (request.method === "PUBLISH") return publishing(request);
+  if (isCommand(request)) return request.path;
   const base = (run.urls[replica % Math.max(run.urls.length, 1)] ?? "http://localhost").replace(/\/$/, "");
   const own = new Set((run.callerHeaders[caller] ?? []).map((name) => name.toLowerCase()));
   const headers = Object.entries(request.headers).map(([name, value]) =>

@@ -28,6 +28,7 @@ const WORDS: Readonly<Record<string, string>> = {
   "commit-refused": "the store refuses it",
   "slow-worker": "the worker is held",
   "worker-error": "the worker gets an error",
+  "kill-command": "the command is killed",
   "kill-worker": "the worker is killed",
   "pause-worker": "the worker is paused",
   "store-evicts": "the store evicts keys",

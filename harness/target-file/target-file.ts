@@ -11,6 +11,7 @@ import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { asMeant } from "./as-meant.ts";
+import { withAnyRequests, withCommandsAsRequests } from "./commands.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";
@@ -85,19 +86,23 @@ function check(
   keepSecret(secrets);
   // A placeholder is no URL, and the schema would say so too.
   if (missing.length > 0) return { mistakes: missing };
-  const isExact = targetFileSchema.safeParse(filled.value).success;
+  const isExact = targetFileSchema.safeParse(withAnyRequests(filled.value)).success;
   const unfilled = withForms(isExact ? filled.value : asMeant(filled.value, targetForm()));
   const { rows, mistakes: ofData } = rowsOf(unfilled, directory);
   if (ofData.length > 0) return { mistakes: withoutRepetitions(ofData) };
   if (rows !== null) keepSecret(secretsOfRow(rows, 0).filter(isLongEnough));
   const value = rows === null ? unfilled : withRow(unfilled, rows, 0);
-  const parsed = targetFileSchema.safeParse(value);
+  const parsed = targetFileSchema.safeParse(withAnyRequests(value));
   const mistakes = [
     ...(parsed.success ? [] : schemaMistakes(parsed.error.issues, targetForm(), value)),
     ...brokenRules(value),
   ];
   if (!parsed.success || mistakes.length > 0) return { mistakes: withoutRepetitions(mistakes) };
-  const { file, setsUpAsClient, ...ofPart } = partOf(withPendingStatuses(parsed.data), value, part);
+  const { file, setsUpAsClient, ...ofPart } = partOf(
+    withCommandsAsRequests(withPendingStatuses(parsed.data)),
+    value,
+    part,
+  );
   const written = input as DescribedTarget["written"];
   const warnings = [...unknownInBodies(value), ...lookAlikeWarnings(input)];
   return {

@@ -3,6 +3,7 @@
  * its author wrote it. It skips what the schema finds wrong, so that all mistakes are reported at once.
  */
 
+import { commandRules } from "./commands.ts";
 import { contractRules } from "./contract-rules.ts";
 import { deliveryRules } from "./deliveries.ts";
 import { dependencyRules } from "./dependency-rules.ts";
@@ -47,6 +48,7 @@ export function brokenRules(file: unknown): readonly Mistake[] {
 
 /** An operation that only its group tests needs no key. */
 function rulesOf(file: Json, name: string, operation: Json): readonly Mistake[] {
+  if (operation["command"] !== undefined) return commandRules(file, name);
   return isOnlyMember(file, name) ? formRules(operation) : operationRules(file, operation);
 }
 

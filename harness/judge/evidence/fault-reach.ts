@@ -175,7 +175,12 @@ function lastOf(found: readonly (Span | null)[]): Span | null {
   return last;
 }
 
-const ENDINGS: readonly string[] = ["kill-replica", "kill-worker", "replica-ended"] satisfies readonly FaultName[];
+const ENDINGS: readonly string[] = [
+  "kill-replica",
+  "kill-command",
+  "kill-worker",
+  "replica-ended",
+] satisfies readonly FaultName[];
 
 /** The moment at which the attempt's process was killed, or null. Whatever the attempt did was done by then. */
 export function killedAt(history: History, { attempt, invokedAt }: Recorded): Micros | null {

@@ -10,6 +10,7 @@ import type { Situation } from "../../model/target/harm.ts";
 const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
   "kill-replica": "after-crash",
   "pause-replica": "after-crash",
+  "kill-command": "after-crash",
   "kill-worker": "after-crash",
   "pause-worker": "after-crash",
   "stop-replica": "after-restart",

@@ -9,6 +9,8 @@ export interface Controls {
   readonly pause?: (replica: number) => Promise<void>;
   readonly resume?: (replica: number) => Promise<void>;
   readonly kill?: (replica: number) => Promise<void>;
+  /** Kills the command that runs with the addresses of this replica. Resolves to whether there was one. */
+  readonly killCommand?: (replica: number) => Promise<boolean>;
   /** Asks a replica to end (SIGTERM), and kills it if that takes too long. Resolves when it has ended. */
   readonly stop?: (replica: number) => Promise<void>;
   /** Starts a replica with these variables beside its own. Resolves when it is ready. */

@@ -14,6 +14,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   "slow-commit": "a slow commit",
   "commit-refused": "a commit that the store refuses",
   "slow-worker": "a delay of the worker",
+  "kill-command": "a kill of the command",
   "kill-worker": "a kill of the worker",
   "pause-worker": "a freeze of the worker",
   "worker-error": "an injected error in the worker",

@@ -57,6 +57,7 @@ export const FAULT_NATURES: Readonly<Record<FaultName, FaultNature>> = {
   "held-statement": { ...OPERATION, removesHolder: false },
   "pause-replica": { ...REPLICA, keepsLocks: true },
   "kill-replica": REPLICA,
+  "kill-command": REPLICA,
   "slow-commit": OPERATION,
   "commit-refused": { ...OPERATION, removesHolder: false, keepsLocks: false },
   "slow-worker": OPERATION,

@@ -82,6 +82,8 @@ export type FaultStep = (
   { readonly fault: "pause-replica" }
   /** The replica is killed (SIGKILL), and started again when healed. */
   | { readonly fault: "kill-replica" }
+  /** The running command of an operation is killed (SIGKILL). */
+  | { readonly fault: "kill-command" }
   /** The replica is asked to end (SIGTERM), as a deployment does, and started again when healed. */
   | { readonly fault: "stop-replica" }
   /** The replica is started again as another version (`start.redeploy`), and as the first version when healed. */

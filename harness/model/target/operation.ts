@@ -127,11 +127,20 @@ export type IndeterminateReason =
   | "malformed"
   /** The response is longer than Idemproof reads. */
   | "oversized"
+  /** A signal ended the command. */
+  | "killed"
   /** The history ends before the attempt does. */
   | "open";
 
 export type Outcome =
-  | { readonly kind: "responded"; readonly status: number; readonly headers: Headers; readonly body: Body }
+  | {
+      readonly kind: "responded";
+      readonly status: number;
+      readonly headers: Headers;
+      readonly body: Body;
+      /** Only for a command. `status` is then 200 or 500, and `body` is the end of its output. */
+      readonly exitCode?: number;
+    }
   /** Proved not executed, because there was no connection. */
   | { readonly kind: "refused"; readonly reason: string }
   | { readonly kind: "indeterminate"; readonly reason: IndeterminateReason; readonly detail?: string };
@@ -162,11 +171,11 @@ export function fingerprintOf(payload: Payload, reference: string): string {
 export function describe(outcome: Outcome): string {
   switch (outcome.kind) {
     case "responded":
-      return String(outcome.status);
+      return outcome.exitCode === undefined ? String(outcome.status) : `exit ${outcome.exitCode}`;
     case "refused":
       return `refused: ${outcome.reason}`;
     case "indeterminate":
-      return `no response: ${outcome.reason}`;
+      return outcome.reason === "killed" ? `killed by ${outcome.detail}` : `no response: ${outcome.reason}`;
   }
 }
 

@@ -24,7 +24,7 @@ export const slow = condition.extend({
 /** A rule checks these names, not zod: zod would skip the values under a wrong name. */
 export const operationName = { pattern: "^[a-z0-9-]+$", title: "a name of lower-case letters, digits and dashes" };
 
-export const operation = z.strictObject({
+const operationKeys = z.strictObject({
   setup: setup
     .optional()
     .describe(
@@ -48,7 +48,13 @@ export const operation = z.strictObject({
           "The body as the fields of a form, instead of `body`. A field inside another one is sent as `card[number]`",
         ),
     })
+    .meta({ title: "a map with path, or `command` in its place" })
     .describe("The request that a client sends for this operation"),
+  command: text(/\S/, "a shell command such as node run.js")
+    .optional()
+    .describe(
+      "Instead of `request`: a shell command that handles whatever is due, and then ends. It is always `scheduled`, and runs as a replica does: in its folder and sandbox, with `start.env`. Exit code 0 is a success, and after any other end it runs again",
+    ),
   success: z.array(status).min(1).default([200, 201, 202, 204]).describe("Statuses that acknowledge the operation"),
   pending: pending
     .optional()
@@ -120,4 +126,10 @@ export const operation = z.strictObject({
     .describe(
       "Which field of the response must equal which column of the effects: a map from column names to JSON pointers or patterns. Default: fields at the top level with the name of a column",
     ),
+});
+
+/** The reader of a file gives a command a request, so only the published schema has the choice. */
+export const operation = operationKeys.meta({
+  required: [],
+  oneOf: [{ required: ["request"] }, { required: ["command"] }],
 });

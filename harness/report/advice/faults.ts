@@ -11,6 +11,7 @@ const TRIGGER_OF: Readonly<Record<string, Trigger>> = {
   redeploy: "crash",
   "skewed-clock": "crash",
   "pause-replica": "stall",
+  "kill-command": "crash",
   "kill-worker": "crash",
   "pause-worker": "stall",
   "slow-worker": "stall",

@@ -5,7 +5,8 @@ import { bodyFields } from "../../model/client/request-fields.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
-import type { IndeterminateReason } from "../../model/target/operation.ts";
+import { isCommand } from "../../model/target/command.ts";
+import { describe, type IndeterminateReason } from "../../model/target/operation.ts";
 import { faultWords, withTrueVictim } from "../fault-words.ts";
 import type { TraceRow } from "../reported-trace.ts";
 import { addedHeaders } from "../request-difference.ts";
@@ -44,6 +45,8 @@ function requestWords(
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { attempt } = request;
+  if (isCommand(attempt.request))
+    return { text: `run ${attempt.request.path}`, result: `with the addresses of replica ${attempt.replica}` };
   const before = shown.slice(0, shown.indexOf(request));
   const twins = before.filter((one) => one.attempt.key === attempt.key);
   const twin = twins.find((one) => one.attempt.request.body === attempt.request.body) ?? twins[0];
@@ -86,6 +89,7 @@ const NO_RESPONSE: Readonly<Record<IndeterminateReason, string>> = {
   truncated: "the response is cut off",
   malformed: "what came is not HTTP",
   oversized: "the response is too long to read",
+  killed: "the command is killed",
   open: "still open at the end",
 };
 
@@ -95,6 +99,10 @@ function responseWords(
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { outcome, attempt, completedAt } = request;
+  if (isCommand(attempt.request)) {
+    const lastLine = outcome.kind === "responded" ? outcome.body.text.split("\n").at(-1) : "";
+    return { text: describe(outcome), ...(lastLine && { result: cut(lastLine, BODY_CHARACTERS_MAX) }) };
+  }
   // A consumer sends no status. The history has one in place of what it did with the message.
   if (attempt.request.method === "PUBLISH" && outcome.kind !== "refused")
     return { text: outcome.kind === "responded" ? outcome.body.text : "not acknowledged" };

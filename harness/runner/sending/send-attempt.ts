@@ -1,8 +1,9 @@
 /** Sends one attempt that belongs to no scenario: as a request to its replica, or as a message through the broker. */
 
+import type { BurstRequest } from "../../burst/burst.ts";
 import { outcomeOf } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
-import type { Outcome } from "../../model/target/operation.ts";
+import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import type { Stage } from "../stage.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
 import { expectCalls } from "./call-owners.ts";
@@ -41,4 +42,14 @@ export function placeOf({ running }: Sender, { attempt, request, isMessage }: Bu
 export function brokerOf({ broker }: Stage["running"]): NonNullable<Stage["running"]["broker"]> {
   if (broker === null) throw new Failure("usage", "the target takes messages from a queue, and has no ${amqp}");
   return broker;
+}
+
+/** How a burst runs a command. */
+export function commandWay(
+  { commands }: Stage["running"],
+  { path }: HttpRequest,
+  replica: number,
+): Pick<BurstRequest, "open"> {
+  if (commands === undefined) throw new Failure("usage", "the target has a command, and no `start`");
+  return { open: ({ timeoutMs }) => commands.exchange(path, replica, timeoutMs) };
 }

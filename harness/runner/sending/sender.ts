@@ -3,6 +3,7 @@
 import { Failure } from "../../core/fail.ts";
 import type { Barrier } from "../../model/run/event.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
+import { isCommand } from "../../model/target/command.ts";
 import { readMeaning } from "../../model/target/meaning.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
@@ -17,6 +18,7 @@ import { conditionAtStore, type Landed, MessageRecord } from "./message-record.t
 import { renewingBurst, withNewTokens } from "./renewing-burst.ts";
 import { withIds } from "./request-identity.ts";
 import type { Tried } from "./retrying-client.ts";
+import { commandWay } from "./send-attempt.ts";
 import { Slots } from "./slots.ts";
 
 export class Sender {
@@ -99,6 +101,7 @@ export class Sender {
         request,
         abortAfterMs,
         ...messages[index]?.way,
+        ...(isCommand(request) && commandWay(running, request, attempt.replica)),
         ...(waitsUntilFired ? { abortSince: this.#placedFaults.untilFired(attempt.operation) } : {}),
         ...(isThroughLink ? { url: linkUrl(running, attempt.replica) } : {}),
       })),
@@ -118,6 +121,8 @@ export class Sender {
         }
         if (attempt !== undefined) this.#note(attempt, outcome, lacksToken(built[index], outcome));
         if (built[index]?.isThroughLink) this.throughLink.push(outcome);
+        // How a command ends says nothing about the replicas.
+        if (attempt !== undefined && isCommand(attempt.request)) return;
         if (outcome.kind === "responded") this.#liveness.noteResponse();
         else if (!this.#placedFaults.mayExplain(from)) this.#liveness.noteSilence(outcome, from);
       },

@@ -5,6 +5,7 @@
 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { COMMANDS_LOG } from "../../environment/commands.ts";
 import { sqliteFileOf } from "../../environment/sqlite-file.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Trace, TracedLog } from "../../model/run/trace.ts";
@@ -126,6 +127,7 @@ function logSourcesOf({ name, target: { file }, running }: Stage): readonly LogS
   return [
     ...running.urls.map((_, replica) => ({ process: `replica ${replica}`, file: pathOf(`replica-${replica}`) })),
     ...new Map(workers.map((one) => [one.file, one])).values(),
+    { process: "the command", file: pathOf(COMMANDS_LOG) },
   ];
 }
 

@@ -28,8 +28,9 @@ const STATUSES: Readonly<Record<number, string>> = {
   504: "Gateway Timeout",
 };
 
+/** A command has no status of HTTP, and its words say how it ended. */
 export function responseText({ answer: { status, words } }: StoryRequest): string {
-  return status === null ? (words.split(":")[0] ?? words) : statusText(status);
+  return status === null || words !== String(status) ? (words.split(":")[0] ?? words) : statusText(status);
 }
 
 export function statusText(status: number): string {

@@ -1,0 +1,100 @@
+/** Runs the commands of operations. A run has the folder, the variables, the addresses, and the sandbox of one replica. */
+import { appendFile, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { type Exchange, exchangeOf } from "../burst/exchange.ts";
+import { Settlement } from "../burst/settlement.ts";
+import { outcomeOfExit } from "../model/target/command.ts";
+import type { Outcome } from "../model/target/operation.ts";
+import { exitInWords } from "./exit-in-words.ts";
+import { endOfLog } from "./likely-fix.ts";
+import type { KeptProcess, Reaper } from "./process/reaper.ts";
+import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
+
+/** The name of the log with the output of all runs. */
+export const COMMANDS_LOG = "commands";
+/** A run may take this long even if replicas and requests are quicker. */
+const LIMIT_MS = 60_000;
+/** The end of the output that the history keeps. */
+const OUTPUT_CHARACTERS = 2_000;
+const LOG_BYTES_MAX = 32 * 1024 * 1024;
+
+interface Options extends CommandOptions {
+  readonly logs: string;
+}
+
+interface Run {
+  readonly replica: number;
+  readonly process: KeptProcess;
+}
+
+export class Commands {
+  readonly #reaper: Reaper;
+  readonly #options: Options;
+  readonly #names: readonly Names[];
+  readonly #runs = new Set<Run>();
+  #count = 0;
+
+  /** `names`: those of each replica. */
+  constructor(reaper: Reaper, options: Options, names: readonly Names[]) {
+    this.#reaper = reaper;
+    this.#options = options;
+    this.#names = names;
+  }
+
+  get processes(): readonly KeptProcess[] {
+    return [...this.#runs].map(({ process }) => process);
+  }
+
+  /** The command starts at the release. After an abort or the time limit it is killed. */
+  exchange(command: string, replica: number, timeoutMs: number): Exchange {
+    const stop = new AbortController();
+    const settlement = new Settlement(() => stop.abort());
+    const start = (): void => {
+      if (stop.signal.aborted) return;
+      void this.#run(command, replica, stop.signal)
+        .catch((error: Error): Outcome => ({ kind: "refused", reason: error.message }))
+        .then((outcome) => settlement.settle(outcome));
+    };
+    const limit = { timeoutMs: this.limitMs(timeoutMs) };
+    return exchangeOf(settlement, limit, { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start });
+  }
+
+  /** A run starts a program as a replica does, and then works as a request does. */
+  limitMs(timeoutMs: number): number {
+    return Math.max(LIMIT_MS, this.#options.start.readyMs + timeoutMs);
+  }
+
+  /** Kills the runs that have the addresses of this replica, with their children. Resolves to whether there was one. */
+  async kill(replica: number): Promise<boolean> {
+    const runs = [...this.#runs].filter((run) => run.replica === replica && run.process.exit === null);
+    await Promise.all(runs.map(({ process }) => process.signal("SIGKILL").then(() => process.exited)));
+    return runs.length > 0;
+  }
+
+  async #run(command: string, replica: number, stop: AbortSignal): Promise<Outcome> {
+    const number = ++this.#count;
+    // A file of its own, because two runs at once would mix their lines.
+    const log = join(this.#options.logs, `command-${number}.log`);
+    const process = await this.#reaper.start(targetCommand(this.#options, command, this.#names[replica] ?? {}, log));
+    const run = { replica, process };
+    this.#runs.add(run);
+    // A signal fails only if the reaper has ended, and the run reports that.
+    const kill = (): void => void process.signal("SIGKILL").catch(() => undefined);
+    stop.addEventListener("abort", kill);
+    if (stop.aborted) kill();
+    const exit = await process.exited;
+    stop.removeEventListener("abort", kill);
+    this.#runs.delete(run);
+    const output = await endOfLog(log);
+    await this.#keep(`[run ${number}, as replica ${replica}, ended with ${exitInWords(exit)}]\n${output}`);
+    await rm(log, { force: true });
+    if (exit.code === null) return { kind: "indeterminate", reason: "killed", detail: exitInWords(exit) };
+    return outcomeOfExit(exit.code, output.trim().slice(-OUTPUT_CHARACTERS));
+  }
+
+  async #keep(text: string): Promise<void> {
+    const path = join(this.#options.logs, `${COMMANDS_LOG}.log`);
+    const { size } = await stat(path).catch(() => ({ size: 0 }));
+    if (size < LOG_BYTES_MAX) await appendFile(path, text);
+  }
+}

@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { mistakesIn } from "../dev/testing/target-text.ts";
+
+const START = 'start: { command: node server.js, env: { PORT: "${port}" }, ready: GET /health }';
+const BILLING = `name: shop
+${START}
+operations:
+  billing:
+    setup: { invoice: { request: { path: /invoices, body: { note: "\${operation}" } }, value: /id } }
+    command: node run.js
+`;
+
+test("a command needs no request", async () => {
+  expect(await mistakesIn(BILLING)).toEqual([]);
+});
+
+test.each([
+  ["a request too", `${BILLING}    request: { path: /run }\n`, /7:5: .*found both `request` and `command`/],
+  ["no request", BILLING.replace("    command: node run.js\n", ""), /billing.request: found nothing, .*`command`/],
+  ["a status", `${BILLING}    success: [200]\n`, /7:5: .*exit code 0 is its success. Remove `success`/],
+  ["a key of requests", `${BILLING}    query: a=1\n`, /7:5: .*sends no request. Remove `query`/],
+  ["a step", BILLING.replace("run.js", "run.js ${invoice}"), /6:14: .*\$\{invoice\}.*handles whatever is due/],
+  ["a database", BILLING.replace("run.js", "run.js ${postgres}"), /6:14: .*write one such as \$DATABASE_URL/],
+  ["urls", BILLING.replace(START, "urls: [http://localhost:3000]"), /6:14: .*expected `start` instead of `urls`/],
+  ["a stack", BILLING.replace(START, "start: { compose: { service: app, port: 80 }, ready: GET / }"), /inside a stack/],
+  ["no text", BILLING.replace("node run.js", "[node, run.js]"), /6:14: .*expected a shell command such as/],
+])("a command with %s is one mistake, with its line and its fix", async (_, text, expected) => {
+  expect(await mistakesIn(text)).toEqual([expect.stringMatching(expected)]);
+});
