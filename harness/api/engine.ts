@@ -116,6 +116,8 @@ async function record(
   const { stages, statements, repeatsReference } = found;
   const [first] = stages;
   await check(first);
+  // What the first requests have left must not count for a scenario.
+  await Promise.all(stages.map(({ state, signal }) => state.rules?.look(signal)));
   const options = fitRun(given, found.fit);
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found });
   journal.record({ type: "run", format: 1, at: first.now(), run });

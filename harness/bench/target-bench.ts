@@ -120,6 +120,7 @@ export class TargetBench implements AsyncDisposable {
         "the database runs with fsync off, so commits cost nothing and the figures would be too good: switch fsync on",
       );
     }
+    await stage.state.rules?.begin(stage.signal);
     stage.journal.record({ type: "run", format: 1, at: stage.now(), run: this.#facts(options) });
     await this.#checkRequests();
     if (options.expired !== null) await checkFill(stage);

@@ -51,8 +51,8 @@ export function withoutExhaustion(history: History, exhaustion: Exhaustion, verd
     .filter((one) => isExhausted(exhaustion, one))
     .filter(({ attempt }) => contradicted.every(({ entry }) => entry.use.reference !== attempt.reference));
   const ids = new Set(refusals.map(({ attempt }) => attempt.id));
-  const holds = ({ harm, attempts }: Violation): boolean =>
-    harm === "twice" || harm === "lost" || !attempts.some((id) => ids.has(id));
+  const holds = ({ harm, rule, attempts }: Violation): boolean =>
+    harm === "twice" || harm === "lost" || rule !== undefined || !attempts.some((id) => ids.has(id));
   const left = verdict.violations.filter(holds);
   const [refusal] = refusals;
   if (left.length > 0 || refusal === undefined) return verdictOf(verdict.checked, left, "");

@@ -34,6 +34,7 @@ import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { impossibility, nothingTestedReasons } from "./nothing-tested.ts";
 import { invariantsFor, withoutLateExecutions } from "./overload.ts";
+import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { reasonTexts, repeatFor } from "./repeat.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
@@ -108,12 +109,13 @@ type OnShare = (share: number) => void;
 /** `onShare` hears how much is done, from 0 to 1. */
 export function judge(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
   const tallied = withFootprints(withTrials(recorded));
-  const { scenarios, reasons: ofSearch } = concludeSearch(judgeScenarios(tallied, invariants, new Set(), onShare));
+  const judged = judgeScenarios(tallied, invariants, new Set(), onShare);
+  const { scenarios, reasons: ofSearch } = concludeSearch(judged);
   const history = withQuestions(
     tallied,
     scenarios.flatMap(({ doubts }) => doubts),
   );
-  const reasons = [...runReasons(history, scenarios), ...ofSearch];
+  const reasons = [...runReasons(history, scenarios), ...ofSearch, ...unjudgedRowReasons(judged)];
   const results = scenarios.map(({ result }) => result);
   const result = combine(reasons.length > 0 ? [...results, "inconclusive"] : results);
   const isClockSet = Math.abs(history.clockSetMs) > CLOCK_SET_MS_MAX;

@@ -82,10 +82,11 @@ function floorReasons(histories: readonly History[]): readonly string[] {
     : [];
 }
 
-function provenHarms({ findings }: Judged): readonly Violation["harm"][] {
+/** The rows of a broken rule are proof too. */
+function provenHarms({ findings }: Judged): readonly string[] {
   return findings
-    .flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations.map(({ harm }) => harm) : []))
-    .filter((harm) => PROVEN.includes(harm));
+    .flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations : []))
+    .flatMap(({ harm, rule }) => (PROVEN.includes(harm) ? harm : rule?.name) ?? []);
 }
 
 function violatedIn(batches: readonly Judged[]): string {

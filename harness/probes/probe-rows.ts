@@ -42,7 +42,7 @@ export function recordOf(row: Row): KeyRecord {
   return { key: textOf(row["key"]), state: textOf(row["state"]), ...(isEndless && { isEndless }) };
 }
 
-function textOf(value: unknown): string {
+export function textOf(value: unknown): string {
   if (value === null || value === undefined) return "";
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? "" : value.toISOString();
   if (value instanceof Uint8Array) return `\\x${Buffer.from(value).toString("hex")}`;

@@ -4,6 +4,7 @@ import type { Event, RunFacts, StageName } from "../model/run/event.ts";
 import type { History, InterleavingStep, RunHistory } from "../model/run/history.ts";
 import type { Minimised } from "../model/run/minimised.ts";
 import type { Outbound } from "../model/run/outbound.ts";
+import type { RecordedRuleReading } from "../model/run/owner-rules.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -26,6 +27,7 @@ export class HistoryBuilder {
   readonly #lastReadings = new Map<StageName, LastReading>();
   readonly #outbound = new Map<StageName, Outbound>();
   readonly #tables = new Map<StageName, TableReading>();
+  readonly #ruleReadings = new Map<StageName, RecordedRuleReading[]>();
   /** Statements whose interleaving has not ended. */
   #steps: InterleavingStep[] = [];
   #end: Extract<Event, { type: "ended" }> | null = null;
@@ -117,6 +119,11 @@ export class HistoryBuilder {
         if (event.scenario === null) this.#lastReadings.set(event.stage ?? "calm", event);
         else this.#draft(event.scenario).addObservation(event);
         return;
+      case "rules": {
+        const { stage, at, scenario, reading } = event;
+        this.#ruleReadings.set(stage, [...(this.#ruleReadings.get(stage) ?? []), { ...reading, at, scenario }]);
+        return;
+      }
       case "calls":
         this.#outbound.set(event.stage, event.outbound);
         return;
@@ -187,7 +194,9 @@ export class HistoryBuilder {
       const otherFaults = neighbours.flatMap(({ faults }) => faults.windows);
       const environment = environments.get(draft.stage) ?? [];
       environments.set(draft.stage, environment);
-      const history = draft.history(run, known, { otherFaults, environment, busy: this.#busy });
+      const ruleReadings = this.#ruleReadings.get(draft.stage);
+      const around = { otherFaults, environment, busy: this.#busy, ...(ruleReadings && { ruleReadings }) };
+      const history = draft.history(run, known, around);
       environment.push(history);
       return history;
     });

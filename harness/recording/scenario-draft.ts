@@ -130,7 +130,11 @@ export class ScenarioDraft {
   }
 
   /** `truths`: from the last reading of the environment. */
-  history(run: RunFacts, truths: Truths, around: Pick<History, "otherFaults" | "environment" | "busy">): History {
+  history(
+    run: RunFacts,
+    truths: Truths,
+    around: Pick<History, "otherFaults" | "environment" | "busy" | "ruleReadings">,
+  ): History {
     const attempts = this.#attempts;
     attempts.close();
     let grouped: ReturnType<ScenarioAttempts["grouped"]> | null = null;

@@ -133,7 +133,7 @@ function inTurns(
     return `${scenario} ${known.get(violation.attempts[0] ?? "")}`;
   };
   const inTurn = violations.map((found) => {
-    const place = placeOf(found);
+    const place = `${placeOf(found)} ${found.violation.rule?.name}`;
     const turn = turns.get(place) ?? 0;
     turns.set(place, turn + 1);
     return { ...found, turn };

@@ -121,6 +121,7 @@ function joinedWatched(reports: readonly Report[]): Report["watched"] {
     dependencies: union("dependencies"),
     queries: union("queries"),
     omitted: [...new Set(reports.flatMap(({ watched }) => watched?.omitted ?? []))],
+    rules: reports.find(({ watched }) => watched?.rules)?.watched?.rules,
     groups: reports.find(({ watched }) => watched?.groups)?.watched?.groups,
     ...(reports.every(({ watched }) => watched?.isReceiver) && { isReceiver: true }),
   };

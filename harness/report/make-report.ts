@@ -2,6 +2,7 @@
 
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
 import type { Finding, Judgement } from "../judge/judge.ts";
+import { goneRowNotes } from "../judge/owner-rule-reasons.ts";
 import { together } from "../judge/reconciliation.ts";
 import type { ScenarioFacts } from "../model/run/history.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
@@ -74,6 +75,7 @@ function withoutSummary(judgement: Judgement): Report {
       ...(run?.shard ? [shardNote(run.shard)] : []),
       ...(run?.notes ?? []),
       ...history.notes,
+      ...goneRowNotes(judgement.scenarios),
       ...history.damage,
       ...new Set(judgement.scenarios.flatMap(({ notes }) => notes)),
     ],

@@ -22,6 +22,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
       queries: (["effects", "totals"] as const).filter((name) =>
         run.isRelated ? groups.some(({ queries }) => queries.includes(name)) : run.books[name],
       ),
+      ...(run.rules && { rules: [...run.rules] }),
       omitted: [...omitted, ...calls.omitted],
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),

@@ -17,17 +17,18 @@ export type Repeat =
 
 export function repeatIn(
   judgement: Judgement,
-  { invariant, scenario }: Pick<ReportedViolation, "invariant" | "scenario">,
+  { invariant, scenario, rule }: Pick<ReportedViolation, "invariant" | "scenario" | "rule">,
 ): Repeat {
   const ran = judgement.scenarios.find(({ history }) => history.scenario.id === scenario);
   const verdict = ran?.findings.find((finding) => finding.invariant.id === invariant)?.verdict;
   // If events are missing from the history, a violation may not be a real one.
-  if (verdict?.result === "fail" && !judgement.history.hasGaps) {
-    return { result: "failed", because: verdict.violations[0].message };
-  }
+  const same = verdict?.result === "fail" ? verdict.violations.find((one) => one.rule?.name === rule?.name) : undefined;
+  if (same !== undefined && !judgement.history.hasGaps) return { result: "failed", because: same.message };
   // If a race did not take place or the scenario was cut short, the run could not have shown the violation.
   const [warning] = [...judgement.reasons, ...(ran?.reasons ?? [])];
   if (warning !== undefined) return { result: "inconclusive", because: warning };
+  // Only other rules were broken.
+  if (verdict?.result === "fail" && rule !== undefined && same === undefined) return { result: "held" };
   switch (verdict?.result) {
     case "pass":
       return { result: "held" };

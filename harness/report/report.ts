@@ -80,6 +80,8 @@ const violation = z.strictObject({
   count: z.strictObject({ noun: z.string(), found: z.int(), due: z.int() }).optional(),
   /** For a kind about a header: its name. */
   header: z.string().optional(),
+  /** For a rule of the target file: its name, and the other scenarios that may have made its rows. */
+  rule: z.strictObject({ name: z.string(), otherScenarios: z.array(z.string()).optional() }).optional(),
   /** For a kind about time: how long the client waited, or how long the lock was held. */
   durationMs: z.number().optional(),
   message: z.string(),

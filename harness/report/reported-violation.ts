@@ -29,6 +29,7 @@ export function reportedViolation(
     kind: found.kind,
     ...(found.count !== undefined && { count: found.count }),
     ...(found.header !== undefined && { header: found.header }),
+    ...(found.rule !== undefined && { rule: found.rule }),
     ...(found.durationMs !== undefined && { durationMs: found.durationMs }),
     message: found.message,
     scenario: history?.scenario.id ?? "",

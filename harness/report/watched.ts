@@ -9,6 +9,7 @@ export const watchedSchema = z.strictObject({
   dependencies: z.array(z.string()),
   /** Which of `effects` and `totals` the target file has. */
   queries: z.array(z.string()),
+  rules: z.array(z.string()).optional().describe("The names of the `rules` of the target file, if it has any"),
   /** What was not watched, and why, in sentences. */
   omitted: z.array(z.string()),
   /** The operations are deliveries of webhooks or messages. Left out for requests of clients. */

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
 import { recordCalls } from "./record-calls.ts";
+import { recordSettledRules } from "./rules/record-rules.ts";
 import type { Stage } from "./stage.ts";
 import { untilWorkIsBack } from "./work/settle.ts";
 
@@ -11,28 +12,33 @@ const QUIET_WITHIN_MS = 10_000;
 
 /** Reads the ground truth when it has stopped changing, or when the wait for that is over. */
 export async function readGroundTruth(stage: Stage, { waitsForBusyTables = true } = {}): Promise<void> {
-  const { name, target, groundTruth, journal, signal, now } = stage;
+  const { target, signal } = stage;
   // An interrupted run does not wait until the ground truth stops changing.
   if (signal.aborted) return;
-  // Each group has read what its objects left behind.
-  if (target.isRelated) return;
   try {
-    await untilWorkIsBack(stage);
-    await stage.jobs.finish(stage);
-    await recordCalls(stage);
-    const { tables } = stage.state;
-    if (!groundTruth.exists && tables === undefined) return;
-    // A handler whose client hung up may still be running, for as long as a slow request can take.
-    const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));
-    await sleep(slowestMs, undefined, { signal });
-    const readQueries = async (): Promise<void> => {
-      const last = await groundTruth.readAtTheEnd(QUIET_WITHIN_MS, 2 * (stage.running.workers?.delayMs ?? 0));
-      journal.record({ type: "observed", at: now(), scenario: null, stage: name, books: last });
-    };
-    await settleAll([groundTruth.exists ? readQueries() : undefined, tables?.settle(waitsForBusyTables)]);
-    const reading = await tables?.read();
-    if (reading !== undefined) journal.record({ type: "written", at: now(), stage: name, reading });
+    // Each group has read what its objects left behind.
+    if (!target.isRelated) await readEffects(stage, waitsForBusyTables);
+    await recordSettledRules(stage);
   } catch (error) {
     if (!signal.aborted) throw error;
   }
+}
+
+async function readEffects(stage: Stage, waitsForBusyTables: boolean): Promise<void> {
+  const { name, target, groundTruth, journal, signal, now } = stage;
+  await untilWorkIsBack(stage);
+  await stage.jobs.finish(stage);
+  await recordCalls(stage);
+  const { tables } = stage.state;
+  if (!groundTruth.exists && tables === undefined && stage.state.rules === undefined) return;
+  // A handler whose client hung up may still be running, for as long as a slow request can take.
+  const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));
+  await sleep(slowestMs, undefined, { signal });
+  const readQueries = async (): Promise<void> => {
+    const last = await groundTruth.readAtTheEnd(QUIET_WITHIN_MS, 2 * (stage.running.workers?.delayMs ?? 0));
+    journal.record({ type: "observed", at: now(), scenario: null, stage: name, books: last });
+  };
+  await settleAll([groundTruth.exists ? readQueries() : undefined, tables?.settle(waitsForBusyTables)]);
+  const reading = await tables?.read();
+  if (reading !== undefined) journal.record({ type: "written", at: now(), stage: name, reading });
 }

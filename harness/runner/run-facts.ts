@@ -78,6 +78,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
       downstream: running.processor !== null,
       ...(file.totals && { totals: true }),
     },
+    ...(stage.state.rules && { rules: Object.keys(file.rules ?? {}) }),
     ...(running.dependencies?.plans.lesson && { dependencies: running.dependencies.facts }),
     ...(notes.length > 0 && { notes: notes.map((note) => redacted(note, secrets)) }),
     ...(target.isRelated

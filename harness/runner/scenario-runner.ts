@@ -14,6 +14,7 @@ import { PlacedFaults } from "./faults/placed-faults.ts";
 import { replicaWatch } from "./faults/replica-watch.ts";
 import { runInterleavings } from "./interleavings/interleavings.ts";
 import { runGroups } from "./related/run-groups.ts";
+import { recordRulesAfter } from "./rules/record-rules.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./sending/attempt-builder.ts";
 import { conditionAtStore, type Landed } from "./sending/message-record.ts";
 import { askUntilFinal, type RetryingClient } from "./sending/retrying-client.ts";
@@ -45,6 +46,7 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
   const finish = (): void => journal.record({ type: "scenario", at: now(), id, state: "finished" });
   journal.record({ type: "scenario", at: now(), state: "started", ...started });
   await runner.runAll(steps);
+  await recordRulesAfter(stage, id);
   finish();
   return async (patient, { remedy, reason, operations }) => {
     journal.record({ type: "scenario", at: now(), id, state: "repeated", remedy, reason });
@@ -52,6 +54,7 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
     runner = new Runner({ ...patient, running: stage.running }, id, runner);
     await runner.retry(operations);
     if (remedy === "run-again") await runner.runAll(steps);
+    await recordRulesAfter(patient, id);
     finish();
   };
 }

@@ -8,6 +8,7 @@ import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
 import { sqlAt } from "../stores/list.ts";
 import { RequestHabits } from "./interleavings/request-habits.ts";
+import { RuleWatch } from "./rules/rule-watch.ts";
 import { CallerSessions } from "./sending/caller-sessions.ts";
 import { Jobs } from "./sending/jobs.ts";
 import { BackgroundClients } from "./sending/retrying-client.ts";
@@ -53,6 +54,8 @@ interface StageState {
   readonly refusesRetries: Set<string>;
   /** Left out until the tables are watched, and if there is no database to watch. */
   tables?: TableWatch;
+  /** Left out if the target file has no `rules`. */
+  readonly rules?: RuleWatch;
 }
 
 /** Makes the markers of a run unique. The ground truth may hold rows of other runs. */
@@ -93,6 +96,7 @@ export function openStage(
       played: new Map(),
       plans: new Map(),
       trialPlans: new Map(),
+      ...(Object.keys(target.file.rules ?? {}).length > 0 && { rules: new RuleWatch(parts) }),
     },
   };
 }

@@ -31,6 +31,8 @@ export interface Store extends StartedStore {
 export interface SqlAccess {
   readonly query: QueryReader;
   readonly syntax: SqlSyntax;
+  /** A statement after which the server ends queries that take longer. Left out if `query` sees to that. */
+  readonly timeLimit?: (ms: number) => string;
   /** Shows a run every change of a row. A text says why this server has no log. */
   changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
 }

@@ -2,7 +2,7 @@
 import { kindOf } from "../core/placeholder.ts";
 import { SQL_STORES } from "../stores/list.ts";
 import { usesCompose } from "./compose-rules.ts";
-import { isMap, type Json, valueIn } from "./file-value.ts";
+import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesGivenToReplicas } from "./start-texts.ts";
 
@@ -35,8 +35,9 @@ function environmentDatabase(file: Json): readonly Mistake[] {
       ? `found ${name}, a database that Idemproof starts, expected \${${name}} in start.env or start.command too, so that the target uses it`
       : `found ${name}, a database that Idemproof starts, expected a ${kindOf(name)}:// URL: Idemproof does not start this target`;
   const given = namesGivenToReplicas(file);
-  return ["effects", "totals", "records", "tables"].flatMap((sourceName) => {
-    const path = [sourceName, "on"];
+  const rules = Object.keys(mapIn(file, ["rules"])).map((name) => ["rules", name]);
+  return [["effects"], ["totals"], ["records"], ["tables"], ...rules].flatMap((source) => {
+    const path = [...source, "on"];
     return [valueIn(file, path)]
       .flat()
       .filter((name): name is string => typeof name === "string" && !given.has(name))

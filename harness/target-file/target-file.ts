@@ -56,7 +56,11 @@ export async function readTarget(path: string): Promise<DescribedTarget> {
     }
   }
   if (problems.length > 0 || "mistakes" in target) throw failureOf(file, problems);
-  const places = QUERIES.map((key) => [key, `${file}:${source.positionOf([key], true).line}`]);
+  const paths = [
+    ...QUERIES.map((key) => [key]),
+    ...Object.keys(target.file.rules ?? {}).map((name) => ["rules", name]),
+  ];
+  const places = paths.map((path) => [path.join("."), `${file}:${source.positionOf(path, true).line}`]);
   return { ...target, places: Object.fromEntries(places) };
 }
 

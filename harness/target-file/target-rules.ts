@@ -13,6 +13,7 @@ import { callerFormRules, formRules } from "./forms.ts";
 import { groundTruthRules } from "./ground-truth-rules.ts";
 import type { Mistake } from "./mistake.ts";
 import { operationNames, operationRules } from "./operation-rules.ts";
+import { ownerRuleRules } from "./owner-rule-rules.ts";
 import { unknownInHeaders } from "./placeholder-rules.ts";
 import { isOnlyMember } from "./related-groups.ts";
 import { relatedRules } from "./related-rules.ts";
@@ -37,6 +38,7 @@ export function brokenRules(file: unknown): readonly Mistake[] {
     ...operationNames(file),
     ...contractRules(file),
     ...groundTruthRules(file),
+    ...ownerRuleRules(file),
     ...operations.flatMap(([name, operation]) =>
       isMap(operation) ? rulesOf(file, name, operation).map((mistake) => under(["operations", name], mistake)) : [],
     ),

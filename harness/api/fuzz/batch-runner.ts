@@ -41,7 +41,9 @@ export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilde
     batches += 1;
     // Each reading repeats all earlier ones, so only the last one of the run is stored.
     await using journal = new Journal(devNull, (event) => {
-      if (event.type !== "job" || event.scenario === id) recorded.add(event);
+      // A reading of the rules has only the new rows.
+      if (event.type === "rules") stage.journal.record(event);
+      else if (event.type !== "job" || event.scenario === id) recorded.add(event);
     });
     const endMachineWatch = watchMachine({ ...stage, journal });
     try {

@@ -64,9 +64,9 @@ export function firstRecipes(
       : interleavingOf(plan, order);
   const own = (order && requestsIn(slices[0] ?? [])[0]?.operation) ?? plannedName(last.attempt.operation);
   const hasRace = related.some((one) => related.some((other) => overlap(one, other)));
-  const isOfEffects = failure.violation.harm === "twice" || failure.violation.harm === "lost";
-  const pauseMs =
-    failure.violation.harm === "twice" ? Math.max(PAUSE_MS[isLate ? "late" : "usual"], spanMs(related)) : 0;
+  const { harm, rule } = failure.violation;
+  const isOfEffects = harm === "twice" || harm === "lost" || rule !== undefined;
+  const pauseMs = harm === "twice" ? Math.max(PAUSE_MS[isLate ? "late" : "usual"], spanMs(related)) : 0;
   // Other scenarios had requests in flight, which no part of this plan has.
   const mayNeedOthers = slices.length > 0 && order === null && faultsAround(history, related).length === 0;
   return {

@@ -58,7 +58,13 @@ export async function minimise(judgement: Judgement, minimising: Minimising): Pr
       return [[lead, { reason: `${redacted(why, secrets)}.` }]];
     });
     for (const [{ invariant, violation }, one] of found) {
-      const result = { invariant, key: violation.key, attempt: violation.attempts[0], ...one };
+      const result = {
+        invariant,
+        key: violation.key,
+        attempt: violation.attempts[0],
+        rule: violation.rule?.name,
+        ...one,
+      };
       journal.record({ type: "minimised", at: now(), result });
       results.push(result);
     }

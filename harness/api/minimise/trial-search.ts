@@ -134,7 +134,8 @@ export class TrialSearch {
     const own = round.violations.filter(({ violation }) => markerOf(round.history, violation.attempts) === marker);
     const entry = relatedEntriesOf(round.history).find(({ trial }) => trial.reference === marker);
     // A smaller version that fails in another place shows another defect.
-    const isThere = entry !== undefined && differsAt(entry, this.#failure.violation);
+    const { violation } = this.#failure;
+    const isThere = violation.rule ? own.length > 0 : entry !== undefined && differsAt(entry, violation);
     const failure = own.find((one) => isThere && isSameFailure(one, this.#failure));
     return { plan, marker, round, failure, isFine: own.length === 0 && !isThere };
   }

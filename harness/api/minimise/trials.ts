@@ -154,7 +154,9 @@ export class Trials implements AsyncDisposable {
     // A reading also reports the jobs of the run.
     if ("scenario" in event && typeof event.scenario === "string" && !this.#ids.has(event.scenario)) return;
     this.#builder.add(event);
-    const isReading = "stage" in event && event.type !== "scenario" && !("scenario" in event && event.scenario);
+    // A reading of the rules has only the new rows.
+    const isWhole = event.type !== "scenario" && event.type !== "rules";
+    const isReading = "stage" in event && isWhole && !("scenario" in event && event.scenario);
     if (isReading) this.#readings.set(`${event.type} ${event.stage}`, event);
     else this.#history.record({ type: "trial", at: event.at, event });
     // The watch of the tables follows the attempts.

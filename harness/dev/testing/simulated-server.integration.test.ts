@@ -128,6 +128,7 @@ const NOT_SIMULATED = [
   "one-downstream-operation",
   "no-blind-reexecution",
   "service-recovers",
+  "owner-rules-hold",
   "unrelated-keys-are-unaffected",
 ];
 

@@ -27,6 +27,7 @@ import { noReplayAcrossMismatch } from "./no-replay-across-mismatch.ts";
 import { onceCompletedAlwaysCompleted } from "./once-completed-always-completed.ts";
 import { oneDownstreamOperation } from "./one-downstream-operation.ts";
 import { originalSurvivesRejection } from "./original-survives-rejection.ts";
+import { ownerRulesHold } from "./owner-rules-hold.ts";
 import { poisonDoesNotBlock } from "./poison-does-not-block.ts";
 import { refusalIsTrue } from "./refusal-is-true.ts";
 import { replayIsIdentical } from "./replay-is-identical.ts";
@@ -79,6 +80,7 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "duplicates-cause-no-server-error": duplicatesCauseNoServerError,
   "unrelated-keys-are-unaffected": unrelatedKeysAreUnaffected,
   "retention-is-kept": retentionIsKept,
+  "owner-rules-hold": ownerRulesHold,
 };
 
 export const invariants: readonly Invariant[] = INVARIANT_IDS.map((id) => byId[id]);

@@ -12,6 +12,7 @@ import type { InterleavingStart, Side } from "./interleaving.ts";
 import type { Block } from "./lock-wait.ts";
 import type { Minimised } from "./minimised.ts";
 import type { DependencyFacts, MainCall, Outbound } from "./outbound.ts";
+import type { RuleReading } from "./owner-rules.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { RelatedGroup } from "./related.ts";
@@ -53,6 +54,8 @@ export interface RunFacts {
     readonly downstream?: boolean;
     readonly totals?: boolean;
   };
+  /** The names of the owner's rules. Left out if the target file has none. */
+  readonly rules?: readonly string[];
   /** Left out if the target file names none. */
   readonly dependencies?: Readonly<Record<string, DependencyFacts>>;
   /** What the plain requests before the first scenario showed. Left out if there is nothing to say. */
@@ -373,6 +376,14 @@ export type Event =
       readonly scenario: string | null;
       readonly stage?: StageName;
       readonly books: GroundTruthReading;
+    }
+  | {
+      readonly type: "rules";
+      readonly at: Micros;
+      readonly stage: StageName;
+      /** The scenario that has just ended. Null: the work of `stage` has settled. */
+      readonly scenario: string | null;
+      readonly reading: RuleReading;
     }
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
   /** An event of a trial. Trials come after the end of the run, and have no part in its verdict. */

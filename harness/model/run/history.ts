@@ -11,6 +11,7 @@ import type { Footprints, WatchedTables } from "./footprint.ts";
 import type { Block } from "./lock-wait.ts";
 import type { Minimised } from "./minimised.ts";
 import type { Outbound, OutboundCall } from "./outbound.ts";
+import type { RecordedRuleReading } from "./owner-rules.ts";
 import type { RecoveryCheck } from "./recovery.ts";
 import type { RelatedGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
@@ -195,7 +196,9 @@ export interface History {
   readonly calls: GroundTruth<ReadonlyMap<string, readonly OutboundCall[]>>;
   /** The calls of this environment to dependencies. Null: none were recorded. */
   readonly outbound: Outbound | null;
-  /** When that reading was made. Null: never. */
+  /** The readings of the owner's rules in this environment, in order. Left out if there are none. */
+  readonly ruleReadings?: readonly RecordedRuleReading[] | undefined;
+  /** When the last reading was made. Null: never. */
   readonly lastReadAt: Micros | null;
   /**
    * Frees the memory of `attempts`, `groups`, and `operations`. Later uses make these objects again, so call it when the

@@ -53,6 +53,7 @@ export const INVARIANT_IDS = [
   "duplicates-cause-no-server-error",
   "unrelated-keys-are-unaffected",
   "retention-is-kept",
+  "owner-rules-hold",
 ] as const;
 
 export type InvariantId = (typeof INVARIANT_IDS)[number];
@@ -84,6 +85,8 @@ export interface Violation {
   readonly markers?: readonly string[];
   /** For a kind about a header: its name. */
   readonly header?: string;
+  /** For a rule of the owner. `otherScenarios` may have made its rows too. */
+  readonly rule?: { readonly name: string; readonly otherScenarios?: string[] };
   /** For a kind about time: how long the client waited, or how long the lock was held. */
   readonly durationMs?: number;
   /** The line of the target file that permits this behaviour, if it is intended. */

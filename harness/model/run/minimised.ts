@@ -4,6 +4,8 @@ export interface Minimised<Recipe = object> {
   readonly key: string | null;
   /** The first attempt that the violation names. */
   readonly attempt: string | undefined;
+  /** The rule of the owner that the violation breaks. */
+  readonly rule?: string | undefined;
   /** Left out if no trial failed. `recipe.ts` has its type, which is built on that of a history. */
   readonly recipe?: Recipe;
   /** Then: why, in a sentence. */

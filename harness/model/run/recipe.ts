@@ -60,15 +60,15 @@ export type Found = Pick<Minimised<Recipe>, "recipe" | "reason" | "tries">;
 
 export function foundFor({ experiments }: RunHistory, { invariant, violation }: BrokenInvariant): Found | undefined {
   const results = (experiments?.results ?? []) as readonly Minimised<Recipe>[];
-  return results.find(
-    (one) => one.invariant === invariant && one.key === violation.key && one.attempt === violation.attempts[0],
-  );
+  return results
+    .filter((one) => one.invariant === invariant && one.rule === violation.rule?.name)
+    .find((one) => one.key === violation.key && one.attempt === violation.attempts[0]);
 }
 
 /** Do both violations find the same thing? */
 export function isSameFailure(one: BrokenInvariant, other: BrokenInvariant): boolean {
-  const nameOf = ({ invariant, violation: { kind, harm, call, header } }: BrokenInvariant): string =>
-    JSON.stringify([invariant, kind, harm, call?.dependency, call?.route, header]);
+  const nameOf = ({ invariant, violation: { kind, harm, call, header, rule } }: BrokenInvariant): string =>
+    JSON.stringify([invariant, kind, harm, call?.dependency, call?.route, header, rule?.name]);
   return nameOf(one) === nameOf(other);
 }
 

@@ -118,6 +118,8 @@ export const EFFECT_WITHIN_MS = 3_000;
 export const LOG_WITHIN_MS = 10;
 /** The ground truth is quiet when two readings this far apart are equal. */
 export const QUIET_READINGS_MS = 250;
+/** The query of a rule may take this long. */
+export const RULE_QUERY_MS = 10_000;
 /** A worker has this long to catch up with the jobs of a run. */
 export const WORKER_BACKLOG_MS = 60_000;
 /** A handler may continue for this long after its scenario, and another process may finish the work of one that failed. */

@@ -13,6 +13,7 @@ export const VIOLATION_KINDS = [
   "response-without-its-effect",
   "record-without-effect",
   "effect-without-record",
+  "broken-rule",
   // Calls to the processor and to dependencies.
   "extra-charge",
   "missing-charge",

@@ -146,6 +146,9 @@ function rawSecrets(file: TargetFile): readonly string[] {
       .flatMap(({ request }) =>
         valuesOf(request.headers, (name) => SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name)),
       ),
+    ...Object.values(file.rules ?? {})
+      .flatMap((rule) => (typeof rule === "string" ? [] : (rule.on ?? [])))
+      .flatMap(passwordIn),
     ...[...urls, file.tables?.on ?? []].flat().flatMap(passwordIn),
   ];
 }

@@ -1,4 +1,4 @@
-/** `effects`, `totals`, and `records` in a target file: where Idemproof reads what really happened. */
+/** `effects`, `totals`, `rules`, and `records` in a target file: where Idemproof reads what really happened. */
 import { z } from "zod";
 import { headers, pointer, route, text } from "./schema-text.ts";
 
@@ -79,6 +79,24 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
       .optional()
       .describe(
         "Where to read what operations add up to, such as a stock: one row for each operation. The column `operation` is that of `effects`; each other column is a total, which must be the same after one delivery and after many",
+      ),
+    rules: z
+      .record(
+        z.string(),
+        z
+          .union([
+            z.string(),
+            z.strictObject({
+              sql: z.string().describe("The query that must return no row"),
+              on: on.optional().describe("The database to query, or a list of several. Default: the only SQL database"),
+            }),
+          ])
+          .meta({ title: "a query, or a map with sql and on" }),
+      )
+      .meta({ title: "a map from names to queries, such as { no-negative-balance: select … }" })
+      .optional()
+      .describe(
+        "Your own rules, each under a name that you choose: a query that must return no row, such as `select id, balance from accounts where balance < 0`",
       ),
     records: z
       .union([

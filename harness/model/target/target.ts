@@ -175,7 +175,7 @@ export interface Target {
   readonly onlyMembers?: readonly string[];
   /** The rows of `data`. `file` has the values of the first. */
   readonly rows?: Rows;
-  /** Where `effects`, `totals`, and `records` stand, such as `target.yaml:27`. Left out without a file. */
+  /** Where `effects`, `totals`, `records`, and each `rules.NAME` stand, such as `target.yaml:27`. Left out without a file. */
   readonly places?: Readonly<Record<string, string>>;
 }
 

@@ -35,6 +35,23 @@ const INTERRUPTIONS: readonly Trigger[] = ["error", "crash", "stall"];
 
 /** Sorts harm before broken promises, and the most common trigger first. */
 export function causesOf(findings: readonly Finding[]): readonly Cause[] {
+  const ofRules = findings.filter(({ violation }) => violation.rule !== undefined);
+  const others = findings.filter(({ violation }) => violation.rule === undefined);
+  return [...causesByRepair(others), ...causesByRule(ofRules)].sort(byLead);
+}
+
+/** Only its owner knows what a rule has to do with other violations, so each is a cause of its own. */
+function causesByRule(findings: readonly Finding[]): readonly Cause[] {
+  const doubtOf = ({ violation: { rule }, experiment }: Finding): number =>
+    Number(!experiment && !!rule?.otherScenarios);
+  const sorted = findings.toSorted((one, other) => doubtOf(one) - doubtOf(other) || byTrigger(one, other));
+  return [...grouped(sorted, ({ violation }) => violation.rule?.name).values()].map((members) => ({
+    lead: members[0],
+    members,
+  }));
+}
+
+function causesByRepair(findings: readonly Finding[]): readonly Cause[] {
   const clusters = yieldingToRivals(underRecipes(byKey(findings))).sort(byLead);
   const withRepair = clusters.filter(({ lead }) => lead.repair !== null);
   const groups = [...grouped(withRepair, ({ lead }) => `${lead.repair?.id} ${lead.keyLayer}`).values()].map((same) => ({
@@ -51,7 +68,7 @@ export function causesOf(findings: readonly Finding[]): readonly Cause[] {
     if (cause === undefined) causes.push({ lead: cluster.lead, members: [...cluster.members] });
     else cause.members.push(...cluster.members);
   }
-  return causes.sort(byLead);
+  return causes;
 }
 
 function byLead(one: Cause, other: Cause): number {

@@ -1,14 +1,14 @@
-/** The summary in words: one row for each harm, and one if a promise is broken. Every format prints these rows. */
+/** The summary in words: one row for each harm, one if a promise is broken, and one for the owner's rules. Every format prints these rows. */
 
 import { HARM_IDS } from "../../model/target/harm.ts";
 import type { Report } from "../report.ts";
 import type { Summary, SummaryResult } from "../summary.ts";
 import { counted } from "./counted.ts";
 import { fewNames } from "./few-names.ts";
-import { resultOf } from "./known-text.ts";
+import { resultOf, stateOf } from "./known-text.ts";
 
 export interface SummaryRow {
-  readonly id: keyof Summary;
+  readonly id: keyof Summary | "rules";
   /** `known`: it was found, and does not fail the run. */
   readonly state: Report["verdict"] | "known";
   readonly label: string;
@@ -24,6 +24,8 @@ const LABELS: Readonly<Record<keyof Summary, string>> = {
   promises: "broken promises",
 };
 
+const OF_RULES = "owner-rules-hold";
+
 /** The questions themselves have all names. */
 const QUESTIONS_NAMED_MAX = 5;
 
@@ -31,8 +33,45 @@ export function summaryRows(report: Report): readonly SummaryRow[] {
   const { summary } = report;
   if (summary === undefined) return [];
   const { state, scenarios } = summary.promises;
-  const ids = [...HARM_IDS, ...(scenarios.length > 0 && state !== "advice" ? (["promises"] as const) : [])];
-  return ids.map((id) => ({ id, label: LABELS[id], ...withQuestions(summary[id], wordsOf(id, summary[id], report)) }));
+  const hasBrokenRule = report.invariants.some(({ id, verdict }) => id === OF_RULES && verdict === "fail");
+  const isOnlyRule = hasBrokenRule && brokenPromises(report, scenarios).length === 0;
+  const ids = [
+    ...HARM_IDS,
+    ...(scenarios.length > 0 && state !== "advice" && !isOnlyRule ? (["promises"] as const) : []),
+  ];
+  const rows = ids.map((id) => ({
+    id,
+    label: LABELS[id],
+    ...withQuestions(summary[id], wordsOf(id, summary[id], report)),
+  }));
+  return [...rows, ...ruleRows(report)];
+}
+
+function ruleRows(report: Report): readonly SummaryRow[] {
+  const { rules = [] } = report.watched ?? {};
+  const found = report.invariants.find(({ id }) => id === OF_RULES);
+  return found === undefined ? [] : [{ id: "rules", label: "broken rules", ...ruleWords(report, found, rules.length) }];
+}
+
+function ruleWords(report: Report, { verdict, level, violations }: Report["invariants"][number], count: number): Words {
+  if (verdict === "skip") return { state: "skip", text: "not checked" };
+  if (verdict === "pass" && report.reasons.length === 0)
+    return { state: "pass", text: `none found: ${counted(count, "rule")} held` };
+  if (verdict !== "fail" || report.verdict === "inconclusive") return { state: "inconclusive", text: "not decided" };
+  const names = fewNames([...new Set(violations.flatMap(({ rule }) => rule?.name ?? []))]);
+  return { state: level === "must" ? stateOf(report, "fail", "invariant", OF_RULES) : "known", text: names };
+}
+
+/** The invariants that were violated without harm. The owner's rules have a row of their own. */
+function brokenPromises({ invariants }: Report, scenarios: readonly string[]): readonly string[] {
+  return invariants
+    .filter(
+      ({ id, level, violations }) =>
+        id !== OF_RULES &&
+        level === "must" &&
+        violations.some(({ harm, scenario }) => !harm && scenarios.includes(scenario)),
+    )
+    .map((invariant) => invariant.id);
 }
 
 type Words = Pick<SummaryRow, "state" | "text">;
@@ -44,14 +83,9 @@ function withQuestions({ questions, scenarios }: SummaryResult, { state, text }:
 }
 
 function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: SummaryResult, report: Report): Words {
-  const { known, watched, failsOnLimits, invariants } = report;
+  const { known, watched, failsOnLimits } = report;
   // A broken promise may be listed only as a part of another cause, so the row names it.
-  const promises = invariants
-    .filter(
-      ({ level, violations }) =>
-        level === "must" && violations.some(({ harm, scenario }) => !harm && scenarios.includes(scenario)),
-    )
-    .map((invariant) => invariant.id);
+  const promises = brokenPromises(report, scenarios);
   const which = id === "promises" && promises.length > 0 ? `: ${fewNames(promises)}` : "";
   const found = `found in ${counted(scenarios.length, "scenario")}${state === "broken" ? which : ""}`;
   switch (state) {

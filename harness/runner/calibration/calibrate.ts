@@ -128,10 +128,11 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
 }
 
 /** Before the first request, a replica sends only what it sends by itself. Then the callers log in. */
-async function greet({ running, sessions, signal }: Stage, upAt: number): Promise<void> {
+async function greet({ running, sessions, state, signal }: Stage, upAt: number): Promise<void> {
   const leftMs = upAt + BACKGROUND_MS - performance.now();
   if (running.storeProxies.length > 0 && leftMs > 0) await sleep(leftMs, undefined, { signal });
   for (const proxy of running.storeProxies) proxy.stopLearning();
+  await state.rules?.begin(signal);
   await sessions.open();
 }
 

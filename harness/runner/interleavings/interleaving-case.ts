@@ -121,6 +121,8 @@ export class InterleavingCase {
     const hasStopped =
       this.lost !== null && this.#case.isSymmetric && pair.every((built) => this.#succeeded.has(built));
     if (!hasStopped) await this.#retryRequests(operation);
+    // A row that names no operation then belongs to this interleaving.
+    await stage.state.rules?.look(stage.signal);
     this.coverage.add(scheduled, performance.now() - begunAt);
   }
 

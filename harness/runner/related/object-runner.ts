@@ -114,6 +114,8 @@ export class ObjectRunner {
   }
 
   async #setUp(plan: TrialPlan): Promise<Trial> {
+    // A row that names no object then belongs to the one before it.
+    await this.tools.stage.state.rules?.look(this.tools.stage.signal);
     const names = this.tools.builder.namesOf(`${this.group.name}-${this.bookings.objectCount + 1}`);
     const trial = new Trial(this.tools, names, plan);
     this.tools.stage.state.trialPlans.set(trial.marker, plan);

@@ -21,6 +21,9 @@ export const mysql: Store = {
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readMysql(...args),
+    // MySQL reads the first comment, and MariaDB the second.
+    timeLimit: (ms) =>
+      `set /*!50708 max_execution_time = ${ms}, */ /*M! max_statement_time = ${ms / 1000}, */ @idemproof = 1`,
     changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   },
   costMeter: async (url) => (await import("./costs.ts")).MysqlCostMeter.open(url),

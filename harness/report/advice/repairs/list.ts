@@ -150,6 +150,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "zombie-is-fenced": [],
   "duplicates-cause-no-server-error": [doNotReplayFailures, handleDuplicateCollision],
   "unrelated-keys-are-unaffected": [],
+  "owner-rules-hold": [],
   "service-recovers": [recoverFromLostConnections],
   "retention-is-kept": [],
 };

@@ -66,9 +66,11 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "unrelated-keys-are-unaffected": "A request failed during a fault elsewhere",
   "service-recovers": "New operations still fail after a fault has ended",
   "retention-is-kept": "A key did not follow the promised retention",
+  "owner-rules-hold": "A rule of the target file was broken",
 };
 
 export function headlineOf(violation: ReportedViolation, story: Story | null): string {
+  if (violation.rule !== undefined) return `The rule ${violation.rule.name} was broken`;
   const headline = HEADLINES[violation.invariant as InvariantId] ?? violation.message;
   if (typeof headline === "string") return headline;
   return story === null ? violation.message : headline(violation, story);

@@ -55,6 +55,7 @@ const ENDINGS: Readonly<Record<InvariantId, Ending>> = {
   "unrelated-keys-are-unaffected": null,
   "service-recovers": null,
   "retention-is-kept": null,
+  "owner-rules-hold": null,
 };
 
 export function narrativeOf(violation: ReportedViolation, story: Story): ComponentChildren | null {

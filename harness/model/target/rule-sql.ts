@@ -1,0 +1,32 @@
+/** Finds the one statement in the text of a rule. It knows only quotes and comments: the database parses the rest. */
+
+/** Quoted texts and comments, as PostgreSQL and SQLite read them, and as MySQL does. */
+const SKIPPED = [
+  /(--[^\n]*|\/\*[\s\S]*?\*\/)|\be'(?:\\[\s\S]|[^'\\])*'|'[^']*'|"[^"]*"|`[^`]*`|\$([a-z_]*)\$[\s\S]*?\$\2\$/gi,
+  /(--\s[^\n]*|#[^\n]*|\/\*[\s\S]*?\*\/)|'(?:\\[\s\S]|[^'\\])*'|"(?:\\[\s\S]|[^"\\])*"|`[^`]*`/g,
+] as const;
+
+const QUERY = /^[\s(]*(select|with|values|table)\b/i;
+
+export interface RuleStatement {
+  /** The first statement, without its semicolon. */
+  readonly sql: string;
+  /** The same without comments. */
+  readonly code: string;
+  readonly isQuery: boolean;
+  readonly isAlone: boolean;
+}
+
+/** The reading of the first dialect in which the text is one query. */
+export function statementOf(text: string): RuleStatement {
+  const [standard, mysql] = [statementBy(SKIPPED[0], text), statementBy(SKIPPED[1], text)];
+  return [standard, mysql].find(({ isQuery, isAlone }) => isQuery && isAlone) ?? standard;
+}
+
+function statementBy(skipped: RegExp, text: string): RuleStatement {
+  const masked = text.replace(skipped, (whole, comment?: string) => (comment ? " " : "'").repeat(whole.length));
+  const end = masked.includes(";") ? masked.indexOf(";") : masked.length;
+  const sql = text.slice(0, end);
+  const code = sql.replace(skipped, (whole, comment?: string) => (comment ? " " : whole)).trim();
+  return { sql, code, isQuery: QUERY.test(code), isAlone: /^[;\s]*$/.test(masked.slice(end)) };
+}

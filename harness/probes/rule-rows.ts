@@ -1,0 +1,46 @@
+/** Turns the rows of a rule into what a history may hold: few short texts, without secrets and personal data. */
+import { isPattern } from "../core/field.ts";
+import { parseJson, stepsOf } from "../core/json.ts";
+import type { RuleRow } from "../model/run/owner-rules.ts";
+import { hashed, withHashesAt } from "../model/target/personal-data.ts";
+import { isSecretName, redacted } from "../model/target/secrets.ts";
+import { textOf } from "./probe-rows.ts";
+import type { Row } from "./reading.ts";
+
+const COLUMNS_MAX = 20;
+const VALUE_CHARACTERS_MAX = 200;
+const REDACTED = "[redacted]";
+
+/** `fields`: `redact` of the target file. A column is personal data if it is named like the end of one of its pointers. */
+export function ruleRowOf(row: Row, secrets: readonly string[], fields: readonly string[] = []): RuleRow {
+  const personal = fields.filter((field) => !isPattern(field)).flatMap(namesOf);
+  const shown = (name: string, value: unknown): string | null => {
+    if (value === null || value === undefined) return null;
+    if (isSecretName(name, false)) return REDACTED;
+    const text = textOf(value);
+    if (personal.includes(plainName(name))) return hashed(text);
+    // Secrets go first: once cut, they cannot be recognized.
+    const clean = redacted(withoutSecretFields(withHashesAt(text, fields)), secrets);
+    return clean.length > VALUE_CHARACTERS_MAX ? `${clean.slice(0, VALUE_CHARACTERS_MAX)}…` : clean;
+  };
+  const columns = Object.entries(row).slice(0, COLUMNS_MAX);
+  return Object.fromEntries(columns.map(([name, value]) => [redacted(name, secrets), shown(name, value)]));
+}
+
+/** `number` and `cardnumber` for `/card/number`. */
+function namesOf(pointer: string): readonly string[] {
+  const steps = stepsOf(pointer).filter((step) => !/^\d+$/.test(step));
+  return steps.map((_, index) => plainName(steps.slice(index).join("")));
+}
+
+function plainName(name: string): string {
+  return name.toLowerCase().replaceAll(/[_\s-]/g, "");
+}
+
+/** A column may hold JSON, such as a stored response. */
+function withoutSecretFields(text: string): string {
+  const document = parseJson(text);
+  if (typeof document !== "object" || document === null) return text;
+  const clean = JSON.stringify(document, (name, value: unknown) => (isSecretName(name, false) ? REDACTED : value));
+  return clean.includes(REDACTED) ? clean : text;
+}

@@ -1,0 +1,51 @@
+/** Runs the queries of the rules once. They cannot write, and their database ends them at the time limit. */
+import { messageOf } from "../../core/fail.ts";
+import { grouped } from "../../core/grouped.ts";
+import type { Row } from "../../probes/reading.ts";
+import { sqlAt } from "../../stores/list.ts";
+import type { PlacedRule } from "./placed-rules.ts";
+
+/** A timer may fire a little early. */
+const TIMER_MS = 5;
+
+export type RuleResult = { readonly rule: PlacedRule } & (
+  | { readonly rows: readonly Row[] }
+  | { readonly failure: string; readonly isSlow: boolean }
+);
+
+export interface RuleReader {
+  /** What the path of a SQLite file is relative to, and the values of the names in it. */
+  readonly directory: string;
+  readonly names: Readonly<Record<string, string>>;
+  readonly limitMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Rejects only when aborted. */
+export async function readRules(rules: readonly PlacedRule[], reader: RuleReader): Promise<readonly RuleResult[]> {
+  const byUrl = [...grouped(rules, ({ url }) => url)];
+  return (await Promise.all(byUrl.map(([url, same]) => readAt(url, same, reader)))).flat();
+}
+
+/** The rules share one session. If that fails, each gets its own, so that a broken rule hides no other. */
+async function readAt(url: string, rules: readonly PlacedRule[], reader: RuleReader): Promise<readonly RuleResult[]> {
+  const { limitMs, signal } = reader;
+  const { query, timeLimit } = sqlAt(url, reader);
+  const first = timeLimit === undefined ? [] : [timeLimit(limitMs)];
+  const began = performance.now();
+  try {
+    const readings = await query(url, [...first, ...rules.map(({ sql }) => sql)], signal, limitMs);
+    return rules.map((rule, index) => {
+      const reading = readings[first.length + index];
+      if (reading === undefined) throw new Error("the database gave no result");
+      return { rule, rows: reading.rows };
+    });
+  } catch (error) {
+    signal.throwIfAborted();
+    const isSlow = performance.now() - began >= limitMs - TIMER_MS;
+    if (rules.length === 1) return rules.map((rule) => ({ rule, failure: messageOf(error), isSlow }));
+    const results: RuleResult[] = [];
+    for (const rule of rules) results.push(...(await readAt(url, [rule], reader)));
+    return results;
+  }
+}

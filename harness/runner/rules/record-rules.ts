@@ -1,0 +1,24 @@
+/** Puts the readings of the owner's rules into the history. */
+import { hasLongLease } from "../../model/run/retry-policy.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import type { Stage } from "../stage.ts";
+
+export async function recordRulesAfter({ state, journal, name, now, signal }: Stage, scenario: string): Promise<void> {
+  const reading = await state.rules?.afterScenario(signal);
+  if (reading) journal.record({ type: "rules", at: now(), stage: name, scenario, reading });
+}
+
+/** Call it when the clients, the jobs, and the writes of the environment have ended. */
+export async function recordSettledRules(stage: Stage): Promise<void> {
+  const { state, journal, name, now, signal } = stage;
+  const reading = await state.rules?.settled(quietMsOf(stage), signal);
+  if (reading) journal.record({ type: "rules", at: now(), stage: name, scenario: null, reading });
+}
+
+/** A worker may pause between two jobs, and the service may repair what a fault has left when its lease ends. */
+export function quietMsOf({ running, state, target: { contract } }: Stage): number {
+  const { healedAt = -Infinity } = state;
+  const leaseMs = contract.leaseMs === "undocumented" || hasLongLease(contract) ? 0 : contract.leaseMs;
+  const repairMs = Math.max(0, healedAt + leaseMs - performance.now());
+  return repairMs + Math.max(EFFECT_WITHIN_MS, 2 * (running.workers?.delayMs ?? 0));
+}

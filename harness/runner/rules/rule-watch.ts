@@ -1,0 +1,175 @@
+/**
+ * Reads the owner's rules in one environment. A rule may be untrue while a request or a job is between two commits, so
+ * the readings during a run only note when each row turned up. A row counts when it outlasts all work.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { grouped } from "../../core/grouped.ts";
+import { type RuleReading, type RuleRow, type RuleRows, rowsText } from "../../model/run/owner-rules.ts";
+import { EFFECT_WITHIN_MS, QUIET_READINGS_MS, RULE_QUERY_MS, WORKER_BACKLOG_MS } from "../../model/run/tolerances.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { Row } from "../../probes/reading.ts";
+import { ruleRowOf } from "../../probes/rule-rows.ts";
+import type { StageParts } from "../stage-parts.ts";
+import { type PlacedRule, placedRules, ruleMistake } from "./placed-rules.ts";
+import { type RuleResult, readRules } from "./read-rules.ts";
+import { type Sighting, Sightings, spanOf, textOfRow } from "./sightings.ts";
+
+/** Of the rows that turn up between two readings. The others are only counted. */
+const ROWS_RECORDED_MAX = 20;
+/** A database that a fault has restarted gets this long to accept a session. */
+const FAILING_MS = 2_000;
+
+/** A target at `urls` keeps its rows, and the next part of the file must not take those of this one for a mistake. */
+const reportedEarlier = new Set<string>();
+
+type Parts = Pick<StageParts, "target" | "secrets" | "now"> & {
+  readonly running: Pick<StageParts["running"], "databases" | "names">;
+};
+type Failed = Extract<RuleResult, { failure: string }>;
+
+export class RuleWatch {
+  readonly #parts: Parts;
+  readonly #limitMs: number;
+  #watched: ReadonlyMap<PlacedRule, Sightings> = new Map();
+  #turn: Promise<unknown> = Promise.resolve();
+  /** Further readings during the run would each wait for the time limit. */
+  #isSlow = false;
+
+  /** `limitMs`: for one query. */
+  constructor(parts: Parts, limitMs = RULE_QUERY_MS) {
+    this.#parts = parts;
+    this.#limitMs = limitMs;
+  }
+
+  /** Before the first request. Throws a `usage` failure for a rule that fails or returns rows. */
+  async begin(signal: AbortSignal): Promise<void> {
+    const { target, running } = this.#parts;
+    this.#watched = new Map(placedRules(target, running.databases).map((rule) => [rule, new Sightings()]));
+    let failed = await this.#read(signal);
+    for (const [rule, one] of this.#unreported()) one.isReported = reportedEarlier.has(nameOf(rule, one));
+    const isWaitNeeded = failed === undefined && this.#unreported().length > 0;
+    // Others may be using a target that Idemproof does not start.
+    const since = this.#parts.now();
+    if (isWaitNeeded && target.file.start === undefined) failed = await this.#outwait(EFFECT_WITHIN_MS, since, signal);
+    if (failed !== undefined) throw ruleMistake(target, failed.rule.name, this.#problemOf(failed));
+    const [first] = this.#take(since);
+    for (const sightings of this.#watched.values()) sightings.gone = undefined;
+    if (first === undefined) return;
+    const fix = "correct the data, or narrow the query to what is wrong. A count needs `having count(*) > 0`";
+    const problem = `found ${rowsText(first.rows, first.count)} before the first request, expected no row: ${fix}`;
+    throw ruleMistake(target, first.rule, problem);
+  }
+
+  /** Notes which rows are there now, so that a later violation can say when they turned up. */
+  async look(signal: AbortSignal): Promise<void> {
+    if (!this.#isSlow) await this.#read(signal);
+  }
+
+  /** The same after a scenario, where a rule must be readable. */
+  async afterScenario(signal: AbortSignal): Promise<RuleReading> {
+    if (this.#isSlow) return { failure: "an earlier query of a rule ran into its time limit" };
+    return { failure: this.#textOf(await this.#readPatiently(signal)) };
+  }
+
+  /** When the work has settled. A new row counts if it stays for another `quietMs` in which no other goes away. */
+  async settled(quietMs: number, signal: AbortSignal): Promise<RuleReading> {
+    const unread = await this.#readPatiently(signal);
+    const since = this.#parts.now();
+    const failed = (await this.#outwait(quietMs, since, signal)) ?? unread;
+    const isChanging = this.#isChanging;
+    const standing = isChanging ? [] : this.#take(since);
+    const gone = [...this.#watched].flatMap(([{ name: rule }, sightings]) => {
+      const { gone: one } = sightings;
+      sightings.gone = undefined;
+      return one ? { rule, row: this.#shown(one.row), lastedMs: Math.floor(spanOf(one) / 1000) } : [];
+    });
+    const changing = isChanging ? `rows of the rules were still going away after ${WORKER_BACKLOG_MS / 1000} s` : null;
+    return { failure: this.#textOf(failed) ?? changing, standing, gone };
+  }
+
+  #isChanging = false;
+  /** The rules that the last reading could not read. What is known of their rows is out of date. */
+  #unread: readonly PlacedRule[] = [];
+
+  /** Reads until the rows that were there at `since` are gone, or have stopped going away. */
+  async #outwait(quietMs: number, since: number, signal: AbortSignal): Promise<Failed | undefined> {
+    const count = (): number => this.#unreported(since).length;
+    const limit = performance.now() + quietMs + WORKER_BACKLOG_MS;
+    let failed: Failed | undefined;
+    this.#isChanging = false;
+    for (let end = performance.now() + quietMs; count() > 0 && performance.now() < end && !this.#isChanging; ) {
+      const before = count();
+      await sleep(QUIET_READINGS_MS, undefined, { signal });
+      failed = await this.#readPatiently(signal);
+      if (count() < before) end = performance.now() + quietMs;
+      this.#isChanging = count() > 0 && end > limit;
+    }
+    return failed;
+  }
+
+  #unreported(seenBy = Infinity): readonly (readonly [PlacedRule, Sighting])[] {
+    return [...this.#watched]
+      .filter(([rule]) => !this.#unread.includes(rule))
+      .flatMap(([rule, { unreported }]) => unreported.map((one) => [rule, one] as const))
+      .filter(([, { seenAt }]) => seenAt <= seenBy);
+  }
+
+  /** The unreported rows that have been there since this time. They are reported now. */
+  #take(since: number): readonly RuleRows[] {
+    const all = this.#unreported(since);
+    for (const [, one] of all) one.isReported = true;
+    if (this.#parts.target.file.start === undefined)
+      for (const [rule, one] of all) reportedEarlier.add(nameOf(rule, one));
+    return [...grouped(all, ([{ name }, { seenAt }]) => `${seenAt} ${name}`).values()].map((same) => {
+      const [[{ name }, { absentAt, seenAt }]] = same;
+      const rows = same.slice(0, ROWS_RECORDED_MAX).map(([, { row }]) => this.#shown(row));
+      return { rule: name, absentAt, seenAt, count: same.length, rows };
+    });
+  }
+
+  async #readPatiently(signal: AbortSignal): Promise<Failed | undefined> {
+    for (const end = performance.now() + FAILING_MS; ; await sleep(QUIET_READINGS_MS, undefined, { signal })) {
+      const failed = await this.#read(signal);
+      this.#isSlow ||= failed?.isSlow === true;
+      if (failed === undefined || performance.now() > end) return failed;
+    }
+  }
+
+  /** Resolves to the first rule that could not be read. The lanes of an environment read in turn. */
+  #read(signal: AbortSignal): Promise<Failed | undefined> {
+    const { target, running, now } = this.#parts;
+    const reader = { directory: target.directory, names: running.names, limitMs: this.#limitMs, signal };
+    const done = this.#turn.then(async () => {
+      const from = now();
+      const results = await readRules([...this.#watched.keys()], reader);
+      const at = now();
+      for (const result of results) if ("rows" in result) this.#watched.get(result.rule)?.note(result.rows, from, at);
+      const failed = results.filter((result) => "failure" in result);
+      this.#unread = failed.map(({ rule }) => rule);
+      return failed[0];
+    });
+    this.#turn = done.catch(() => undefined);
+    return done;
+  }
+
+  #shown(row: Row): RuleRow {
+    return ruleRowOf(row, this.#parts.secrets, this.#parts.target.file.redact);
+  }
+
+  #textOf(failed: Failed | undefined): string | null {
+    if (failed === undefined) return null;
+    const why = failed.isSlow ? `it took more than ${this.#limitMs / 1000} s` : failed.failure;
+    return redacted(`the rule ${failed.rule.name} could not be read: ${why}`, this.#parts.secrets);
+  }
+
+  #problemOf({ failure, isSlow }: Failed): string {
+    if (isSlow)
+      return `found no result after ${this.#limitMs / 1000} s, expected a faster query: narrow it, or add an index`;
+    const fix = "expected one query that only reads: correct its SQL, or name its database with `on`";
+    return `found the error "${redacted(failure, this.#parts.secrets)}", ${fix}`;
+  }
+}
+
+function nameOf({ name, url }: PlacedRule, { row }: Sighting): string {
+  return `${name}\n${url}\n${textOfRow(row)}`;
+}
