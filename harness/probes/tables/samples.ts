@@ -38,15 +38,18 @@ export function samplesOf(
   }));
   return all.map((sample) => {
     const { endpoint } = sample.attempt;
-    const varied = all.find(({ kind, attempt }) => kind === "varied" && attempt.endpoint === endpoint);
+    const peers = all.filter(({ attempt }) => attempt.endpoint === endpoint);
+    const varied = peers.find(({ kind }) => kind === "varied");
+    const plain = peers.filter(({ kind }) => kind === "once" || kind === "retried");
     // What was read from two states of the tables shows no transactions.
     const transactionOf = ({ commit, change }: OwnedChange): object => (commit.isMerged ? change : commit);
     const transactions = [...new Set(sample.changes.map(transactionOf))];
     const writes = sample.writes.map((one): SampleWrite => {
       const own = sample.changes.filter((change) => one.changes.includes(change));
       const other = writeOf(one, varied?.writes ?? []);
+      const fewest = Math.min(...plain.map(({ writes: theirs }) => writeOf(one, theirs)?.commits ?? 0));
       const found: Readonly<Partial<Record<Trait, boolean>>> = {
-        late: own.some(({ isLate }) => isLate),
+        late: followsResponse(own, fewest),
         "late-update": sample.changes.some((change) => change.isLate && one.later?.includes(change)),
         followed: sample.ids !== undefined && (one.later?.length ?? 0) > 0,
         untied: own.every(({ isUntied }) => isUntied),
@@ -69,6 +72,16 @@ export function samplesOf(
     });
     return { endpoint, kind: sample.kind, request: requestShape(sample.attempt), writes };
   });
+}
+
+/**
+ * `fewest`: the transactions that every plain sample has at this place. If the sample had made as many by its response, a
+ * later change that does not name it is that of a timer. One such change must not excuse each missing write as late work.
+ */
+function followsResponse(changes: readonly SampleChange[], fewest: number): boolean {
+  const inTime = new Set(changes.flatMap(({ isLate, commit }) => (isLate ? [] : commit)));
+  const isComplete = fewest > 0 && inTime.size >= fewest;
+  return changes.some(({ isLate, isUntied }) => isLate && !(isUntied && isComplete));
 }
 
 /** How many transactions inserted the same rows. 1: they differ. */
