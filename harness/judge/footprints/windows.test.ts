@@ -5,6 +5,7 @@ import type { Sample, SampleWrite, TableReading, TableRules, Trait } from "../..
 import { historyOf } from "../../recording/history-builder.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
+import { withProof } from "../proof/proof.ts";
 
 const BALANCE = { table: "x1", column: "x2", kind: "sum", net: 50, commits: 1 } as const;
 
@@ -31,6 +32,7 @@ interface Options {
   readonly isByOthers?: boolean;
   readonly rules?: Partial<TableRules>;
   readonly isRefused?: boolean;
+  readonly plants?: boolean;
 }
 
 /** No change names an operation. `changes`: the times at which each amount was added to the balance. */
@@ -64,12 +66,14 @@ function judged(changes: Readonly<Record<number, readonly number[]>>, options: O
     if (event.type !== "run" || create === undefined) return event;
     return { ...event, run: { ...event.run, endpoints: { create }, undecided: "inconclusive" } };
   });
-  const found = judge(historyOf([...events, { type: "written", at: 0, stage: "calm", reading }]), invariants);
+  const recorded = historyOf([...events, { type: "written", at: 0, stage: "calm", reading }]);
+  const found = judge(recorded, invariants);
   const violations = found.invariants.flatMap((one) => one.violations.map(({ violation }) => violation));
   return {
     harms: [...new Set(violations.flatMap(({ harm, attempts }) => (harm ? `${harm} ${attempts.join()}` : [])))],
     questions: found.history.watchedTables?.warnings.map(({ name }) => name),
     isUndecided: found.reasons.length > 0,
+    ...(options.plants && { proof: withProof(recorded, found).proof?.map(({ second, missing }) => [second, missing]) }),
   };
 }
 
@@ -107,6 +111,11 @@ test("a job with another step neither causes nor hides a duplicate", () => {
   const doubled = { 50: [2, 12, 22, 42, 9002], 7: [3, 21, 5000] };
   expect(judged(doubled)).toEqual(ASKS);
   expect(judged(doubled, { rules: { count: ["x1.x2"] } }).harms).toEqual(["twice a2,a3"]);
+});
+
+test("a defect is planted into the change of an operation, not into that of a job just before it", () => {
+  const changes = { 50: [2, 12, 42, 9002], 7: [1, 11, 31, 9001] };
+  expect(judged(changes, { rules: { count: ["x1.x2"] }, plants: true }).proof).toEqual([["fails", "fails"]]);
 });
 
 test("a job with the same step causes no violation, and the run cannot pass", () => {

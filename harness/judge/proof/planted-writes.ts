@@ -1,13 +1,15 @@
 /** Changes what a change stream showed, as if some operations had a defect at one place. */
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { type Site, type Span, type TableReading, type Untied, type Write, writeOf } from "../../model/run/writes.ts";
+import type { Measure } from "../footprints/measures.ts";
+import { stepCountOf } from "../footprints/untied-steps.ts";
 import type { WrittenUse } from "../footprints/written-uses.ts";
 import type { Defect } from "./place.ts";
 
 /** Null: the defect does not fit this place, or none of the operations has written there. */
 export function withPlantedWrites(
   reading: TableReading,
-  site: Site,
+  site: Measure,
   defect: Defect,
   uses: readonly WrittenUse[],
 ): TableReading | null {
@@ -48,13 +50,16 @@ function doubled(write: Write): Write {
   };
 }
 
-/** The first transaction at this place after the operation began stands for its own. */
-function withUntiedDefect(all: readonly Untied[], site: Site, defect: Defect, use: WrittenUse): readonly Untied[] {
+/** The first transaction at this place after the operation began stands for its own. That of a timer has another amount. */
+function withUntiedDefect(all: readonly Untied[], site: Measure, defect: Defect, use: WrittenUse): readonly Untied[] {
   const from = use.due[0]?.from ?? Infinity;
-  let first: { readonly entry: Untied; readonly write: Write; readonly span: Span } | undefined;
-  for (const entry of all) {
+  const here = all.flatMap((entry) => {
     const write = writeOf(site, entry.writes);
-    if (write === undefined) continue;
+    return write === undefined ? [] : { entry, write };
+  });
+  const usual = here.filter(({ entry, write }) => stepCountOf(write, [site], entry.isMerged ?? false) !== null);
+  let first: { readonly entry: Untied; readonly write: Write; readonly span: Span } | undefined;
+  for (const { entry, write } of usual.length > 0 ? usual : here) {
     for (const span of entry.spans)
       if (span.until >= from && span.until < (first?.span.until ?? Infinity)) first = { entry, write, span };
   }
