@@ -3,7 +3,8 @@ import pg from "pg";
 import type { Id, Query } from "../part.ts";
 import { type Driver, POOL_SIZE } from "./driver.ts";
 
-const STARTED = "pg_postmaster_start_time()::text";
+/** The postmaster survives the crash of a session. The recovery resets the statistics. */
+const STARTED = "concat(pg_postmaster_start_time(), pg_stat_get_bgwriter_stat_reset_time())";
 const KINDS: Readonly<Record<string, "duplicate" | "deadlock">> = { "23505": "duplicate", "40P01": "deadlock" };
 
 export function open(url: string): Driver {
