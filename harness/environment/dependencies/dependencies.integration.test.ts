@@ -173,3 +173,15 @@ test("a mail is an effect, and its names are found inside base64", async () => {
   expect(codes).toEqual(["220", "250", "250", "250", "354", "250", "221"]);
   expect(standIns.dependencies.log.calls).toMatchObject([{ result: "executed", noun: "mail", names: [marker] }]);
 });
+
+test("a script ends after Stripe's SDK has retried an error", async () => {
+  await using standIns = await openStandIns({
+    stripe: { preset: "stripe", respond: { "POST /v1/customers": { status: 500, body: { error: {} } } } },
+  });
+  const { hostname: host, port } = standIns.urlOf("stripe");
+  const options = JSON.stringify({ host, port, protocol: "http", telemetry: false, maxNetworkRetries: 1 });
+  const program = `require("stripe")("sk_test_local", ${options}).customers.create({}).catch((e) => console.log(e.statusCode))`;
+  // An open connection would last for two minutes.
+  const { stdout } = await promisify(execFile)(process.execPath, ["-e", program], { cwd: PROJECT, timeout: 30_000 });
+  expect([stdout.trim(), standIns.results().length]).toEqual(["500", 2]);
+});

@@ -99,7 +99,7 @@ export class StandIn {
       if (handler.news !== undefined) await this.#log.news.publish(handler.news(), call);
       if (call.result === "executed" && ["PUT", "DELETE"].includes(method))
         this.#noteWrite(call, path + query, payload);
-      return { call, reaction };
+      return { call, reaction: closingAfterError(reaction) };
     } finally {
       this.#log.end(call);
     }
@@ -253,4 +253,14 @@ export class StandIn {
     if (this.#lastWrites.get(url)?.payload === payload) call.result = "replayed";
     this.#lastWrites.set(url, { payload, at: performance.now() });
   }
+}
+
+/**
+ * Stripe's SDK for Node.js does not read an error that it retries, and that connection keeps its process alive. A script
+ * in a loop would not run again before the end of the run, and its work would look lost.
+ */
+function closingAfterError(reaction: Reaction): Reaction {
+  return typeof reaction !== "string" && reaction.status >= 400
+    ? withHeader(reaction, "connection", "close")
+    : reaction;
 }
