@@ -3,7 +3,7 @@ import { grouped } from "../core/grouped.ts";
 import type { Dependencies } from "../environment/dependencies/dependencies.ts";
 import type { Owner } from "../environment/dependencies/owners.ts";
 import { settledCalls } from "../environment/dependencies/settled-calls.ts";
-import { siteOf } from "../model/run/outbound.ts";
+import { type CallSite, dueOf, siteOf } from "../model/run/outbound.ts";
 import type { Stage } from "./stage.ts";
 
 /** The calls are over when none has come for this long. Background jobs get more time. */
@@ -40,7 +40,7 @@ export async function untilCallsEnd({ target, signal }: Stage, dependencies: Dep
 }
 
 /** The acknowledged operations that may lack a call. Those with one key count as one, as the target may take them. */
-function owingOwners({ log, plans }: Dependencies): readonly Owner[] {
+function owingOwners({ log, plans, facts }: Dependencies): readonly Owner[] {
   const footprints = plans.lesson?.footprints() ?? {};
   const calls = grouped(settledCalls(log, plans.awaited), ({ tie }) => tie?.owner.reference);
   const owners = [...log.owners.byReference.values()].flat();
@@ -51,6 +51,7 @@ function owingOwners({ log, plans }: Dependencies): readonly Owner[] {
       return [];
     const countAt = (site: string) => own.filter((call) => call.result === "executed" && siteOf(call) === site).length;
     const sites = (footprints[same[0].endpoint] ?? []).filter((site) => !site.isAwaited && site.isRequired !== false);
-    return sites.some((site) => countAt(siteOf(site)) < (site.due ?? Number(site.isRequired ?? 0))) ? same : [];
+    const dueAt = (site: CallSite): number => dueOf(site, facts[site.dependency]) ?? Number(site.isRequired ?? 0);
+    return sites.some((site) => countAt(siteOf(site)) < dueAt(site)) ? same : [];
   });
 }

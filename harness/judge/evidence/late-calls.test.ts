@@ -111,6 +111,17 @@ test("a slow commit excuses no missing job, unless the job may wait behind that 
   expect(judged(slow(killed(withNext(), -100)), calls).missing).toEqual(["op lost"]);
 });
 
+test("a job owes two charges only if those of the samples differed", () => {
+  const charge = (ms: number) => mail(ms, "a", { noun: "charge" });
+  const [different, identical] = [{ noun: "charge" }, { noun: "charge", repeats: 1 }];
+  const [once, twice] = [[charge(30)], [charge(30), charge(40)]];
+  expect(judged(sent(), once, identical)).toMatchObject({ repeats: [], missing: [] });
+  expect(judged(sent(), twice, identical)).toMatchObject({ repeats: ["twice"], missing: [] });
+  expect(judged(sent(), [], identical).missing).toEqual(["op lost"]);
+  expect(judged(sent(), once, different).missing).toEqual(["op lost"]);
+  expect(judged(sent(), twice, different)).toMatchObject({ repeats: [], missing: [] });
+});
+
 test("an optional call may be missing", () => {
   expect(judged(sent(), [], { isRequired: false })).toMatchObject({ missing: [], warnings: [] });
 });

@@ -1,7 +1,7 @@
 /** Finds acknowledged operations without a call that follows the response of a fault-free one. */
 import { grouped } from "../../core/grouped.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
-import { type CallSite, type Outbound, siteOf, unitOf } from "../../model/run/outbound.ts";
+import { type CallSite, dueOf, type Outbound, siteOf, unitOf } from "../../model/run/outbound.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { acknowledgementsByReference } from "./acknowledgement.ts";
@@ -51,7 +51,7 @@ function owedIn(history: History, isNamed: boolean): readonly Owed[] {
     if (calls.some(({ result, sharedWith }) => result === "declined" || sharedWith !== undefined)) return [];
     return sites.flatMap((site): Owed | [] => {
       if (isLeftOut(site) || site.isNamed !== isNamed) return [];
-      const due = site.due ?? 1;
+      const due = dueOf(site, history.run.dependencies?.[site.dependency]) ?? 1;
       const found = calls.filter((call) => isThere(call) && siteOf(call) === siteOf(site)).length;
       if (found >= due && !lacksWhatSomeHave(history, site, witness, found)) return [];
       const attempts = [...references].flatMap((one) => uses.get(one)?.attempts ?? []);

@@ -25,6 +25,8 @@ export interface RouteCalls {
   /** The effects of one execution, and those of one execution for each request. */
   readonly unit: number;
   readonly allowed: number;
+  /** The money of one execution. Undefined: the samples did not agree, or what they moved includes a repeat. */
+  readonly total: CallSite["total"];
   readonly honoursKeys: boolean;
   /** Even a fault-free operation without retries makes an identical call twice. */
   readonly isAlwaysRepeated: boolean;
@@ -50,13 +52,15 @@ function routesOf(history: History, use: ReferenceUse): readonly RouteCalls[] {
     const sites = calls.flatMap((call) => usualSiteOf(history, call) ?? []);
     const unit = Math.max(1, ...sites.map((site) => unitOf(site, facts)));
     const allowed = unit * use.requests;
+    const site = usualSiteOf(history, calls[0]);
     return {
       use,
       calls,
       effects,
-      site: usualSiteOf(history, calls[0]),
+      site,
       unit,
       allowed,
+      total: site?.repeats ? undefined : site?.total,
       honoursKeys: facts?.honoursKeys ?? false,
       isAlwaysRepeated: sites.some((site) => unitOf(site, facts) < site.count),
       followsFault: effects.length > allowed && areRepeatsExplained(history, use, effects, allowed),

@@ -81,12 +81,10 @@ export function lackedByOthers(scenarios: readonly UnequalCalls[]): readonly Out
 /** The ledger judges a wrong number of calls, and an amount that the samples of this caller contradict. */
 function movedBy(history: History, reference: string, endpoint: string): readonly Moved[] {
   const caller = equalOperations(history).get(reference)?.attempt.caller;
-  const routes = routeCallsOf(history, reference).flatMap(({ site, effects, unit }) => {
+  const routes = routeCallsOf(history, reference).flatMap(({ site, effects, unit, total }) => {
     if (site === undefined || !movesMoney(site) || site.isRequired === false || site.hasVaryingAmounts) return [];
     if (effects.length !== unit) return [];
-    return [
-      { effects, total: site.total !== undefined && site.total.caller === caller ? site.total : totalOfCalls(effects) },
-    ];
+    return [{ effects, total: total !== undefined && total.caller === caller ? total : totalOfCalls(effects) }];
   });
   const charges = callsOf(history, reference).filter(
     ({ dependency, result }) => dependency === PROCESSOR && result === "executed",

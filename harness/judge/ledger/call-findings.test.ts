@@ -14,6 +14,7 @@ import { judge } from "../judge.ts";
 import { reconcile } from "../reconciliation.ts";
 import { undeclaredCallReasons, unlessUnmodelled } from "../undeclared-calls.ts";
 import { callFindings } from "./call-findings.ts";
+import { ledgerOf } from "./ledger.ts";
 import { undecidedReasons } from "./questions.ts";
 
 const CHARGE = { dependency: "stripe", route: "POST /v1/charges", noun: "charge" };
@@ -149,6 +150,15 @@ test("two charges of a fault-free operation are allowed only if they differ", ()
   expect(judged(retried(), calls, { sites: [{ ...CHARGE, ...TWO, repeats: 1 }] }).verdict).toMatchObject({
     violations: [{ harm: "twice", message: expect.stringContaining("repeats an identical charge") }],
   });
+});
+
+test("a double charge of the samples is no amount to expect, and stays open if no scenario repeats it", () => {
+  const sites = [{ ...CHARGE, ...TWO, repeats: 1, total: { sum: 3998, currency: "usd", caller: "alice" } }];
+  const once = judged(retried(), [charge(10, { amount: "1999 usd" })], { sites });
+  expect(once).toMatchObject({ kinds: [], openHarms: ["twice"] });
+  expect(ledgerOf(once.history).flatMap(({ harms }) => harms)).toEqual([]);
+  const twice = judged(retried(), [charge(10), charge(11, { key: "other" })], { sites });
+  expect(twice).toMatchObject({ kinds: ["twice"], openHarms: [] });
 });
 
 test("an identical second call to an unknown API is a question, and `atMostOnce` answers it", () => {

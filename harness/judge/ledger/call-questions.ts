@@ -8,6 +8,7 @@ import {
   type DependencyFacts,
   dependencyLine,
   mayBeSafe,
+  movesMoney,
   type Outbound,
   type OutboundCall,
   PROCESSOR,
@@ -18,6 +19,7 @@ import {
 } from "../../model/run/outbound.ts";
 import { lackedByOthers, type Moved, unequalCallsIn } from "../evidence/unequal-calls.ts";
 import { untiedCalls } from "../evidence/untied-calls.ts";
+import { callFindings } from "./call-findings.ts";
 
 export const HOW_TO_TIE = "To match them, put ${operation} into a request field that the service copies into this call";
 
@@ -28,6 +30,7 @@ export function callQuestions({ run, scenarios }: RunHistory): readonly Question
   return [
     ...unbalanced(scenarios),
     ...identical(run.dependencies ?? {}, environments),
+    ...onlyInSamples(scenarios, environments),
     ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)], run.dependencies ?? {}),
     ...resent(unequal.flatMap((one) => one.resent)),
     ...otherAmounts(unequal.flatMap(({ moved }) => moved)),
@@ -57,6 +60,25 @@ function identical(facts: Readonly<Record<string, DependencyFacts>>, environment
       ...safeChoices(site),
     ],
   }));
+}
+
+/** No scenario judges the samples. A race that only they have met must not end in a pass. */
+function onlyInSamples(scenarios: readonly History[], environments: readonly Outbound[]): readonly Question[] {
+  const sites = environments.flatMap(({ footprints }) => Object.values(footprints).flat());
+  const repeated = sites.filter((site) => site.repeats && site.isNamed && movesMoney(site));
+  const isFoundAt = (name: string, history: History): boolean => {
+    const { findings } = callFindings(history);
+    history.putAway();
+    return findings.some(({ kind, calls }) => kind === "twice" && siteOf(calls[0]) === name);
+  };
+  return [...grouped(repeated, siteOf)]
+    .filter(([name]) => !scenarios.some((history) => isFoundAt(name, history)))
+    .map(([name, [{ noun }]]) => ({
+      name,
+      harms: ["twice"],
+      message: `one request before the scenarios made an identical ${noun} twice with ${name}, and no scenario met that again. Look for a race between two workers, or run with more operations`,
+      choices: [],
+    }));
 }
 
 /** `sites` has a route once for each operation that lacks its call. */

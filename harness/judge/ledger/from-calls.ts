@@ -87,9 +87,9 @@ function repeats(history: History, route: RouteCalls): readonly Tally[] {
 }
 
 /** The money of one execution, in multiples of what the samples of this caller moved. */
-function amount(history: History, { use, site, effects, unit }: RouteCalls): readonly Tally[] {
-  if (site?.total === undefined || effects.length !== unit) return [];
-  const [usual, found] = [site.total, totalOfCalls(effects)];
+function amount(history: History, { use, site, effects, unit, total: usual }: RouteCalls): readonly Tally[] {
+  if (site === undefined || usual === undefined || effects.length !== unit) return [];
+  const found = totalOfCalls(effects);
   const witness = equalOperations(history).get(use.reference);
   if (found === null || witness?.attempt.caller !== usual.caller || totalText(found) === totalText(usual)) return [];
   const share = shareOf(found, usual);

@@ -78,7 +78,7 @@ export interface CallSite extends Route {
   readonly isNamed: boolean;
   /** True: the target file lists it as `required`. False: as `optional`. */
   readonly isRequired?: boolean;
-  /** Only after the response: the effects that every operation must have. Left out if the samples did not agree. */
+  /** Only after the response: the effects of the samples, with repeats (see `dueOf`). Left out if they did not agree. */
   readonly due?: number;
   /** The money that each sample moved here, and whose samples they were. Left out if they did not agree. */
   readonly total?: Total & { readonly caller: string };
@@ -173,6 +173,11 @@ export function mayBeRequired(site: CallSite): boolean {
 /** The effects of one execution at a route. An identical second charge is a defect, even if every operation makes it. */
 export function unitOf(site: CallSite, facts: DependencyFacts | undefined): number {
   return site.count - (movesMoney(site) || facts?.atMostOnce ? (site.repeats ?? 0) : 0);
+}
+
+/** The effects that every operation must have after its response. The repeats of a sample are not among them. */
+export function dueOf(site: CallSite, facts: DependencyFacts | undefined): number | undefined {
+  return site.due === undefined ? undefined : Math.min(site.due, unitOf(site, facts));
 }
 
 /** Without failpoints, these phases are before and after the main call. */

@@ -5,6 +5,7 @@ import { type SettledCall, settledCalls } from "../../environment/dependencies/s
 import {
   type CallPoint,
   type CallSite,
+  dueOf,
   movesMoney,
   siteOf,
   totalOfCalls,
@@ -28,9 +29,11 @@ export function footprintOf({ log, plans }: Dependencies, samples: readonly stri
     const effects = own.filter(({ call }) => call.result === "executed");
     const callsOf = (sample: string) => effects.filter(({ tie }) => referenceOf(tie) === sample);
     const count = Math.max(...samples.map((one) => callsOf(one).length));
-    // A background job may make one call for the setup, and an identical one for the operation.
+    // A background job may make one call for the setup, and an identical one for the operation. If its calls have a
+    // name, the samples that waited after their setup show that.
+    const mayServeSetup = !isAwaited && own.some((one) => one.tie?.owner.isSetup || !isNamed(one));
     const ofSetup = (sample: string): number =>
-      Number(!isAwaited && (log.owners.byReference.get(sample) ?? []).some(({ isSetup }) => isSetup));
+      Number(mayServeSetup && (log.owners.byReference.get(sample) ?? []).some(({ isSetup }) => isSetup));
     const distinct = Math.max(...samples.map((one) => distinctAmong(callsOf(one), undone) + ofSetup(one)));
     const repeats = count - distinct;
     const payloads = first.call.likeness !== undefined && { payloads: payloadsOf(samples.map(callsOf)) };
@@ -66,7 +69,7 @@ export function laterSites({ log }: Dependencies, endpoint: string): readonly Ca
 
 /** The calls that most samples made, in their order. */
 export function pointsOf(
-  { log, plans }: Dependencies,
+  { log, plans, facts }: Dependencies,
   samples: readonly string[],
   sites: readonly CallSite[],
 ): readonly CallPoint[] {
@@ -79,7 +82,7 @@ export function pointsOf(
     const site = sites.find((one) => siteOf(one) === name);
     const counts = samples.map((one) => all.filter(({ tie }) => referenceOf(tie) === one).length);
     // A read may come from a cache the next time.
-    const of = site?.isAwaited === false ? (site.due ?? 0) : Math.min(...counts);
+    const of = site?.isAwaited === false ? (dueOf(site, facts[dependency]) ?? 0) : Math.min(...counts);
     const isAwaited = site?.isAwaited ?? all.every(({ call }) => call.isAwaited);
     const point = { dependency, route, noun: noun ?? "read", of, isAwaited, isNamed: all.every(isNamed) };
     const calls = all.filter(({ tie }) => referenceOf(tie) === samples[counts.indexOf(Math.max(...counts))]);
