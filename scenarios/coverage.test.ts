@@ -123,5 +123,5 @@ test.each(runs)(
 test.each(runs)("no scenario is skipped in favour of another for $name (quick: $isCoreOnly)", ({ facts }) => {
   const plans = scenarios.map((scenario) => planOf(scenario, contextFor({ ...facts, replicas: 1 }, scenario)));
   const reasons = plans.flatMap((plan) => ("skip" in plan ? plan.skip : []));
-  expect(reasons.filter((reason) => scenarios.some(({ id }) => reason.includes(id)))).toEqual([]);
+  expect(reasons.filter((reason) => scenarios.some(({ id }) => reason.split(/[^\w.-]/).includes(id)))).toEqual([]);
 });

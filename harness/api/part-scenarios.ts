@@ -13,7 +13,8 @@ export function scenariosOfPart({ file, isRelated }: Target, all: readonly Scena
   if (isRelated) return all.filter((scenario) => runsGroups(scenario, kinds));
   // Only a receiver has something else to do in the scenario of a group.
   const isMoot = (scenario: Scenario): boolean =>
-    runsGroups(scenario, kinds) && (file.deliveries === undefined || runsGroups(scenario, ["same"]));
+    runsGroups(scenario, ["once", "scheduled", "race"]) ||
+    (runsGroups(scenario, kinds) && (file.deliveries === undefined || runsGroups(scenario, ["same"])));
   return all.filter((scenario) => !isMoot(scenario));
 }
 

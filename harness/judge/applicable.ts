@@ -3,20 +3,26 @@ import type { RunFacts } from "../model/run/event.ts";
 import type { History } from "../model/run/history.ts";
 import type { Invariant, InvariantId } from "../model/run/invariant.ts";
 import { GROUP_SCENARIOS } from "../model/run/related.ts";
+import type { GroupKind } from "../model/target/related.ts";
 
-const OF_GROUPS: readonly string[] = [
-  "same-fact-counts-once",
-  "any-order-same-state",
-  "equal-times-same-state",
-] satisfies readonly InvariantId[];
+const OF_MESSAGES: readonly InvariantId[] = ["same-fact-counts-once", "any-order-same-state", "equal-times-same-state"];
+const OF_GROUPS: Readonly<Record<GroupKind, readonly string[]>> = {
+  same: OF_MESSAGES,
+  inOrder: OF_MESSAGES,
+  once: ["once-per-object"],
+  scheduled: ["each-item-once"],
+  race: ["race-ends-as-sequence"],
+} satisfies Record<GroupKind, readonly InvariantId[]>;
 
 export const UNTESTED_ORDER =
   "an old message after newer ones took effect once, but no two were about one object (related.<name>.inOrder)";
 
 export function invariantsOfRun(run: RunFacts | null, invariants: readonly Invariant[]): readonly Invariant[] {
-  return invariants.filter(({ id }) =>
-    id === "owner-rules-hold" ? run?.rules !== undefined : OF_GROUPS.includes(id) === (run?.isRelated ?? false),
-  );
+  const own = (run?.groupKinds ?? ["same"]).flatMap((kind) => OF_GROUPS[kind]);
+  return invariants.filter(({ id }) => {
+    if (id === "owner-rules-hold") return run?.rules !== undefined;
+    return run?.isRelated ? own.includes(id) : !Object.values(OF_GROUPS).flat().includes(id);
+  });
 }
 
 /** Why a scenario without a violation is still no pass, or null. Messages about different objects have no order to keep. */

@@ -4,6 +4,9 @@ import type { TrialPlan, Variant } from "../model/run/trial-plan.ts";
 import type { GroupKind } from "../model/target/related.ts";
 import { type GroupPlan, inTurn, trialOf } from "./trial-steps.ts";
 
+/** The largest burst of one request. */
+const CLICKS_MAX = 6;
+
 interface GroupShape {
   readonly kind: GroupKind;
   /** In the declared order. */
@@ -15,6 +18,8 @@ interface GroupShape {
 /** `rounds`: how often a race is repeated. */
 export function groupPlan(shape: GroupShape, rounds: number): GroupPlan {
   const { kind, members, events } = shape;
+  if (kind === "race") return racePlan(members, rounds);
+  if (kind === "once" || kind === "scheduled") return repeatPlan(kind, members.join(), rounds);
   const isSame = kind === "same";
   const clean = [[], ...(isSame ? members.map((one) => [one]) : shorterRuns(members)), members].map((sent) =>
     sequence("clean", sent),
@@ -35,6 +40,42 @@ export function groupPlan(shape: GroupShape, rounds: number): GroupPlan {
       ? events.map((one) => ({ sequence: sequence("clean", [one]), events }))
       : [{ sequence: whole, events }],
     disturbable: [{ sequence: whole, movable: members, repeatable: isSame ? members : events }],
+  };
+}
+
+/** One action meets itself. */
+function repeatPlan(kind: "once" | "scheduled", action: string, rounds: number): GroupPlan {
+  const once = sequence("clean", [action]);
+  const clean = [sequence("clean", []), once];
+  const idle: TrialPlan = { ...sequence("idle", [action]), words: `${action} with nothing due` };
+  const burstOf = (round: number) => Array<string>(kind === "once" && round % 3 === 1 ? CLICKS_MAX : 2).fill(action);
+  return {
+    clean: kind === "scheduled" ? [...clean, idle] : clean,
+    twins: [...clean, once],
+    others: [sequence("repeat", [action, action]), ...atOnce(rounds, (round) => [burstOf(round)])],
+    races: [trialOf("interleaving", [{ do: "deliver", members: [action, action] }])],
+    faulted: [{ sequence: once, events: [action], hasDuplicates: kind === "once" }],
+    disturbable: [{ sequence: once, movable: [action], repeatable: [action] }],
+  };
+}
+
+/** The clean trials are all sequences of some members. Two members compete alone, and for what the others have left. */
+function racePlan(members: readonly string[], rounds: number): GroupPlan {
+  const clean = subsetsOf(members).flatMap((some) => ordersOf(some).map((order) => sequence("clean", order)));
+  const races = subsetsOf(members)
+    .filter(({ length }) => length === 2)
+    .flatMap((pair) => {
+      const others = members.filter((one) => !pair.includes(one));
+      const race = { do: "deliver", members: pair } as const;
+      return [[race], ...(others.length > 0 ? [[...inTurn(others), race]] : [])];
+    });
+  return {
+    clean,
+    twins: clean,
+    others: atOnce(rounds, (round) => [round % 2 === 0 ? members : members.toReversed()]),
+    races: races.map((steps) => trialOf("interleaving", steps)),
+    faulted: [],
+    disturbable: [{ sequence: sequence("clean", members), movable: members, repeatable: [], isRace: true }],
   };
 }
 
@@ -95,10 +136,17 @@ function sequence(kind: TrialKind, members: readonly string[], variant?: Variant
 function shorterRuns(members: readonly string[]): readonly (readonly string[])[] {
   const older = members.slice(0, -1);
   const prefixes = older.map((_, index) => members.slice(0, index + 1));
-  const subsets = Array.from({ length: 2 ** older.length }, (_, bits) =>
-    older.filter((__, index) => bits & (1 << index)),
-  );
-  return [...prefixes, ...subsets.slice(0, -1).map((some) => [...some, ...members.slice(-1)])];
+  return [
+    ...prefixes,
+    ...subsetsOf(older)
+      .slice(0, -1)
+      .map((some) => [...some, ...members.slice(-1)]),
+  ];
+}
+
+/** The empty one comes first, and the whole last. */
+function subsetsOf(members: readonly string[]): readonly (readonly string[])[] {
+  return Array.from({ length: 2 ** members.length }, (_, bits) => members.filter((__, index) => bits & (1 << index)));
 }
 
 /** The declared order comes first. */

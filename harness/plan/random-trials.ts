@@ -8,7 +8,8 @@ import { type Disturbable, inTurn, membersIn, trialInStoryOf } from "./trial-ste
 const EXTRAS_MAX = 3;
 
 /** A fault keeps the clean order. Otherwise a loss could not be told from a stale event that was rightly skipped. */
-export function randomTrial({ sequence, movable, repeatable }: Disturbable, random: Random): TrialPlan {
+export function randomTrial({ sequence, movable, repeatable, isRace }: Disturbable, random: Random): TrialPlan {
+  if (isRace) return randomRace(sequence, shuffled(movable, random), random);
   const hasFault = faultOf(sequence) !== undefined;
   const fixed = sequence.steps.slice(0, sequence.steps.length - movable.length);
   const order = hasFault || random.below(2) === 0 ? movable : shuffled(movable, random);
@@ -19,6 +20,14 @@ export function randomTrial({ sequence, movable, repeatable }: Disturbable, rand
   const hasRace = steps.some((step) => membersIn(step).length > 1);
   const kind = hasFault ? "fault" : isReordered ? "order" : hasRace ? "at-once" : "repeat";
   return trialInStoryOf(sequence, kind, steps);
+}
+
+/** Some members come at once, and the others before and after them. */
+function randomRace(sequence: TrialPlan, order: readonly string[], random: Random): TrialPlan {
+  const from = random.below(order.length - 1);
+  const to = from + 2 + random.below(order.length - from - 1);
+  const race: ObjectStep = { do: "deliver", members: order.slice(from, to), isOneReplica: random.below(3) === 0 };
+  return trialInStoryOf(sequence, "at-once", [...inTurn(order.slice(0, from)), race, ...inTurn(order.slice(to))]);
 }
 
 /** The member comes again: together with its first delivery, or at any later time. */

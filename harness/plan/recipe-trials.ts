@@ -23,6 +23,10 @@ export function trialCuts(plan: TrialPlan, clean: Steps): readonly TrialCut[] {
   const local = steps.flatMap((step, index): readonly TrialCut[] => {
     const replaced = (without: Ingredient, some: Steps) => cut(without, steps.toSpliced(index, 1, ...some));
     const members = membersIn(step);
+    if (step.do === "fail" && step.hasDuplicate) {
+      const alone = replaced("overlap", [{ do: "fail", member: step.member, fault: step.fault }]);
+      return [alone, replaced("fault", [{ do: "deliver", members: [step.member, step.member] }])];
+    }
     if (step.do === "fail") return [replaced("fault", inTurn(members))];
     if (isRepeat(steps, index, clean)) return [replaced(plan.withheld ? "order" : "retry", []), ...inTurns()];
     if (step.do !== "deliver" || members.length < 3) return inTurns();

@@ -7,12 +7,13 @@ import type { GroupKind } from "../model/target/related.ts";
 const ROUNDS = { least: 3, most: 12 };
 
 export function groupNeed(kind: GroupKind): Need {
+  const section = kind === "once" || kind === "scheduled" ? "operations" : "related";
   return {
-    text: `\`related.*.${kind}\``,
+    text: `\`${section}.*.${kind}\``,
     unmet({ groups, endpoints }) {
       if (groups?.includes(kind)) return null;
       const hasDeliveries = endpoints.some(({ delivery }) => delivery !== null);
-      const skip = `the target file relates no messages (related.<name>.${kind})`;
+      const skip = `the target file relates no messages (${section}.<name>.${kind})`;
       return { skip, kind: hasDeliveries ? "no-related" : "no-deliveries" };
     },
   };

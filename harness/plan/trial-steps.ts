@@ -25,6 +25,8 @@ export interface GroupPlan {
 export interface Faulted {
   readonly sequence: TrialPlan;
   readonly events: readonly string[];
+  /** Each failure also comes while a duplicate gets its response. */
+  readonly hasDuplicates?: boolean;
 }
 
 export interface Disturbable {
@@ -34,6 +36,8 @@ export interface Disturbable {
   readonly movable: readonly string[];
   /** The members that may come again. */
   readonly repeatable: readonly string[];
+  /** The members may come at once. */
+  readonly isRace?: boolean;
 }
 
 export function trialOf(kind: TrialKind, steps: readonly ObjectStep[], more: Partial<TrialPlan> = {}): TrialPlan {
@@ -56,7 +60,8 @@ export function membersIn(step: ObjectStep): readonly string[] {
 }
 
 function wordsOf(step: ObjectStep): string {
-  if (step.do === "fail") return `${step.member} with ${faultInWords(step.fault)}`;
+  if (step.do === "fail")
+    return `${step.member} with ${step.hasDuplicate ? "its duplicate before " : ""}${faultInWords(step.fault)}`;
   const names = [...new Set(membersIn(step))];
   if ("members" in step) {
     const { length } = step.members;
@@ -71,7 +76,8 @@ function wordsOf(step: ObjectStep): string {
 }
 
 export function faultInWords({ id, at, isAfter }: HandlerFault): string {
-  if (id === "call-failed") return `a failed call to ${at.place}`;
+  const { nth = 1 } = at;
+  if (id === "call-failed") return `a failed ${nth > 1 ? `${ORDINALS[nth - 1] ?? "later"} ` : ""}call to ${at.place}`;
   const point = `${at.kind === "commit" ? "commit of" : "write to"} ${at.place}`;
   return id === "kill" ? `a kill ${isAfter ? "after" : "before"} its ${point}` : `a refused ${point}`;
 }

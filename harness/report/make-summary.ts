@@ -23,7 +23,13 @@ export interface Seen {
 
 type Finding = Pick<SummaryResult, "state" | "reason"> & Partial<Pick<SummaryResult, "scenarios" | "isUnproved">>;
 
-const OF_GROUPS = ["same-fact-counts-once", "any-order-same-state"] as const;
+const OF_GROUPS = [
+  "same-fact-counts-once",
+  "any-order-same-state",
+  "once-per-object",
+  "each-item-once",
+  "race-ends-as-sequence",
+] as const;
 
 /** For each harm, the invariants whose pass proves that a run checked for it. Any invariant can report the harm. */
 const LOOKED_FOR_BY: Readonly<Record<Harm, readonly InvariantId[]>> = {

@@ -5,7 +5,7 @@ import type { ReplaySettings } from "../model/run/replay-settings.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import { SIGNATURE_VALID_MS } from "../model/run/tolerances.ts";
 import type { Contract } from "../model/target/contract.ts";
-import { groupOutlinesOf } from "../model/target/related.ts";
+import { groupOutlinesOf, memberNamesOf } from "../model/target/related.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { lifetimeOf } from "../model/target/signature.ts";
 import type { TargetOperation } from "../model/target/target.ts";
@@ -82,7 +82,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     ...(running.dependencies?.plans.lesson && { dependencies: running.dependencies.facts }),
     ...(notes.length > 0 && { notes: notes.map((note) => redacted(note, secrets)) }),
     ...(target.isRelated
-      ? { isRelated: true as const }
+      ? { isRelated: true as const, groupKinds: [...new Set(groupOutlinesOf(file).map(({ kind }) => kind))] }
       : file.deliveries && !target.deliveryContract && receiverFactsOf(file)),
     ...(file.limits && { limits: file.limits }),
     ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),
@@ -104,7 +104,7 @@ function lateWorkOf(
 }
 
 function receiverFactsOf(file: Stage["target"]["file"]): Pick<RunFacts, "isReceiver" | "lacksOrder" | "unrelated"> {
-  const members = Object.values(file.related ?? {}).flatMap(({ same, inOrder }) => same ?? inOrder ?? []);
+  const members = Object.values(file.related ?? {}).flatMap(memberNamesOf);
   const unrelated = Object.keys(file.deliveries ?? {}).filter((name) => !members.includes(name));
   const hasOrder = groupOutlinesOf(file).some(({ kind }) => kind === "inOrder");
   return { isReceiver: true, ...(!hasOrder && { lacksOrder: true }), ...(unrelated.length > 1 && { unrelated }) };

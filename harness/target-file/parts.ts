@@ -1,5 +1,5 @@
 /** A file can describe the requests of clients, deliveries, and groups of related messages. A run tests one part. */
-import { groupOutlinesOf } from "../model/target/related.ts";
+import { groupOutlinesOf, groupsIn } from "../model/target/related.ts";
 import type { Setup } from "../model/target/setup.ts";
 import type { Delivery, DescribedTarget, TargetFile } from "../model/target/target.ts";
 import { operationsOf, withDeliveries } from "./deliveries.ts";
@@ -74,9 +74,10 @@ function deliveriesAlone(whole: TargetFile): Readonly<Record<string, Delivery>> 
 function withGroups(whole: TargetFile): TargetFile {
   const { records: _, ...file } = whole;
   const all = Object.entries({ ...operationsOf(whole.deliveries ?? {}), ...whole.operations });
-  const related = Object.entries(whole.related ?? {}).map(([name, group]) => [
+  const groups = groupsIn(whole);
+  const related = Object.entries(groups).map(([name, group]) => [
     name,
-    { ...group, setup: setupOfGroup(whole, name) },
+    { ...group, setup: setupOfGroup({ ...whole, related: groups }, name) },
   ]);
   return {
     ...file,

@@ -1,6 +1,6 @@
 /** What the groups of `related` mean for their members. It reads the file as written, so that the rules can use it too. */
 import { namesIn } from "../core/placeholder.ts";
-import { GROUP_KINDS } from "../model/target/related.ts";
+import { GROUP_LISTS } from "../model/target/related.ts";
 import { isMap, type Json, listIn, mapIn, type Path, valueIn } from "./file-value.ts";
 
 export const SECTIONS = ["operations", "deliveries"] as const;
@@ -10,7 +10,7 @@ export function groupNamesIn(file: unknown): readonly string[] {
 }
 
 export function membersOf(file: unknown, group: string): readonly string[] {
-  return GROUP_KINDS.flatMap((kind) => listIn(file, ["related", group, kind])).filter((one) => typeof one === "string");
+  return GROUP_LISTS.flatMap((kind) => listIn(file, ["related", group, kind])).filter((one) => typeof one === "string");
 }
 
 export function groupsWith(file: unknown, member: string): readonly string[] {
@@ -34,11 +34,19 @@ export function sharedStepsOf(file: unknown, member: string): readonly string[] 
   return groupsWith(file, member).flatMap((group) => Object.keys(setupOfGroup(file, group)));
 }
 
+/** It has no key: it is the only member of a group, or has a group of its own. */
+export function meetsOnlyItself(file: unknown, operation: string): boolean {
+  const { once, scheduled } = mapIn(file, ["operations", operation]);
+  const isAlone = (group: string): boolean => listIn(file, ["related", group, "same"]).length === 1;
+  return once !== undefined || Boolean(scheduled) || groupsWith(file, operation).some(isAlone);
+}
+
 /**
  * An operation is also tested alone if its own `setup` gives all that it needs. Without one, it must need no step and no
  * earlier member of a group, and the file must name a contract for its key.
  */
 export function isOnlyMember(file: unknown, operation: string): boolean {
+  if (meetsOnlyItself(file, operation)) return true;
   if (groupsWith(file, operation).length === 0) return false;
   const own = Object.keys(mapIn(file, ["operations", operation, "setup"]));
   const written = mapIn(file, ["operations", operation]);

@@ -70,14 +70,14 @@ test.each([
   ["[return-page, paid]", "[return-page, payd]", /^14:25: .*unknown name "payd".*did you mean paid\?/],
   ["[created, cancelled]", "[created]", /^16:14: .*found 1 member, expected at least 2: add another/],
   ["[created, cancelled]", "[created, created]", /^16:24: .*"created" twice/],
-  ["inOrder: [created, cancelled]", "", /^15:3: .*neither `same` nor `inOrder`/],
+  ["inOrder: [created, cancelled]", "", /^15:3: .*none of `same`, `inOrder`, and `race`/],
   ["    inOrder:", "    same: [created, paid]\n    inOrder:", /^15:3: .*both `same` and `inOrder`.*two groups/],
   ['{ order: "${order}" }', "{ order: 7 }", /^8:3: .*no shared object, expected \$\{operation\} or \$\{order\}/],
   ['{ order: "${order}" }', '{ id: "evt_${operation}" }', /^8:3: .*no shared object/],
   ['{ order: "${order}" }', '{ order: "${ordr}" }', /^8:3: .*\$\{ordr\}, which is not defined.*did you mean order\?/],
   ["/plans/${operation}", "/plans", /^17:5: .*no shared object/],
   [", value: /id } }", " } }", /^13:14: .*found no value/],
-  ["[return-page, paid]", "[checkout, paid]", /^6:\d+: .*A GET can only be a member of a group/],
+  ["[return-page, paid]", "[checkout, paid]", /^6:\d+: .*A GET needs .* or must be a member of a group/],
 ])("%s as %s is one mistake, with its line and its fix", async (right, wrong, message) => {
   expect(await mistakesIn(SHOP.replace(right, () => wrong))).toEqual([expect.stringMatching(message)]);
 });

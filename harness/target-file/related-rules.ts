@@ -1,14 +1,22 @@
-/** Rules for `related`: a group has two or more known members, and all of them name its object. */
+/** Rules for `related`: the members of a group are known, and all of them name its object. */
 import { stepsOf } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
-import { GROUP_KINDS } from "../model/target/related.ts";
+import { GROUP_LISTS } from "../model/target/related.ts";
 import { isMap, type Json, listIn, mapIn, type Path, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
-import { groupNamesIn, groupsWith, membersOf, pathOfMember, SECTIONS, setupOfGroup } from "./related-groups.ts";
+import {
+  groupNamesIn,
+  groupsWith,
+  meetsOnlyItself,
+  membersOf,
+  pathOfMember,
+  SECTIONS,
+  setupOfGroup,
+} from "./related-groups.ts";
 
-/** Five members have 120 orders. */
-const MEMBERS_MAX = 5;
+/** Five members have 120 orders. A race also runs those of each part of its members. */
+const MEMBERS_MAX = { same: 5, inOrder: 5, race: 4 };
 const MARKER = "operation";
 
 export function relatedRules(file: Json): readonly Mistake[] {
@@ -23,12 +31,12 @@ export function relatedRules(file: Json): readonly Mistake[] {
 }
 
 function listRules(file: Json, group: string): readonly Mistake[] {
-  const [kind, other] = GROUP_KINDS.filter((one) => valueIn(file, ["related", group, one]) !== undefined);
+  const [kind, other] = GROUP_LISTS.filter((one) => valueIn(file, ["related", group, one]) !== undefined);
   if (kind === undefined || other !== undefined) {
     const problem =
       kind === undefined
-        ? "found neither `same` nor `inOrder`, expected one of them, such as `same: [return-page, payment-succeeded]`"
-        : "found both `same` and `inOrder`, expected one of them: make two groups";
+        ? "found none of `same`, `inOrder`, and `race`, expected one of them, such as `same: [return-page, payment-succeeded]`"
+        : `found both \`${kind}\` and \`${other}\`, expected one of them: make two groups`;
     return [{ path: ["related", group], isName: true, problem }];
   }
   const path = ["related", group, kind];
@@ -37,22 +45,27 @@ function listRules(file: Json, group: string): readonly Mistake[] {
   const names = listIn(file, path);
   const known = SECTIONS.flatMap((section) => Object.keys(mapIn(file, [section])));
   const ofNames = names.flatMap((name, index) => {
-    const problem = typeof name === "string" && problemOfName(name, known, names.indexOf(name) < index);
+    const isRepeated = kind !== "race" && names.indexOf(name) < index;
+    const problem = typeof name === "string" && problemOfName(name, known, isRepeated);
     return problem ? { path: [...path, index], problem } : [];
   });
   const others = known.filter((name) => !names.includes(name));
   const fix =
-    others.length > 0
-      ? `add another message about the same object, such as ${others[0]}`
-      : "describe another message about the same object under `deliveries` or `operations`, and add its name";
+    kind === "race"
+      ? "add the request that competes with it, or write its name twice"
+      : others.length > 0
+        ? `add another message about the same object, such as ${others[0]}`
+        : "describe another message about the same object under `deliveries` or `operations`, and add its name";
   const amount = names.length === 1 ? "1 member" : `${names.length} members`;
+  const isDelivery = (name: unknown): boolean => valueIn(file, ["deliveries", String(name)]) !== undefined;
+  const least = kind === "same" && names.length === 1 && !names.some(isDelivery) ? 1 : 2;
   return [
-    ...(names.length < 2 ? [{ path, problem: `found ${amount}, expected at least 2: ${fix}` }] : []),
-    ...(names.length > MEMBERS_MAX
+    ...(names.length < least ? [{ path, problem: `found ${amount}, expected at least 2: ${fix}` }] : []),
+    ...(names.length > MEMBERS_MAX[kind]
       ? [
           {
             path,
-            problem: `found ${amount}, expected at most ${MEMBERS_MAX}, since every order is run: split the group`,
+            problem: `found ${amount}, expected at most ${MEMBERS_MAX[kind]}, since every order is run: split the group`,
           },
         ]
       : []),
@@ -78,7 +91,7 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
   );
   const known = [...shared, ...ofCallers, "key", "message"];
   const list = shared.map((name) => `\${${name}}`).join(" or ");
-  const paths = membersOf(file, group).flatMap((member) => [pathOfMember(file, member) ?? []]);
+  const paths = [...new Set(membersOf(file, group))].flatMap((member) => [pathOfMember(file, member) ?? []]);
   const read = ["related", group, "read"];
   const users = [...paths, ...(valueIn(file, read) === undefined ? [] : [read])].map((path) => ({
     path,
@@ -86,6 +99,7 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
   }));
   const hasMarkedSetup = namesIn(JSON.stringify(steps)).includes(MARKER);
   const [ofSetup] = users.flatMap(({ names }) => names.filter((name) => name in steps));
+  const isScheduled = (path: Path): boolean => Boolean(valueIn(file, [...path, "scheduled"]));
   return users.flatMap(({ path, names }) => {
     const unknown = names.find((name) => !known.includes(name));
     const own = names.filter((name) => shared.includes(name));
@@ -93,8 +107,10 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
       unknown !== undefined &&
         `found \${${unknown}}, which is not defined, expected ${list}, or a step of that name in related.${group}.setup${suggestion(unknown, shared)}`,
       own.length === 0 &&
-        `found no shared object, expected ${list} in its path or body: all members of related.${group} must be about one object`,
+        !isScheduled(path) &&
+        `found no shared object, expected ${list} in its path or body: all members of related.${group} must be about one object${paths.length === 1 ? ". If it handles whatever is due, add `scheduled: true`" : ""}`,
       ofSetup !== undefined &&
+        !isScheduled(path) &&
         !hasMarkedSetup &&
         own.every((name) => name === MARKER) &&
         `found no shared object: it has \${operation}, which related.${group}.setup never sends. Expected \${${ofSetup}} here too, or \${operation} in the setup`,
@@ -105,7 +121,7 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
 }
 
 /** The id of a message names no object. */
-function namesAt(file: Json, path: Path): readonly string[] {
+export function namesAt(file: Json, path: Path): readonly string[] {
   const value = valueIn(file, path);
   if (!isMap(value)) return namesIn(String(value));
   const { request = value, id } = value;
@@ -121,10 +137,10 @@ function namesAt(file: Json, path: Path): readonly string[] {
 function loneReads(file: Json): readonly Mistake[] {
   return Object.keys(mapIn(file, ["operations"])).flatMap((name) => {
     const path = ["operations", name, "request", "method"];
-    if (valueIn(file, path) !== "GET" || groupsWith(file, name).length > 0) return [];
+    if (valueIn(file, path) !== "GET" || groupsWith(file, name).length > 0 || meetsOnlyItself(file, name)) return [];
     // A mistyped member is reported where it stands.
     if (groupNamesIn(file).some((group) => listRules(file, group).length > 0)) return [];
-    const problem = `found "GET", expected POST, PUT, PATCH, or DELETE. A GET can only be a member of a group, as in \`related: { order-paid: { same: [${name}, <delivery>] } }\``;
+    const problem = `found "GET", expected POST, PUT, PATCH, or DELETE. A GET needs \`once\` or \`scheduled\`, or must be a member of a group, as in \`related: { order-paid: { same: [${name}, <delivery>] } }\``;
     return { path, problem };
   });
 }

@@ -11,6 +11,7 @@ import { isMap, type Json, mapIn, type Path } from "./file-value.ts";
 import { copiedSpaces } from "./foreign-text.ts";
 import { callerFormRules, formRules } from "./forms.ts";
 import { groundTruthRules } from "./ground-truth-rules.ts";
+import { keylessRules } from "./keyless-rules.ts";
 import type { Mistake } from "./mistake.ts";
 import { operationNames, operationRules } from "./operation-rules.ts";
 import { ownerRuleRules } from "./owner-rule-rules.ts";
@@ -32,6 +33,7 @@ export function brokenRules(file: unknown): readonly Mistake[] {
     ...deliveryRules(file),
     ...signRules(file),
     ...relatedRules(file),
+    ...keylessRules(file),
     ...callerFormRules(file),
     ...setupRules(file),
     ...emptyMaps(file),

@@ -45,6 +45,8 @@ export class CallFaults {
   readonly plans = new CallPlans();
   /** Left out if the target has no dependencies. */
   late: LateCalls | undefined;
+  /** Each call waits for it before it arrives. */
+  gate: ((call: SeenCall) => Promise<void>) | undefined;
   readonly #instructions = new Set<Instruction>();
   readonly #armed = new Set<Armed>();
 
@@ -115,6 +117,7 @@ export class CallFaults {
   async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
     const isWrite = call.noun !== null && call.marker === undefined;
     if (this.isLearning && position === "before" && isWrite) await sleep(AWAITED_MS);
+    if (position === "before" && this.gate) await this.gate(call);
     const armed = this.#dueAt(call, position);
     if (armed === undefined) return "go";
     call.isFired = true;

@@ -20,6 +20,10 @@ export class GroupEvidence {
   readonly members: readonly string[];
   readonly trials: readonly RelatedTrial[];
   readonly sameFacts: RelatedGroup["sameFacts"];
+  readonly winners: number;
+  /** The service knows a repeat or a loser, and says no. */
+  readonly refuses: boolean;
+  readonly hasWaited: boolean;
   /** The measures that the messages change, without the texts of calls. */
   readonly changed: readonly Measure[];
   /** Those of them that the file does not ignore. */
@@ -33,6 +37,9 @@ export class GroupEvidence {
   constructor(group: RelatedGroup, main?: GroupEvidence) {
     ({ kind: this.kind, members: this.members, trials: this.trials, sameFacts: this.sameFacts } = group);
     this.group = group;
+    this.hasWaited = group.hasWaited ?? false;
+    this.winners = group.winners ?? Infinity;
+    this.refuses = group.refusesRepeats ?? group.kind === "race";
     this.#standards = standardsOf(group);
     for (const [name, facts] of Object.entries(group.measures)) {
       const measure = new Measure({ ...facts, name }, group, this.#standards, this.#all);
@@ -82,7 +89,7 @@ export class GroupEvidence {
 
   /** Does the trial have some effect that this member has in the declared order? */
   hasTrace(member: string, trial: RelatedTrial): boolean {
-    const earlier = this.kind === "same" ? [] : this.members.slice(0, this.members.indexOf(member));
+    const earlier = this.kind !== "inOrder" ? [] : this.members.slice(0, this.members.indexOf(member));
     const [before, after] = [this.clean(earlier), this.clean([...earlier, member])];
     const traces = this.measures.filter(
       (one) => before && after && !one.isEqual(before, after) && one.isEqual(after, trial),
@@ -95,6 +102,17 @@ export class GroupEvidence {
     const dependencyOf = (one: Measure): string => this.siteOf(one).place.replace(/.* at /, "");
     const calls = this.measures.filter((one) => one.source === "call" && one.isWrittenIn(trial));
     return calls.some((one) => dependencyOf(one) === dependencyOf(route));
+  }
+
+  /** The calls from which no commit parts the fault of a trial. */
+  callsBeside({ fault }: RelatedTrial): readonly Measure[] {
+    return this.measures.filter((one) => one.source === "call" && this.siteOf(one).place === fault?.besideCall);
+  }
+
+  /** The sizes of the numbers that the setup has written, without its ids. */
+  get numbersOfSetup(): readonly number[] {
+    const values = Object.entries(this.clean([])?.values ?? {});
+    return values.flatMap(([name, value]) => (this.#standards.noise.has(name) ? [] : Math.abs(Number(value))));
   }
 
   /** Could a log or an inbox look like this? */
@@ -110,17 +128,25 @@ export class GroupEvidence {
     return others.some((rows) => !this.#isBareInbox(rows) && !this.#isWrittenByAnyEvent(rows));
   }
 
+  /** A scheduled run adds as much if nothing is due. */
+  isWrittenByAnyRun(measure: Measure): boolean {
+    const idle = this.trials.find(({ kind }) => kind === "idle");
+    const [step = 0] = measure.steps;
+    return idle !== undefined && measure.kind !== "value" && step !== 0 && measure.valueIn(idle) === step;
+  }
+
   /** Why a measure is no effect. Null: nothing shows that. */
   #excuseOf(measure: Measure): string | null {
     const rows = measure.rows ?? measure;
     if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
+    if (this.isWrittenByAnyRun(rows) && this.hasOtherEffect(rows)) return "a run with nothing due writes it too";
     if (this.#isBareInbox(rows) && this.hasOtherEffect(rows)) return "it holds only the id and the type of each event";
     if (measure.has("envelope") && this.measures.some((one) => one.isStateFrom(1)))
       return "it repeats the last event, and the state is compared";
     // Two tables that both look like a queue must not excuse each other. A row of the setup is no job.
     const isLateWork = (one: Measure): boolean =>
       one.has("consumed") ? !this.measures.includes(one) : one.has("late");
-    const isQueue = measure.has("consumed") && (this.kind === "same" || measure.grows);
+    const isQueue = measure.has("consumed") && (this.kind !== "inOrder" || measure.grows);
     const isTaken = isQueue && this.#elsewhere(measure).some((one) => isLateWork(one.rows ?? one));
     return isTaken ? "later work takes its rows, and that work is compared" : null;
   }

@@ -1,7 +1,9 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 import { grouped } from "../../core/grouped.ts";
 import type { Footprints, WatchedTables } from "../../model/run/footprint.ts";
-import type { RelatedGroup } from "../../model/run/related.ts";
+import { type RelatedGroup, type RelatedTrial, winnersOf } from "../../model/run/related.ts";
+import { isKeyless } from "../../model/target/related.ts";
+import { isCutAtCall } from "./keyless-differences.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
 import { isInterruptedCall } from "./related-rule.ts";
@@ -21,7 +23,7 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
   const footprints = all.flatMap((evidence) =>
     evidence.measures.flatMap((measure) => {
       const { role, seen } = evidence.roleOf(measure);
-      if (role === "log" && measure.kind === "value") return [];
+      if ((role === "log" && measure.kind === "value") || measure.source === "response") return [];
       return { operation: evidence.group.name, name: evidence.siteOf(measure).name, role, seen };
     }),
   );
@@ -35,10 +37,10 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
 /** Why the trials of a group cannot show a pass. */
 function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] {
   const [main] = stories;
-  const { name, kind, obstacles, isQuiet, tables } = main.group;
+  const { kind, obstacles, isQuiet, tables } = main.group;
   const refused = [...new Set(stories.flatMap(neverAccepted))];
   // A service may ignore the events of one story.
-  const effects = stories.flatMap(comparedIn);
+  const effects = stories.flatMap(comparedIn).filter(({ source }) => source !== "response");
   const isState = (one: Measure): boolean => !(one.rows ?? one).grows && !one.has("envelope");
   const read = readAdvice(main.group);
   const unseen =
@@ -50,16 +52,58 @@ function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] 
         ? `each event only adds rows, and they do not show which one counts: ${read}`
         : [];
   const ofLateWork = isQuiet ? [] : "the work after the responses did not stop";
-  return [...obstacles, ...refused, ...[ofLateWork].flat(), ...(refused.length > 0 ? [] : [unseen].flat())].map(
-    (one) => `related.${name}: ${one}`,
+  const ofTrials = refused.length > 0 ? refused : [unseen, unlimited(main), unresolved(main)].flat();
+  return [...obstacles, ...[ofLateWork].flat(), ...ofTrials].map((one) => `${pathOf(main.group)}: ${one}`);
+}
+
+function pathOf({ name, kind, members }: RelatedGroup): string {
+  return `${isKeyless(kind) && members.join() === name ? "operations" : "related"}.${name}`;
+}
+
+/** A service without any check is wrong in every sequence too. Only the owner knows how many may win. */
+function unlimited({ group, trials }: GroupEvidence): string | [] {
+  const { name, kind, members, winners } = group;
+  if (kind !== "race" || winners !== undefined) return [];
+  if (trials.some((trial) => trial.kind === "clean" && winnersOf(trial).length < trial.sent.length)) return [];
+  return `all ${members.length} requests are accepted, also one after another. If only one may win, add \`related.${name}.winners: 1\`. If all may, add \`related.${name}.winners: ${members.length}\``;
+}
+
+/** After a fault, the action is neither done nor undone, and a later try may end it. */
+function unresolved(evidence: GroupEvidence): string | [] {
+  if (!isKeyless(evidence.kind) || evidence.hasWaited) return [];
+  const tallies = talliesOf(evidence);
+  const trial = evidence.trials.find(
+    (one) =>
+      one.fault &&
+      !isGivenUpAtCall(evidence, one) &&
+      (one.isUnfinished || tallies.get(one.reference)?.some(({ most }) => most === Infinity)) &&
+      isIncomplete(evidence, one),
   );
+  if (trial === undefined) return [];
+  const [last] = Object.values(trial.refused);
+  return `after ${sentIn(trial)}, ${last === undefined ? "an effect is missing" : `every retry got ${last}`}. A later try may succeed: shorten the service's lease or retry delay for the test, and give that as \`work.comesBackMs\``;
+}
+
+function isIncomplete(evidence: GroupEvidence, trial: RelatedTrial): boolean {
+  const once = evidence.clean(evidence.members);
+  return (
+    once !== undefined && comparedIn(evidence).some((one) => !one.isEqual(once, trial) && !one.isLarger(trial, once))
+  );
+}
+
+/** All that the trial lacks is excused by a call without a key. */
+function isGivenUpAtCall(evidence: GroupEvidence, trial: RelatedTrial): boolean {
+  const once = evidence.clean(evidence.members);
+  if (once === undefined || !isKeyless(evidence.kind) || !isIncomplete(evidence, trial)) return false;
+  const lacking = comparedIn(evidence).filter((one) => !one.isEqual(once, trial) && !one.isLarger(trial, once));
+  return lacking.every((one) => isCutAtCall(evidence, one, trial, once));
 }
 
 function neverAccepted(evidence: GroupEvidence): readonly string[] {
   const { kind, members, trials } = evidence;
   const plain = trials.filter((trial) => trial.kind !== "unknown-type");
   return members.flatMap((member) => {
-    const own = kind === "same" ? plain.filter(({ sent }) => sent.includes(member)) : [evidence.clean(members)];
+    const own = kind !== "inOrder" ? plain.filter(({ sent }) => sent.includes(member)) : [evidence.clean(members)];
     const last = own.at(-1)?.refused[member];
     const isRefused = last !== undefined && own.every((trial) => trial !== undefined && member in trial.refused);
     return isRefused
@@ -69,7 +113,7 @@ function neverAccepted(evidence: GroupEvidence): readonly string[] {
 }
 
 function undecidedOf(evidence: GroupEvidence): string | [] {
-  if (!evidence.group.hasBackgroundWork) return [];
+  if (!evidence.group.hasBackgroundWork || isKeyless(evidence.kind)) return [];
   const tallies = talliesOf(evidence);
   const trial = evidence.trials.find(({ reference }) => tallies.get(reference)?.some(({ most }) => most === Infinity));
   if (trial === undefined) return [];
@@ -88,17 +132,27 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
       .map((one) => evidence.siteOf(one).name)
       .join(", ");
   const histories = comparedIn(evidence).filter((one) => one.source === "table" && one.kind === "count" && one.grows);
-  const unfinished = trials.find((trial) => isJudged(evidence, trial) && trial.isUnfinished);
+  const unfinished = trials.find((trial) => !isKeyless(kind) && isJudged(evidence, trial) && trial.isUnfinished);
   const repeated = comparedIn(evidence).filter(
     (one) =>
       one.kind === "count" &&
       trials.some((trial) => {
-        const due = evidence.clean(trial.sent);
-        return due && one.isLarger(trial, due) && isInterruptedCall(one, trial, due);
+        const due = evidence.clean([...new Set(trial.sent)]);
+        return (
+          due &&
+          one.isLarger(trial, due) &&
+          (isKeyless(kind) ? isCutAtCall(evidence, one, trial, due) : isInterruptedCall(one, trial, due))
+        );
       }),
   );
+  const givenUp = trials.find((trial) => isGivenUpAtCall(evidence, trial));
   return [
     ...omitted,
+    ...(givenUp
+      ? [
+          `after ${sentIn(givenUp)}, the work was never finished. A call without a key is either repeated or given up there, so this is no failure`,
+        ]
+      : []),
     ...repeated.map(
       (one) =>
         `after a fault, a handler repeated ${evidence.siteOf(one).name}. Without keys, such a call is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,

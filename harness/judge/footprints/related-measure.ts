@@ -57,7 +57,7 @@ export class Measure {
     // A row that is only sometimes there must still have the right values.
     this.isSometimes = (kind === "value" ? isColumnIn : isIn)(rules.sometimes);
     this.isVarying = standards.varying.has(name);
-    const found = trials.map((trial) => this.valueIn(trial));
+    const found = trials.flatMap((trial) => (trial.kind === "idle" ? [] : [this.valueIn(trial)]));
     this.isChanged = new Set(found).size > 1 && !standards.noise.has(name);
     this.inOrder = standards.beginnings.map((trial) => this.valueIn(trial));
     const isWord = (value: Value): boolean => value === undefined || /^(?!now$)[a-z_]+$/i.test(String(value));
@@ -81,7 +81,7 @@ export class Measure {
   get columns(): readonly Measure[] {
     if (this.kind !== "count") return [(this.has("by-row") && this.#all.get(measureName(this.#site))) || this];
     return [...this.#all.values()].filter(
-      (one) => one.rows === this && one.isChanged && !one.isIgnored && !one.has("by-row"),
+      (one) => one.rows === this && one.isChanged && !one.isIgnored && !one.has("by-row") && !one.has("shared"),
     );
   }
 

@@ -4,19 +4,25 @@
  */
 import type { RelatedTrial } from "../../model/run/related.ts";
 import { EPOCH_SECONDS_MIN } from "../../model/run/tolerances.ts";
+import { isKeyless } from "../../model/target/related.ts";
+import type { Difference } from "./related-difference.ts";
 import type { Evidence, GroupEvidence } from "./related-evidence.ts";
 import { type Measure, minus } from "./related-measure.ts";
-import type { Difference } from "./related-rule.ts";
 import { senseOfColumn, senseOfTable } from "./usual-names.ts";
 
 const STATE = /status|state/i;
 /** Rows that differ in such a column record different things. */
 const SORT = /status|state|kind|type|object|direction|account|template|subject|action|name/i;
+/** No two rows may share the value of such a column. */
+const SERIAL = /number|(^|_)(no|nr|num)$|code|seq|serial|position|slot|seat/i;
 /** Such a column may only say which message did the work. */
 const ORIGIN = /source|origin|via|channel|trigger|(_b|B)y$/;
 
 export function isProof(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, found: Difference): boolean {
   if (found.needs === "never") return false;
+  if (found.needs === "serial-name")
+    return measure.isCountedColumn || SERIAL.test(evidence.siteOf(measure).column ?? "");
+  if (measure.source === "response") return true;
   const isOwners = measure.isCounted && measure.source !== "call" && measure.source !== "read";
   if (measure.isVarying && (measure.isCountedColumn || (isOwners && measure.kind !== "value"))) return true;
   if (mayBeRare(evidence, measure)) return isOwners || (measure.has("money") && !measure.isVarying);
@@ -61,6 +67,7 @@ function isEvident(evidence: Evidence, measure: Measure, trial: RelatedTrial, fo
 
 /** A quota may charge for each delivery, unless each repeated message was repeated without a charge in another trial. */
 function mayBePerDelivery(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
+  if (isKeyless(evidence.kind)) return false;
   const repeatedIn = ({ sent }: RelatedTrial) => sent.filter((member, at) => sent.indexOf(member) < at);
   const right = evidence.trials.filter((one) => measure.isEqual(one, due));
   return repeatedIn(trial).some((member) => !right.some((one) => repeatedIn(one).includes(member)));

@@ -4,28 +4,19 @@
  */
 import type { RelatedTrial } from "../../model/run/related.ts";
 import { VERSION_STEP_MAX } from "../../model/run/tolerances.ts";
+import { isKeyless } from "../../model/target/related.ts";
+import { keylessDifference } from "./keyless-differences.ts";
+import type { Difference, Needs } from "./related-difference.ts";
 import type { Evidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
 import { doneIn, hasStaleEvents, rightEnds, shorterRuns } from "./related-sequences.ts";
 
-/**
- * What makes a difference a failure, if the evidence does not. `plain-name`: any name but that of a log. `answer`: only the
- * target file. `never`: nothing does. Otherwise it raises a question.
- */
-type Needs = "plain-name" | "quantity-name" | "state-name" | "answer" | "never";
-
-export interface Difference {
-  /** The clean trial that it should equal. */
-  readonly due: RelatedTrial;
-  readonly needs: Needs;
-  /** Two rows were added where one is due, and they differ in these columns. */
-  readonly columns?: readonly Measure[];
-}
-
 export function differenceOf(evidence: Evidence, measure: Measure, trial: RelatedTrial): Difference | null {
   const ends = rightEnds(evidence, measure, trial);
   const [due] = ends;
-  if (!due || ends.some((end) => measure.isEqual(end, trial)) || isAllowed(evidence, measure, trial, due)) return null;
+  if (!due || ends.some((end) => measure.isEqual(end, trial))) return null;
+  if (isKeyless(evidence.kind)) return keylessDifference(evidence, measure, trial, due);
+  if (isAllowed(evidence, measure, trial, due)) return null;
   const mayBeOtherRows = trial.kind === "clean" ? evidence.kind === "inOrder" : hasFailedAttempt(trial);
   const news = mayBeOtherRows && measure.source !== "call" ? measure.newsIn(trial, due) : [];
   const columns = news.filter((one) => !one.has("envelope"));

@@ -1,5 +1,5 @@
-/** Says which clean sequences are right for a trial. That is all that `same`, `inOrder`, and `sameFacts` mean. */
-import type { RelatedTrial } from "../../model/run/related.ts";
+/** Says which clean sequences are right for a trial. That is all that the kind of a group and `sameFacts` mean. */
+import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
 import type { Evidence } from "./related-evidence.ts";
 import { isHashed, type Measure } from "./related-measure.ts";
 
@@ -7,7 +7,10 @@ type Ends = readonly RelatedTrial[];
 
 /** The clean trials that a trial may equal in this measure. A report names the first. None: there is no standard. */
 export function rightEnds(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
-  const find = evidence.kind === "same" ? anyOneMember : trial.kind === "clean" ? withoutRepeatedFact : declaredOrder;
+  const ofOrder = trial.kind === "clean" ? withoutRepeatedFact : declaredOrder;
+  const find = { same: anyOneMember, inOrder: ofOrder, once: oneRun, scheduled: oneRun, race: sequenceOfWinners }[
+    evidence.kind
+  ];
   return find(evidence, measure, trial).filter((end) => measure.isComparable(end, trial));
 }
 
@@ -19,6 +22,34 @@ export function doneIn(evidence: Evidence, trial: RelatedTrial): readonly string
     const wasToldNo = one in trial.refused && !trial.isUnfinished && (isOutOfTurn || one === trial.fault?.member);
     return trial.sent.includes(one) && (!wasToldNo || evidence.hasTrace(one, trial));
   });
+}
+
+/** `once` and `scheduled`: one clean run. A request that was refused for good leaves that, or nothing. */
+function oneRun(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
+  const [nothing, once] = [evidence.clean([]), evidence.clean(evidence.members)];
+  if (nothing === undefined || once === undefined) return [];
+  if (evidence.kind === "scheduled" || winnersOf(trial).length > 0) return [once];
+  return [measure.hasAmount && !trial.isUnfinished ? nothing : once];
+}
+
+/**
+ * `race`: a sequence in which its winners win, without the losers. If there is none, the sequences of all its members show
+ * what is wrong. One sequence must fit all counts and sums, but any may have been the last to write a text.
+ */
+function sequenceOfWinners(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
+  const sequencesOf = (members: readonly string[]): Ends =>
+    evidence.trials
+      .filter(({ kind, sent }) => kind === "clean" && sent.toSorted().join() === members.toSorted().join())
+      .flatMap(({ sent }) => evidence.clean(sent) ?? []);
+  const all = winnersOf(trial);
+  const own = sequencesOf(all.slice(0, evidence.winners)).filter((one) => winnersOf(one).length === one.sent.length);
+  const isByAll = own.length === 0 || (measure.source === "response" && all.length <= evidence.winners);
+  const ends = isByAll ? sequencesOf([...new Set(trial.sent)]) : own;
+  if (measure.source === "response" || (typeof measure.valueIn(trial) === "string" && !measure.has("by-row")))
+    return ends;
+  const sums = evidence.measures.filter((one) => typeof one.valueIn(trial) === "number" || one.has("by-row"));
+  const distanceOf = (end: RelatedTrial): number => sums.filter((one) => !one.isEqual(end, trial)).length;
+  return ends.toSorted((one, other) => distanceOf(one) - distanceOf(other)).slice(0, 1);
 }
 
 /** `same`: what a member does alone happens once. What no member does alone needs them all. */

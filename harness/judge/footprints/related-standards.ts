@@ -23,7 +23,7 @@ export function standardsOf(group: RelatedGroup): Standards {
     ({ sent }) => sent.join(" "),
   );
   // With jobs, members that follow each other may race. The rules for one fact judge that.
-  const all = [...byMembers.values()].filter(([{ sent }]) => kind === "inOrder" || sent.length < 2);
+  const all = [...byMembers.values()].filter(([{ sent }]) => kind !== "same" || sent.length < 2);
   // A column says nothing where its row is missing.
   const withUsualRows = (name: string, twins: Twins): readonly RelatedTrial[] => {
     const measure = measures[name];

@@ -4,14 +4,16 @@ import { dependencyLine, safeLine } from "../../model/run/outbound.ts";
 import { measureName, type RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
+import type { Difference } from "./related-difference.ts";
 import type { GroupEvidence } from "./related-evidence.ts";
 import { isHashed, type Measure } from "./related-measure.ts";
 import { isProof } from "./related-proof.ts";
-import { type Difference, differenceOf } from "./related-rule.ts";
+import { differenceOf } from "./related-rule.ts";
 
 /** A message does not list a longer sequence twice. */
 const MEMBERS_NAMED_MAX = 3;
 const SLOW_JOB = "work.comesBackMs (how long a job may take to retry the stored event)";
+const LONG_CLAIM = "work.comesBackMs (after how long a run takes an item that an earlier run gave up)";
 const FAULTS = { "write-refused": "a refused write to", "call-failed": "a failed call to", kill: "a kill at" };
 
 /** By the marker of each trial that is judged. */
@@ -35,7 +37,7 @@ export function comparedIn(evidence: GroupEvidence): readonly Measure[] {
 
 /** A clean trial is judged if it has two messages about one fact, or differs from its twin. */
 export function isJudged(evidence: GroupEvidence, trial: RelatedTrial): boolean {
-  if (trial.kind !== "clean") return trial.kind !== "unknown-type";
+  if (trial.kind !== "clean") return trial.kind !== "unknown-type" && trial.kind !== "idle";
   return hasOneFactTwice(evidence, trial) || evidence.measures.some((one) => twinDifference(evidence, one, trial));
 }
 
@@ -67,7 +69,7 @@ export function sentIn({ words, fault }: RelatedTrial): string {
 }
 
 function hasOneFactTwice({ group }: GroupEvidence, { sent }: RelatedTrial): boolean {
-  return (group.kind === "same" || group.sameFacts !== undefined) && sent.length > 1;
+  return (group.kind !== "inOrder" || group.sameFacts !== undefined) && sent.length > 1;
 }
 
 function isFailure(tally: Tally | undefined): boolean {
@@ -75,17 +77,20 @@ function isFailure(tally: Tally | undefined): boolean {
 }
 
 function tallyOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial): Tally {
-  const source = measure.source === "read" ? "query" : measure.source;
+  const source = measure.source === "read" || measure.source === "response" ? "query" : measure.source;
   const place = { source, site: evidence.siteOf(measure).name, isMain: false } as const;
   const difference = unallowedDifference(evidence, measure, trial);
   if (difference === null) return { ...place, least: 1, most: 1, isProof: true };
   const executions = executionsOf(evidence, measure, trial, difference);
   const mayAwaitJob = executions === 0 && awaitsJob(evidence, trial);
+  if (executions === 0 && waitsForLaterRun(evidence, trial))
+    return { ...place, least: 0, most: Infinity, isProof: false };
   if (mayAwaitJob && evidence.group.hasBackgroundWork) return { ...place, least: 0, most: Infinity, isProof: false };
   // An effect has two rows that differ. Only the owner knows whether that column makes them two things.
   const [asked = measure] = measure.isCounted ? (difference.columns ?? []) : [];
   // A job that looks seldom is not seen.
-  const permit = mayAwaitJob ? SLOW_JOB : permitOf(evidence, measure, executions);
+  const mayBeClaimed = executions === 0 && trial.fault && evidence.kind === "scheduled";
+  const permit = mayBeClaimed ? LONG_CLAIM : mayAwaitJob ? SLOW_JOB : permitOf(evidence, measure, executions);
   return {
     ...place,
     least: executions,
@@ -107,6 +112,14 @@ function awaitsJob(evidence: GroupEvidence, trial: RelatedTrial): boolean {
     const isStored = evidence.mayBeLog(rows) || evidence.roleOf(rows).role === "log" || one.isNeverDue;
     return rows.has("late") || (isStored && !rows.isLarger(due, trial));
   });
+}
+
+/** The run has noted something that no clean run does, such as an error or the end of its claim. */
+function waitsForLaterRun(evidence: GroupEvidence, trial: RelatedTrial): boolean {
+  if (evidence.kind !== "scheduled" || !trial.fault || evidence.hasWaited) return false;
+  return evidence.changed.some(
+    (one) => one.isNeverDue && one.isWrittenIn(trial) && evidence.roleOf(one).role !== "log" && !one.has("shared"),
+  );
 }
 
 /** Equal messages have equal effects. */
@@ -147,7 +160,11 @@ function amountsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTria
     return value === undefined ? "empty" : isHashed(value) ? `a text with the hash ${value}` : `"${value}"`;
   };
   const things = source === "call" ? "calls to" : source === "read" ? "items in" : "rows in";
-  const what = kind === "count" ? `the number of ${things} ${place}` : kind === "step" ? `the change of ${name}` : name;
+  const count = `the number of ${source === "response" ? place : `${things} ${place}`}`;
+  const value = measure.has("shared")
+    ? `the number of repeated values in ${measureName(evidence.siteOf(measure))}`
+    : name;
+  const what = { count, step: `the change of ${name}`, value }[kind];
   const isLong = trial.kind !== "clean" && due.sent.length > MEMBERS_NAMED_MAX;
   const after = isLong ? "the clean sequence" : due.sent.length === 1 ? `${due.words} alone` : due.words;
   return {

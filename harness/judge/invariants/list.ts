@@ -12,6 +12,7 @@ import { consumedOnce } from "./consumed-once.ts";
 import { distinctKeysStayDistinct } from "./distinct-keys-stay-distinct.ts";
 import { duplicatesCauseNoServerError } from "./duplicates-cause-no-server-error.ts";
 import { duplicatesGetAPromisedAnswer } from "./duplicates-get-a-promised-answer.ts";
+import { eachItemOnce } from "./each-item-once.ts";
 import { effectMatchesAnswer } from "./effect-matches-answer.ts";
 import { equalRequestsReplay } from "./equal-requests-replay.ts";
 import { equalTimesSameState } from "./equal-times-same-state.ts";
@@ -25,10 +26,12 @@ import { noBlindReexecution } from "./no-blind-reexecution.ts";
 import { noEffectWithoutAcceptance } from "./no-effect-without-acceptance.ts";
 import { noReplayAcrossMismatch } from "./no-replay-across-mismatch.ts";
 import { onceCompletedAlwaysCompleted } from "./once-completed-always-completed.ts";
+import { oncePerObject } from "./once-per-object.ts";
 import { oneDownstreamOperation } from "./one-downstream-operation.ts";
 import { originalSurvivesRejection } from "./original-survives-rejection.ts";
 import { ownerRulesHold } from "./owner-rules-hold.ts";
 import { poisonDoesNotBlock } from "./poison-does-not-block.ts";
+import { raceEndsAsSequence } from "./race-ends-as-sequence.ts";
 import { refusalIsTrue } from "./refusal-is-true.ts";
 import { replayIsIdentical } from "./replay-is-identical.ts";
 import { replayIsMarked } from "./replay-is-marked.ts";
@@ -48,6 +51,9 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "same-fact-counts-once": sameFactCountsOnce,
   "any-order-same-state": anyOrderSameState,
   "equal-times-same-state": equalTimesSameState,
+  "once-per-object": oncePerObject,
+  "each-item-once": eachItemOnce,
+  "race-ends-as-sequence": raceEndsAsSequence,
   "at-most-one-effect": atMostOneEffect,
   "totals-count-once": totalsCountOnce,
   "acknowledged-effect-exists": acknowledgedEffectExists,

@@ -10,7 +10,7 @@ import { judge } from "../judge.ts";
 const CLEAN = { same: { "": 0, a: 1, b: 1, "a b": 1 }, inOrder: { "": 0, a: 10, b: 20, "a b": 20 } };
 
 /** The result of an invariant after a trial that sends `b` before `a`. */
-function resultOf(id: string, kind: RelatedGroup["kind"], reversed: RelatedTrial["kind"], found: number) {
+function resultOf(id: string, kind: keyof typeof CLEAN, reversed: RelatedTrial["kind"], found: number) {
   const trialOf = (words: string, value: number, of: RelatedTrial["kind"]): RelatedTrial => ({
     reference: words,
     kind: of,

@@ -1,6 +1,7 @@
 /** Turns the ledger of related messages into the verdict of an invariant. */
 import type { History } from "../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
+import { winnersOf } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { GroupKind } from "../../model/target/related.ts";
 import { isLost, isTwice } from "./harm.ts";
@@ -42,14 +43,16 @@ function accuse(entry: RelatedEntry): Violation | null {
   if (worst?.amounts === undefined) return null;
   const { what, found, expected, sent, after } = worst.amounts;
   const old = harm === "lost" ? oldStateOf(entry, worst.site) : undefined;
-  const isMissing = group.kind === "same" || (trial.fault !== undefined && old === undefined);
+  const isMissing = group.kind !== "inOrder" || (trial.fault !== undefined && old === undefined);
   const also = others.slice(0, OTHERS_NAMED_MAX).map(({ site }) => site);
+  const isTooMany = winnersOf(trial).length > (group.winners ?? Infinity);
+  const limit = isTooMany ? `. related.${group.name}.winners allows ${group.winners}` : "";
   const refused = Object.entries(trial.refused).map(([member, last]) => `. ${member} got only ${last}`);
   return {
     ...violation(use.attempts, {
       ...(harm && { harm }),
       kind: harm === "twice" ? "extra-effect" : isMissing ? "missing-effect" : "wrong-final-state",
-      message: `${group.name}: after ${sent}, ${what} ${old?.wentBack ? "went back to" : "is"} ${found}. After ${after} it is ${expected}${also.length > 0 ? `. Also wrong: ${also.join(", ")}` : ""}${refused.join("")}`,
+      message: `${group.name}: after ${sent}, ${what} ${old?.wentBack ? "went back to" : "is"} ${found}. After ${after} it is ${expected}${also.length > 0 ? `. Also wrong: ${also.join(", ")}` : ""}${limit}${refused.join("")}`,
       expected: `${what}: ${expected}`,
       actual: `${what}: ${found}`,
       markers: [trial.reference],

@@ -21,7 +21,9 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
         const unit = unitOf(evidence, measure);
         if (unit === 0) return [];
         const trials = victimsOf(evidence, measure);
-        const noun = { call: "call", read: "item", table: "row", query: "row", total: "row" }[measure.source];
+        const noun = { call: "call", read: "item", table: "row", query: "row", total: "row", response: "request" }[
+          measure.source
+        ];
         return {
           operation: group.name,
           name: evidence.siteOf(measure).name,
@@ -58,7 +60,7 @@ function gainOf(measure: Measure, trial: RelatedTrial): number {
 function unitOf(evidence: GroupEvidence, measure: Measure): number {
   const { group, members } = evidence;
   const stepsOf = (one: Measure): readonly number[] =>
-    group.kind === "same" ? evidence.alone(members).map((trial) => gainOf(one, trial)) : one.steps;
+    group.kind !== "inOrder" ? evidence.alone(members).map((trial) => gainOf(one, trial)) : one.steps;
   const rows = measure.rows;
   const steps = stepsOf(measure).filter((step, at) => step !== 0 && !(rows && stepsOf(rows)[at]));
   return measure.has("envelope") && rows ? 0 : (steps.at(-1) ?? 0);
@@ -74,7 +76,7 @@ function victimsOf(evidence: GroupEvidence, measure: Measure): readonly RelatedT
       : (hasStaleEvents(evidence, trial) && measure.followsEvents) || mayTakeOtherWay(evidence, measure, trial, false);
   return evidence.trials.filter(
     (trial) =>
-      !["clean", "unknown-type", "equal-times", "fault"].includes(trial.kind) &&
+      !["clean", "unknown-type", "idle", "equal-times", "fault"].includes(trial.kind) &&
       doneIn(evidence, trial).length === members.length &&
       new Set(trial.sent).size === members.length &&
       !trial.isUnfinished &&

@@ -7,6 +7,7 @@ import type { Contract, ResponsePattern, Statuses } from "../target/contract.ts"
 import type { Limit } from "../target/harm.ts";
 import type { Job, Pending } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
+import type { GroupKind } from "../target/related.ts";
 import type { Account } from "./account.ts";
 import type { InterleavingStart, Side } from "./interleaving.ts";
 import type { Block } from "./lock-wait.ts";
@@ -64,6 +65,8 @@ export interface RunFacts {
   readonly isReceiver?: true;
   /** The run has only the groups of related messages. */
   readonly isRelated?: true;
+  /** Of those groups. Left out by older releases. */
+  readonly groupKinds?: readonly GroupKind[];
   /** For a receiver: no group of its file has `inOrder`. Left out by older releases. */
   readonly lacksOrder?: true;
   /** For a receiver with several deliveries that are in no group: their names. */

@@ -3,11 +3,20 @@ import type { GroupKind } from "../target/related.ts";
 import type { TableRules } from "./writes.ts";
 
 /** The scenario that runs the groups of each kind. */
-export const GROUP_SCENARIOS: Readonly<Record<GroupKind, string>> = { same: "same-fact", inOrder: "out-of-order" };
+export const GROUP_SCENARIOS: Readonly<Record<GroupKind, string>> = {
+  same: "same-fact",
+  inOrder: "out-of-order",
+  once: "double-click",
+  scheduled: "scheduled-run",
+  race: "race",
+};
+
+/** The name of the measure that counts the winners of a race. */
+export const ACCEPTED = "accepted requests";
 
 /** One thing that can be counted or read for an object, such as its rows in a table or the value of a column. */
 export interface RelatedMeasure {
-  readonly source: "table" | "query" | "total" | "call" | "read";
+  readonly source: "table" | "query" | "total" | "call" | "read" | "response";
   /** `count`: rows, items, or calls. `step`: what was added to a row that objects share. `value`: a column of its own rows. */
   readonly kind: "count" | "step" | "value";
   /** A table, a route, or a list of a response. A `value` belongs to the `count` of this name. */
@@ -33,12 +42,14 @@ export type RelatedTrait =
   | "hours"
   /** It lists the number of each row, where the measure with the plain name adds them up. */
   | "by-row"
+  /** It counts the rows that repeat the value of another row, in the column of the measure with the plain name. */
+  | "shared"
   /** The call goes to a dependency with `atMostOnce`, or to one that honours keys. */
   | "at-most-once"
   | "keyed"
   | "money";
 
-/** The key of a measure in `measures` and `values`. With the trait `by-row`, the key has a suffix. */
+/** The key of a measure in `measures` and `values`. With the trait `by-row` or `shared`, the key has a suffix. */
 export function measureName({ source, place, column }: Omit<RelatedMeasure, "traits">): string {
   if (column === undefined) return place;
   return source === "read" ? `${column || "the value"} of ${place}` : `${place}.${column}`;
@@ -49,6 +60,8 @@ export type TrialKind =
   | "clean"
   /** One event, with a type that no receiver knows. */
   | "unknown-type"
+  /** A scheduled run for which nothing is due. */
+  | "idle"
   | "order"
   | "repeat"
   | "at-once"
@@ -73,6 +86,8 @@ export interface RelatedTrial {
     readonly id: "write-refused" | "call-failed" | "kill";
     readonly member: string;
     readonly place: string;
+    /** The route of a call that came right before the fault, or would have come right after it. */
+    readonly besideCall?: string;
   };
   /** The members in the order in which they were first sent, with their planned repeats. */
   readonly sent: readonly string[];
@@ -93,6 +108,12 @@ export interface RelatedGroup {
   readonly members: readonly string[];
   /** Only for an operation and Stripe's messages after it: the pairs of members that announce one fact. */
   readonly sameFacts?: readonly (readonly [earlier: string, later: string])[];
+  /** Only for a race: how many members may be accepted, if the file says so. */
+  readonly winners?: number;
+  /** Only for `once`: the repeat of a success gets a 4xx. */
+  readonly refusesRepeats?: true;
+  /** After a fault, the last try came when `work.comesBackMs` had passed. */
+  readonly hasWaited?: true;
   readonly measures: Readonly<Record<string, RelatedMeasure>>;
   readonly trials: readonly RelatedTrial[];
   readonly rules: TableRules;
@@ -121,4 +142,9 @@ export function storyOf(group: RelatedGroup, story: string | undefined): Pick<Re
     .filter(({ kind }) => kind === "clean")
     .sort((one, other) => other.sent.length - one.sent.length);
   return { members: trials.length === group.trials.length ? group.members : (longest?.sent ?? []), trials };
+}
+
+/** The members that were accepted. */
+export function winnersOf({ sent, refused }: RelatedTrial): readonly string[] {
+  return [...new Set(sent)].filter((one) => !(one in refused));
 }

@@ -26,8 +26,11 @@ export type ObjectStep =
   | { readonly do: "hold"; readonly member: string; readonly at: HoldPoint; readonly meanwhile: readonly string[] }
   /** The statements of two members run in this order. */
   | { readonly do: "interleave"; readonly members: readonly string[]; readonly moves: readonly string[] }
-  /** The member's handler gets the fault once. Its sender then delivers it until it is acknowledged. */
-  | { readonly do: "fail"; readonly member: string; readonly fault: HandlerFault };
+  /**
+   * The member's handler gets the fault once. Its sender then delivers it until it is acknowledged. `hasDuplicate`: a
+   * second request arrives while the handler is held at the fault, and its response counts too.
+   */
+  | { readonly do: "fail"; readonly member: string; readonly fault: HandlerFault; readonly hasDuplicate?: boolean };
 
 /** `call`: each response of the sender's API. A `commit` counts from 1, among those that publish one of the `tables`. */
 export type HoldPoint = "call" | { readonly commit: number; readonly tables?: readonly string[] };
@@ -42,6 +45,8 @@ export interface HandlerPoint {
   readonly verb?: SqliteWrite["verb"];
   /** Only from the store proxy. `nth` counts the statements of this name, from 1. */
   readonly statement?: { readonly name: string; readonly nth: number };
+  /** Only for a call: which one to this route, from 1. */
+  readonly nth?: number;
   /** The commit of a write outside of a transaction. The handler cannot tell the two apart. */
   readonly isImplicit?: boolean;
 }
@@ -51,6 +56,8 @@ export interface HandlerFault {
   readonly at: HandlerPoint;
   /** Only for a kill. Default: it comes before the point. */
   readonly isAfter?: boolean;
+  /** The route of a call from which no commit parts the fault. */
+  readonly besideCall?: string;
 }
 
 /** What a command looks for in each group, for `ms`. `fuzz` adds random trials. `explore` runs only interleavings. */
@@ -62,5 +69,5 @@ export interface GroupSearch {
 
 /** Two handlers are at work at once. */
 export function isOverlap(step: ObjectStep): boolean {
-  return step.do === "hold" || ("members" in step && step.members.length > 1);
+  return step.do === "fail" ? step.hasDuplicate === true : step.do === "hold" || step.members.length > 1;
 }

@@ -4,8 +4,15 @@ import { headers, jsonObject, path, pointer, text } from "./schema-text.ts";
 import { type Setup, setup } from "./setup.ts";
 import { webhooksOf } from "./target-dependencies.ts";
 
-export const GROUP_KINDS = ["same", "inOrder"] as const;
-export type GroupKind = (typeof GROUP_KINDS)[number];
+/** The keys of a group that list its members. */
+export const GROUP_LISTS = ["same", "inOrder", "race"] as const;
+/** `once` and `scheduled`: `same` with one operation, which meets only itself. */
+export type GroupKind = (typeof GROUP_LISTS)[number] | "once" | "scheduled";
+
+/** No key and no id of a message protects its members. */
+export function isKeyless(kind: GroupKind): boolean {
+  return kind !== "same" && kind !== "inOrder";
+}
 
 const members = z.array(z.string()).meta({ title: "a list of names from `operations` and `deliveries`" });
 
@@ -34,6 +41,16 @@ export const group = z.strictObject({
     .describe(
       "Instead of `same`: events from the oldest to the newest. Every order of arrival must end in the same state",
     ),
+  race: members
+    .optional()
+    .describe(
+      "Instead of `same`: operations that compete for a limited thing, such as the last seat. They must end as some sequence of them would. A name may stand twice",
+    ),
+  winners: z
+    .int()
+    .min(1)
+    .optional()
+    .describe("For `race`: how many members may be accepted. Needed if all are accepted when they come one by one"),
   read: read.optional().describe("A request that shows the state of the object, if its rows do not"),
 });
 
@@ -44,14 +61,34 @@ export interface GroupOutline {
   readonly kind: GroupKind;
 }
 
+interface FileWithGroups {
+  readonly operations: Readonly<Record<string, { readonly once?: unknown; readonly scheduled?: unknown }>>;
+  readonly related?: Readonly<Record<string, GroupFile>> | undefined;
+}
+
+/** The groups of `related`, and one for each operation with `once` or `scheduled`. */
+export function groupsIn({ operations, related = {} }: FileWithGroups): Readonly<Record<string, GroupFile>> {
+  const isAlone = (name: string): boolean => Object.values(related).some(({ same }) => `${same}` === name);
+  const own = Object.entries(operations).flatMap(([name, { once, scheduled }]) =>
+    (once !== undefined || scheduled) && !isAlone(name) ? [[name, { same: [name] }]] : [],
+  );
+  return { ...related, ...Object.fromEntries(own) };
+}
+
+export function memberNamesOf({ same, inOrder, race }: GroupFile): readonly string[] {
+  return same ?? inOrder ?? race ?? [];
+}
+
+export function kindOfGroup({ operations }: FileWithGroups, { same, race }: GroupFile): GroupKind {
+  if (same === undefined) return race === undefined ? "inOrder" : "race";
+  if (same.length > 1) return "same";
+  return operations[`${same}`]?.scheduled ? "scheduled" : "once";
+}
+
 /** The groups of a file, as far as they are known before a run. */
-export function groupOutlinesOf(
-  file: Parameters<typeof webhooksOf>[0] & { readonly related?: Readonly<Record<string, GroupFile>> | undefined },
-): readonly GroupOutline[] {
+export function groupOutlinesOf(file: Parameters<typeof webhooksOf>[0] & FileWithGroups): readonly GroupOutline[] {
   return [
-    ...Object.entries(file.related ?? {}).map(
-      ([name, { same }]): GroupOutline => ({ name, kind: same ? "same" : "inOrder" }),
-    ),
+    ...Object.entries(groupsIn(file)).map(([name, one]) => ({ name, kind: kindOfGroup(file, one) })),
     ...(webhooksOf(file).length > 0 ? [{ name: "Stripe's webhook", kind: "inOrder" } as const] : []),
   ];
 }

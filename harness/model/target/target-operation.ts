@@ -35,7 +35,7 @@ const operationKeys = z.strictObject({
       method: z
         .enum(["POST", "PUT", "PATCH", "DELETE", "GET"])
         .default("POST")
-        .describe("The method of the request. `GET` only for a member of `related`"),
+        .describe("The method of the request. `GET` only with `once` or `scheduled`, or for a member of `related`"),
       path: path.describe("The path of the request. It may contain ${operation}, like the body"),
       headers: headers.optional().describe("Headers in addition to those of the caller"),
       body: z
@@ -55,6 +55,17 @@ const operationKeys = z.strictObject({
     .describe(
       "Instead of `request`: a shell command that handles whatever is due, and then ends. It is always `scheduled`, and runs as a replica does: in its folder and sandbox, with `start.env`. Exit code 0 is a success, and after any other end it runs again",
     ),
+  once: z
+    .string()
+    .optional()
+    .describe(
+      "For a request without a key: it takes effect once for each object. The name of the step of `setup` that makes the object, or `operation` if ${operation} names it",
+    ),
+  scheduled: z
+    .boolean()
+    .optional()
+    .describe("`true`: it handles whatever is due, as a cron job does. Its `setup` makes an item due"),
+  caller: z.string().optional().describe("For a member of `race`: the caller who sends it. Default: the first"),
   success: z.array(status).min(1).default([200, 201, 202, 204]).describe("Statuses that acknowledge the operation"),
   pending: pending
     .optional()

@@ -101,7 +101,7 @@ export function isRefusal(outcome: Outcome): outcome is Responded {
 }
 
 /** The narrowest first: the whole body with any ids, then its error code. Other errors may have the same status. */
-function patternsOf(refusal: Responded, isInvalidToo: boolean): readonly ResponsePattern[] {
+export function patternsOf(refusal: Responded, isInvalidToo: boolean): readonly ResponsePattern[] {
   const { status, body } = refusal;
   const code = errorCodeOf(refusal);
   if (body.text.trim() === "" && isInvalidToo) return [];

@@ -26,7 +26,8 @@ const SHARED_FROM = 5;
 /** It lasts until the next one begins. */
 interface Window {
   readonly trial: Trial | null;
-  readonly isInFlight: boolean;
+  /** What is in flight. */
+  readonly phase: "setup" | "members" | "nothing";
   /** Where each log stood at its beginning. */
   readonly positions: readonly bigint[];
   readonly at: number;
@@ -54,6 +55,10 @@ export class Bookings {
   commits: readonly (readonly Commit[])[] = [];
   /** Tables and routes that change all the time. What names no object there is left out. */
   readonly background = new Set<string>();
+  /** Its members take whatever is due. What they do to the object of a trial that has ended is left out. */
+  takesAll = false;
+  /** The changes that `changes` has left out for that reason. */
+  readonly ofLaterRuns = new WeakSet<RowChange>();
   readonly #stage: Stage;
   /** How many commits of each database came before the group. */
   readonly #earlier: readonly number[];
@@ -89,11 +94,18 @@ export class Bookings {
   }
 
   /** What follows the work belongs to the trial too, until another one has its turn. */
-  async during<Value>(trial: Trial, work: () => Promise<Value>): Promise<Value> {
-    await this.#open(trial, true);
+  async during<Value>(trial: Trial, work: () => Promise<Value>, phase: Window["phase"] = "members"): Promise<Value> {
+    await this.#open(trial, phase);
     const value = await work();
-    await this.#open(trial, false);
+    await this.#open(trial, "nothing");
     return value;
+  }
+
+  /** Nothing that happens during `work` is booked. */
+  async outside(work: () => Promise<void>): Promise<void> {
+    await this.#open(null, "members");
+    await work();
+    await this.idle();
   }
 
   afterResponse(): Promise<void> {
@@ -102,7 +114,7 @@ export class Bookings {
 
   /** From now on, only a name ties a change to an object. */
   idle(): Promise<void> {
-    return this.#open(null, false);
+    return this.#open(null, "nothing");
   }
 
   /** Waits until nothing has happened for this long. False: the work did not stop. */
@@ -141,9 +153,13 @@ export class Bookings {
 
   /** The tables and routes that were written since the last look. */
   async newPlaces(): Promise<readonly string[]> {
+    return (await this.newWork()).map(({ place }) => place);
+  }
+
+  async newWork(): Promise<readonly Activity[]> {
     const fresh = (await this.activity()).filter(({ write }) => !this.#seen.has(write));
     for (const { write } of fresh) this.#seen.add(write);
-    return fresh.map(({ place }) => place);
+    return fresh;
   }
 
   /** In the order of each log. */
@@ -163,7 +179,7 @@ export class Bookings {
         const trial = byMarker.get(marker);
         for (const same of grouped(owned, ({ change }) => change.table.name).values()) {
           const others = new Set(same.map(({ commit }) => windowOf(commit)?.trial));
-          const isShared = trial === this.#trials[0] && others.size >= SHARED_FROM;
+          const isShared = !this.takesAll && trial === this.#trials[0] && others.size >= SHARED_FROM;
           if (!isShared) for (const { change } of same) owners.set(change, trial);
         }
       }
@@ -171,6 +187,10 @@ export class Bookings {
         const window = windowOf(commit);
         return commit.changes.flatMap((change) => {
           const owner = owners.get(change);
+          if (this.#isOfLaterRun(owner, window)) {
+            this.ofLaterRuns.add(change);
+            return [];
+          }
           // It is the work of an earlier group, or of the service itself.
           if (owner === undefined && (owners.has(change) || this.background.has(change.table.name))) return [];
           return { ...bookingOf(owner, window, commit.atMs - clockMs), change, commit };
@@ -192,19 +212,30 @@ export class Bookings {
       const isWork = call.noun !== null || call.result === "undeclared";
       if (!isWork || (owner === undefined && this.background.has(call.route))) return [];
       const window = this.#windows.findLast(({ at }) => at <= call.at);
-      return { ...bookingOf(owner?.trial, window, call.at), call };
+      return this.#isOfLaterRun(owner?.trial, window) ? [] : { ...bookingOf(owner?.trial, window, call.at), call };
     });
   }
 
-  async #open(trial: Trial | null, isInFlight: boolean): Promise<void> {
+  #isOfLaterRun(owner: Trial | undefined, window: Window | undefined): boolean {
+    if (!this.takesAll || window?.phase !== "members") return false;
+    return window.trial === null || (owner !== undefined && owner !== window.trial);
+  }
+
+  async #open(trial: Trial | null, phase: Window["phase"]): Promise<void> {
     const at = performance.now();
     const positions = (await this.#stage.state.tables?.positions()) ?? [];
-    this.#windows.push({ trial, isInFlight, positions, at });
+    this.#windows.push({ trial, phase, positions, at });
   }
 }
 
 function bookingOf(owner: Trial | undefined, window: Window | undefined, at: number): Booking {
   const trial = owner ?? window?.trial ?? null;
   const isOverdue = window !== undefined && (trial === null || trial !== window.trial);
-  return { trial, isNamed: owner !== undefined, isLate: isOverdue || !window?.isInFlight, isOverdue, at };
+  return {
+    trial,
+    isNamed: owner !== undefined,
+    isLate: isOverdue || (window?.phase ?? "nothing") === "nothing",
+    isOverdue,
+    at,
+  };
 }

@@ -39,7 +39,8 @@ export async function playFaults(
   ];
 }
 
-async function faultTrialsOf(runner: ObjectRunner, { sequence, events }: Faulted): Promise<readonly TrialPlan[]> {
+async function faultTrialsOf(runner: ObjectRunner, faulted: Faulted): Promise<readonly TrialPlan[]> {
+  const { sequence, events, hasDuplicates } = faulted;
   if (events.length === 0) return [];
   const points = new Map<string, readonly HandlerPoint[]>();
   await runner.playOwn(sequence, async (trial) => {
@@ -53,7 +54,7 @@ async function faultTrialsOf(runner: ObjectRunner, { sequence, events }: Faulted
     }
     return false;
   });
-  return faultTrials(sequence, (member) => points.get(member) ?? []);
+  return faultTrials(sequence, (member) => points.get(member) ?? [], hasDuplicates);
 }
 
 /** The first kill of each handler comes before the second kill of any. */

@@ -1,4 +1,5 @@
 /** Turns the operations and deliveries of a target file into the members of a group. */
+import { randomUUID } from "node:crypto";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { Variant } from "../../model/run/trial-plan.ts";
@@ -7,7 +8,7 @@ import type { Headers } from "../../model/target/operation.ts";
 import { plainText, withKeyInBody } from "../../model/target/payload.ts";
 import { formText } from "../../model/target/payload-form.ts";
 import { contentTypeOf, filledBody, filledPath } from "../../model/target/payload-format.ts";
-import type { GroupKind } from "../../model/target/related.ts";
+import { type GroupKind, isKeyless } from "../../model/target/related.ts";
 import { signatureOf } from "../../model/target/signature.ts";
 import type { TargetOperation } from "../../model/target/target.ts";
 import { signAsRead } from "../calibration/signing-secret.ts";
@@ -16,11 +17,14 @@ import { namesFor } from "../sending/operation-names.ts";
 import type { Stage } from "../stage.ts";
 import { isTypeHeader, timeFieldsIn, typeFieldIn, UNKNOWN_TYPE } from "./envelope.ts";
 import type { Member, Message, RelatedObject } from "./group.ts";
+import { KnownResponses } from "./known-responses.ts";
 
 interface Described {
   readonly name: string;
   readonly operation: TargetOperation;
   readonly way: Member["way"];
+  readonly caller: string;
+  readonly kind: GroupKind;
 }
 
 export function membersOf(stage: Stage, names: readonly string[], kind: GroupKind): readonly Member[] {
@@ -28,18 +32,25 @@ export function membersOf(stage: Stage, names: readonly string[], kind: GroupKin
   const all = names.map((name): Described => {
     const [operation, delivery] = [operations[name], deliveries?.[name]];
     if (operation === undefined) throw new Error(`the target file has no member ${name}`);
-    return { name, operation, way: delivery === undefined ? "request" : delivery.queue ? "queue" : "webhook" };
+    const way = delivery === undefined ? "request" : delivery.queue ? "queue" : "webhook";
+    return { name, operation, way, caller: operation.caller ?? Object.keys(callers)[0] ?? "", kind };
   });
   const events = all.filter(({ way }) => way !== "request");
   // In a file with operations, the callers are clients and not senders.
   const hasClients = Object.keys(operations).some((name) => deliveries?.[name] === undefined);
-  const [caller = ""] = Object.keys(callers);
+  /** A race may have one operation several times. */
+  const nameAt = (index: number): string => {
+    const count = names.slice(0, index + 1).filter((one) => one === names[index]).length;
+    return `${names[index]}${count > 1 ? `#${count}` : ""}`;
+  };
   /** How many members have happened at the sender, by marker. */
   const happened = new Map<string, number>();
   return all.map((member, index) => ({
-    name: member.name,
+    name: nameAt(index),
+    endpoint: member.name,
     way: member.way,
-    ...((member.way === "request" || !hasClients) && { caller }),
+    ...((member.way === "request" || !hasClients) && { caller: member.caller }),
+    ...(isKeyless(kind) && { responses: new KnownResponses(stage.target.contract, member.operation) }),
     message(object, variant) {
       const count = Math.max(happened.get(object.marker) ?? 0, kind === "same" ? all.length : index + 1);
       for (const event of all.slice(happened.get(object.marker) ?? 0, count).filter((one) => events.includes(one))) {
@@ -86,14 +97,16 @@ function messageOf(
   object: Pick<RelatedObject, "marker" | "values">,
   template: Template,
 ): Message {
-  const { name, way, operation } = member;
+  const { name, way, operation, caller, kind } = member;
   const { method, path, form } = operation.request;
   const { contract, file, onlyMembers } = stage.target;
-  const id = fittedKey(namesFor(stage.runId, object.marker, name, 1).uuid, contract);
-  const ofCaller = stage.sessions.valuesOf(Object.keys(file.callers)[0] ?? "");
+  // Each click is a new request, so a key that the file asks for is new too.
+  const id = fittedKey(isKeyless(kind) ? randomUUID() : namesFor(stage.runId, object.marker, name, 1).uuid, contract);
+  const ofCaller = stage.sessions.valuesOf(caller);
   const values = { key: id, message: id, ...ofCaller, ...object.values, operation: object.marker };
   const { placement } = contract.key;
-  const isKeyed = way === "request" && method !== "GET";
+  const hasId = method !== "GET" && kind !== "once" && kind !== "scheduled";
+  const isKeyed = way === "request" && hasId;
   // A member that needs no key may refuse a field that it does not know.
   const ofContract = isKeyed && "body" in placement && !onlyMembers?.includes(name) ? placement.body : undefined;
   const place = file.deliveries?.[name]?.id ?? ofContract;
@@ -111,5 +124,5 @@ function messageOf(
     ...(operation.sign && signatureOf(signAsRead(operation.sign), id, body, at)),
   };
   const request = { method: way === "queue" ? "PUBLISH" : method, path: filledPath(path, values), headers, body };
-  return { request, id: method === "GET" ? null : id };
+  return { request, id: hasId ? id : null };
 }

@@ -8,6 +8,7 @@ import { randomOf } from "../../core/random.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { isKeyless } from "../../model/target/related.ts";
 import { faultOf } from "../../plan/handler-faults.ts";
 import { randomTrial } from "../../plan/random-trials.ts";
 import type { Disturbable, GroupPlan } from "../../plan/trial-steps.ts";
@@ -21,6 +22,8 @@ import type { TrialTools } from "./trial.ts";
 
 /** Random trials are drawn in waves. Each look at the tables reads those of all earlier objects, so their number has a limit. */
 const RANDOM_TRIALS = { wave: 10, most: 300 };
+/** No other scenario kills an action without a key. */
+const KEYLESS_KILLS = 8;
 
 export type RelatedStep = Extract<Step, { do: "related" }>;
 
@@ -58,7 +61,7 @@ async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: 
   const { only, search, withoutInterleavings } = step;
   const chosen = only?.trials.filter((one) => !faultOf(one)) ?? (search?.do === "explore" ? [] : undefined);
   // Without its repeats, the judge cannot tell a second effect of one fact from a row for each attempt.
-  const repeats = plan.others.filter(({ kind }) => kind === "repeat" && runner.group.kind === "same");
+  const repeats = plan.others.filter(({ kind }) => kind === "repeat" && runner.group.kind !== "inOrder");
   const others = chosen === undefined ? plan.others : [...chosen, ...repeats];
   if (runner.pace.isInStep) await runner.play([...plan.clean, ...others]);
   else {
@@ -68,7 +71,7 @@ async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: 
     if (isHasty && (await overdueIn(runner.bookings)).length > 0) return false;
     await runner.play(others);
   }
-  if (runner.group.kind === "same" && !only && !search && withoutInterleavings === null)
+  if (runner.group.kind !== "inOrder" && !only && !search && withoutInterleavings === null)
     await playInterleavings(runner, plan.races);
   // Late work without a name shows only after the last trial. A held request may outlast it, so a clean one comes last.
   if (isFirst) await runner.play(plan.twins.filter(({ story }) => story === undefined).slice(-1));
@@ -79,7 +82,7 @@ async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: 
 async function playLast({ runner, plan }: Course, step: RelatedStep): Promise<readonly string[]> {
   const { only, search, withoutInterleavings, rounds } = step;
   const endsAt = performance.now() + (search?.ms ?? 0);
-  const needsInterleavings = search === undefined ? runner.group.kind === "same" : search.do === "explore";
+  const needsInterleavings = search === undefined ? runner.group.kind !== "inOrder" : search.do === "explore";
   const unexplored =
     needsInterleavings && withoutInterleavings ? [`no interleaving was run: ${withoutInterleavings}`] : [];
   if (only !== undefined) {
@@ -93,7 +96,8 @@ async function playLast({ runner, plan }: Course, step: RelatedStep): Promise<re
       "`explore` injects no fault into handlers, and keeps messages in their order: `run` does both",
     ];
   }
-  const unfaulted = await playFaults(runner, plan.faulted, search === undefined ? rounds : Infinity);
+  const killsMax = isKeyless(runner.group.kind) ? Math.max(rounds, KEYLESS_KILLS) : rounds;
+  const unfaulted = await playFaults(runner, plan.faulted, search === undefined ? killsMax : Infinity);
   if (search !== undefined) await playRandom(runner, plan.disturbable, search.seed, endsAt);
   return [...unexplored, ...unfaulted];
 }

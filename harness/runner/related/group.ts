@@ -3,6 +3,7 @@ import type { TrialPlan, Variant } from "../../model/run/trial-plan.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import type { GroupOutline } from "../../model/target/related.ts";
+import type { KnownResponses } from "./known-responses.ts";
 
 export interface Group extends GroupOutline {
   /** In the declared order. */
@@ -12,6 +13,8 @@ export interface Group extends GroupOutline {
   /** False: no work follows `setUp`. */
   readonly hasSetup: boolean;
   readonly read?: Read;
+  /** Only for a race. */
+  readonly winners?: number;
   /** Only if the first member is a request that makes a stand-in send the others. */
   readonly flow?: Sender;
 }
@@ -43,6 +46,8 @@ export interface Member {
   readonly isOpening?: boolean;
   /** Whose headers and token it carries. */
   readonly caller?: string;
+  /** Only without a key. */
+  readonly responses?: KnownResponses;
   /** Called right before each send. Null: it has no such variant. */
   message(object: Pick<RelatedObject, "marker" | "values">, variant: Variant): Message | null;
 }

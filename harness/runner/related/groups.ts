@@ -1,6 +1,7 @@
 /** The groups that a run sends: those of the target file. */
 import { randomUUID } from "node:crypto";
-import type { GroupFile } from "../../model/target/related.ts";
+import { type GroupFile, kindOfGroup, memberNamesOf } from "../../model/target/related.ts";
+import type { Setup } from "../../model/target/setup.ts";
 import { requestOf } from "../sending/caller-request.ts";
 import type { Stage } from "../stage.ts";
 import { membersOf } from "./file-members.ts";
@@ -8,19 +9,36 @@ import type { Group, Read } from "./group.ts";
 
 export function groupsOf(stage: Stage): readonly Group[] {
   const { target, sessions, setups } = stage;
-  const [caller = ""] = Object.keys(target.file.callers);
-  return Object.entries(target.file.related ?? {}).map(([name, { setup = {}, same, inOrder = [], read }]): Group => {
-    const kind = same ? "same" : "inOrder";
+  const { file } = target;
+  return Object.entries(file.related ?? {}).map(([name, group]): Group => {
+    const { setup = {}, read, winners } = group;
+    const kind = kindOfGroup(file, group);
+    const members = membersOf(stage, memberNamesOf(group), kind);
+    const [caller = ""] = Object.keys(file.callers);
+    const place = `${kind !== "race" && members.some((one) => one.name === name) ? "operations" : "related"}.${name}.setup`;
+    const setUp = (reference: string, operation: string) =>
+      setups.run({ reference, endpoint: name, caller }, setup, place, operation);
     return {
       name,
       kind,
-      members: membersOf(stage, same ?? inOrder, kind),
-      setUp: ({ marker: reference }) =>
-        setups.run({ reference, endpoint: name, caller }, setup, `related.${name}.setup`),
+      members,
+      async setUp({ marker, plan }) {
+        if (plan.kind === "idle") return {};
+        const values = await setUp(marker, marker);
+        if (kind !== "scheduled" || makesSeveral(setup)) return values;
+        const second = Object.entries(await setUp(marker, `${marker}-2`));
+        return { ...values, ...Object.fromEntries(second.map(([step, value]) => [`${step} 2`, value])) };
+      },
       hasSetup: Object.keys(setup).length > 0,
       ...(read && { read: readOf(read, caller, sessions) }),
+      ...(winners !== undefined && { winners }),
     };
   });
+}
+
+function makesSeveral(setup: Setup): boolean {
+  const routes = Object.values(setup).map(({ request }) => `${request.method} ${request.path}`);
+  return new Set(routes).size < routes.length;
 }
 
 function readOf(read: NonNullable<GroupFile["read"]>, caller: string, sessions: Stage["sessions"]): Read {

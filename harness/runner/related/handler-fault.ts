@@ -40,40 +40,83 @@ export async function pointsDuring(stage: Stage, send: () => Promise<unknown>): 
   await send().finally(stop);
   for (const { table, kind: verb } of (await changesSoFar()).filter((change) => !known.has(change)))
     seen.push({ at: performance.now(), point: { kind: "write", place: table.name, verb } });
-  for (const call of calls.slice(earlier).filter(({ result }) => result !== "undeclared"))
-    seen.push({ at: call.at, point: { kind: call.noun === null ? "lookup" : "call", place: siteOf(call) } });
+  const made = calls.slice(earlier).filter(({ result }) => result !== "undeclared");
+  for (const [index, call] of made.entries()) {
+    const place = siteOf(call);
+    const nth = made.slice(0, index + 1).filter((one) => siteOf(one) === place).length;
+    seen.push({ at: call.at, point: call.noun === null ? { kind: "lookup", place } : { kind: "call", place, nth } });
+  }
   return seen.sort((one, other) => one.at - other.at).map(({ point }) => point);
 }
 
+interface Failing {
+  readonly trial: Trial;
+  readonly member: Member;
+  readonly fault: HandlerFault;
+  send(): Promise<unknown>;
+  /** Runs while the handler is held right before the fault. */
+  meanwhile?(): Promise<void>;
+}
+
 /** Resolves to whether the fault fired. */
-export async function underFault(
-  { stage, faults }: TrialTools,
-  trial: Trial,
-  member: Member,
-  { id, at: { statement: due, place, verb }, isAfter }: HandlerFault,
-  send: () => Promise<unknown>,
-): Promise<boolean> {
+export async function underFault(tools: TrialTools, failing: Failing): Promise<boolean> {
+  const { stage, faults } = tools;
+  const { trial, member, send, meanwhile } = failing;
+  const { id, at, isAfter } = failing.fault;
+  const { statement: due, place, verb } = at;
   const names = trial.namesOf(member);
   if (verb !== undefined) {
     await stage.running.controls.sqlite?.chooseWrite({ table: place, verb });
     return faults.around({ fault: "write-refused", moment: 1 }, names, send);
   }
-  if (due === undefined) {
-    const behaviours = [{ do: "outage-before" }] as const;
-    return faults.around({ fault: "processor", operation: names.operation, behaviours, call: place }, names, send);
-  }
+  if (due === undefined) return underFailedCall(tools, failing);
   const fault: FaultStep = id === "kill" ? { fault: "kill-replica" } : { fault: "write-refused" };
   const arm: Arm = (strike) =>
     watchStatements(stage, ({ name, nth }, passing, position) => {
       if (name !== due.name || nth !== due.nth || position !== (isAfter ? "after" : "before")) return null;
       const words = `${id === "kill" ? `${position} ` : ""}${shortName(passing.name)}`;
       // Healing throws the error of an injection.
-      return strike(passing.replica, words).then(
-        () => (id === "kill" ? "cut" : "refuse"),
-        () => "go",
-      );
+      return Promise.resolve(meanwhile?.())
+        .then(() => strike(passing.replica, words))
+        .then(
+          () => (id === "kill" ? "cut" : "refuse"),
+          () => "go",
+        );
     });
   return faults.around(fault, names, send, arm);
+}
+
+/** The outage begins when the call waits at the stand-in, so it hits no earlier call and none of a duplicate. */
+async function underFailedCall({ stage, faults }: TrialTools, failing: Failing): Promise<boolean> {
+  const { trial, member, fault, send, meanwhile } = failing;
+  const { place: call, nth = 1 } = fault.at;
+  const calls = stage.running.dependencies?.faults;
+  if (calls === undefined) return false;
+  let release = (): void => undefined;
+  let count = 0;
+  const held = new Promise<true>((reach) => {
+    calls.gate = async (one) => {
+      if (siteOf(one) !== call || ++count !== nth) return;
+      reach(true);
+      await new Promise<void>((resolve) => {
+        release = resolve;
+      });
+    };
+  });
+  const sent = send();
+  try {
+    if (!(await Promise.race([held, sent.then(() => false)]))) return false;
+    await meanwhile?.();
+    const names = trial.namesOf(member);
+    const behaviours = [{ do: "outage-before" }] as const;
+    return await faults.around({ fault: "processor", operation: names.operation, behaviours, call }, names, () => {
+      release();
+      return sent;
+    });
+  } finally {
+    calls.gate = undefined;
+    release();
+  }
 }
 
 /** Numbers the statements of each name. The returned function ends the watch. */

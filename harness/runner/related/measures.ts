@@ -7,6 +7,7 @@ import type { Trial } from "./trial.ts";
 /** A double has 15 reliable digits. Rounding removes the noise of a sum. */
 const DIGITS = 12;
 const BY_ROW = " by row";
+const SHARED = " in two rows";
 
 type Site = Omit<RelatedMeasure, "traits">;
 export type Traits = Readonly<Partial<Record<RelatedTrait, boolean>>>;
@@ -16,6 +17,13 @@ export class Measures {
   readonly #values = new Map<Trial, Map<string, (number | string)[]>>();
   /** For each column with the name of a secret: its numbers, by their hashes. */
   readonly #hidden = new Map<string, Map<number | string, number>>();
+
+  readonly #countsShared: boolean;
+
+  /** `countsShared`: it also counts the rows that share a value, such as two invoices with one number. */
+  constructor(countsShared = false) {
+    this.#countsShared = countsShared;
+  }
 
   /** A null value only notes the traits. */
   add(trial: Trial, site: Site, value: number | string | null, traits: Traits = {}): void {
@@ -55,6 +63,7 @@ export class Measures {
     const all = [...this.#sites].flatMap(([name, site]) => [
       [name, { ...site, traits: [...site.traits] }],
       ...(this.#isSum(name) ? [[name + BY_ROW, { ...site, traits: [...site.traits, "by-row"] }]] : []),
+      ...(this.#hasShared(name) ? [[name + SHARED, { ...site, traits: ["shared"] }]] : []),
     ]);
     return Object.fromEntries(all);
   }
@@ -67,7 +76,11 @@ export class Measures {
         : values.map(String).sort().join(", ");
     const own = [...(this.#values.get(trial) ?? [])].flatMap(([name, values]) => {
       const shown = this.#shown(name, values);
-      return [[name, joined(shown)], ...(this.#isSum(name) ? [[name + BY_ROW, joined(shown.map(String))]] : [])];
+      return [
+        [name, joined(shown)],
+        ...(this.#isSum(name) ? [[name + BY_ROW, joined(shown.map(String))]] : []),
+        ...(this.#hasShared(name) ? [[name + SHARED, repeatsIn(values)]] : []),
+      ];
     });
     return Object.fromEntries(own);
   }
@@ -79,6 +92,14 @@ export class Measures {
     return this.#sites.get(name)?.kind === "value" && [...this.#values.values()].some((own) => isList(own.get(name)));
   }
 
+  /** Like a serial number, it has a new value for most objects, and some object has it twice. */
+  #hasShared(name: string): boolean {
+    if (!this.#countsShared || this.#sites.get(name)?.kind !== "value") return false;
+    const lists = [...this.#values.values()].map((own) => own.get(name) ?? []).filter(({ length }) => length > 1);
+    const isSerial = new Set(lists.flat()).size > lists.length;
+    return isSerial && lists.some((one) => repeatsIn(one) > 0) && lists.some((one) => repeatsIn(one) === 0);
+  }
+
   /** A secret is the same for all objects, or differs for each. A sum such as `token_balance` has a few values. */
   #shown(name: string, values: readonly (number | string)[]): readonly (number | string)[] {
     const numbers = this.#hidden.get(name);
@@ -86,4 +107,8 @@ export class Measures {
     const trials = [...this.#values.values()].filter((own) => own.has(name)).length;
     return numbers.size * USUAL_TRIALS_MIN > trials ? values : values.map((one) => numbers.get(one) ?? one);
   }
+}
+
+function repeatsIn(values: readonly unknown[]): number {
+  return values.length - new Set(values).size;
 }

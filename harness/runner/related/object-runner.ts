@@ -4,6 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import type { ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trial-steps.ts";
 import type { Bookings } from "./bookings.ts";
+import { takeDueItems } from "./due-items.ts";
 import type { Group, Member } from "./group.ts";
 import { ObjectSteps, REDELIVERY_MS } from "./object-steps.ts";
 import { Trial, type TrialTools } from "./trial.ts";
@@ -58,10 +59,12 @@ export class ObjectRunner {
   async playOwn(plan: TrialPlan, work: (trial: Trial) => Promise<unknown>): Promise<void> {
     const trial = await this.#setUp(plan);
     if (!this.pace.isInStep && this.group.hasSetup) await this.pause("afterSetupMs");
-    if ((await this.bookings.during(trial, () => work(trial))) === false) return;
-    if (!this.pace.isInStep) await this.pause("afterMessageMs");
-    await this.#redeliver([trial]);
-    this.trials.push(trial);
+    if ((await this.bookings.during(trial, () => work(trial))) !== false) {
+      if (!this.pace.isInStep) await this.pause("afterMessageMs");
+      await this.#redeliver([trial]);
+      this.trials.push(trial);
+    }
+    await takeDueItems(this, trial);
   }
 
   /** Takes a step within `playOwn`, and waits for its work. `around` sees the step without that wait. */
@@ -93,8 +96,11 @@ export class ObjectRunner {
     // Without the other members, a second try would be refused again.
     const isWhole = ({ plan }: Trial): boolean =>
       this.group.members.every(({ name }) => plan.steps.flatMap(membersIn).includes(name));
-    await this.#redeliver(judged.filter((one) => this.group.flow !== undefined || isWhole(one) || one.hasFailed));
+    const mayGoOn = (one: Trial): boolean =>
+      this.group.kind === "race" ? one.plan.kind !== "clean" : this.group.flow !== undefined || isWhole(one);
+    await this.#redeliver(judged.filter((one) => mayGoOn(one) || one.hasFailed));
     this.trials.push(...judged);
+    for (const trial of batch) await takeDueItems(this, trial);
   }
 
   async #redeliver(trials: readonly Trial[]): Promise<void> {
@@ -113,14 +119,20 @@ export class ObjectRunner {
     await this.bookings.afterResponse();
   }
 
-  async #setUp(plan: TrialPlan): Promise<Trial> {
-    // A row that names no object then belongs to the one before it.
-    await this.tools.stage.state.rules?.look(this.tools.stage.signal);
+  /** It has no object yet. */
+  newTrial(plan: TrialPlan): Trial {
     const names = this.tools.builder.namesOf(`${this.group.name}-${this.bookings.objectCount + 1}`);
     const trial = new Trial(this.tools, names, plan);
     this.tools.stage.state.trialPlans.set(trial.marker, plan);
     this.bookings.add(trial);
-    trial.values = await this.bookings.during(trial, () => this.group.setUp(trial));
+    return trial;
+  }
+
+  async #setUp(plan: TrialPlan): Promise<Trial> {
+    // A row that names no object then belongs to the one before it.
+    await this.tools.stage.state.rules?.look(this.tools.stage.signal);
+    const trial = this.newTrial(plan);
+    trial.values = await this.bookings.during(trial, () => this.group.setUp(trial), "setup");
     return trial;
   }
 

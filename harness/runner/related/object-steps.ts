@@ -1,10 +1,12 @@
 /** Takes one step of a trial: a delivery, a delivery that is held while others arrive, or one with a fault. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ObjectStep } from "../../model/run/trial-plan.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import type { Group, Member } from "./group.ts";
 import { underFault } from "./handler-fault.ts";
 import { holdingCommit } from "./held-commit.ts";
 import { interleaveAgain } from "./interleave.ts";
+import { isRedirect } from "./known-responses.ts";
 import type { Trial, TrialTools } from "./trial.ts";
 
 /** The pauses before a refused message comes again. */
@@ -72,13 +74,40 @@ export class ObjectSteps {
     await this.#group.flow?.goOn(trial);
   }
 
-  async #fail(trial: Trial, member: Member, { fault }: Extract<ObjectStep, { do: "fail" }>): Promise<void> {
-    const send = () => trial.send([member], () => this.nextReplica());
-    trial.isMoot = !(await underFault(this.#tools, trial, member, fault, send));
-    for (const ms of REDELIVERY_MS) {
-      if (!trial.open.includes(member)) return;
-      await sleep(ms, undefined, { signal: this.#tools.stage.signal });
-      await trial.sendAgain(member, this.nextReplica());
+  async #fail(
+    trial: Trial,
+    member: Member,
+    { fault, hasDuplicate }: Extract<ObjectStep, { do: "fail" }>,
+  ): Promise<void> {
+    const { signal, target } = this.#tools.stage;
+    const { responses } = member;
+    const replica = this.nextReplica();
+    const told: Outcome[] = [];
+    let duplicate: Promise<void> | undefined;
+    const meanwhile = (): Promise<void> => {
+      // A redirect leads to the present state, and claims nothing.
+      duplicate = trial
+        .send([member], () => replica + 1)
+        .then((outcomes) => {
+          told.push(...outcomes.filter((one) => one.kind === "responded" && !isRedirect(one.status)));
+        });
+      return untilEndedOrBlocked(duplicate, 2 * (this.#tookMs.get(member) ?? 0));
+    };
+    const send = async () => told.push(...(await trial.send([member], () => replica)));
+    trial.isMoot = !(await underFault(this.#tools, { trial, member, fault, send, ...(hasDuplicate && { meanwhile }) }));
+    await duplicate;
+    const isScheduled = this.#group.kind === "scheduled";
+    // A scheduled run may report success although an item has failed. The next run comes in any case.
+    if (isScheduled) told.length = 0;
+    const isOver = (): boolean =>
+      responses === undefined
+        ? !trial.open.includes(member)
+        : told.some((one) => (isScheduled ? responses.isAccepted(one) : responses.saysDone(one)));
+    const waitsMs = (responses && !trial.isMoot && target.file.work?.comesBackMs) || [];
+    for (const ms of isScheduled ? [waitsMs, REDELIVERY_MS].flat() : [REDELIVERY_MS, waitsMs].flat()) {
+      if (isOver()) return;
+      await sleep(ms, undefined, { signal });
+      told.push(...(await trial.sendAgain(member, this.nextReplica())));
     }
   }
 

@@ -1,8 +1,10 @@
 /** Waits for the last work of a group, and records what each of its trials has left behind. */
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
-import type { RelatedGroup } from "../../model/run/related.ts";
+import { ACCEPTED, type RelatedGroup } from "../../model/run/related.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import { isKeyless } from "../../model/target/related.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import { isRefusal } from "../calibration/refused-repeats.ts";
 import { rulesOf } from "../tables/table-rules.ts";
 import { CellReader } from "./cell-reader.ts";
 import { Measures } from "./measures.ts";
@@ -21,7 +23,8 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
     pace,
     tools: { stage },
   } = runner;
-  const { name, kind, members, read } = runner.group;
+  const { name, kind, members, read, winners } = runner.group;
+  const repeat = members[0]?.responses?.repeat;
   const { beganMs } = played;
   const { file } = stage.target;
   // A job for an early or a failed event may come back.
@@ -36,10 +39,13 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   const hasBackgroundWork = hasJobs && comesBackMs === undefined;
   const { tables = [], omitted: unwatched = [], failure = [] } = stage.state.tables?.scope ?? {};
   const readers = new Map(trials.map((trial) => [trial, new CellReader(stage, trial, beganMs)]));
-  const measures = new Measures();
+  const measures = new Measures(isKeyless(kind));
   // A lost stream would show every later effect as missing.
   const overwritten = failure.length > 0 ? [] : measureTables(bookings, measures, readers);
   measureCalls(stage, bookings, measures);
+  if (kind === "race")
+    for (const trial of trials)
+      measures.add(trial, { source: "response", kind: "count", place: ACCEPTED }, trial.acceptedCount);
   const queries = await measureQueries(stage, measures, readers);
   const ofRead = read && (await measureReads(stage, read, measures, readers));
   const calls = bookings.calls().map(({ call }) => call);
@@ -70,6 +76,9 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
     name,
     kind,
     members: members.map((one) => one.name),
+    ...(winners !== undefined && { winners }),
+    ...(repeat && isRefusal(repeat) && { refusesRepeats: true }),
+    ...(isKeyless(kind) && comesBackMs !== undefined && { hasWaited: true }),
     tables,
     isQuiet,
     hasBackgroundWork,

@@ -1,9 +1,12 @@
 /** Runs the groups of one kind that the target file declares. */
 
+import { describe, type Outcome } from "../../model/target/operation.ts";
+import { isKeyless } from "../../model/target/related.ts";
 import { groupPlan } from "../../plan/group-trials.ts";
 import { membersIn, trialOf } from "../../plan/trial-steps.ts";
 import { learnSecret } from "../calibration/signing-secret.ts";
 import type { Bookings } from "./bookings.ts";
+import { takesOtherObjects } from "./due-items.ts";
 import type { Group, Member } from "./group.ts";
 import { type Course, type RelatedStep, runGroup } from "./group-run.ts";
 import { groupsOf } from "./groups.ts";
@@ -21,7 +24,9 @@ export async function runGroups(step: RelatedStep, tools: TrialTools): Promise<v
 
 async function courseOf(group: Group, rounds: number, tools: TrialTools, bookings: Bookings): Promise<Course> {
   const { kind, members } = group;
+  bookings.takesAll = kind === "scheduled";
   const first = await warmUp(new ObjectRunner(tools, group, bookings, AT_ONCE));
+  bookings.takesAll ||= await takesOtherObjects(new ObjectRunner(tools, group, bookings, AT_ONCE));
   const namesOf = (some: readonly Member[]) => some.map(({ name }) => name);
   const events = namesOf(members.filter(({ way }) => way !== "request"));
   const all = groupPlan({ kind, members: namesOf(members), events }, rounds);
@@ -32,12 +37,21 @@ async function courseOf(group: Group, rounds: number, tools: TrialTools, booking
   const course: Course = {
     runner,
     plan: { ...all, others },
-    omitted: untestedAlone(group, tools),
+    omitted: isKeyless(kind) ? unseenIn(group) : untestedAlone(group, tools),
     async slowedBy({ quietMs, isUnnamed, isOfSetup }) {
       // Also if the trials so far hold, a fault must not reach the job of another object.
-      runner.pace = { afterSetupMs: quietMs, afterOpeningMs: 0, afterMessageMs: quietMs, isInStep: !isUnnamed };
+      runner.pace = {
+        afterSetupMs: quietMs,
+        afterOpeningMs: 0,
+        afterMessageMs: quietMs,
+        isInStep: !isUnnamed && !bookings.takesAll,
+      };
       const needsPauses =
-        kind === "inOrder" || isUnnamed || isOfSetup || runner.trials.some(({ open }) => open.length > 0);
+        kind === "inOrder" ||
+        bookings.takesAll ||
+        isUnnamed ||
+        isOfSetup ||
+        runner.trials.some(({ open }) => open.length > 0);
       return needsPauses ? { ...course, runner: new ObjectRunner(tools, group, bookings, runner.pace) } : course;
     },
   };
@@ -52,22 +66,42 @@ function untestedAlone({ name, members }: Group, { stage: { target } }: TrialToo
   return alone.length === 0 ? [] : [`only the group ${name} sends ${alone.join(", ")}, without the other scenarios`];
 }
 
+function unseenIn({ name, kind, members }: Group): readonly string[] {
+  if (kind === "race") return [`the requests of ${name} got no faults. An operation with \`once\` gets them`];
+  if (kind === "scheduled")
+    return [
+      `all runs of ${name} came on one day, for a few items. A guard that depends on the date, and a limit on the size of a batch, were not tested`,
+    ];
+  const repeat = members[0]?.responses?.repeat;
+  const isError = repeat !== undefined && (repeat.kind !== "responded" || repeat.status >= 500);
+  return isError
+    ? [`the repeat of a successful ${name} gets ${describe(repeat)}, so its client may retry for ever`]
+    : [];
+}
+
 /** The first requests fill caches, and make the rows that all objects share. They also show how a secret is read. */
 async function warmUp(runner: ObjectRunner): Promise<Trial> {
   const { target, running } = runner.tools.stage;
+  const { kind, members } = runner.group;
+  const [firsts, repeats]: [Outcome[], Outcome[]] = [[], []];
   const play = (replica: number) =>
     runner.playOwn(trialOf("clean", []), async (trial) => {
-      for (const member of runner.group.members) {
+      const send = (member: Member) => trial.send([member], () => replica);
+      for (const member of members) {
         const sign = target.file.operations[member.name]?.sign;
         const isAccepted = async (): Promise<boolean> => {
-          const [outcome] = await trial.send([member], () => replica);
+          const [outcome] = await send(member);
           return outcome?.kind === "responded" && outcome.status < 300;
         };
         if (sign !== undefined) await learnSecret(sign, isAccepted);
-        await isAccepted();
+        firsts.push(...(await send(member)));
+        if (kind === "once") repeats.push(...(await send(member)));
       }
     });
-  for (const replica of running.urls.keys()) await play(replica);
+  // What differs between two samples of a response is an id.
+  const samples = Math.max(running.urls.length, kind === "once" ? 2 : 1);
+  for (let replica = 0; replica < samples; replica += 1) await play(replica);
+  if (kind === "once") members[0]?.responses?.learn(firsts, repeats);
   const [first] = runner.trials;
   if (first === undefined) throw new Error("the target has no URL");
   return first;

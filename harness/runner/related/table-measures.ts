@@ -1,7 +1,7 @@
 /** Measures what the tables hold of each object: its own rows as they are in the end, and what it added to shared rows. */
 import { grouped } from "../../core/grouped.ts";
 import { cellsOf } from "../../probes/tables/cell-values.ts";
-import type { RowChange, Values } from "../../probes/tables/change-log.ts";
+import type { Commit, RowChange, Values } from "../../probes/tables/change-log.ts";
 import { differencesOf } from "../../probes/tables/differences.ts";
 import { livesIn } from "../../probes/tables/row-lives.ts";
 import type { BookedChange, Bookings } from "./bookings.ts";
@@ -15,9 +15,14 @@ export function measureTables(
   measures: Measures,
   readers: ReadonlyMap<Trial, CellReader>,
 ): readonly string[] {
-  const lives = new Map(watch.commits.flatMap((commits) => [...livesIn(commits)]));
+  const booked = watch.changes();
+  const own = (commit: Commit): Commit => ({
+    ...commit,
+    changes: commit.changes.filter((change) => !watch.ofLaterRuns.has(change)),
+  });
+  const lives = new Map(watch.commits.flatMap((commits) => [...livesIn(commits.map(own))]));
   const overwritten = new Set<string>();
-  for (const [life, changes] of grouped(watch.changes(), ({ change }) => lives.get(change))) {
+  for (const [life, changes] of grouped(booked, ({ change }) => lives.get(change))) {
     const [first] = changes;
     const { trial, change } = first;
     const place = change.table.name;

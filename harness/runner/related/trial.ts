@@ -1,9 +1,10 @@
 /** One object of a group, and the messages that are sent about it. */
 import type { RelatedTrial } from "../../model/run/related.ts";
-import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { isOverlap, type TrialPlan } from "../../model/run/trial-plan.ts";
 import { type Attempt, describe, excerpt, type Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
+import { saysInProgress } from "../../model/target/retry-signal.ts";
 import { redacted, redactedHeaders, redactedOutcome } from "../../model/target/secrets.ts";
 import { faultOf } from "../../plan/handler-faults.ts";
 import type { FaultRunner } from "../faults/fault-runner.ts";
@@ -37,6 +38,7 @@ export class Trial implements RelatedObject {
   /** The members that were not accepted yet, with their last outcomes. */
   readonly #refused = new Map<Member, Outcome>();
   readonly #accepted = new Set<Member>();
+  readonly #sentAgain = new Set<Member>();
 
   constructor(tools: TrialTools, names: OperationNames, plan: TrialPlan) {
     this.#tools = tools;
@@ -52,7 +54,14 @@ export class Trial implements RelatedObject {
 
   /** The members that a sender or a client would send again. */
   get open(): readonly Member[] {
-    return [...this.#refused].flatMap(([member, outcome]) => (isSentAgain(member, outcome) ? member : []));
+    // Without a key, any refusal may only mean that another request was in the way.
+    const mayBeBusy = (member: Member): boolean =>
+      member.responses !== undefined && this.plan.steps.some(isOverlap) && !this.#sentAgain.has(member);
+    return [...this.#refused].flatMap(([one, outcome]) => (isSentAgain(one, outcome) || mayBeBusy(one) ? one : []));
+  }
+
+  get acceptedCount(): number {
+    return this.#accepted.size;
   }
 
   /** A member got a server error or no response. */
@@ -76,8 +85,9 @@ export class Trial implements RelatedObject {
   }
 
   /** For a member that was refused. */
-  async sendAgain(member: Member, replica: number): Promise<void> {
-    await this.sendBuilt([member], [this.#built(member, replica)]);
+  sendAgain(member: Member, replica: number): Promise<readonly Outcome[]> {
+    this.#sentAgain.add(member);
+    return this.sendBuilt([member], [this.#built(member, replica)]);
   }
 
   build(member: Member, replica: number): BuiltAttempt {
@@ -105,7 +115,8 @@ export class Trial implements RelatedObject {
   record(values: RelatedTrial["values"]): RelatedTrial {
     const { secrets, target } = this.#tools.stage;
     const { kind, words, story } = this.plan;
-    const failed = faultOf(this.plan);
+    const { member = "", fault } = faultOf(this.plan) ?? {};
+    const beside = fault?.besideCall === undefined ? {} : { besideCall: fault.besideCall };
     const refused = [...this.#refused].map(([{ name }, last]) => {
       const outcome = redactedOutcome(last, secrets, target.file.redact);
       return [name, `${describe(outcome)} ${outcome.kind === "responded" ? excerpt(outcome.body.text) : ""}`.trim()];
@@ -115,7 +126,7 @@ export class Trial implements RelatedObject {
       reference: this.marker,
       kind,
       ...(story !== undefined && { story }),
-      ...(failed && { fault: { id: failed.fault.id, member: failed.member, place: failed.fault.at.place } }),
+      ...(fault && { fault: { id: fault.id, member, place: fault.at.place, ...beside } }),
       words,
       sent: this.#sent,
       refused: Object.fromEntries(refused),
@@ -173,10 +184,12 @@ export class Trial implements RelatedObject {
   }
 }
 
-function isAccepted({ way }: Member, outcome: Outcome): boolean {
+function isAccepted({ way, responses }: Member, outcome: Outcome): boolean {
+  if (responses !== undefined) return responses.isAccepted(outcome);
   return outcome.kind === "responded" && outcome.status < (way === "request" ? 400 : 300);
 }
 
-function isSentAgain({ way }: Member, outcome: Outcome): boolean {
-  return way !== "request" || outcome.kind !== "responded" || outcome.status >= 500 || outcome.status === 429;
+function isSentAgain({ way, responses }: Member, outcome: Outcome): boolean {
+  if (way !== "request" || outcome.kind !== "responded") return true;
+  return outcome.status >= 500 || outcome.status === 429 || (responses !== undefined && saysInProgress(outcome));
 }

@@ -86,6 +86,7 @@ export class OperationSetups {
     { reference, endpoint, caller }: WantedSetup,
     steps: Setup,
     place = this.#placeOf(endpoint),
+    operation = reference,
   ): Promise<Values> {
     const { setUp, urls, signal, owners } = this.#options;
     const end = performance.now() + RECOVERS_WITHIN_MS;
@@ -94,7 +95,7 @@ export class OperationSetups {
       const how = { place, url: urls[this.#turn % urls.length], tries: 1 };
       const land = owners?.setup(reference, endpoint, this.#turn % urls.length);
       try {
-        const values = await setUp(caller, steps, how, { operation: reference });
+        const values = await setUp(caller, steps, how, { operation });
         land?.({ kind: "final", text: Object.values(values).join(" ") });
         return values;
       } catch (error) {

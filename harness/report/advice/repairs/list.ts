@@ -98,6 +98,9 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "acknowledged-message-has-its-effect": LOST,
   "poison-does-not-block": [parkPoisonMessages],
   "same-fact-counts-once": [oneEffectPerObject, lockTheObject, acknowledgeAfterCommit],
+  "once-per-object": [],
+  "each-item-once": [],
+  "race-ends-as-sequence": [],
   "any-order-same-state": [
     expectEarlyEvents,
     oneEffectPerObject,

@@ -18,6 +18,11 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "any-order-same-state": ({ harm }) =>
     harm === "twice" ? "Events about one object took effect twice" : "Events about one object left a wrong state",
   "equal-times-same-state": "Events with equal timestamps left a wrong state",
+  "once-per-object": ({ harm }) =>
+    harm === "twice" ? "A request about one object took effect twice" : "A request about one object lost its effect",
+  "each-item-once": ({ harm }) =>
+    harm === "twice" ? "Scheduled runs handled an item twice" : "Scheduled runs left an item behind",
+  "race-ends-as-sequence": "Competing requests ended as no sequence of them would",
   "at-most-one-effect": duplicated,
   "totals-count-once": wrongTotal,
   "acknowledged-effect-exists": lost,

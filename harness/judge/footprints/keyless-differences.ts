@@ -1,0 +1,104 @@
+/** The two lists of the rule for actions without a key: what a correct service may do, and what may be harmless. */
+import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
+import { VERSION_STEP_MAX } from "../../model/run/tolerances.ts";
+import type { Difference, Needs } from "./related-difference.ts";
+import type { Evidence } from "./related-evidence.ts";
+import type { Measure } from "./related-measure.ts";
+import { rightEnds } from "./related-sequences.ts";
+
+/** For a measure that differs from `due`. Null: a correct service makes this difference. */
+export function keylessDifference(
+  evidence: Evidence,
+  measure: Measure,
+  trial: RelatedTrial,
+  due: RelatedTrial,
+): Difference | null {
+  const isMore = measure.isLarger(trial, due);
+  const isOpen = trial.isUnfinished || (evidence.kind === "once" && winnersOf(trial).length === 0);
+  if ((isOpen && !isMore && !isGivenUp(evidence, trial)) || isCutAtCall(evidence, measure, trial, due)) return null;
+  const isGuarded = isRightInTurn(evidence, measure);
+  const columns = measure.source !== "call" && (trial.fault || !isGuarded) ? measure.newsIn(trial, due) : [];
+  const needs = measure.source === "call" ? doubtOfCall : doubtOfWrite;
+  return { due, columns, needs: needs(evidence, measure, trial, due) };
+}
+
+/** After a fault, its retries were refused for as long as the owner says that a claim can last. */
+function isGivenUp({ hasWaited }: Evidence, trial: RelatedTrial): boolean {
+  return hasWaited && trial.fault !== undefined && trial.isUnfinished;
+}
+
+/**
+ * A call without a key cannot commit with a write. A service that is stopped between the two repeats the call, or gives
+ * up its item. It must not do that with money, unless the file says `atMostOnce`.
+ */
+export function isCutAtCall(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
+  const { fault } = trial;
+  if (fault === undefined) return false;
+  const isPlain = (call: Measure): boolean => !call.has("keyed") && (!call.has("money") || call.has("at-most-once"));
+  const isBeside = evidence.callsBeside(trial).some(isPlain);
+  const isMore = measure.isLarger(trial, due);
+  if (measure.source !== "call") return isBeside && !isMore && !measure.hasAmount;
+  if (!isPlain(measure)) return false;
+  // One failed item is no reason to repeat the others.
+  if (isMore) return !measure.has("at-most-once") && (fault.id !== "call-failed" || evidence.kind === "once");
+  return fault.id === "call-failed" ? measure.has("at-most-once") : fault.id === "kill" && isBeside;
+}
+
+/** Members that come one after another leave it as it should be. */
+function isRightInTurn(evidence: Evidence, measure: Measure): boolean {
+  const inTurn = evidence.trials.filter(({ kind, sent }) => (kind === "clean" || kind === "repeat") && sent.length > 1);
+  return inTurn.every((trial) => {
+    const ends = rightEnds(evidence, measure, trial);
+    return ends.length === 0 || ends.some((end) => measure.isEqual(end, trial));
+  });
+}
+
+function doubtOfCall(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): Needs {
+  if (measure.has("money")) return "plain-name";
+  if (measure.isLarger(due, trial)) {
+    // It may be a receipt that is sent on a best-effort basis, unless a run is there only to make it.
+    const isAll = evidence.kind === "scheduled" && !evidence.measures.some((one) => isAdded(evidence, one));
+    return trial.fault === undefined || isAll ? "plain-name" : "never";
+  }
+  // A loser or a repeat may be told so, and a run may send its summary.
+  const isNews = !isRightInTurn(evidence, measure) && (evidence.kind === "race" || measure.hasDistinctCalls(trial));
+  const isOfAnyRun =
+    !measure.isVarying && evidence.trials.some((one) => one.kind === "idle" && measure.valueIn(one) !== 0);
+  return isNews || isOfAnyRun ? "never" : "plain-name";
+}
+
+function doubtOfWrite(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): Needs {
+  if (measure.has("shared")) return measure.isLarger(trial, due) ? "serial-name" : "never";
+  if (measure.source === "response" || movesKnownAmount(evidence, measure, trial, due)) return "plain-name";
+  // It may note an attempt that failed or lost.
+  if (measure.isNeverDue) return measure.kind === "count" ? "answer" : "quantity-name";
+  const isText = typeof measure.valueIn(due) !== "number" && !measure.has("by-row");
+  if (isText) return "state-name";
+  if (isRightInTurn(evidence, measure))
+    return trial.fault && measure.kind !== "count" && measure.isLarger(trial, due) ? "quantity-name" : "plain-name";
+  // A service that guards its other effects may count or log each request here.
+  const hasGuard =
+    evidence.refuses || evidence.measures.some((one) => isAdded(evidence, one) && isRightInTurn(evidence, one));
+  return hasGuard || (measure.inOrder[0] !== 0 && measure.kind === "count") ? "quantity-name" : "plain-name";
+}
+
+/** A clean run adds rows or an amount there. */
+function isAdded(evidence: Evidence, measure: Measure): boolean {
+  const isOfTable = measure.source !== "call" && measure.source !== "response";
+  return (
+    isOfTable &&
+    (measure.kind === "count" ? !measure.isNeverDue : measure.hasAmount) &&
+    !evidence.isWrittenByAnyRun(measure)
+  );
+}
+
+/** It differs by a sum that a member moves, or by rows with a sum that another place has too. A status code is no such sum. */
+function movesKnownAmount(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
+  if (measure.kind !== "count") return measure.hasAmount && !measure.has("hours");
+  const others = evidence.measures.filter((one) => (one.rows ?? one) !== measure);
+  const known = [...others.map((one) => one.sizeIn(due)), ...evidence.numbersOfSetup];
+  return measure.columns.some((one) => {
+    const size = Math.abs(one.sizeIn(trial) - one.sizeIn(due));
+    return size > VERSION_STEP_MAX && known.includes(size);
+  });
+}

@@ -1,0 +1,53 @@
+/** What the responses to a request without a key mean. Its repeat may be refused, redirected, or given the present state. */
+import { type Contract, matches, type ResponsePattern } from "../../model/target/contract.ts";
+import { readMeaning } from "../../model/target/meaning.ts";
+import type { Outcome, Responded } from "../../model/target/operation.ts";
+import { saysInProgress } from "../../model/target/retry-signal.ts";
+import type { TargetOperation } from "../../model/target/target.ts";
+import { isRefusal, patternsOf } from "../calibration/refused-repeats.ts";
+
+export class KnownResponses {
+  /** What the repeat of a success got in the first sample. */
+  repeat: Outcome | undefined;
+  readonly #contract: Contract;
+  readonly #operation: TargetOperation;
+  #done: readonly ResponsePattern[] = [];
+
+  constructor(contract: Contract, operation: TargetOperation) {
+    this.#contract = contract;
+    this.#operation = operation;
+  }
+
+  /** From clean samples, each about another object. `repeats` followed `firsts`. */
+  learn(firsts: readonly Outcome[], repeats: readonly Outcome[]): void {
+    if (!firsts.every((one) => this.isAccepted(one))) return;
+    [this.repeat] = repeats;
+    const meansDone = (one: Outcome): boolean => this.isAccepted(one) || (isRefusal(one) && !saysInProgress(one));
+    this.#done = [firsts, repeats.filter(meansDone)].flatMap(patternOf);
+  }
+
+  /** A redirect is a success, unless `success` names another one. */
+  isAccepted(outcome: Outcome): boolean {
+    if (outcome.kind !== "responded") return false;
+    const isRedirected = isRedirect(outcome.status) && !this.#operation.success.some(isRedirect);
+    return isRedirected || readMeaning(this.#contract, this.#operation, outcome).success || this.saysDone(outcome);
+  }
+
+  /** It is what a clean first request or its repeat got. */
+  saysDone(outcome: Outcome): boolean {
+    return outcome.kind === "responded" && this.#done.some((pattern) => matches(pattern, outcome));
+  }
+}
+
+export function isRedirect(status: number): boolean {
+  return status >= 300 && status < 400;
+}
+
+/** The narrowest one that fits all samples. */
+function patternOf(samples: readonly Outcome[]): ResponsePattern | [] {
+  const all = samples.filter((one): one is Responded => one.kind === "responded");
+  const [first] = all;
+  if (first === undefined) return [];
+  const patterns = [...patternsOf(first, false), { status: first.status }];
+  return patterns.find((pattern) => all.every((one) => matches(pattern, one))) ?? [];
+}

@@ -1,0 +1,15 @@
+/** Two guests book the last seat, or two withdrawals meet one balance. Each request is new, so nothing marks one as a repeat. */
+
+import type { Scenario } from "../harness/model/run/scenario.ts";
+import { groupNeed, groupSteps } from "../harness/plan/related.ts";
+
+const scenario: Scenario = {
+  id: "race",
+  title: "Race for a limited thing",
+  requirement: "If different requests compete, they end as some sequence of them would",
+  exercises: ["race-ends-as-sequence"],
+  needs: [groupNeed("race")],
+  plan: (context) => groupSteps("race", context),
+};
+
+export default scenario;
