@@ -1,4 +1,5 @@
 /** Runs the commands of operations. A run has the folder, the variables, the addresses, and the sandbox of one replica. */
+import { LOG_BYTES_MAX } from "./process/process-log.ts";
 import { appendFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type Exchange, exchangeOf } from "../burst/exchange.ts";
@@ -16,7 +17,8 @@ export const COMMANDS_LOG = "commands";
 const LIMIT_MS = 60_000;
 /** The end of the output that the history keeps. */
 const OUTPUT_CHARACTERS = 2_000;
-const LOG_BYTES_MAX = 32 * 1024 * 1024;
+/** A run is waited for at least this long, and for so many times as long as its first run took. */
+const PATIENCE = { leastMs: 5_000, times: 4 };
 
 interface Options extends CommandOptions {
   readonly logs: string;
@@ -32,6 +34,8 @@ export class Commands {
   readonly #options: Options;
   readonly #names: readonly Names[];
   readonly #runs = new Set<Run>();
+  /** By command. No statement of a first run is held. */
+  readonly #firstRunMs = new Map<string, number>();
   #count = 0;
 
   /** `names`: those of each replica. */
@@ -55,13 +59,14 @@ export class Commands {
         .catch((error: Error): Outcome => ({ kind: "refused", reason: error.message }))
         .then((outcome) => settlement.settle(outcome));
     };
-    const limit = { timeoutMs: this.limitMs(timeoutMs) };
+    // A run starts a program as a replica does, and then works as a request does.
+    const limit = { timeoutMs: Math.max(LIMIT_MS, this.#options.start.readyMs + timeoutMs) };
     return exchangeOf(settlement, limit, { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start });
   }
 
-  /** A run starts a program as a replica does, and then works as a request does. */
-  limitMs(timeoutMs: number): number {
-    return Math.max(LIMIT_MS, this.#options.start.readyMs + timeoutMs);
+  /** A run that takes no step for this long is not starting. It waits for something, such as the lock on a file. */
+  patienceMs(command: string): number {
+    return Math.max(PATIENCE.leastMs, PATIENCE.times * (this.#firstRunMs.get(command) ?? 0));
   }
 
   /** Kills the runs that have the addresses of this replica, with their children. Resolves to whether there was one. */
@@ -72,7 +77,7 @@ export class Commands {
   }
 
   async #run(command: string, replica: number, stop: AbortSignal): Promise<Outcome> {
-    const number = ++this.#count;
+    const [number, from] = [++this.#count, performance.now()];
     // A file of its own, because two runs at once would mix their lines.
     const log = join(this.#options.logs, `command-${number}.log`);
     const process = await this.#reaper.start(targetCommand(this.#options, command, this.#names[replica] ?? {}, log));
@@ -85,6 +90,7 @@ export class Commands {
     const exit = await process.exited;
     stop.removeEventListener("abort", kill);
     this.#runs.delete(run);
+    if (!this.#firstRunMs.has(command)) this.#firstRunMs.set(command, performance.now() - from);
     const output = await endOfLog(log);
     await this.#keep(`[run ${number}, as replica ${replica}, ended with ${exitInWords(exit)}]\n${output}`);
     await rm(log, { force: true });

@@ -25,6 +25,8 @@ export interface RequestOptions {
   readonly habits: RequestHabits;
   /** No statement is held after this time, on the clock of `performance.now()`. */
   readonly until: number;
+  /** For commands, which must start first: how long one may send nothing. Default: as for a request. */
+  readonly awayMs?: number;
 }
 
 /** A request that sends nothing for this long is busy with other work. */
@@ -97,7 +99,7 @@ export class ScheduledRequest implements Disposable {
       const isHolding = this.ready.length > 0;
       return this.#cause.followers > 0 || (!isHolding && this.respondedAt > 0);
     };
-    await this.#until(hasReacted, this.ready.length + this.blocked > 0 ? REACTION_MS : AWAY_MS);
+    await this.#until(hasReacted, this.ready.length + this.blocked > 0 ? REACTION_MS : this.#awayMs);
     const waitMs = this.#options.habits.waitMsAfter(name);
     const dueAt = performance.now() + DUE_MS;
     if (waitMs > 0) {
@@ -109,7 +111,7 @@ export class ScheduledRequest implements Disposable {
 
   /** Waits for a statement that an earlier interleaving showed at this point. */
   async expect(isThere: () => boolean): Promise<void> {
-    await this.#until(() => isThere() || this.ready.length + this.blocked + this.respondedAt > 0, AWAY_MS);
+    await this.#until(() => isThere() || this.ready.length + this.blocked + this.respondedAt > 0, this.#awayMs);
     await this.#until(isThere, DUE_MS);
   }
 
@@ -119,6 +121,10 @@ export class ScheduledRequest implements Disposable {
 
   [Symbol.dispose](): void {
     this.#stopListening();
+  }
+
+  get #awayMs(): number {
+    return this.#options.awayMs ?? AWAY_MS;
   }
 
   get #isPreparing(): boolean {

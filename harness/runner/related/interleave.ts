@@ -1,4 +1,5 @@
 /** Runs one interleaving of the statements of two members of an object. */
+import { isCommand } from "../../model/target/command.ts";
 import type { ObjectStep } from "../../model/run/trial-plan.ts";
 import { schedulerPartsOf } from "../interleavings/interleavings.ts";
 import { recordInterleaving } from "../interleavings/record-interleaving.ts";
@@ -28,7 +29,11 @@ export async function interleave(tools: TrialTools, { trial, pair, step, number 
     if (proxy === undefined) throw new Error("an interleaving needs two replicas with a store proxy each");
     return { proxy, keyNames: [trial.marker], send: () => trial.sendBuilt([pair[side]], [built[side]]) };
   };
-  const options = { ...parts, habits, now, signal, until: performance.now() + HELD_MS };
+  const { request } = built[0];
+  const awayMs = isCommand(request) ? running.commands?.patienceMs(request.path) : undefined;
+  // Two commands may start one after the other.
+  const until = performance.now() + HELD_MS + 2 * (awayMs ?? 0);
+  const options = { ...parts, habits, now, signal, until, ...(awayMs && { awayMs }) };
   const scheduled = await runInterleaving([requestOf(0), requestOf(1)], { moves: step.moves }, options);
   if (scheduled.followed !== "exactly") habits.startsTogether = false;
   recordInterleaving(tools, { start: "fresh", endpoint: pairInWords(step.members) }, built, { ...scheduled, number });
