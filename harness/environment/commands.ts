@@ -1,13 +1,14 @@
 /** Runs the commands of operations. A run has the folder, the variables, the addresses, and the sandbox of one replica. */
-import { LOG_BYTES_MAX } from "./process/process-log.ts";
+
 import { appendFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type Exchange, exchangeOf } from "../burst/exchange.ts";
 import { Settlement } from "../burst/settlement.ts";
-import { outcomeOfExit } from "../model/target/command.ts";
-import type { Outcome } from "../model/target/operation.ts";
+import { gistOf, outcomeOfExit } from "../model/target/command.ts";
+import { excerpt, type Outcome } from "../model/target/operation.ts";
 import { exitInWords } from "./exit-in-words.ts";
 import { endOfLog } from "./likely-fix.ts";
+import { LOG_BYTES_MAX } from "./process/process-log.ts";
 import type { KeptProcess, Reaper } from "./process/reaper.ts";
 import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
 
@@ -33,16 +34,20 @@ export class Commands {
   readonly #reaper: Reaper;
   readonly #options: Options;
   readonly #names: readonly Names[];
+  readonly #log: string;
   readonly #runs = new Set<Run>();
   /** By command. No statement of a first run is held. */
   readonly #firstRunMs = new Map<string, number>();
   #count = 0;
+  #lastOutput = "";
+  #lastRun: Promise<void> | undefined;
 
   /** `names`: those of each replica. */
   constructor(reaper: Reaper, options: Options, names: readonly Names[]) {
     this.#reaper = reaper;
     this.#options = options;
     this.#names = names;
+    this.#log = join(options.logs, `${COMMANDS_LOG}.log`);
   }
 
   get processes(): readonly KeptProcess[] {
@@ -55,7 +60,7 @@ export class Commands {
     const settlement = new Settlement(() => stop.abort());
     const start = (): void => {
       if (stop.signal.aborted) return;
-      void this.#run(command, replica, stop.signal)
+      this.#lastRun = this.#run(command, replica, stop.signal)
         .catch((error: Error): Outcome => ({ kind: "refused", reason: error.message }))
         .then((outcome) => settlement.settle(outcome));
     };
@@ -76,6 +81,13 @@ export class Commands {
     return runs.length > 0;
   }
 
+  /** What the last run wrote, for an error message of one line. */
+  async endInWords(): Promise<string> {
+    await this.#lastRun;
+    const gist = gistOf(this.#lastOutput);
+    return gist === "" ? "it wrote nothing" : `it wrote "${excerpt(gist)}" (its output is in ${this.#log})`;
+  }
+
   async #run(command: string, replica: number, stop: AbortSignal): Promise<Outcome> {
     const [number, from] = [++this.#count, performance.now()];
     // A file of its own, because two runs at once would mix their lines.
@@ -92,6 +104,7 @@ export class Commands {
     this.#runs.delete(run);
     if (!this.#firstRunMs.has(command)) this.#firstRunMs.set(command, performance.now() - from);
     const output = await endOfLog(log);
+    this.#lastOutput = output;
     await this.#keep(`[run ${number}, as replica ${replica}, ended with ${exitInWords(exit)}]\n${output}`);
     await rm(log, { force: true });
     if (exit.code === null) return { kind: "indeterminate", reason: "killed", detail: exitInWords(exit) };
@@ -99,8 +112,7 @@ export class Commands {
   }
 
   async #keep(text: string): Promise<void> {
-    const path = join(this.#options.logs, `${COMMANDS_LOG}.log`);
-    const { size } = await stat(path).catch(() => ({ size: 0 }));
-    if (size < LOG_BYTES_MAX) await appendFile(path, text);
+    const { size } = await stat(this.#log).catch(() => ({ size: 0 }));
+    if (size < LOG_BYTES_MAX) await appendFile(this.#log, text);
   }
 }

@@ -24,6 +24,18 @@ export function faultTrials(
   });
 }
 
+/** For a sequence of one command whose commits no proxy sees: a kill during each of its calls. */
+export function killsAtCalls(
+  sequence: TrialPlan,
+  member: string,
+  points: readonly HandlerPoint[],
+): readonly TrialPlan[] {
+  return points
+    .filter(({ kind }) => kind === "call")
+    .map((at): ObjectStep => ({ do: "fail", member, fault: { id: "kill", at, besideCall: at.place } }))
+    .map((step) => trialInStoryOf(sequence, "fault", [step]));
+}
+
 export function faultOf({ steps }: TrialPlan): { readonly member: string; readonly fault: HandlerFault } | undefined {
   return steps.find((step) => step.do === "fail");
 }

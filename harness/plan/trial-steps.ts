@@ -77,7 +77,9 @@ function wordsOf(step: ObjectStep): string {
 
 export function faultInWords({ id, at, isAfter }: HandlerFault): string {
   const { nth = 1 } = at;
-  if (id === "call-failed") return `a failed ${nth > 1 ? `${ORDINALS[nth - 1] ?? "later"} ` : ""}call to ${at.place}`;
+  const call = `${nth > 1 ? `${ORDINALS[nth - 1] ?? "later"} ` : ""}call to ${at.place}`;
+  if (id === "call-failed") return `a failed ${call}`;
+  if (at.kind === "call") return `a kill during its ${call}`;
   const point = `${at.kind === "commit" ? "commit of" : "write to"} ${at.place}`;
   return id === "kill" ? `a kill ${isAfter ? "after" : "before"} its ${point}` : `a refused ${point}`;
 }

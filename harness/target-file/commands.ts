@@ -8,14 +8,21 @@ import { isMap, type Json, mapIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesForBodies } from "./placeholder-rules.ts";
 
-const KEYS_OF_COMMAND = ["command", "setup", "scheduled"];
+/** A command is always scheduled. Beside `once`, that would be a second mistake. */
+export function withScheduledCommands(value: unknown): unknown {
+  return withCommands(value, (one) => (one["once"] === undefined ? { scheduled: true, ...one } : one));
+}
 
 /** For the schema, which asks every operation for a request. */
 export function withAnyRequests(value: unknown): unknown {
+  return withCommands(value, (one) => ({ ...one, request: { path: "/" } }));
+}
+
+function withCommands(value: unknown, change: (operation: Json) => Json): unknown {
   if (!isMap(value) || !isMap(value["operations"])) return value;
   const operations = Object.entries(value["operations"]).map(([name, one]) => [
     name,
-    isMap(one) && one["command"] !== undefined ? { ...one, request: { path: "/" } } : one,
+    isMap(one) && one["command"] !== undefined ? change(one) : one,
   ]);
   return { ...value, operations: Object.fromEntries(operations) };
 }
@@ -33,8 +40,9 @@ export function withCommandsAsRequests(file: TargetFile): TargetFile {
 /** Paths start at the operation. */
 export function commandRules(file: Json, name: string): readonly Mistake[] {
   const operation = mapIn(file, ["operations", name]);
+  const allowed = ["command", "setup", ...(operation["scheduled"] === false ? [] : ["scheduled"])];
   // The schema reports an unknown key.
-  const others = Object.keys(operation).filter((key) => key in operationSchema.shape && !KEYS_OF_COMMAND.includes(key));
+  const others = Object.keys(operation).filter((key) => key in operationSchema.shape && !allowed.includes(key));
   const problems = [problemOfStart(file), ...placeholderProblems(file, name, String(operation["command"]))];
   return [
     ...others.map((key) => ({ path: [key], isName: true, problem: problemOfKey(key) })),

@@ -14,7 +14,7 @@ export function keylessRules(file: Json): readonly Mistake[] {
   return [
     ...operations.flatMap((name) => [
       ...at(["operations", name, "once"], onceProblem(file, name)),
-      ...at(["operations", name, "scheduled"], scheduledProblem(file, name)),
+      ...at(["operations", name, isCommand(file, name) ? "command" : "scheduled"], scheduledProblem(file, name)),
       ...at(["operations", name, "caller"], callerProblem(file, name)),
       ...at(["related", name], nameProblem(file, name)),
     ]),
@@ -29,13 +29,17 @@ function at(path: Path, problem: string | null): readonly Mistake[] {
   return problem === null ? [] : [{ path, problem }];
 }
 
+function isCommand(file: Json, name: string): boolean {
+  return valueIn(file, ["operations", name, "command"]) !== undefined;
+}
+
 function stepsOf(file: Json, name: string): readonly string[] {
   return [...new Set([...Object.keys(mapIn(file, ["operations", name, "setup"])), ...sharedStepsOf(file, name)])];
 }
 
 function onceProblem(file: Json, name: string): string | null {
   const { once, scheduled } = mapIn(file, ["operations", name]);
-  if (typeof once !== "string") return null;
+  if (typeof once !== "string" || isCommand(file, name)) return null;
   if (scheduled)
     return "found `scheduled` too, expected one of the two: `once` is about one object, and a scheduled run handles whatever is due";
   const steps = stepsOf(file, name);

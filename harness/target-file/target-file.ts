@@ -11,7 +11,7 @@ import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { asMeant } from "./as-meant.ts";
-import { withAnyRequests, withCommandsAsRequests } from "./commands.ts";
+import { withAnyRequests, withCommandsAsRequests, withScheduledCommands } from "./commands.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";
@@ -91,7 +91,7 @@ function check(
   // A placeholder is no URL, and the schema would say so too.
   if (missing.length > 0) return { mistakes: missing };
   const isExact = targetFileSchema.safeParse(withAnyRequests(filled.value)).success;
-  const unfilled = withForms(isExact ? filled.value : asMeant(filled.value, targetForm()));
+  const unfilled = withScheduledCommands(withForms(isExact ? filled.value : asMeant(filled.value, targetForm())));
   const { rows, mistakes: ofData } = rowsOf(unfilled, directory);
   if (ofData.length > 0) return { mistakes: withoutRepetitions(ofData) };
   if (rows !== null) keepSecret(secretsOfRow(rows, 0).filter(isLongEnough));

@@ -13,3 +13,9 @@ export function outcomeOfExit(exitCode: number, output: string): Responded {
   const body = { text: output, bytes: Buffer.byteLength(output) };
   return { kind: "responded", status: exitCode === 0 ? 200 : 500, exitCode, headers: {}, body };
 }
+
+/** The line of an output that says most: its last error, or else its last line. Stack traces follow many errors. */
+export function gistOf(output: string): string {
+  const lines = output.trim().split("\n");
+  return (lines.findLast((line) => /^(?!\s).*(error|exception|fatal):/i.test(line)) ?? lines.at(-1) ?? "").trim();
+}

@@ -53,7 +53,7 @@ const operationKeys = z.strictObject({
   command: text(/\S/, "a shell command such as node run.js")
     .optional()
     .describe(
-      "Instead of `request`: a shell command that handles whatever is due, and then ends. It is always `scheduled`, and runs as a replica does: in its folder and sandbox, with `start.env`. Exit code 0 is a success, and after any other end it runs again",
+      "Instead of `request`: a shell command that handles whatever is due, and then ends. It is always `scheduled`, and runs as a replica does: in its folder and sandbox, with `start.env`. Exit code 0 is a success, and after any other end it runs again. A run may take 60 s, or `start.readyMs` and `--timeout` together if that is longer. Its output is in `commands.log`. It needs `start.command`, and takes no placeholders",
     ),
   once: z
     .string()

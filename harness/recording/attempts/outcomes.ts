@@ -123,7 +123,8 @@ export class Outcomes {
 const NONE: readonly number[] = [];
 
 function withHeaders(response: Responded, names: readonly string[] | null): Responded {
-  if (names === null) return response;
+  // A command has no headers.
+  if (names === null || response.exitCode !== undefined) return response;
   const { kind, status, headers, body } = response;
   const kept: Record<string, string> = {};
   for (const name of names) {

@@ -5,7 +5,7 @@ import { bodyFields } from "../../model/client/request-fields.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
-import { isCommand } from "../../model/target/command.ts";
+import { gistOf, isCommand } from "../../model/target/command.ts";
 import { describe, type IndeterminateReason } from "../../model/target/operation.ts";
 import { faultWords, withTrueVictim } from "../fault-words.ts";
 import type { TraceRow } from "../reported-trace.ts";
@@ -100,8 +100,8 @@ function responseWords(
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { outcome, attempt, completedAt } = request;
   if (isCommand(attempt.request)) {
-    const lastLine = outcome.kind === "responded" ? outcome.body.text.split("\n").at(-1) : "";
-    return { text: describe(outcome), ...(lastLine && { result: cut(lastLine, BODY_CHARACTERS_MAX) }) };
+    const gist = outcome.kind === "responded" ? gistOf(outcome.body.text) : "";
+    return { text: describe(outcome), ...(gist && { result: `(${cut(gist, BODY_CHARACTERS_MAX)})` }) };
   }
   // A consumer sends no status. The history has one in place of what it did with the message.
   if (attempt.request.method === "PUBLISH" && outcome.kind !== "refused")

@@ -1,7 +1,7 @@
 /** Runs a clean sequence once to hear its handlers, and then once for each fault in them. */
 import { counted } from "../../core/counted.ts";
 import type { HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
-import { faultOf, faultTrials } from "../../plan/handler-faults.ts";
+import { faultOf, faultTrials, killsAtCalls } from "../../plan/handler-faults.ts";
 import { type Faulted, faultInWords, membersIn } from "../../plan/trial-steps.ts";
 import { pointsDuring } from "./handler-fault.ts";
 import type { ObjectRunner } from "./object-runner.ts";
@@ -19,7 +19,8 @@ export async function playFaults(
   const kills = plans.filter((plan) => faultOf(plan)?.fault.id === "kill");
   // A kill would also end the jobs of other objects.
   const canKill = running.controls.kill !== undefined && !runner.pace.isInStep && target.file.start !== undefined;
-  const spared = canKill ? spread(kills).slice(killsMax) : kills;
+  const isCommand = runner.group.members.some(({ command }) => command !== undefined);
+  const spared = isCommand ? [] : canKill ? spread(kills).slice(killsMax) : kills;
   const due = plans.filter((plan) => !spared.includes(plan));
   await runner.play(due);
   const left = due.flatMap((plan) => (runner.trials.some((trial) => trial.plan === plan) ? [] : (faultOf(plan) ?? [])));
@@ -32,7 +33,7 @@ export async function playFaults(
       : [`${runner.group.name} got ${kills.length - spared.length} of its ${counted(kills.length, "kill")}: ${why}`]),
     ...(running.storeProxies.length === 0
       ? [
-          `no handler got ${running.controls.sqlite ? "" : "a refused write or "}a kill, because no store proxy sees the database`,
+          `${isCommand ? "no run" : "no handler"} got ${running.controls.sqlite ? "" : "a refused write or "}a kill${isCommand ? " outside of its calls" : ""}, because no store proxy sees the database`,
         ]
       : []),
     ...(runner.pace.afterMessageMs > 0 ? ["the work after the response to an event got no faults"] : []),
@@ -54,7 +55,14 @@ async function faultTrialsOf(runner: ObjectRunner, faulted: Faulted): Promise<re
     }
     return false;
   });
-  return faultTrials(sequence, (member) => points.get(member) ?? [], hasDuplicates);
+  const pointsOf = (member: string) => points.get(member) ?? [];
+  const unseen = runner.group.members.filter(
+    ({ name, command }) => command !== undefined && pointsOf(name).every(({ kind }) => kind !== "commit"),
+  );
+  return [
+    ...faultTrials(sequence, pointsOf, hasDuplicates),
+    ...unseen.flatMap(({ name }) => killsAtCalls(sequence, name, pointsOf(name))),
+  ];
 }
 
 /** The first kill of each handler comes before the second kill of any. */

@@ -49,7 +49,9 @@ export function membersOf(stage: Stage, names: readonly string[], kind: GroupKin
     name: nameAt(index),
     endpoint: member.name,
     way: member.way,
-    ...((member.way === "request" || !hasClients) && { caller: member.caller }),
+    ...(member.operation.command === undefined
+      ? (member.way === "request" || !hasClients) && { caller: member.caller }
+      : { command: member.operation.command }),
     ...(isKeyless(kind) && { responses: new KnownResponses(stage.target.contract, member.operation) }),
     message(object, variant) {
       const count = Math.max(happened.get(object.marker) ?? 0, kind === "same" ? all.length : index + 1);
@@ -99,6 +101,7 @@ function messageOf(
 ): Message {
   const { name, way, operation, caller, kind } = member;
   const { method, path, form } = operation.request;
+  if (operation.command !== undefined) return { request: { method, path, headers: {}, body: "" }, id: null };
   const { contract, file, onlyMembers } = stage.target;
   // Each click is a new request, so a key that the file asks for is new too.
   const id = fittedKey(isKeyless(kind) ? randomUUID() : namesFor(stage.runId, object.marker, name, 1).uuid, contract);

@@ -46,6 +46,8 @@ export interface Member {
   readonly isOpening?: boolean;
   /** Whose headers and token it carries. */
   readonly caller?: string;
+  /** It is this shell command, and no request. */
+  readonly command?: string;
   /** Only without a key. */
   readonly responses?: KnownResponses;
   /** Called right before each send. Null: it has no such variant. */

@@ -69,8 +69,9 @@ export async function underFault(tools: TrialTools, failing: Failing): Promise<b
     await stage.running.controls.sqlite?.chooseWrite({ table: place, verb });
     return faults.around({ fault: "write-refused", moment: 1 }, names, send);
   }
-  if (due === undefined) return underFailedCall(tools, failing);
-  const fault: FaultStep = id === "kill" ? { fault: "kill-replica" } : { fault: "write-refused" };
+  if (due === undefined) return id === "kill" ? underKillAtCall(tools, failing) : underFailedCall(tools, failing);
+  const kill = member.command === undefined ? "kill-replica" : "kill-command";
+  const fault: FaultStep = id === "kill" ? { fault: kill } : { fault: "write-refused" };
   const arm: Arm = (strike) =>
     watchStatements(stage, ({ name, nth }, passing, position) => {
       if (name !== due.name || nth !== due.nth || position !== (isAfter ? "after" : "before")) return null;
@@ -117,6 +118,25 @@ async function underFailedCall({ stage, faults }: TrialTools, failing: Failing):
     calls.gate = undefined;
     release();
   }
+}
+
+/** Only for a command. Its call takes effect, and it does not get the response. */
+function underKillAtCall({ stage, faults }: TrialTools, { trial, member, fault, send }: Failing): Promise<boolean> {
+  const { place, nth = 1 } = fault.at;
+  const calls = stage.running.dependencies?.faults;
+  if (calls === undefined) return Promise.resolve(false);
+  const arm: Arm = (strike) => {
+    let count = 0;
+    calls.gate = async (call) => {
+      // Healing throws the error of an injection.
+      if (siteOf(call) === place && ++count === nth)
+        await strike(call.replica, `during ${place}`).catch(() => undefined);
+    };
+    return () => {
+      calls.gate = undefined;
+    };
+  };
+  return faults.around({ fault: "kill-command" }, trial.namesOf(member), send, arm);
 }
 
 /** Numbers the statements of each name. The returned function ends the watch. */

@@ -1,6 +1,7 @@
 /** Runs one interleaving of the statements of two members of an object. */
-import { isCommand } from "../../model/target/command.ts";
+
 import type { ObjectStep } from "../../model/run/trial-plan.ts";
+import { isCommand } from "../../model/target/command.ts";
 import { schedulerPartsOf } from "../interleavings/interleavings.ts";
 import { recordInterleaving } from "../interleavings/record-interleaving.ts";
 import { runInterleaving, type SchedulerOptions } from "../interleavings/scheduler.ts";

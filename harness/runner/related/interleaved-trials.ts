@@ -1,9 +1,11 @@
 /** Searches the interleavings of each race of a group, those with the fewest switches first. Each interleaving is a trial. */
+
 import { FLOOR_SWITCHES } from "../../model/run/interleaving.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialInStoryOf } from "../../plan/trial-steps.ts";
 import { InterleavingSearch } from "../../store-proxy/interleaving-search.ts";
 import { schedulerPartsOf } from "../interleavings/interleavings.ts";
+import type { Scheduled } from "../interleavings/scheduler.ts";
 import { type Interleave, interleave, pairInWords, type SchedulerParts } from "./interleave.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 
@@ -33,6 +35,7 @@ async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms:
   const search = new InterleavingSearch(members[0] === members[1] ? "at-start" : "none");
   const from = performance.now();
   let [played, missed] = [0, 0];
+  const gaps: string[] = [];
   while (performance.now() - from < (search.level <= FLOOR_SWITCHES ? Math.max(FLOOR_MS, ms) : ms)) {
     const interleaving = search.next();
     if (interleaving === null) break;
@@ -50,6 +53,7 @@ async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms:
         { ...parts, isHarmless },
       );
       if (scheduled.followed === "not" || scheduled.isCutShort) missed += 1;
+      if (played === 1 && one.command !== undefined && isKeptOut(scheduled)) gaps.push(keptOut(one.name));
       if (scheduled.followed !== "not") search.learn(interleaving, scheduled.moves, scheduled.planned);
       if (index + 1 < race.steps.length) await runner.pause("afterMessageMs");
       for (const later of race.steps.slice(index + 1)) await runner.step(trial, later);
@@ -57,6 +61,7 @@ async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms:
     });
   }
   const left = search.left();
+  if (missed > 0) gaps.push(`${missed} of ${played} interleavings did not run in the planned order`);
   journal.record({
     type: "explored",
     at: now(),
@@ -66,6 +71,15 @@ async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms:
     played,
     left,
     switches: left === 0 ? null : search.level - 1,
-    ...(missed > 0 && { gaps: [`${missed} of ${played} interleavings did not run in the planned order`] }),
+    ...(gaps.length > 0 && { gaps }),
   });
+}
+
+/** The second one had no step ready while the first was held at its first. */
+function isKeptOut({ moves }: Scheduled): boolean {
+  return moves.length > 0 && !moves.some(({ side, since }) => side === 1 && since === 0);
+}
+
+function keptOut(name: string): string {
+  return `a second run of ${name} takes no step while the first is at work. If the lock on a file stops it, that holds on one machine only`;
 }

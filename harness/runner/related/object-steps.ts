@@ -1,7 +1,9 @@
 /** Takes one step of a trial: a delivery, a delivery that is held while others arrive, or one with a fault. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ObjectStep } from "../../model/run/trial-plan.ts";
 import type { Outcome } from "../../model/target/operation.ts";
+import { meetingAtCall } from "./command-runs.ts";
 import type { Group, Member } from "./group.ts";
 import { underFault } from "./handler-fault.ts";
 import { holdingCommit } from "./held-commit.ts";
@@ -148,7 +150,10 @@ export class ObjectSteps {
 
   async #send(trial: Trial, members: readonly Member[], replica: number, isOneReplica = false): Promise<void> {
     const from = performance.now();
-    await trial.send(members, (index) => replica + (isOneReplica ? 0 : index));
+    const { stage } = this.#tools;
+    const send = () => trial.send(members, (index) => replica + (isOneReplica ? 0 : index));
+    const needsMeeting = members[1]?.command !== undefined && stage.running.storeProxies.length === 0;
+    await (needsMeeting ? meetingAtCall(stage, send) : send());
     for (const member of members) if (!this.#tookMs.has(member)) this.#tookMs.set(member, performance.now() - from);
   }
 

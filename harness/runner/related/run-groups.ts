@@ -6,6 +6,7 @@ import { groupPlan } from "../../plan/group-trials.ts";
 import { membersIn, trialOf } from "../../plan/trial-steps.ts";
 import { learnSecret } from "../calibration/signing-secret.ts";
 import type { Bookings } from "./bookings.ts";
+import { checkCommand } from "./command-runs.ts";
 import { takesOtherObjects } from "./due-items.ts";
 import type { Group, Member } from "./group.ts";
 import { type Course, type RelatedStep, runGroup } from "./group-run.ts";
@@ -29,7 +30,9 @@ async function courseOf(group: Group, rounds: number, tools: TrialTools, booking
   bookings.takesAll ||= await takesOtherObjects(new ObjectRunner(tools, group, bookings, AT_ONCE));
   const namesOf = (some: readonly Member[]) => some.map(({ name }) => name);
   const events = namesOf(members.filter(({ way }) => way !== "request"));
-  const all = groupPlan({ kind, members: namesOf(members), events }, rounds);
+  // Each run of a command costs the start of a program, and its interleavings find what more bursts would.
+  const isExplored = members[0]?.command !== undefined && tools.stage.running.storeProxies.length > 1;
+  const all = groupPlan({ kind, members: namesOf(members), events }, isExplored ? 1 : rounds);
   const others = all.others.filter(({ steps, variant = "plain" }) =>
     members.some((one) => steps.flatMap(membersIn).includes(one.name) && one.message(first, variant)),
   );
@@ -94,7 +97,8 @@ async function warmUp(runner: ObjectRunner): Promise<Trial> {
           return outcome?.kind === "responded" && outcome.status < 300;
         };
         if (sign !== undefined) await learnSecret(sign, isAccepted);
-        firsts.push(...(await send(member)));
+        if (member.command === undefined) firsts.push(...(await send(member)));
+        else await checkCommand(runner.tools.stage, member, () => send(member));
         if (kind === "once") repeats.push(...(await send(member)));
       }
     });

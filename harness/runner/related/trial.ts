@@ -146,7 +146,7 @@ export class Trial implements RelatedObject {
     // A `setup` may create an account with its own token.
     const request = { ...message.request, headers: { ...own, ...message.request.headers } };
     const ofCaller = Object.fromEntries(Object.entries(own).filter(([name, value]) => request.headers[name] === value));
-    const caller = member.caller ?? "the sender";
+    const caller = member.caller ?? (member.command === undefined ? "the sender" : "the scheduler");
     const attempt: Attempt = {
       id: builder.nextId(),
       scenario,
