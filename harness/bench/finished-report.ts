@@ -88,6 +88,7 @@ function targetReportOf(measured: MeasuredTarget, blocks: number, options: Repor
   const { file, contract } = operation.target;
   const classes = BENCH_CLASSES.map((name) => classReportOf(name, measured, blocks, load.seed));
   const again = classes.find((one) => one.class === "again")?.figures.find(({ quantile }) => quantile === "p50");
+  const rules = judgement.history.run?.rules;
   const { difference = null } = again ?? {};
   return {
     target: file.name,
@@ -104,6 +105,7 @@ function targetReportOf(measured: MeasuredTarget, blocks: number, options: Repor
       file.effects === undefined
         ? `${file.name} has no \`effects\` in its target file, so effects were not checked`
         : null,
+    ...(rules && { rules: [...rules] }),
     againHoldsZero: difference === null ? null : difference.low <= 0 && difference.high >= 0,
     classes,
     timeline: benchTimelineOf(measured.planned, measured.measurements, operation.comparedWith),

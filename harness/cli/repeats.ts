@@ -70,7 +70,16 @@ async function repeatAfter(
     if (repeat.result === "failed" || (hasHeld && !mustConfirm)) return repeat;
   }
   const judgement = await runOnce(replay, number, options, signal);
-  return judgement && repeatIn(judgement, violation);
+  return judgement && unlessOfOthers(repeatIn(judgement, violation), replay);
+}
+
+/** Without a recipe, nothing has shown that this scenario made the rows of a rule, and not one beside it. */
+function unlessOfOthers(repeat: Repeat, { violation, report }: RecordedViolation): Repeat {
+  const others = violation.rule?.otherScenarios;
+  const hasRecipe = report.causes?.some((cause) => cause.violation === violation.id && cause.recipe !== undefined);
+  if (repeat.result !== "held" || others === undefined || hasRecipe) return repeat;
+  const because = `the rule held, but ${others.join(", ")} may have made its rows: run ${report.command} --seed ${report.seed}`;
+  return { result: "inconclusive", because };
 }
 
 /** One run repeats the interleaving several times, each time with a new key. */

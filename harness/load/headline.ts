@@ -1,5 +1,6 @@
 /** The result of a load in two sentences: what rate the service held, and whether it did harm. */
 
+import { counted } from "../core/counted.ts";
 import type { Harm } from "../model/target/harm.ts";
 import type { LoadFigures, LoadReport } from "../report/load-report.ts";
 import { isDuring } from "../report/load-steps.ts";
@@ -10,7 +11,12 @@ import { singleQuestions } from "../report/reporters/questions.ts";
 type Concluded = Omit<LoadReport, "headline">;
 
 export function headlineOf(report: Concluded, isGeneratorBehind: boolean): LoadReport["headline"] {
-  return [rateSentence(report, isGeneratorBehind), harmSentence(report)];
+  return [rateSentence(report, isGeneratorBehind), harmSentence(report) + heldRulesText(report)];
+}
+
+function heldRulesText({ watched, result }: Concluded): string {
+  const count = result === "pass" || result === "missed" ? watched?.rules?.length : undefined;
+  return count === undefined ? "" : ` ${counted(count, "rule")} held.`;
 }
 
 function rateSentence({ load, steps, held, figures, peak, total }: Concluded, isGeneratorBehind: boolean): string {
@@ -57,6 +63,7 @@ function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }:
   }
   const step = steps.find((one) => isDuring(one, worst.atMs));
   const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} operations/s`;
+  if (worst.rule !== undefined) return `The rule ${worst.rule} was broken${when}.`;
   const what = worst.harm === undefined ? `violated ${worst.invariant}` : HAPPENED[worst.harm];
   const about = worst.harm === "twice" && judged.isEstimate ? "About " : "";
   return `${about}${countText(worst.harm === "twice" ? judged.duplicated : worst.count)} of ${all} ${what}${when}.`;

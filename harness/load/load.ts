@@ -34,6 +34,7 @@ import { runStages } from "./shapes/stages.ts";
 import type { OperationMix } from "./traffic/operation-mix.ts";
 import { Windows } from "./traffic/windows.ts";
 import { interruptedBeforeTraffic } from "./unmeasured-load.ts";
+import { lastRules, watchRules, withRules } from "./watching/load-rules.ts";
 
 /** Throws a `Failure` if the load cannot begin. Whatever happens later is in the report, and so is Ctrl-C. */
 export async function runLoad(mix: OperationMix, options: LoadOptions): Promise<LoadReport> {
@@ -58,6 +59,7 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
   const usualMs = await unlessInterrupted(deadline, prepare(load, judge, ready, options));
 
   using supervisor = supervise(load);
+  watchRules(load).catch((error: unknown) => stop.abort(error));
   stop.signal.addEventListener("abort", load.endTraffic);
   const traffic = sendTraffic(load, usualMs, options)
     .catch((error: unknown) => stop.abort(error))
@@ -75,8 +77,9 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
   stop.abort(DONE);
   const found = await lastFindings(load, judge, lastMarker, progress);
   const gaps = [gap, unacknowledgedGap(ready.followUps)].filter((one) => one !== null);
-  const findings = gaps.reduce(withoutOpenLosses, found);
-  const notes = await followUpNotes(load);
+  const rules = await lastRules(load, gap !== null || stillDown !== null || stop.signal.reason !== DONE);
+  const findings = withRules(gaps.reduce(withoutOpenLosses, found), rules);
+  const notes = [...(await followUpNotes(load)), ...(rules?.notes ?? [])];
   const end = endOf(ready, stop.signal.reason, signal);
   progress.step("stopping");
   return measuredLoad(load, ready, options, {

@@ -188,7 +188,8 @@ async function checkedTarget(
     target: measured.target,
     running: { ...opened.running, urls: [...urls, ...baselineUrls] },
   };
-  const all = runFactsOf(stage, {
+  // The rules are judged for the whole load, and not for a window.
+  const { rules: _, ...all } = runFactsOf(stage, {
     seed: plan.seed,
     version,
     command,

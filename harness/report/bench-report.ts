@@ -118,6 +118,8 @@ const benchTarget = z.strictObject({
   check: z.string(),
   /** Why effects were not checked. Null if they were. */
   booksNote: z.string().nullable(),
+  /** The names of the `rules` of the target file. Left out if it has none. */
+  rules: z.array(z.string()).optional(),
   /** Whether the interval of A/A at p50 contains zero. Null if A/A was not requested or had too few samples. */
   againHoldsZero: z.boolean().nullable(),
   classes: z.array(benchClass),

@@ -107,6 +107,8 @@ const violation = z.strictObject({
   /** Of the example. Left out by older releases. */
   kind: z.enum(VIOLATION_KINDS).optional(),
   harm: z.enum(HARM_IDS).optional(),
+  /** The rule of the target file that was broken. `count` is then the number of its rows. */
+  rule: z.string().optional(),
   count: z.int(),
   atMs: z.number(),
   message: z.string(),

@@ -20,7 +20,9 @@ export function joinedWatched(one: Watched, other: Watched): Watched {
     [...(one.footprints ?? []), ...(other.footprints ?? [])],
     ({ operation, name, role }) => `${operation} ${name} ${role}`,
   );
+  const rules = one.rules ?? other.rules;
   return {
+    ...(rules && { rules }),
     ...{ tables: union("tables").sort(), dependencies: union("dependencies"), queries: union("queries") },
     omitted: union("omitted"),
     ...(footprints.length > 0 && { footprints }),

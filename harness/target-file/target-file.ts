@@ -20,6 +20,7 @@ import { otherKindOf } from "./foreign-text.ts";
 import { type Form, formOf } from "./form.ts";
 import { withForms } from "./forms.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
+import { foldedRules } from "./owner-rule-rules.ts";
 import { PARTS, type Part, partOf } from "./parts.ts";
 import { withPendingStatuses } from "./pending-rules.ts";
 import { lookAlikeWarnings } from "./placeholder-look-alikes.ts";
@@ -48,12 +49,10 @@ export async function readTarget(path: string): Promise<DescribedTarget> {
   const problems = [...source.problems];
   if (source.value === undefined) throw failureOf(file, problems);
   const target = check(source.value, dirname(resolve(file)), part);
-  if ("mistakes" in target) {
-    for (const mistake of target.mistakes) {
-      // A name with such a space is unknown because of the space, which was listed before.
-      if (String(mistake.path.at(-1)).includes("\u00a0")) continue;
-      problems.push({ ...source.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake) });
-    }
+  for (const mistake of [...foldedRules(source), ...("mistakes" in target ? target.mistakes : [])]) {
+    // A name with such a space is unknown because of the space, which was listed before.
+    if (String(mistake.path.at(-1)).includes("\u00a0")) continue;
+    problems.push({ ...source.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake) });
   }
   if (problems.length > 0 || "mistakes" in target) throw failureOf(file, problems);
   const paths = [

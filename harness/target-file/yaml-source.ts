@@ -38,6 +38,7 @@ const TOO_DEEP = `found values nested more than ${DEPTH_MAX} deep`;
 
 export class YamlSource {
   readonly #document: Document | null;
+  readonly #text: string;
   readonly #lines = new LineCounter();
   /** By name, for the maps that were searched. */
   readonly #pairs = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
@@ -47,6 +48,7 @@ export class YamlSource {
 
   constructor(text: string) {
     const problems: PlacedProblem[] = [];
+    this.#text = text;
     this.#document = this.#parse(text, problems);
     this.value = this.#read(this.#document, problems);
     this.problems = problems;
@@ -67,6 +69,16 @@ export class YamlSource {
       offset = isLast && !isName && step.value?.range ? step.value.range[0] : step.offset;
     }
     return this.#position(offset);
+  }
+
+  /** The text at a path with its line breaks, also those that YAML turns into spaces. Escapes stay as they are typed. */
+  typedTextAt(path: readonly PropertyKey[]): string | undefined {
+    const root: Node | null | undefined = this.#document?.contents;
+    const node = this.#resolve(path.reduce((parent, name) => this.#step(parent, name)?.value, root));
+    if (!isScalar(node) || !node.range) return undefined;
+    const typed = this.#text.slice(node.range[0], node.range[1]);
+    if (node.type === "PLAIN") return typed;
+    return node.type?.startsWith("QUOTE") ? typed.slice(1, -1) : typed.slice(typed.indexOf("\n") + 1);
   }
 
   /** Null after an error that makes the rest a guess. */

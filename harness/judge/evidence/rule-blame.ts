@@ -46,7 +46,7 @@ export function blamesIn({ environment, ruleReadings = [] }: History): readonly 
 
 function blamesOf(environment: readonly History[], standing: readonly RuleRows[]): readonly Blame[] {
   if (standing.length === 0) return [];
-  const wanted = mentionsIn(standing.flatMap(({ rows }) => rows));
+  const wanted = mentionsIn(standing);
   const subjects = environment
     .flatMap((history) => subjectsOf(history, wanted))
     .sort((one, other) => one.from - other.from);
@@ -73,13 +73,13 @@ function subjectsOf(history: History, wanted: Mentions): readonly Subject[] {
 }
 
 function blamesFor(found: RuleRows, subjects: readonly Subject[], first: string): readonly Blame[] {
-  const { rule, rows, count, absentAt, seenAt } = found;
+  const { rule, table, rows, count, absentAt, seenAt } = found;
   const begun = subjects.filter(({ from }) => from <= seenAt);
   const active = begun.filter(({ until }) => until >= absentAt);
   // Without a request in that time, late work of any earlier one made the rows.
   const suspects = active.length > 0 ? active : begun;
   const blames = rows.map((row) => {
-    const mentions = mentionsIn([row]);
+    const mentions = mentionsIn([{ table, rows: [row] }]);
     const named = namedBy(mentions, begun, active);
     const by = named ? "name" : suspects.length > 0 ? "time" : "none";
     return { row, by, subject: named ?? likeliest(mentions, suspects) } as const;
@@ -119,22 +119,14 @@ function namedBy(row: Mentions, begun: readonly Subject[], active: readonly Subj
   return owners.toSorted((one, other) => one.until - other.until).at(-1);
 }
 
-/** Small numbers prove nothing, but they choose the better example. So do retries, and then the later time. */
+/** Small numbers prove nothing, but they choose the better example. So do the scenario that ran last, and retries. */
 function likeliest(row: Mentions, suspects: readonly Subject[]): Subject | undefined {
   const scoreOf = ({ mentions }: Subject): number => [...row.ids].filter((id) => mentions.ids.has(id)).length;
-  const last = suspects.reduce<Subject | undefined>(
-    (best, one) => (best && best.until > one.until ? best : one),
-    undefined,
-  );
-  const rankOf = (one: Subject): readonly number[] => [
-    scoreOf(one),
-    Number(one.scenario === last?.scenario),
-    one.attempts,
-  ];
-  return suspects
-    .map((subject) => ({ subject, rank: rankOf(subject) }))
-    .sort(
-      (one, other) => one.rank.map((value, index) => value - (other.rank[index] ?? 0)).find((gap) => gap !== 0) ?? 0,
+  const inOrder = suspects.toSorted((one, other) => one.until - other.until);
+  const isLast = ({ scenario }: Subject): number => Number(scenario === inOrder.at(-1)?.scenario);
+  return inOrder
+    .toSorted(
+      (one, other) => scoreOf(one) - scoreOf(other) || isLast(one) - isLast(other) || one.attempts - other.attempts,
     )
-    .at(-1)?.subject;
+    .at(-1);
 }

@@ -1,7 +1,7 @@
 /** What a row of a rule can have in common with the requests of an operation. */
 import type { Recorded } from "../../model/run/history.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
-import { isIdColumn, type RuleRow } from "../../model/run/owner-rules.ts";
+import { isIdColumn, type RuleRows } from "../../model/run/owner-rules.ts";
 
 export interface Mentions {
   /** Parts of markers and keys. */
@@ -18,8 +18,12 @@ const LONG_WORD = /(?=[a-z]*\d)[a-z\d]{8,}/g;
 /** A name and its value in a path, a query, a form, or JSON. The value may be the name of the next pair. */
 const PAIR = /([a-z][\w-]*)(?:\/|=|"\s*:\s*"?)(?=([\w-]+))/gi;
 
-export function mentionsIn(rows: readonly RuleRow[]): Mentions {
-  const cells = rows.flatMap((row) => Object.entries(row)).flatMap(([name, value]) => (value ? { name, value } : []));
+export function mentionsIn(found: readonly Pick<RuleRows, "rows" | "table">[]): Mentions {
+  const cells = found.flatMap(({ rows, table }) =>
+    rows
+      .flatMap((row) => Object.entries(row))
+      .flatMap(([name, value]) => (value ? { name: name === "id" && table ? `${table}_id` : name, value } : [])),
+  );
   const words = new Set(cells.flatMap(({ value }) => longWordsIn(value)));
   const ids = cells.filter(({ name }) => isIdColumn(name));
   return {

@@ -72,6 +72,6 @@ function originText({ by, count, suspects, others }: Blame, attempts: readonly R
   const named = `${attempts.slice(0, NAMED_MAX).map(name).join(", ")}${more}`;
   if (by === "name") return `${they} ${have} a value of ${named}`;
   if (suspects.length === 1 && others.length === 0) return `${they} turned up after ${named}`;
-  const beside = others.length === 0 ? "" : `, and after those of ${others.slice(0, NAMED_MAX).join(", ")}`;
-  return `${they} ${have} no value that names a request, and turned up after requests such as ${named}${beside}`;
+  const beside = others.length === 0 ? "" : `, also of ${others.slice(0, NAMED_MAX).join(", ")}`;
+  return `${they} turned up after ${named} and other requests${beside}. No value shows which of them matter`;
 }

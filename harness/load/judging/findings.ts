@@ -66,12 +66,17 @@ export function rankOf({ harm }: { readonly harm?: LoadViolation["harm"] }): num
   return harm === undefined ? HARM_IDS.length : HARM_IDS.indexOf(harm);
 }
 
-/** One for each invariant, with the earliest as its example. The worst harm comes first. */
+/** One for each invariant and each rule of the owner, with the earliest as its example. The worst harm comes first. */
 export function combinedViolations(all: readonly LoadViolation[]): LoadViolation[] {
   const byInvariant = new Map<string, LoadViolation>();
   for (const one of all.toSorted((a, b) => rankOf(a) - rankOf(b) || a.atMs - b.atMs)) {
-    const first = byInvariant.get(one.invariant);
-    byInvariant.set(one.invariant, first === undefined ? one : { ...first, count: first.count + one.count });
+    const name = `${one.invariant} ${one.rule}`;
+    const first = byInvariant.get(name) ?? { ...one, count: 0 };
+    // Shards that share a database each find all rows of a rule.
+    byInvariant.set(name, {
+      ...first,
+      count: one.rule === undefined ? first.count + one.count : Math.max(first.count, one.count),
+    });
   }
   return [...byInvariant.values()];
 }

@@ -80,6 +80,11 @@ export class Clients {
     while (this.#active.size > 0) await sleep(20);
   }
 
+  /** When the first operation began whose client gave up for good. Infinity: none did. */
+  get abandonedAt(): Micros {
+    return this.#unresolved.abandonedAt;
+  }
+
   /** The operations that wait for a response, for a job, or for their retry after the load. */
   get unfinished(): OperationSpan {
     return [...new Set([...this.#active, ...this.#unresolved.operations])]

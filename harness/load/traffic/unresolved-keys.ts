@@ -21,6 +21,9 @@ export class UnresolvedKeys {
   readonly #isRemembered: IsRemembered;
   readonly #samples = new Map<RequestResult, Set<Operation>>();
 
+  /** When the first operation began that stays without a success. */
+  abandonedAt = Infinity;
+
   constructor(parts: TrafficParts, isRemembered: IsRemembered) {
     this.#parts = parts;
     this.#isRemembered = isRemembered;
@@ -36,6 +39,7 @@ export class UnresolvedKeys {
     const [oldest] = sample;
     if (oldest === undefined || sample.size <= SAMPLE_MAX) return;
     sample.delete(oldest);
+    this.#abandon(oldest);
     this.#parts.windows.release(oldest.window);
   }
 
@@ -48,10 +52,15 @@ export class UnresolvedKeys {
   async retry(transport: Transport, signal: AbortSignal): Promise<void> {
     const retries = [...this.operations].map(async (operation) => {
       await this.#retryOne(operation, transport, signal);
+      this.#abandon(operation);
       await operation.end();
       for (const sample of this.#samples.values()) sample.delete(operation);
     });
     await Promise.all(retries);
+  }
+
+  #abandon({ hasSucceeded, begunAt }: Operation): void {
+    if (!hasSucceeded) this.abandonedAt = Math.min(this.abandonedAt, begunAt);
   }
 
   #retryOne(operation: Operation, transport: Transport, signal: AbortSignal): Promise<void> {

@@ -8,6 +8,8 @@ export type RuleRow = Readonly<Record<string, string | null>>;
 /** Rows of one rule that turned up between the same two readings. */
 export interface RuleRows {
   readonly rule: string;
+  /** The table whose rows the column `id` names. Left out if the query reads several. */
+  readonly table?: string | undefined;
   /** When the last reading without them began. */
   readonly absentAt: Micros;
   /** When the first reading with them ended. */

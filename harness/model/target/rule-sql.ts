@@ -23,6 +23,13 @@ export function statementOf(text: string): RuleStatement {
   return [standard, mysql].find(({ isQuery, isAlone }) => isQuery && isAlone) ?? standard;
 }
 
+/** The table of a query that reads only one, without its schema. */
+export function onlyTableOf(text: string): string | undefined {
+  const { code } = statementOf(text);
+  const tables = [...code.matchAll(/\b(?:from|join)\s+(?:[\w"`]+\.)?["`]?(\w+)/gi)].map(([, table]) => table);
+  return new Set(tables).size === 1 ? tables[0] : undefined;
+}
+
 function statementBy(skipped: RegExp, text: string): RuleStatement {
   const masked = text.replace(skipped, (whole, comment?: string) => (comment ? " " : "'").repeat(whole.length));
   const end = masked.includes(";") ? masked.indexOf(";") : masked.length;

@@ -11,6 +11,7 @@ import {
   countOf,
   differenceText,
   generatorText,
+  heldRulesOf,
   loadText,
   machineText,
   measuredIn,
@@ -38,6 +39,7 @@ const MARKS = { met: "✓", missed: "✗", unknown: "?" };
 export function benchMarkdown(report: BenchReport): string {
   const remarks = [
     ...report.reasons.map((reason) => `because ${reason}`),
+    ...report.targets.flatMap(heldRulesOf),
     ...[...report.targets.flatMap(unseenIn), ...(report.result === "pass" ? [NO_PROOF] : [])].map(
       (unseen) => `but ${unseen}`,
     ),

@@ -13,6 +13,7 @@ import {
   countOf,
   differenceText,
   generatorText,
+  heldRulesOf,
   loadText,
   measuredIn,
   millis,
@@ -179,6 +180,7 @@ function summary(report: BenchReport, waited: Waited, colors: Colors): string[] 
   const paint = { pass: colors.green, fail: colors.red, inconclusive: colors.yellow, missed: colors.red }[result];
   const attempts = targets.reduce((sum, target) => sum + target.attempts, 0);
   return [
+    ...targets.flatMap(heldRulesOf),
     ...reasons.map((reason) => colors.yellow(`because ${reason}`)),
     ...[...targets.flatMap(unseenIn), ...(result === "pass" ? [NO_PROOF] : [])].map((unseen) =>
       colors.yellow(`but ${unseen}`),

@@ -1,4 +1,5 @@
 /** Results of a bench in words, the same in the terminal, in Markdown, and in HTML. */
+
 import {
   type BenchReport,
   type BenchTarget,
@@ -10,6 +11,7 @@ import {
   statusesText,
 } from "../bench-report.ts";
 import { isDistortedByShed, percentText, SHED_STATUSES, shedIn, shedShareOf } from "../bench-shed.ts";
+import { counted } from "./counted.ts";
 
 export const SHOWN_QUANTILES: readonly Quantile[] = ["p50", "p90", "p99", "p99.9"];
 export const COST_NAMES: Readonly<Record<Cost, string>> = {
@@ -121,6 +123,10 @@ export function costsIn(target: BenchTarget): readonly Cost[] {
 }
 
 export const NO_PROOF = "a bench plants no defects: `idemproof run` shows which ones Idemproof would notice";
+
+export function heldRulesOf({ target, rules, verdict }: BenchTarget): string[] {
+  return rules !== undefined && verdict === "pass" ? [`${counted(rules.length, "rule")} of ${target} held`] : [];
+}
 
 /** What this bench did not check or could not measure. It is shown with every verdict. */
 export function unseenIn(measured: BenchTarget): string[] {

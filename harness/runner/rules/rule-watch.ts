@@ -2,10 +2,12 @@
  * Reads the owner's rules in one environment. A rule may be untrue while a request or a job is between two commits, so
  * the readings during a run only note when each row turned up. A row counts when it outlasts all work.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import { type RuleReading, type RuleRow, type RuleRows, rowsText } from "../../model/run/owner-rules.ts";
 import { EFFECT_WITHIN_MS, QUIET_READINGS_MS, RULE_QUERY_MS, WORKER_BACKLOG_MS } from "../../model/run/tolerances.ts";
+import { onlyTableOf } from "../../model/target/rule-sql.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Row } from "../../probes/reading.ts";
 import { ruleRowOf } from "../../probes/rule-rows.ts";
@@ -27,6 +29,12 @@ type Parts = Pick<StageParts, "target" | "secrets" | "now"> & {
 };
 type Failed = Extract<RuleResult, { failure: string }>;
 
+interface Waited {
+  readonly failed: Failed | undefined;
+  /** Rows were still going away at the time limit. */
+  readonly isChanging: boolean;
+}
+
 export class RuleWatch {
   readonly #parts: Parts;
   readonly #limitMs: number;
@@ -34,6 +42,8 @@ export class RuleWatch {
   #turn: Promise<unknown> = Promise.resolve();
   /** Further readings during the run would each wait for the time limit. */
   #isSlow = false;
+  /** The rules that the last reading could not read. What is known of their rows is out of date. */
+  #unread: readonly PlacedRule[] = [];
 
   /** `limitMs`: for one query. */
   constructor(parts: Parts, limitMs = RULE_QUERY_MS) {
@@ -47,10 +57,9 @@ export class RuleWatch {
     this.#watched = new Map(placedRules(target, running.databases).map((rule) => [rule, new Sightings()]));
     let failed = await this.#read(signal);
     for (const [rule, one] of this.#unreported()) one.isReported = reportedEarlier.has(nameOf(rule, one));
-    const isWaitNeeded = failed === undefined && this.#unreported().length > 0;
-    // Others may be using a target that Idemproof does not start.
     const since = this.#parts.now();
-    if (isWaitNeeded && target.file.start === undefined) failed = await this.#outwait(EFFECT_WITHIN_MS, since, signal);
+    // The service may still be writing its first data, and others may be using one that Idemproof does not start.
+    failed ??= (await this.#outwait(EFFECT_WITHIN_MS, since, signal)).failed;
     if (failed !== undefined) throw ruleMistake(target, failed.rule.name, this.#problemOf(failed));
     const [first] = this.#take(since);
     for (const sightings of this.#watched.values()) sightings.gone = undefined;
@@ -75,8 +84,7 @@ export class RuleWatch {
   async settled(quietMs: number, signal: AbortSignal): Promise<RuleReading> {
     const unread = await this.#readPatiently(signal);
     const since = this.#parts.now();
-    const failed = (await this.#outwait(quietMs, since, signal)) ?? unread;
-    const isChanging = this.#isChanging;
+    const { failed = unread, isChanging } = await this.#outwait(quietMs, since, signal);
     const standing = isChanging ? [] : this.#take(since);
     const gone = [...this.#watched].flatMap(([{ name: rule }, sightings]) => {
       const { gone: one } = sightings;
@@ -87,24 +95,19 @@ export class RuleWatch {
     return { failure: this.#textOf(failed) ?? changing, standing, gone };
   }
 
-  #isChanging = false;
-  /** The rules that the last reading could not read. What is known of their rows is out of date. */
-  #unread: readonly PlacedRule[] = [];
-
   /** Reads until the rows that were there at `since` are gone, or have stopped going away. */
-  async #outwait(quietMs: number, since: number, signal: AbortSignal): Promise<Failed | undefined> {
+  async #outwait(quietMs: number, since: number, signal: AbortSignal): Promise<Waited> {
     const count = (): number => this.#unreported(since).length;
     const limit = performance.now() + quietMs + WORKER_BACKLOG_MS;
     let failed: Failed | undefined;
-    this.#isChanging = false;
-    for (let end = performance.now() + quietMs; count() > 0 && performance.now() < end && !this.#isChanging; ) {
+    for (let end = performance.now() + quietMs; count() > 0 && performance.now() < end; ) {
       const before = count();
       await sleep(QUIET_READINGS_MS, undefined, { signal });
       failed = await this.#readPatiently(signal);
       if (count() < before) end = performance.now() + quietMs;
-      this.#isChanging = count() > 0 && end > limit;
+      if (count() > 0 && end > limit) return { failed, isChanging: true };
     }
-    return failed;
+    return { failed, isChanging: false };
   }
 
   #unreported(seenBy = Infinity): readonly (readonly [PlacedRule, Sighting])[] {
@@ -121,9 +124,9 @@ export class RuleWatch {
     if (this.#parts.target.file.start === undefined)
       for (const [rule, one] of all) reportedEarlier.add(nameOf(rule, one));
     return [...grouped(all, ([{ name }, { seenAt }]) => `${seenAt} ${name}`).values()].map((same) => {
-      const [[{ name }, { absentAt, seenAt }]] = same;
+      const [[{ name, sql }, { absentAt, seenAt }]] = same;
       const rows = same.slice(0, ROWS_RECORDED_MAX).map(([, { row }]) => this.#shown(row));
-      return { rule: name, absentAt, seenAt, count: same.length, rows };
+      return { rule: name, table: onlyTableOf(sql), absentAt, seenAt, count: same.length, rows };
     });
   }
 

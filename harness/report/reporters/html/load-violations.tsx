@@ -38,11 +38,13 @@ export function LoadViolations({ report }: { report: LoadReport }): VNode | null
 }
 
 function Violation({ violation, number }: { violation: LoadViolation; number: number }): VNode {
-  const { harm, invariant, statement, count, atMs, message, expected, actual, key, history, page } = violation;
+  const { harm, rule, invariant, statement, count, atMs, message, expected, actual, key, history, page } = violation;
   const example = count === 1 ? "It came" : "This example came";
   return (
     <article class="violation">
-      <h3>{harm === undefined ? "A promise was broken" : HARM_TITLES[harm]}</h3>
+      <h3>
+        {harm === undefined ? `${rule === undefined ? "A promise" : `The rule ${rule}`} was broken` : HARM_TITLES[harm]}
+      </h3>
       <p class="soft">
         {`${counted(count, "violation")} of `}
         <code>{invariant}</code>
@@ -56,7 +58,12 @@ function Violation({ violation, number }: { violation: LoadViolation; number: nu
             Details: message,
             Key: key !== null && <code>{key}</code>,
             Report: page !== null && <a href={hrefOf(page)}>Open the full report of these requests</a>,
-            History: history === null ? "already removed when the effect appeared" : <code>{history}</code>,
+            History:
+              history === null ? (
+                rule === undefined && "already removed when the effect appeared"
+              ) : (
+                <code>{history}</code>
+              ),
           }}
         />
       </dl>
