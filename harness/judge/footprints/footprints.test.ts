@@ -41,6 +41,7 @@ function recorded(
   footprint: readonly Learned[],
   writes: readonly Write[],
   more: Partial<TableReading> = {},
+  later: readonly Event[] = [],
 ): RunHistory {
   const sample = (kind: Sample["kind"]): Sample => ({
     endpoint: "create",
@@ -65,7 +66,7 @@ function recorded(
       const create = event.type === "run" ? event.run.endpoints["create"] : undefined;
       return event.type === "run" && create ? { ...event, run: { ...event.run, endpoints: { create } } } : event;
     });
-  return historyOf([...events, { type: "written", at: 0, stage: "calm", reading }]);
+  return historyOf([...events, { type: "written", at: 0, stage: "calm", reading }, ...later]);
 }
 
 function judged(...given: Parameters<typeof recorded>) {
@@ -117,6 +118,20 @@ test("a key table with any name is no effect when it expires", () => {
   const footprint = [ORDERS, learned("seen", ["key"], { transactions: [1] })];
   const expired = rows("seen", 0, { commits: 1, deleted: 1, states: {} });
   expect(judged(crashed(), footprint, [rows("orders"), expired])).toMatchObject({ ...CLEAN, tables: ["orders"] });
+});
+
+test("the two rows of a job that charged every sample twice are not due, and those of two different charges are", () => {
+  const footprint = [ORDERS, learned("payments", ["link", "late"], { ...rows("payments", 2), transactions: [1, 2] })];
+  const charge = { dependency: "stripe", route: "POST /v1/charges", noun: "charge", isAwaited: false, isNamed: true };
+  const failedWith = (payments: readonly Write[], repeats: number) => {
+    const footprints = { create: [{ ...charge, count: 2, repeats }] };
+    const outbound = { calls: [], footprints, uncertain: [], called: [], refusedHosts: [] };
+    const calls: Event = { type: "calls", at: 0, stage: "calm", outbound };
+    return judged(retried(), footprint, [rows("orders"), ...payments], {}, [calls]).failed;
+  };
+  expect(failedWith([rows("payments")], 1)).toEqual([]);
+  expect(failedWith([], 1)).toEqual(["totals-count-once"]);
+  expect(failedWith([rows("payments")], 0)).toEqual(["totals-count-once"]);
 });
 
 test("half a footprint fails, unless a job may still come back and write the other half", () => {

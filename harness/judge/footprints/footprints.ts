@@ -3,6 +3,7 @@
 import type { StageName } from "../../model/run/event.ts";
 import type { Footprints } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
+import { movesMoney } from "../../model/run/outbound.ts";
 import {
   baseNameOf,
   isListed,
@@ -14,7 +15,7 @@ import {
 import { extended } from "../extended.ts";
 import { factsOf } from "./facts.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";
-import { hasEnoughSamples, idOf, measuresOf, withAnyAmount } from "./measures.ts";
+import { hasEnoughSamples, idOf, measuresOf, withAnyAmount, withoutDoubledUnit } from "./measures.ts";
 import { Memory } from "./memory.ts";
 import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
@@ -104,7 +105,7 @@ function usesByScenario({ scenarios, tables }: RunHistory, samples: readonly Sam
 
 /** By operation of the target file. */
 function footprintsOf(
-  { run, tables }: RunHistory,
+  { run, tables, scenarios }: RunHistory,
   uses: Uses,
   samples: readonly Sample[],
   { rules, untied, ofLoad }: TableReading,
@@ -123,7 +124,11 @@ function footprintsOf(
     const own = samples.filter((sample) => sample.endpoint === endpoint);
     const sent = environments.flatMap((one) => one.uses.filter(({ endpoints }) => endpoints.join() === endpoint));
     if (!hasEnoughSamples(own)) return [];
-    const found = measuresOf(own, sent, others, rules, (site, learn) => memory.measureOf(endpoint, site, learn));
+    const learned = measuresOf(own, sent, others, rules, (site, learn) => memory.measureOf(endpoint, site, learn));
+    const isDoubled = scenarios.some(({ outbound }) =>
+      outbound?.footprints[endpoint]?.some((site) => site.repeats && movesMoney(site)),
+    );
+    const found = isDoubled ? learned.map(withoutDoubledUnit) : learned;
     return [[endpoint, ofLoad?.varied.includes(endpoint) ? found.map(withAnyAmount) : found] as const];
   });
   const restless = [...(tables?.values() ?? [])].filter(({ quiet, written }) => !quiet && written !== null);

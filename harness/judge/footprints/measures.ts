@@ -129,6 +129,11 @@ export function withAnyAmount(measure: Measure): Measure {
   return { ...measure, copied: null, ...(measure.kind === "sum" && { unit: null }) };
 }
 
+/** For a job that moved the money of a sample twice: what every sample wrote in several transactions may be doubled too. */
+export function withoutDoubledUnit(measure: Measure): Measure {
+  return measure.traits.has("late") && measure.commits > 1 ? { ...measure, unit: null, copied: null } : measure;
+}
+
 function traitsOf(writes: readonly SampleWrite[]): ReadonlySet<Trait> {
   const holds = (trait: Trait): boolean => {
     const count = writes.filter(({ traits }) => traits.includes(trait)).length;
