@@ -33,7 +33,7 @@ import { isOfWork, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
 import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { impossibility, nothingTestedReasons } from "./nothing-tested.ts";
-import { invariantsFor, withoutLateExecutions } from "./overload.ts";
+import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
 import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { reasonTexts, repeatFor } from "./repeat.ts";
@@ -177,7 +177,7 @@ function judgeScenario(
       const found = withoutExhaustion(
         history,
         exhaustion,
-        withoutLateExecutions(history, checkSafely(invariant, history)),
+        withoutLateExecutions(history, withoutUnsentKeys(history, invariant, checkSafely(invariant, history))),
       );
       if (isOutlived && found.result === "fail")
         return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };

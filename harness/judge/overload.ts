@@ -5,23 +5,41 @@ import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import type { Micros } from "../model/target/operation.ts";
 
-/** No amount of traffic excuses these. `every-key-resolves` looks only at the retries after the load. */
+/** No amount of traffic excuses these. */
 const AT_ANY_LOAD: readonly string[] = [
   "at-most-one-effect",
   "totals-count-once",
   "acknowledged-effect-exists",
   "no-effect-without-acceptance",
+  "one-downstream-operation",
+] satisfies readonly InvariantId[];
+
+/** Nor these, which only a key promises. `every-key-resolves` looks only at the retries after the load. */
+const WITH_KEYS: readonly string[] = [
   "refusal-is-true",
   "effect-matches-answer",
-  "one-downstream-operation",
   "replay-is-identical",
   "no-replay-across-mismatch",
   "distinct-keys-stay-distinct",
   "every-key-resolves",
 ] satisfies readonly InvariantId[];
 
-export function invariantsFor({ scenario }: History, invariants: readonly Invariant[]): readonly Invariant[] {
-  return scenario.id === LOAD_SCENARIO ? invariants.filter(({ id }) => AT_ANY_LOAD.includes(id)) : invariants;
+export function invariantsFor({ scenario, run }: History, invariants: readonly Invariant[]): readonly Invariant[] {
+  if (scenario.id !== LOAD_SCENARIO) return invariants;
+  const hasKeys = Object.values(run.endpoints).some(({ keylessContract }) => keylessContract === undefined);
+  return invariants.filter(({ id }) => AT_ANY_LOAD.includes(id) || (hasKeys && WITH_KEYS.includes(id)));
+}
+
+/** An operation with `once` breaks no promise about keys, and its violations name no key. */
+export function withoutUnsentKeys(history: History, { id }: Invariant, verdict: Verdict): Verdict {
+  if (verdict.result !== "fail" || history.scenario.id !== LOAD_SCENARIO) return verdict;
+  const groups = history.groups.filter(({ endpoint }) => history.run.endpoints[endpoint]?.keylessContract);
+  const unsent = new Set<string | null>(groups.map(({ key }) => key));
+  const left = verdict.violations.flatMap((one) => {
+    if (!unsent.has(one.key)) return one;
+    return WITH_KEYS.includes(id) ? [] : { ...one, key: null };
+  });
+  return verdictOf(verdict.checked, left, "");
 }
 
 /**

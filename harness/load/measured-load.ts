@@ -13,7 +13,7 @@ import type { Findings } from "./judging/findings.ts";
 import type { Mix } from "./load-plan.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
 import type { RunningLoad } from "./shapes/running-load.ts";
-import type { OperationMix } from "./traffic/operation-mix.ts";
+import { type OperationMix, sendsKeys } from "./traffic/operation-mix.ts";
 
 export type LoadEnd = Pick<LoadReport, "ending" | "endingMessage">;
 
@@ -166,8 +166,9 @@ function notesOf(
   const mismatch = operations.every(({ changedField }) => changedField === null) ? operations[0].whyNoMismatch : null;
   const notes = [
     !hasGroundTruth && "only the responses were checked: add `effects` to the target file, to check the database too",
-    plan.mix.mismatches > 0 && mismatch !== null && `no mismatch was sent: ${mismatch}`,
+    sendsKeys(measured) && plan.mix.mismatches > 0 && mismatch !== null && `no mismatch was sent: ${mismatch}`,
     plan.shape.mode === "connections" &&
+      sendsKeys(measured) &&
       measured.baseline === null &&
       operations.length === 1 &&
       "add `baseline` to the operation, to see the throughput without keys too",

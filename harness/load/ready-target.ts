@@ -173,14 +173,19 @@ async function checkedTarget(
   await using found = await calibrate([alone], plan.watches ? { isShared: plan.shard.count > 1, backends } : undefined);
   await check(found.stages[0]);
   const calibration = (await alone.state.tables?.handOver()) ?? null;
-  const { contract } = found.stages[0].target;
+  const { contract, keylessContracts } = found.stages[0].target;
   const notes = [...found.notes];
   const baseline = plan.shape.mode === "connections" ? given.baseline : null;
   const { effects, question }: FoundEffects =
     calibration !== null ? {} : await foundEffects(given, { ...opened, target: { ...given.target, contract } });
   if (effects !== undefined)
     notes.push(`the target file names no \`effects\`, so the load checked only: ${effects.sql}`);
-  const target = { ...given.target, contract, file: { ...file, ...(effects && { effects }) } };
+  const target = {
+    ...given.target,
+    contract,
+    ...(keylessContracts && { keylessContracts }),
+    file: { ...file, ...(effects && { effects }) },
+  };
   const measured = { ...given, baseline, target };
   const { urls, baselineUrls } = opened.running;
   const stage = {

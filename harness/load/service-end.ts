@@ -15,7 +15,7 @@ const WAITS = {
   clients: "responses and jobs",
   replicas: "a replica to start again",
   idle: "the service to be idle",
-  keys: "open keys and late jobs",
+  keys: "the last retries and late jobs",
 } as const;
 
 export interface ServiceEnd {

@@ -59,6 +59,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
           ...(operation.setup && { hasSetup: true }),
           ...(operation.sign && lifetimeOf(operation.sign, SIGNATURE_VALID_MS)),
           ...(target.deliveryContract && file.deliveries?.[name] && { deliveryContract: target.deliveryContract }),
+          ...(target.keylessContracts?.[name] && { keylessContract: target.keylessContracts[name] }),
           answer: operation.answer ?? null,
           slowMs: operation.slow?.ms ?? running.statements?.slowMsOf(name) ?? null,
           writes: (found?.statements?.byEndpoint.get(name)?.writes ?? []).map((write) => ({

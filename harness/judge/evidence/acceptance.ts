@@ -9,7 +9,7 @@ import { jobOf } from "./jobs.ts";
 import { requestOf } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 import { isRemembered } from "./reference-use.ts";
-import { endpointOf, hasResponse, isConflict, isKeyRefused, isRejected, isSuccess } from "./responses.ts";
+import { contractFor, endpointOf, hasResponse, isConflict, isKeyRefused, isRejected, isSuccess } from "./responses.ts";
 import { hasLeftItsKey } from "./slow-machine.ts";
 
 /** How many effects the attempts of one marker may have. */
@@ -71,7 +71,7 @@ function isRejectedInTheEnd(history: History, { reference, attempts, kinds }: Op
 }
 
 function isRejectedPermanently(history: History, recorded: Recorded): boolean {
-  return isFinal(history.contract, recorded.outcome) && !mayHaveExecuted(history, recorded);
+  return isFinal(contractFor(history, recorded), recorded.outcome) && !mayHaveExecuted(history, recorded);
 }
 
 /**

@@ -24,9 +24,14 @@ export function endpointOf(history: History, recorded: Recorded): EndpointFacts 
   return facts;
 }
 
-/** In a load, deliveries keep their own contract beside the operations. */
-export function contractFor(history: History, { attempt }: Recorded): History["contract"] {
-  return history.run.endpoints[attempt.endpoint]?.deliveryContract ?? history.contract;
+/** In a load, deliveries and operations without a key keep their own contract beside the others. */
+export function ownContractOf({ run }: History, { attempt }: Recorded): Contract | undefined {
+  const facts = run.endpoints[attempt.endpoint];
+  return facts?.deliveryContract ?? facts?.keylessContract;
+}
+
+export function contractFor(history: History, recorded: Recorded): Contract {
+  return ownContractOf(history, recorded) ?? history.contract;
 }
 
 /** What the attempt's response means. An attempt without a response means nothing. */

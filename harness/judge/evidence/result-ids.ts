@@ -12,7 +12,7 @@ import { OF_A_RESULT, OF_A_STATE, OF_AN_ATTEMPT } from "../../model/target/engli
 import { sameBody } from "../../model/target/operation.ts";
 import { jobOf } from "./jobs.ts";
 import { groupsWithOwnKey } from "./key-group.ts";
-import { endpointOf, isSuccess, type RecordedResponse, withinRetention } from "./responses.ts";
+import { isSuccess, ownContractOf, type RecordedResponse, withinRetention } from "./responses.ts";
 
 export interface SeveralResults {
   /** The first success with each result. */
@@ -66,7 +66,7 @@ function comparableSuccesses(history: History, group: KeyGroup): readonly Record
   const isPlain = group.kinds.every(
     ({ payload, fingerprint }) => payload.kind === "original" && fingerprint === first.attempt.fingerprint,
   );
-  if (!isPlain || endpointOf(history, first).deliveryContract) return [];
+  if (!isPlain || ownContractOf(history, first)) return [];
   const undoing = [...history.faults, ...history.otherFaults].filter(
     (one) => !isFreeze(one) && one.fault !== "delay" && one.until >= first.invokedAt,
   );

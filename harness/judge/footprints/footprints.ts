@@ -142,9 +142,10 @@ function footprintsOf(
     isOfLoad: ofLoad !== undefined,
     callers: run?.callers.length ?? 1,
   });
-  return new Map(
-    [...facts].map(([endpoint, own]) => [endpoint, footprintOf(own, rules, run?.undecided === undefined)]),
-  );
+  // Without a key, no write is committed with one. So names decide there, as they do in a run.
+  const mayGuess = (endpoint: string): boolean =>
+    run?.undecided === undefined || run.endpoints[endpoint]?.keylessContract !== undefined;
+  return new Map([...facts].map(([endpoint, own]) => [endpoint, footprintOf(own, rules, mayGuess(endpoint))]));
 }
 
 function talliesOf(

@@ -6,7 +6,13 @@ import { isFinalRefusal, refusalOf } from "../evidence/final-refusal.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { isAfter } from "../evidence/key-group.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
-import { firstSuccess, hasResponse, isServerError, type RecordedResponse } from "../evidence/responses.ts";
+import {
+  firstSuccess,
+  hasResponse,
+  isServerError,
+  ownContractOf,
+  type RecordedResponse,
+} from "../evidence/responses.ts";
 import type { Told } from "./harm.ts";
 
 export interface Refusal {
@@ -19,10 +25,12 @@ export interface Refusal {
 const FORBIDDEN = 403;
 const USED_UP = /quota|limit|funds|balance|credits?\b|stock|too.many/i;
 
-/** `use` is valid. A sender of messages delivers again after any refusal, so none is final for a receiver. */
+/**
+ * `use` is valid. A sender of messages delivers again after any refusal, so none is final for a receiver. A repeat without
+ * a key may be refused.
+ */
 export function finalRefusalOf(history: History, use: ReferenceUse): Refusal | null {
-  const { isReceiver, endpoints } = history.run;
-  if (isReceiver || use.attempts.some(({ attempt }) => endpoints[attempt.endpoint]?.deliveryContract)) return null;
+  if (history.run.isReceiver || use.attempts.some((one) => ownContractOf(history, one))) return null;
   const success = firstSuccess(history, use.attempts);
   return success === null ? refusedInTheEnd(history, use) : refusedBeside(history, use, success);
 }

@@ -5,7 +5,8 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { type Finding, judge, weight } from "../../judge/judge.ts";
 import { undeclaredCallReasons } from "../../judge/undeclared-calls.ts";
 import type { Share } from "../../model/run/footprint.ts";
-import type { RunHistory } from "../../model/run/history.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
 import { describe } from "../../model/target/operation.ts";
 import { readHistory } from "../../recording/read-history.ts";
 import type { LoadViolation } from "../../report/load-report.ts";
@@ -25,9 +26,10 @@ export async function verdictOfWindow(path: string, history: string): Promise<Wi
   const [scenario] = judgement.scenarios;
   if (scenario === undefined) throw new Error(`${path} has no requests`);
   const failed = judgement.result === "fail" ? scenario.findings.filter((one) => weight(one) === "fail") : [];
-  const found = failed.flatMap((finding) => reported(finding, history));
+  const subjectOf = subjectsIn(scenario.history);
+  const found = failed.flatMap((finding) => reported(finding, history, subjectOf));
   const doubled = failed.flatMap(({ verdict }) =>
-    verdict.result === "fail" ? verdict.violations.filter(({ harm }) => harm === "twice").map(({ key }) => key) : [],
+    verdict.result === "fail" ? verdict.violations.filter(({ harm }) => harm === "twice").map(subjectOf) : [],
   );
   // One window may have nothing to compare, or no replay. Only the whole load must have both.
   const isDoubtful = scenario.result === "fail" && judgement.result !== "fail";
@@ -61,13 +63,25 @@ export function sharesIn(window: RunHistory): readonly Share[] {
   return [...(window.watchedTables?.shares ?? []), ...window.scenarios.flatMap(callShares)];
 }
 
+type SubjectOf = (violation: Violation) => string | null;
+
+/** A violation is about a key, or without one about an operation. */
+function subjectsIn(history: History): SubjectOf {
+  let markers: ReadonlyMap<string, string> | undefined;
+  return ({ key, attempts: [first = ""] }) => {
+    if (key !== null) return key;
+    markers ??= new Map(history.attempts.map(({ attempt }) => [attempt.id, attempt.reference]));
+    return markers.get(first) ?? null;
+  };
+}
+
 interface Reported {
   readonly violation: LoadViolation;
-  /** By key, so that one operation that violates several invariants counts once. */
+  /** By subject, so that one operation that violates several invariants counts once. */
   readonly times: readonly (readonly [string | null, number])[];
 }
 
-function reported({ invariant, verdict, history }: Finding, path: string): readonly Reported[] {
+function reported({ invariant, verdict, history }: Finding, path: string, subjectOf: SubjectOf): readonly Reported[] {
   if (verdict.result !== "fail") return [];
   const byId = new Map(history.attempts.map((one) => [one.attempt.id, one]));
   const sentAtMs = (id = ""): number => (byId.get(id)?.invokedAt ?? 0) / 1000;
@@ -96,5 +110,5 @@ function reported({ invariant, verdict, history }: Finding, path: string): reado
     history: path,
     page: null,
   };
-  return [{ violation, times: verdict.violations.map((one) => [one.key, sentAtMs(one.attempts[0])]) }];
+  return [{ violation, times: verdict.violations.map((one) => [subjectOf(one), sentAtMs(one.attempts[0])]) }];
 }

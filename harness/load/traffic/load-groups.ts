@@ -2,8 +2,16 @@
  * Turns the groups of `related` into operations of a load. One member leads: it is the request of the operation, with all
  * its retries. The other members are its follow-ups.
  */
-import type { GroupKind } from "../../model/target/related.ts";
-import type { Target } from "../../model/target/target.ts";
+import { type GroupKind, kindOfGroup } from "../../model/target/related.ts";
+import type { Target, TargetOperation } from "../../model/target/target.ts";
+import { whyNotSent, withKeyless } from "./keyless-operations.ts";
+
+const NOUNS = { same: "group", inOrder: "group", once: "operation", scheduled: "scheduled run", race: "race" } as const;
+const WHY_NOT: Partial<Record<GroupKind, string>> = {
+  scheduled: "each run handles whatever is due, so the runs of a load would take each other's items",
+  race: "what it may leave depends on its winners, and a load expects the same effects of each operation",
+};
+const SAME_NAME = "an operation or a delivery has the same name";
 
 export interface LoadGroup {
   readonly name: string;
@@ -21,7 +29,9 @@ export interface LoadGroups {
   /** Each has an operation for every group that it leads, with the name of the group. */
   readonly parts: readonly Target[];
   readonly groups: readonly LoadGroup[];
-  /** By group: why a load cannot send it. */
+  /** The names of the operations with `once`. They are operations of the first part. */
+  readonly keyless: readonly string[];
+  /** By group: why a load cannot send it, in a sentence. */
   readonly unsendable: ReadonlyMap<string, string>;
 }
 
@@ -29,14 +39,30 @@ export function loadGroupsOf(all: readonly Target[]): LoadGroups {
   const related = all.find(({ isRelated }) => isRelated);
   let parts = all.filter((part) => part !== related);
   const [groups, unsendable] = [[] as LoadGroup[], new Map<string, string>()];
-  for (const name of Object.keys(related?.file.related ?? {})) {
-    const group = related && groupOf(name, related, parts);
-    if (typeof group === "string") unsendable.set(name, group);
-    if (typeof group !== "object") continue;
-    groups.push(group);
-    parts = parts.map((part) => withGroup(part, group));
+  if (related === undefined) return { parts, groups, keyless: [], unsendable };
+  const keyless: Record<string, TargetOperation> = {};
+  for (const [name, written] of Object.entries(related.file.related ?? {})) {
+    const kind = kindOfGroup(related.file, written);
+    const isAlone = kind === "once" && related.file.deliveries?.[`${written.same}`] === undefined;
+    const found = WHY_NOT[kind] ?? (isAlone ? operationOf(name, related) : groupOf(name, related, parts));
+    if (typeof found === "string")
+      unsendable.set(name, `a load does not send the ${NOUNS[kind]} ${name}: ${found}. \`idemproof run\` tests it`);
+    else if ("request" in found) keyless[name] = found;
+    else {
+      groups.push(found);
+      parts = parts.map((part) => withGroup(part, found));
+    }
   }
-  return { parts, groups, unsendable };
+  return { parts: withKeyless(parts, related, keyless), groups, keyless: Object.keys(keyless), unsendable };
+}
+
+/** The only member of this group, with its setup. A text says why a load cannot send it. */
+function operationOf(name: string, target: Target): TargetOperation | string {
+  const { related, operations } = target.file;
+  const { same, setup = {} } = related?.[name] ?? {};
+  const operation = operations[`${same}`];
+  if (operation === undefined || (name !== `${same}` && Object.hasOwn(operations, name))) return SAME_NAME;
+  return whyNotSent(target, operation) ?? { ...operation, ...(Object.keys(setup).length > 0 && { setup }) };
 }
 
 /** A text says why a load cannot send it. */
@@ -46,7 +72,7 @@ function groupOf(name: string, target: Target, parts: readonly Target[]): LoadGr
   const members = same ?? inOrder;
   const keyed = (same ?? inOrder.slice(0, 1)).filter((one) => parts.some(({ file }) => file.operations[one]));
   const leader = keyed.find((one) => deliveries[one]?.queue) ?? keyed.find((one) => deliveries[one]) ?? keyed[0];
-  if (Object.hasOwn(operations, name)) return "an operation or a delivery has the same name";
+  if (Object.hasOwn(operations, name)) return SAME_NAME;
   if (leader === undefined)
     return `${same ? "none of its members is a" : "its first member is no"} delivery or operation with an idempotency key, so a load cannot judge its retries`;
   const queued = members.find((one) => one !== leader && deliveries[one]?.queue !== undefined);

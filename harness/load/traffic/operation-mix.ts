@@ -49,7 +49,7 @@ export function weightsOf(text: string): Weights {
 }
 
 /**
- * `all`: the parts of a target file. Without `given`, the load sends the first operation and the groups.
+ * `all`: the parts of a target file. Without `given`, the load sends the first operation, those with `once`, and the groups.
  * `whyNoGroups`: why it sends a group only if `given` names it.
  */
 export function operationMixOf(
@@ -58,15 +58,21 @@ export function operationMixOf(
   whyNoGroups: string | null = null,
 ): OperationMix {
   const found = loadGroupsOf(all);
-  const { groups, unsendable } = found;
+  const { groups, keyless, unsendable } = found;
   const [main, other] = found.parts;
-  const [impossible] = [...unsendable].filter(([name]) => main === undefined || given?.get(name));
-  if (main === undefined || impossible !== undefined)
-    throw new Failure("usage", `${all[0].file.name}: ${unsendableNote(impossible ?? ["", "it has no members"])}`);
+  if (main === undefined) {
+    const reasons = [...unsendable.values()].map((why) => `\n  ${why}`).join("");
+    throw new Failure("usage", `${all[0].file.name}: found nothing that \`load\` can send${reasons}`);
+  }
+  const [, impossible] = [...unsendable].find(([name]) => given?.get(name)) ?? [];
+  if (impossible !== undefined) throw new Failure("usage", `${all[0].file.name}: ${impossible}`);
   const names = found.parts.flatMap(({ file }) => Object.keys(file.operations));
   const { effects, totals } = main.file;
   const whyLeftOut = whyNoGroups ?? ((effects ?? totals) && "`effects` and `totals` describe single operations");
-  const usual = [names[0] ?? "", ...(whyLeftOut ? [] : groups.map(({ name }) => name))];
+  const keyed = names.filter((name) => !keyless.includes(name)).slice(0, 1);
+  // Beside an operation with a key, those without one are sent when the groups are.
+  const added = [...groups.map(({ name }) => name), ...(keyed.length > 0 ? keyless : [])];
+  const usual = [...(keyed.length > 0 ? keyed : keyless), ...(whyLeftOut ? [] : added)];
   const weights = given ?? new Map(usual.map((name) => [name, 1]));
   const unknown = [...weights.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) throw unknownOperation(unknown, names);
@@ -74,7 +80,8 @@ export function operationMixOf(
   const sum = chosen.reduce((all, [, weight]) => all + weight, 0);
   const sent = groups.filter(({ name }) => weights.get(name));
   const whole = targetWith(main, other, new Set(chosen.map(([name]) => name)));
-  const target = sent.length > 0 ? withoutQueries(whole) : whole;
+  const isAdded = added.some((name) => weights.get(name));
+  const target = isAdded ? withoutQueries(whole) : whole;
   const [first, ...others] = Object.entries(target.file.operations).map(([name, operation]): MixedOperation => {
     const whyNoMismatch = whyNoMismatchOf(contractOf(target, name), operation);
     const changedField = whyNoMismatch === null ? (changeableFields(operation)[0] ?? null) : null;
@@ -82,16 +89,20 @@ export function operationMixOf(
     return { name, share: (weights.get(name) ?? 0) / sum, changedField, whyNoMismatch, ...(group && { group }) };
   });
   if (first === undefined) throw new Error("a load sends at least one operation");
-  const baseline = others.length === 0 ? baselineOf(target.file, first.name) : {};
+  const baseline = others.length === 0 && !keyless.includes(first.name) ? baselineOf(target.file, first.name) : {};
+  const why = given ? "--operation does not name it" : (whyLeftOut ?? "");
   return {
     target: { ...target, file: { ...target.file, operations: { ...target.file.operations, ...baseline } } },
     operations: [first, ...others],
     caller: Object.keys(target.file.callers)[0] ?? "",
     baseline: Object.keys(baseline)[0] ?? null,
     notes: [
-      ...groupNotes(found, sent, given ? "--operation does not name it" : (whyLeftOut ?? "")),
-      ...(sent.length > 0 && (effects ?? totals)
-        ? ["`effects` and `totals` were not read, because they describe single operations and the load sent a group"]
+      ...keyless.filter((name) => !weights.get(name)).map((name) => leftOutNote("operation", name, why)),
+      ...groupNotes(found, sent, why),
+      ...(isAdded && (effects ?? totals)
+        ? [
+            `\`effects\` and \`totals\` were not read, because they describe single operations and the load sent ${sent.length > 0 ? "a group" : "one with `once`"}`,
+          ]
         : []),
     ],
   };
@@ -105,22 +116,27 @@ export function hasFollowUps({ target }: OperationMix, { group }: MixedOperation
 function groupNotes({ groups, unsendable }: LoadGroups, sent: readonly LoadGroup[], why: string): readonly string[] {
   const noteOf = (group: LoadGroup): string => {
     const { name, hasAnyOrder, members } = group;
-    if (!sent.includes(group)) return `the group ${name} was not sent, because ${why}. --operation ${name} sends it`;
+    if (!sent.includes(group)) return leftOutNote("group", name, why);
     const orders = hasAnyOrder ? "one after another, and at once for an object with a duplicate" : "only in this order";
     return `the group ${name} was sent as ${members.join(", ")}, ${orders}. It was compared with clean objects, so a harm that each of them has does not show: \`idemproof run\` compares the members and their orders`;
   };
-  return [...groups.map(noteOf), ...[...unsendable].map(unsendableNote)];
+  return [...groups.map(noteOf), ...unsendable.values()];
 }
 
-function unsendableNote([name, why]: readonly [string, string]): string {
-  return `a load does not send the group ${name}: ${why}. \`idemproof run\` tests it`;
+function leftOutNote(noun: string, name: string, why: string): string {
+  return `the ${noun} ${name} was not sent, because ${why}. --operation ${name} sends it`;
 }
 
 function withoutQueries({ file: { effects: _, totals: __, ...file }, ...target }: Target): Target {
   return { ...target, file };
 }
 
-/** Is this one of the operations that the load sends with keys? */
+/** Does any operation of the load carry a key, or the id of a message? */
+export function sendsKeys({ target, operations }: OperationMix): boolean {
+  return operations.some(({ name }) => target.keylessContracts?.[name] === undefined);
+}
+
+/** Is this one of the operations of the load? The baseline is not. */
 export function isInMix({ operations }: OperationMix, name: string): boolean {
   return operations.some((one) => one.name === name);
 }

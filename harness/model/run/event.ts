@@ -112,6 +112,8 @@ export interface EndpointFacts {
   readonly signatureValidMs?: number;
   /** Only for a delivery in a load that mixes it with operations: the contract that it keeps. */
   readonly deliveryContract?: Contract;
+  /** Only for an operation with `once` in a load. The `key` of its attempts was never sent: it stands for their object. */
+  readonly keylessContract?: Contract;
   /** The operation calls the processor. */
   readonly isDownstream?: boolean;
   /** Its call to a dependency that counts as the call to the processor. */

@@ -165,6 +165,8 @@ export interface Target {
   readonly contract: Contract;
   /** Only in a load that mixes deliveries with operations: the contract of those in `file.deliveries`. */
   readonly deliveryContract?: Contract;
+  /** Only in a load: the operations with `once`, each with a contract that sends no key. */
+  readonly keylessContracts?: Readonly<Record<string, Contract>>;
   /** For deliveries beside operations: the contract of their `setup`. Only that is sent as the caller. */
   readonly setupContract?: Contract;
   /** For deliveries: `effects` may be meant for the operations of the file. */
@@ -179,8 +181,9 @@ export interface Target {
   readonly places?: Readonly<Record<string, string>>;
 }
 
-export function contractOf({ file, contract, deliveryContract }: Target, endpoint: string): Contract {
-  return deliveryContract !== undefined && file.deliveries?.[endpoint] !== undefined ? deliveryContract : contract;
+export function contractOf({ file, contract, deliveryContract, keylessContracts }: Target, endpoint: string): Contract {
+  if (deliveryContract !== undefined && file.deliveries?.[endpoint] !== undefined) return deliveryContract;
+  return keylessContracts?.[endpoint] ?? contract;
 }
 
 /** A target that was read from a description. */

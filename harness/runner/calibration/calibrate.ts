@@ -27,6 +27,7 @@ import type { Stage } from "../stage.ts";
 import { watchTables } from "../tables/watch-tables.ts";
 import { type FittedLoad, type FixedLoad, fittedLoad } from "./fitted-load.ts";
 import { keyFormOf } from "./key-quotes.ts";
+import { learnKeylessRepeats } from "./keyless-repeats.ts";
 import { keepSize, lastSizeOf } from "./last-size.ts";
 import { learnCalls, learnCallsAgain } from "./learn-calls.ts";
 import { learnSetups, UnseenEffect } from "./learn-setups.ts";
@@ -97,7 +98,11 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   const { first, rules, notes } = await withSetups({ ...given, target: { ...given.target, contract } });
   const plain = await checkPlainRequests(first);
   const found = { ...plain, notes: [...ofKey, ...notes, ...plain.notes, ...webhookNotes(first)] };
-  if (run === undefined) return { ...found, stages: [first], [Symbol.asyncDispose]: async () => undefined };
+  if (run === undefined)
+    return {
+      ...(await withKeylessRepeats({ ...found, stages: [first] })),
+      [Symbol.asyncDispose]: async () => undefined,
+    };
   const calls = await learnCalls(first);
   teachCalls([first], calls);
   const tables = await watchTables(first, run.backends, "isShared" in run ? run : undefined);
@@ -114,17 +119,25 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   try {
     const fitted: Fitted = "isShared" in run ? { stages: [first] as const } : await fitTo(first, run, found, join);
     const repeats = await learnRefusedRepeats(first, { ...found, ...fitted });
-    teachCalls(fitted.stages, await learnCallsAgain(first));
-    await settleAll(fitted.stages.map(async ({ state }) => state.tables?.drain()));
     const stages = repeats
       ? changed(fitted.stages, ({ target }) => ({ target: { ...target, contract: repeats.contract } }))
       : fitted.stages;
     const notes = [...found.notes, ...(repeats?.notes ?? [])];
-    return { ...found, ...fitted, stages, notes, [Symbol.asyncDispose]: close };
+    const learned = await withKeylessRepeats({ ...found, ...fitted, stages, notes });
+    teachCalls(fitted.stages, await learnCallsAgain(first));
+    await settleAll(fitted.stages.map(async ({ state }) => state.tables?.drain()));
+    return { ...learned, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;
   }
+}
+
+async function withKeylessRepeats(found: Found & Fitted): Promise<Found & Fitted> {
+  const { notes, ...learned } = await learnKeylessRepeats(found.stages[0]);
+  if (notes.length === 0) return found;
+  const stages = changed(found.stages, ({ target }) => ({ target: { ...target, ...learned } }));
+  return { ...found, stages, notes: [...found.notes, ...notes] };
 }
 
 /** Before the first request, a replica sends only what it sends by itself. Then the callers log in. */

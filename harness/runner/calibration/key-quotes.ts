@@ -20,12 +20,12 @@ export interface KeyForm {
  * without.
  */
 export async function keyFormOf(stage: Stage): Promise<KeyForm> {
-  const { contract, file } = stage.target;
+  const { contract, file, keylessContracts } = stage.target;
   const asWritten: KeyForm = { contract, notes: [] };
   const { placement } = contract.key;
   if (!("header" in placement) || !placement.quoted) return asWritten;
   const bare = extendContract(contract, { key: { placement: { header: placement.header } } });
-  const endpoints = Object.keys(file.operations);
+  const endpoints = Object.keys(file.operations).filter((name) => keylessContracts?.[name] === undefined);
   // The first request may reach a service that is still starting.
   for (const endpoint of [...endpoints, ...endpoints.slice(0, 1)]) {
     const inQuotes = await send(stage, contract, endpoint);

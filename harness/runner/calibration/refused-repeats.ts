@@ -39,6 +39,7 @@ export async function learnRefusedRepeats(
   const statuses = [...target.contract.replay.statuses];
   const notes: string[] = [];
   for (const endpoint of state.refusesRetries) {
+    if (target.keylessContracts?.[endpoint] !== undefined) continue;
     // Scenarios would send its marker with two keys, and expect an effect of each success.
     if (repeatsReference && target.file.operations[endpoint]?.setup === undefined) continue;
     const found = await refusalOfRepeats(stage, builder, endpoint);

@@ -26,6 +26,11 @@ export class KnownResponses {
     this.#done = [firsts, repeats.filter(meansDone)].flatMap(patternOf);
   }
 
+  /** What clean first requests and their repeats got. */
+  get done(): readonly ResponsePattern[] {
+    return this.#done;
+  }
+
   /** A redirect is a success, unless `success` names another one. */
   isAccepted(outcome: Outcome): boolean {
     if (outcome.kind !== "responded") return false;
