@@ -2,7 +2,7 @@
 import { Failure } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
 import type { Scenario } from "../model/run/scenario.ts";
-import { groupOutlinesOf } from "../model/target/related.ts";
+import { groupOutlinesOf, groupsText, isKeyless } from "../model/target/related.ts";
 import type { Target } from "../model/target/target.ts";
 import { runsGroups } from "../plan/related.ts";
 
@@ -38,10 +38,23 @@ export function withoutGroups<Part extends { readonly target: Target }>(
   const [first, ...others] = parts.filter(({ target }) => !target.isRelated);
   const [related] = parts.flatMap(({ target }) => (target.isRelated ? target : []));
   if (related === undefined) return parts;
-  const names = groupOutlinesOf(related.file).map(({ name }) => name);
-  const text = `\`${command}\` does not test related messages (${names.join(", ")}): \`idemproof run\` does`;
-  if (first === undefined) throw new Failure("usage", `${related.file.name} has only related messages, and ${text}`);
+  if (first === undefined) throw onlyGroups(related, command);
+  const text = `\`${command}\` does not test ${groupsText(groupOutlinesOf(related.file))}: \`idemproof run\` does`;
   const unsent = related.onlyMembers?.length ? `. It never sends ${related.onlyMembers.join(", ")}` : "";
   warn(`${text}${unsent}`);
   return [first, ...others];
+}
+
+/** For a command that is about keys. */
+export function checkHasKeys(target: Target, command: string): void {
+  if (target.isRelated && groupOutlinesOf(target.file).every(({ kind }) => isKeyless(kind)))
+    throw onlyGroups(target, command);
+}
+
+function onlyGroups({ file }: Target, command: string): Failure {
+  const found = groupsText(groupOutlinesOf(file));
+  return new Failure(
+    "usage",
+    `${file.name}: found only ${found}, which \`${command}\` does not cover: use \`idemproof run\``,
+  );
 }

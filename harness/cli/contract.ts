@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { chosenTarget } from "../api/chosen-target.ts";
+import { checkHasKeys } from "../api/part-scenarios.ts";
 import { readReport } from "../api/report-file.ts";
 import { Failure } from "../core/fail.ts";
 import { isDescribedAsIn } from "../model/run/replay-settings.ts";
@@ -27,6 +28,7 @@ export function contractCommand(): Command {
     )
     .action(async (path: string, { report = LAST_REPORT }: Options) => {
       const target = await chosenTarget(path);
+      checkHasKeys(target, "contract");
       process.stdout.write(withoutEnvironment(clientGuide(target.file, target.contract, await runOf(target, report))));
     });
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { writeTargetFolder } from "../dev/testing/target-folder.ts";
+import { ticketTarget } from "../dev/testing/ticket-target.ts";
 
 const directory = await mkdtemp(join(tmpdir(), "idemproof-coverage-"));
 afterAll(() => rm(directory, { recursive: true, force: true }));
@@ -69,6 +70,27 @@ const DEFECTS: Readonly<Record<string, Defect>> = {
     part: "#related",
     flags: { load: REFUSALS },
   },
+  "Two clicks without a key both take effect": {
+    name: "click",
+    harm: "twice",
+    file: ticketTarget("once", "races"),
+    part: "",
+    flags: { load: "--mix duplicates=50,retries=0" },
+  },
+  "Two scheduled runs at once both handle an item": {
+    name: "scheduled",
+    harm: "twice",
+    file: ticketTarget("scheduled", "races"),
+    part: "",
+    flags: {},
+  },
+  "Two requests both get the last ticket": {
+    name: "ticket",
+    harm: "twice",
+    file: ticketTarget("race", "races"),
+    part: "",
+    flags: {},
+  },
   "A job repeats its effect after a failed write": {
     name: "job",
     harm: "twice",
@@ -121,7 +143,9 @@ for (const [defect = "", ...cells] of rows) {
       if (cells[index] !== "fails") return expect(output).toContain(JSON.parse(cells[index] ?? ""));
       expect(ran.code, output).toBe(1);
       expect(output).toMatch(
-        harm === "lost" ? /✗ lost effects|a success without an effect/ : /took effect more than once/,
+        harm === "lost"
+          ? /✗ lost effects|a success without an effect/
+          : /✗ duplicate effects|took effect more than once/,
       );
     });
   }

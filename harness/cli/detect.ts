@@ -3,6 +3,7 @@ import { Command } from "commander";
 import { backendsOf, type EnvironmentChoices } from "../api/backends.ts";
 import { chosenTarget } from "../api/chosen-target.ts";
 import { checkHosts } from "../api/hosts.ts";
+import { checkHasKeys } from "../api/part-scenarios.ts";
 import { contracts } from "../contracts/list.ts";
 import { exitCodes } from "../core/exit.ts";
 import { Failure } from "../core/fail.ts";
@@ -32,6 +33,7 @@ export function detectCommand(): Command {
 
 async function detect(path: string, options: Options): Promise<number> {
   const target = await chosenTarget(path);
+  checkHasKeys(target, "detect");
   if (Object.values(target.file.deliveries ?? {}).some(({ queue }) => queue !== undefined)) {
     throw new Failure(
       "usage",

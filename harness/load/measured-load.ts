@@ -172,6 +172,9 @@ function notesOf(
       measured.baseline === null &&
       operations.length === 1 &&
       "add `baseline` to the operation, to see the throughput without keys too",
+    measured.target.keylessContracts !== undefined &&
+      findings.violations.some(({ key, harm }) => key === null && harm !== undefined) &&
+      "for an operation with `once`, `idemproof run --only double-click` shows the steps of a harm, and a repair",
     meter.setupFailure !== null && `some operations were not sent, because their setup failed: ${meter.setupFailure}`,
     rows !== undefined && `the requests took their values from ${counted(rows.count, "row")} of ${dataFile}`,
     ...(load.stage.running.sandboxNotes?.() ?? []),

@@ -11,7 +11,10 @@ import type { RunSize } from "./plan-context.ts";
 
 export function planOf(scenario: Scenario, context: PlanContext): Plan {
   if (context.groups && !runsGroups(scenario, context.groups))
-    return { skip: "this part of the target file has only groups of related messages", kind: "no-such-group" };
+    return {
+      skip: "this part of the target file has only groups, and none that this scenario tests",
+      kind: "no-such-group",
+    };
   const plan = planIfPossible(scenario, context);
   const isLeftOut = context.isCoreOnly && scenario.isLong && !scenario.isCore?.(context);
   if (isLeftOut && !("skip" in plan)) return NOT_IN_CORE;

@@ -16,7 +16,7 @@ export function returnedReport(parts: readonly Part[], joined: WholeRun["report"
   const result = worstOf([...parts.map((part) => part.result), ...untested]);
   const named = others.map((one, index) => [whole.parts[index + 1]?.name, one] as const);
   const verdicts = named.flatMap(([name, { verdict }]) =>
-    verdict === "pass" ? [] : `the ${name === "related" ? "related messages" : name} have the verdict ${verdict}`,
+    verdict === "pass" ? [] : `the ${name === "related" ? "groups in #related" : name} have the verdict ${verdict}`,
   );
   const notTested = whole.parts.slice(parts.length).map(({ name }) => `the part ${name} was not tested`);
   return {

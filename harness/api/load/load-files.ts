@@ -44,6 +44,10 @@ export async function withEvidencePage(report: LoadReport, directory: string): P
   if (history === null) return report;
   try {
     const stored = await storedRun(join(directory, history));
+    // Those reports would show a key that was never sent, and advise to keep it.
+    const { endpoints = {} } = stored.judgement?.history.run ?? {};
+    if (report.violations[0]?.key === null && Object.values(endpoints).some((one) => one.keylessContract))
+      return report;
     await saveReports(stored.report, stored.judgement, join(directory, dirname(history)));
   } catch (error) {
     warn(`warning: the page of ${history} could not be written: ${messageOf(error)}`);

@@ -8,6 +8,7 @@ import { chosenTarget } from "../../api/chosen-target.ts";
 import { checkHosts } from "../../api/hosts.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { version } from "../../api/package.ts";
+import { checkHasKeys } from "../../api/part-scenarios.ts";
 import { SEED_MAX } from "../../api/run-size.ts";
 import { saveThenShow } from "../../api/save-then-show.ts";
 import { bench } from "../../bench/bench.ts";
@@ -39,6 +40,7 @@ export function benchCommand(): Command {
 async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
   const thresholds = (options.threshold ?? []).map(thresholdOf);
   const targets = await Promise.all((paths.length > 0 ? paths : [undefined]).map((path) => chosenTarget(path)));
+  for (const target of targets) checkHasKeys(target, "bench");
   for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
   if (options.expired !== undefined) checkFill(targets);
   const progress = progressOn(process.stderr);

@@ -62,7 +62,7 @@ export function loadCommand(): Command {
     .addOption(new Option("--pace <gaps>", "the gaps between operations (default: constant)").choices(PACES))
     .option(
       "--operation <name>",
-      "the operation to send, or a mix such as order=70,capture=30 (default: the first one of the target file)",
+      "the operation to send, or a mix such as order=70,capture=30 (default: the first one of the target file, those with `once`, and the groups)",
       (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
     )
     .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)

@@ -118,7 +118,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   ],
   "harness/cli/client/stutter.long": [["'no retries'", "'runs once'", "'hidden effect'", "'new keys'"]],
   "harness/cli/coverage.long": [
-    ["race", "group", "stripe"].flatMap((row) =>
+    ["race", "group", "stripe", "click", "scheduled", "ticket"].flatMap((row) =>
       ["run", "explore", "fuzz", "load"].map((one) => `the cell ${row} and ${one}`),
     ),
     ...["run", "explore", "fuzz", "load"].map((one) => `the cell job and ${one}`),
@@ -129,6 +129,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["before Toxiproxy is available", "if Toxiproxy is not available", "wait for Toxiproxy"],
   ],
   "harness/cli/fuzz.long": ["fuzz does not accuse the reference"],
+  "harness/cli/load/keyless.long": ["needs the effect"],
   "harness/cli/keep.long": ["--keep ends everything"],
   "harness/cli/late-calls.long": [["names: 'yes'", "names: 'no'"]],
   "harness/cli/matrix/matrix.long": ["--resume keeps"],

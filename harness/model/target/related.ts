@@ -1,5 +1,6 @@
 /** `related` in a target file: requests and deliveries that are about one object. */
 import { z } from "zod";
+import { grouped } from "../../core/grouped.ts";
 import { headers, jsonObject, path, pointer, text } from "./schema-text.ts";
 import { type Setup, setup } from "./setup.ts";
 import { webhooksOf } from "./target-dependencies.ts";
@@ -91,6 +92,21 @@ export function groupOutlinesOf(file: Parameters<typeof webhooksOf>[0] & FileWit
     ...Object.entries(groupsIn(file)).map(([name, one]) => ({ name, kind: kindOfGroup(file, one) })),
     ...(webhooksOf(file).length > 0 ? [{ name: "Stripe's webhook", kind: "inOrder" } as const] : []),
   ];
+}
+
+const PLURALS: Readonly<Record<GroupKind, string>> = {
+  same: "related messages",
+  inOrder: "related messages",
+  once: "operations with `once`",
+  scheduled: "scheduled runs",
+  race: "races",
+};
+
+/** Such as "scheduled runs (remind) and races (seat, voucher)". */
+export function groupsText(outlines: readonly GroupOutline[]): string {
+  const byPlural = grouped(outlines, ({ kind }) => PLURALS[kind]);
+  const texts = [...byPlural].map(([plural, own]) => `${plural} (${own.map(({ name }) => name).join(", ")})`);
+  return new Intl.ListFormat("en").format(texts);
 }
 
 /** The steps and the read requests of the groups. Their headers may hold secrets. */

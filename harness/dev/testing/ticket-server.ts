@@ -1,0 +1,61 @@
+/**
+ * Sells each ticket once, without a key. `DEFECT=races` reads the ticket without a lock, and `DEFECT=claims-first` marks
+ * it as sold before it writes the sale. `POST /sell-all` is its scheduled run.
+ */
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import pg from "pg";
+
+const TABLES = `
+  begin;
+  select pg_advisory_xact_lock(1);
+  create table if not exists tickets (id uuid primary key default gen_random_uuid(), name text, status text default 'open');
+  create table if not exists sales (id serial primary key, ticket_id uuid references tickets, amount int);
+  commit`;
+const RACE_MS = 50;
+const DEFECT = process.env["DEFECT"];
+
+type Response = readonly [status: number, body?: unknown];
+
+const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });
+pool.on("error", () => undefined);
+await pool.query(TABLES);
+
+const CLAIM = "update tickets set status = 'sold' where id = $1 and status = 'open' returning id";
+const SALE = "insert into sales (ticket_id, amount) values ($1, 2500) returning *";
+
+/** Undefined: it is sold already. */
+async function sell(id: string): Promise<unknown> {
+  if (DEFECT === undefined) {
+    const sale = "insert into sales (ticket_id, amount) select id, 2500 from claimed returning *";
+    return (await pool.query(`with claimed as (${CLAIM}) ${sale}`, [id])).rows[0];
+  }
+  const check = DEFECT === "races" ? "select id from tickets where id = $1 and status = 'open'" : CLAIM;
+  if ((await pool.query(check, [id])).rowCount === 0) return undefined;
+  await sleep(RACE_MS);
+  return (await pool.query(`with claimed as (${CLAIM}) ${SALE}`, [id])).rows[0];
+}
+
+async function respond(path: string, body: string): Promise<Response> {
+  const [, first, id] = path.split("/");
+  if (first === "health") return [200];
+  if (first === "sell-all") {
+    for (const ticket of (await pool.query("select id from tickets where status = 'open'")).rows) await sell(ticket.id);
+    return [200];
+  }
+  if (id === undefined)
+    return [
+      201,
+      (await pool.query("insert into tickets (name) values ($1) returning *", [JSON.parse(body).name])).rows[0],
+    ];
+  const sale = await sell(id);
+  return sale === undefined ? [409, { error: `ticket ${id} is already sold` }] : [201, sale];
+}
+
+createServer(async (request, response) => {
+  const { url = "", headers } = request;
+  const isKeyed = url.endsWith("/sell") && headers["idempotency-key"] !== undefined && DEFECT === undefined;
+  const [status, body = {}] = isKeyed ? [400] : await respond(url, await text(request)).catch((): Response => [500]);
+  response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+}).listen(Number(process.env["PORT"]), "127.0.0.1");
