@@ -9,6 +9,7 @@ import { Client, type Exchange } from "./client.ts";
 import { corrected } from "./corrections.ts";
 import { withoutKey } from "./given-request.ts";
 import { isCredentialHeader, isKeyField, isKeyHeader, placeInWords, placeNamedIn, USUAL_PLACE } from "./key-place.ts";
+import { looksScheduled } from "./keyless/route-words.ts";
 import { isAboutAccounts } from "./openapi/accounts.ts";
 import { bodiesOf, exampleOf } from "./openapi/bodies.ts";
 import { listOf, literal } from "./openapi/document.ts";
@@ -64,7 +65,8 @@ export async function learnRequests(
     // A request that was not let in says nothing against the document's own example.
     if (![401, 403].includes(best.exchange.answer.status) || exampleOf(write.media) === undefined) record(write, best);
     declareKey(write, best.sample, hints);
-    shown.push(`POST ${write.path} got ${best.exchange.shown}`);
+    // A scheduler has credentials of its own.
+    if (!looksScheduled(write.path, true)) shown.push(`POST ${write.path} got ${best.exchange.shown}`);
   }
   return /got 40[13]\b/.test(shown[0] ?? "") ? (shown[0] ?? null) : null;
 }

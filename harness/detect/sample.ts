@@ -40,6 +40,19 @@ export interface Candidate {
   readonly choices?: Readonly<Record<string, readonly unknown[]>>;
   /** JSON pointers of optional fields that take any text. */
   readonly spareTexts?: readonly string[];
+  /** It may take no key, so that is tried first. */
+  readonly keyless?: Keyless;
+}
+
+interface Keyless {
+  /** Its body is a guess that its handler does not read. */
+  readonly ignoresBody?: boolean;
+  /** Only for a route that looks like a scheduled run: each of these may make an item due. */
+  readonly setups?: readonly Written[];
+  /** The service reads this header at other routes, so each step of a setup sends a key in it. */
+  readonly keyHeader?: string | undefined;
+  /** What a scheduler sends to it. */
+  readonly headers?: Headers;
 }
 
 export interface Leaf {

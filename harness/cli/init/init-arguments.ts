@@ -4,9 +4,8 @@ import { isCurl } from "../../detect/curl/words.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { isDraft, isUneditedDraft } from "../../detect/proposal/target-text.ts";
 import { isPayload } from "../../detect/webhook-payload.ts";
-import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "./init-options.ts";
-import { type PartialFile, partialAt } from "./init-partial.ts";
+import { type PartialFile, partialAt, requestNamesIn } from "./init-partial.ts";
 
 export interface Arguments {
   readonly partial: PartialFile | null;
@@ -36,7 +35,7 @@ export async function argumentsOf(all: readonly string[], options: InitOptions):
   const isAlone = first !== "" && second === undefined && !isCurl(first);
   const isDocument =
     isAlone && (!isUrl || (DOCUMENT_URL.test(first) && (options.body === undefined || !!options.request)));
-  const hasOperations = Object.keys(mapIn(partial?.value, ["operations"])).length > 0;
+  const hasOperations = requestNamesIn(partial?.value).length > 0;
   return {
     partial,
     payloads,

@@ -36,6 +36,8 @@ interface Setting {
 const WAITS_MS = [0, 250, 500, 1_000];
 const FROM_A_VARIABLE =
   'Let it take its database from a variable, and set that in start.env or with --env, such as DATABASE_URL: "${postgres}" or DB_FILE: "${scratch}/app.db".';
+const OR_MIGRATE =
+  "If it needs tables, name the command that creates them in start.migrate or with --migrate '<command>'.";
 const OR_SKIP =
   "If it has no database, or connects to that of the run only at its first request, add --skip-database-check";
 
@@ -64,7 +66,11 @@ export function databaseCheck(given: Given, { options, dialog, directory, isSqlU
     // The failure gets the blocks, which say more.
     if (blockNotes(given).length > 0) throw new Failure("not-ready", seen);
     hasPassed = await dialog.insists(seen, "Does it have no database, or use that of the run from its first request?");
-    if (!hasPassed) throw new Failure("not-ready", [seen, FROM_A_VARIABLE, OR_SKIP].join("\n  "));
+    if (!hasPassed)
+      throw new Failure(
+        "not-ready",
+        [seen, FROM_A_VARIABLE, ...(migrate === undefined ? [OR_MIGRATE] : []), OR_SKIP].join("\n  "),
+      );
   };
 }
 

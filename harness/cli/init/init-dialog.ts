@@ -5,7 +5,7 @@ import { headerOf } from "../../api/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { withBody, withoutKey } from "../../detect/given-request.ts";
-import type { ProposedOperation, ProposedTables, Question } from "../../detect/proposal/proposal.ts";
+import type { KeylessOperation, ProposedOperation, ProposedTables, Question } from "../../detect/proposal/proposal.ts";
 import { questionText } from "../../detect/proposal/table-lines.ts";
 import type { Candidate, Written } from "../../detect/sample.ts";
 import { interruption } from "../interruption.ts";
@@ -61,6 +61,13 @@ export class Dialog implements Disposable {
         return { ...operation, lines: { ...operation.lines, outcome: { ...outcome, value } } };
       },
     );
+  }
+
+  /** Only the owner knows whether a request that took effect again should count once. */
+  async once(operation: KeylessOperation): Promise<KeylessOperation> {
+    const { line, question } = operation;
+    if (question === undefined || !(await this.confirm(`${line}: ${question}`))) return operation;
+    return { ...operation, whyOff: undefined };
   }
 
   /** A question without an answer stays open. */

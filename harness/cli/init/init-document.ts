@@ -3,18 +3,20 @@ import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { callerHeaders, withBody, withoutKey } from "../../detect/given-request.ts";
 import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
+import { looksScheduled } from "../../detect/keyless/route-words.ts";
 import { loginRequest } from "../../detect/openapi/accounts.ts";
 import { candidateOf } from "../../detect/openapi/candidate.ts";
 import { type ApiDocument, mapOf } from "../../detect/openapi/document.ts";
 import { isDestructive } from "../../detect/openapi/meaning.ts";
 import { healthPathsOf, hintAtKeys, lineOf, successOf, type Write, writesOf } from "../../detect/openapi/operations.ts";
 import { type Credentials, credentialsOf } from "../../detect/openapi/security.ts";
+import { creatingSetups } from "../../detect/openapi/setup-plan.ts";
 import { needlessByMethod } from "../../detect/proposal/key-need.ts";
 import { type Candidate, openParameter, type Sample, type Written } from "../../detect/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { InitChoices, InitSource } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
-import { choose, named, type Offer, offered, whyNone } from "./init-offers.ts";
+import { choose, named, type Offer, offered, whyNone, withScheduled } from "./init-offers.ts";
 
 /** Each operation that is tried costs about 70 requests, and makes a run longer. */
 const TRIED_MAX = 8;
@@ -47,7 +49,7 @@ export async function fromDocument(
   const mayGuess = isStarted || choices.key !== null || (isTried && hint !== null);
   const offers = isNamed
     ? choices.requests.map((request) => named(request, writes, choices.key))
-    : offered(writes, choices.key, mayGuess);
+    : withScheduled(offered(writes, choices.key, mayGuess), isStarted ? writes : []);
   const chosen = isNamed
     ? offers
     : await choose(offers, choices.body !== null ? 1 : isTried ? TRIED_MAX : offers.length, dialog);
@@ -129,7 +131,17 @@ function candidateFor(offer: Offer, writes: readonly Write[], choices: InitChoic
   const [first, ...others] = candidate.samples;
   const distinct = new Map([first, ...others].map(changed).map((one) => [JSON.stringify(one), one]));
   const isKeyAssumed = write.key === null && choices.key === null && !("path" in key);
-  return { ...candidate, isGuess, isKeyAssumed, samples: [changed(first), ...[...distinct.values()].slice(1)] };
+  const setups =
+    looksScheduled(write.path) && body === null
+      ? creatingSetups(writes.filter(({ path }) => !looksScheduled(path)))
+      : undefined;
+  return {
+    ...candidate,
+    isGuess,
+    isKeyAssumed,
+    ...(setups && { keyless: { setups } }),
+    samples: [changed(first), ...[...distinct.values()].slice(1)],
+  };
 }
 
 /** A token for a service with an empty database can only come from its login. */

@@ -4,6 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { oneLine } from "../../detect/client.ts";
 import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
+import { looksScheduled } from "../../detect/keyless/route-words.ts";
 import { isAboutAccounts } from "../../detect/openapi/accounts.ts";
 import { isDestructive } from "../../detect/openapi/meaning.ts";
 import { lineOf, type Write } from "../../detect/openapi/operations.ts";
@@ -59,24 +60,32 @@ export function offered(writes: readonly Write[], given: KeyPlace | null, mayGue
     .map((write) => ({ write, key: given ?? write.key ?? USUAL_PLACE, isGuess: true }));
 }
 
+/** A document that declares the keys of other operations may also have routes for a scheduler. */
+export function withScheduled(offers: readonly Offer[], writes: readonly Write[]): readonly Offer[] {
+  const key = offers[0]?.key ?? USUAL_PLACE;
+  const more = writes
+    .filter((write) => write.method === "POST" && write.type === null && looksScheduled(write.path))
+    .filter((write) => !offers.some((offer) => offer.write === write));
+  return [...offers, ...more.map((write) => ({ write, key, isGuess: true }))];
+}
+
 /** Prints all, and proposes those with the commonest place of the key: a file has one contract. */
 export async function choose(offers: readonly Offer[], most: number, dialog: Dialog): Promise<readonly Offer[]> {
   const isUpload = ({ write }: Offer): boolean => write.type?.startsWith("multipart/") ?? false;
-  if (offers.length > 0) process.stderr.write("operations that take a key:\n");
+  const isKnown = offers.every(({ isGuess, write }) => !isGuess || write.isInProse);
+  if (offers.length > 0) process.stderr.write(isKnown ? "operations that take a key:\n" : "operations to try:\n");
   for (const [index, offer] of offers.entries()) {
     const { write, key, isGuess } = offer;
-    const remark = isUpload(offer)
-      ? ", an upload"
-      : isDestructive(write)
-        ? ", destructive: sent only if you choose it"
-        : write.isInProse
-          ? ", named only in its description"
-          : isGuess
-            ? ", a guess"
-            : "";
-    process.stderr.write(
-      `${String(index + 1).padStart(4)}  ${oneLine(`${lineOf(write)} (${placeInWords(key)}${remark})`)}\n`,
-    );
+    const remarks = [
+      (!isGuess || write.isInProse) && placeInWords(key),
+      isUpload(offer)
+        ? "an upload"
+        : isDestructive(write)
+          ? "destructive: sent only if you choose it"
+          : write.isInProse && "named only in its description",
+    ].filter(Boolean);
+    const text = remarks.length === 0 ? lineOf(write) : `${lineOf(write)} (${remarks.join(", ")})`;
+    process.stderr.write(`${String(index + 1).padStart(4)}  ${oneLine(text)}\n`);
   }
   const possible = offers.filter((offer) => !isUpload(offer) && !isDestructive(offer.write));
   const groups = possible.map(({ key }) => possible.filter((one) => placeInWords(one.key) === placeInWords(key)));

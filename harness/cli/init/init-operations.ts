@@ -5,6 +5,7 @@ import { Failure } from "../../core/fail.ts";
 import { additionsTo } from "../../detect/proposal/additions.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
 import type { Proposal, ProposedOperation } from "../../detect/proposal/proposal.ts";
+import { isOn, type KeylessOperation } from "../../detect/proposal/proposal.ts";
 import { untriedProposal } from "../../detect/proposal/propose.ts";
 import { targetText } from "../../detect/proposal/target-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -36,11 +37,19 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const { options } = trial;
   const requestsMax = isTried ? await askPermission(trial, dialog) : 0;
   const found = isTried ? await withCredentials(trial, source, session) : untried(trial);
-  const proposal = { ...found.proposal, notes: [...source.notes, ...found.proposal.notes, ...blockNotes(trial.given)] };
-  if (proposal.operations.length === 0) {
-    const notes = proposal.notes.map(withoutEnvironment);
-    await output.leaveDraft(found.given, source, notes);
-    return { ...NOTHING_SEEN, file: output.path, requests: found.requests, notes };
+  const keyless: KeylessOperation[] = [];
+  for (const operation of found.proposal.keyless) keyless.push(await dialog.once(operation));
+  const remarks = keyless.flatMap(({ line, note, whyOff }) => [
+    ...(note === undefined ? [] : [`${line}: ${note}`]),
+    ...(whyOff === undefined ? [] : [`${line} is a comment in the file: ${whyOff}`]),
+  ]);
+  const notes = [...source.notes, ...remarks, ...found.proposal.notes, ...blockNotes(trial.given)];
+  const proposal = { ...found.proposal, keyless, notes };
+  const hasKeys = proposal.operations.length > 0;
+  if (!hasKeys && !keyless.some(isOn)) {
+    const shown = notes.map(withoutEnvironment);
+    await output.leaveDraft(found.given, keyless.length > 0 ? { candidates: [] } : source, shown, keyless);
+    return { ...NOTHING_SEEN, file: output.path, requests: found.requests, notes: shown };
   }
   const isDropped = valueIn(found.given.place, ["start", "env", "DATABASE_URL"]) === undefined;
   const ownText = isDropped ? output.ownText?.replace(ASSUMED_LINE, "") : output.ownText;
@@ -48,15 +57,16 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const operations: ProposedOperation[] = [];
   for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
   const drafted = { ...proposal, operations };
-  const ran = found.seesEffects
-    ? await shortRun(textOf(drafted), {
-        directory: dirname(resolve(output.path)),
-        requestsMax: requestsMax - found.requests,
-        allowHost: options.allowHost ?? [],
-        sandbox: valueIn(found.given.place, ["start", "sandbox"]),
-        ...("start" in found.given.place && { database: databaseOf(options, true) }),
-      })
-    : null;
+  const ran =
+    found.seesEffects && hasKeys
+      ? await shortRun(textOf(drafted), {
+          directory: dirname(resolve(output.path)),
+          requestsMax: requestsMax - found.requests,
+          allowHost: options.allowHost ?? [],
+          sandbox: valueIn(found.given.place, ["start", "sandbox"]),
+          ...("start" in found.given.place && { database: databaseOf(options, true) }),
+        })
+      : null;
   const judged = ran === null ? drafted : withWrites(drafted, ran.judgement);
   const accepted = {
     ...judged,
@@ -68,7 +78,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   return {
     file: output.path,
     requests: found.requests + (ran?.requests ?? 0),
-    operations: operations.map(({ line }) => line),
+    operations: [...operations, ...keyless.filter(isOn)].map(({ line }) => line),
     findings: accepted.findings,
     notes: [...accepted.findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
     questions: accepted.tables.open ?? [],

@@ -5,7 +5,7 @@ import { ownCommand } from "../../api/own-command.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
-import { draftText, isUneditedDraft } from "../../detect/proposal/target-text.ts";
+import { draftText, isUneditedDraft, type Operation } from "../../detect/proposal/target-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { InitSource } from "./init-choices.ts";
 import type { PartialFile } from "./init-partial.ts";
@@ -61,12 +61,15 @@ export class Output {
     given: Given,
     { candidates }: Pick<InitSource, "candidates">,
     notes: readonly string[],
+    comments: readonly Operation[] = [],
   ): Promise<void> {
     const operations = candidates
       .filter(({ isNamed }, index) => isNamed || index === 0)
       .map(({ name, samples }) => ({ name, sample: samples[0] }));
     const key = candidates[0]?.isKeyAssumed === false ? candidates[0].key : null;
-    await this.save(draftText(given, operations, key, notes.map(withoutEnvironment), this.#partial?.text));
+    await this.save(
+      draftText(given, [...operations, ...comments], key, notes.map(withoutEnvironment), this.#partial?.text),
+    );
   }
 
   /** Leaves a draft. Resolves to the failure, which then also says how to go on. */

@@ -49,8 +49,15 @@ export function keyPlaceOf(own: Written): KeyPlace | null {
   return (valueIn(own, ["contract", "key", "placement"]) as KeyPlace | undefined) ?? profile?.key.placement ?? null;
 }
 
+/** `init` leaves an operation that runs a command as it is. */
+export function requestNamesIn(own: Written | undefined): readonly string[] {
+  return Object.keys(mapIn(own, ["operations"])).filter(
+    (name) => valueIn(own, ["operations", name, "command"]) === undefined,
+  );
+}
+
 export function ownCandidates({ path: file, value }: PartialFile, key: KeyPlace | null): readonly Candidate[] {
-  return Object.keys(mapIn(value, ["operations"])).map((name) => {
+  return requestNamesIn(value).map((name) => {
     const own = mapIn(value, ["operations", name]);
     const { method = "POST", path, form, body = form ?? "", ...rest } = mapIn(own, ["request"]);
     const unknown = Object.keys(rest).find((one) => one !== "headers");

@@ -2,6 +2,7 @@
 import { Failure } from "../../core/fail.ts";
 import { type Seed, seedFor } from "../../detect/project/seed.ts";
 import { NEEDS_DATA } from "../../detect/proposal/draft.ts";
+import { isOn } from "../../detect/proposal/proposal.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { type Findings, type Trial, tryAtService, withStart } from "./init-trial.ts";
@@ -54,7 +55,8 @@ async function tryWithRows(trial: Trial): Promise<Findings | Failure> {
   process.stderr.write("the service refused a request, so init tries again with the rows that it names\n");
   const seeded = withSeed(trial, seed);
   const second = await outcomeOf({ ...seeded, isInstalled: true, onStarted: undefined });
-  const countOf = (one: Findings | Failure): number => (one instanceof Failure ? -1 : one.proposal.operations.length);
+  const countOf = (one: Findings | Failure): number =>
+    one instanceof Failure ? -1 : one.proposal.operations.length + one.proposal.keyless.filter(isOn).length;
   if (!(second instanceof Failure)) return countOf(second) > countOf(first) ? withNote(second, SEEDED) : first;
   if (!(first instanceof Failure)) return withClientNote(first, second, "create the rows that other requests name");
   const isNoUse = first.message === second.message && !first.message.includes(NEEDS_DATA);

@@ -42,7 +42,8 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
       "\n",
     );
   }
-  if (operations.length === 0) return [...notes, `wrote only a draft to ${file}: there is no key to test`].join("\n");
+  if (operations.length === 0)
+    return [...notes, `wrote only a draft to ${file}: there is no operation to test`].join("\n");
   const environment =
     isStarted && options.database !== undefined ? environmentArguments({ database: databaseOf(options, true) }) : [];
   const words = [

@@ -121,7 +121,14 @@ function tryOnce(trial: Trial): Promise<Findings> {
     if (looked !== null) await trial.onStarted?.(looked);
     const refused: Candidate[] = [];
     const onRefused = (one: Candidate) => void refused.push(one);
-    const explored = { given: known, traffic, database, processor: running.processor, onRefused };
+    const explored = {
+      given: known,
+      traffic,
+      database,
+      processor: running.processor,
+      tap: running.dependencies?.tap,
+      onRefused,
+    };
     const mayRunAlone = isAssumed && Object.keys(running.databases).length === 1 && running.urls.length > 1;
     const isChosen = valueIn(given.place, ["start", "replicas"]) !== undefined;
     const isAlone = mayRunAlone && !isChosen && (await shareNothing(explored, candidates[0]));

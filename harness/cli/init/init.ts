@@ -4,6 +4,9 @@ import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { Command } from "commander";
 import { Failure } from "../../core/fail.ts";
+import { withKeyless } from "../../detect/keyless/candidates.ts";
+import { looksScheduled } from "../../detect/keyless/route-words.ts";
+import { handlersIn } from "../../detect/project/handlers.ts";
 import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { webhookPaths } from "../../detect/project/routes.ts";
@@ -67,7 +70,8 @@ interface Session {
 async function init(words: Arguments, service: Service | null, session: Session): Promise<Summary> {
   const { options, output, dialog } = session;
   const { partial, payloads, namesRequest } = words;
-  const isAsked = namesRequest && payloads.length === 0;
+  const isAsked =
+    namesRequest && payloads.length === 0 && !(service !== null && needsSetup(words, options, service.project.files));
   const asked = isAsked ? await initSource(words, options, service !== null, dialog) : NO_SOURCE;
   const { route, origin = asked.origin } = payloads.length > 0 ? webhookRoute(words, options) : {};
   const {
@@ -114,7 +118,7 @@ async function init(words: Arguments, service: Service | null, session: Session)
     .map((path) => `to test POST ${path} with a saved payload, give it to init with --webhook`);
   const source = { ...found, notes: [...notes, ...found.notes, ...offer] };
   const known = withCaller(given, source, files);
-  const [first, ...others] = source.candidates;
+  const [first, ...others] = withKeyless(source.candidates, files, given);
   if (source.problem !== undefined || first === undefined)
     throw await output.failure(new Failure("usage", source.problem ?? "found no request that writes"), known, source);
   const readyPaths = [
@@ -133,6 +137,14 @@ async function init(words: Arguments, service: Service | null, session: Session)
     check,
   };
   return initOperations(trial, source, { output, dialog, isTried });
+}
+
+/** Only the other routes of the service show how to make what these requests act on. */
+function needsSetup({ words }: Arguments, { request = [], body }: InitOptions, files: ProjectFiles): boolean {
+  const isScheduled = (path: string) =>
+    body === undefined && looksScheduled(path) && handlersIn(files)(path).code !== "";
+  const paths = request.map((line) => line.replace(/^\s*\w+ +/, ""));
+  return words.length === 0 && paths.some((path) => path.includes("/{") || isScheduled(path));
 }
 
 /** Users that `init` signed up, or else the service's own API key if `init` chose its value. */

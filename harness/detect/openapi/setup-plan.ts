@@ -14,6 +14,7 @@ import {
   type Written,
   writtenRequest,
 } from "../sample.ts";
+import { isAboutAccounts } from "./accounts.ts";
 import { bodiesOf } from "./bodies.ts";
 import { isDestructive, onlyReads } from "./meaning.ts";
 import { successOf, type Write } from "./operations.ts";
@@ -64,8 +65,23 @@ export function withSetup(write: Write, body: string, options: PlanOptions): Sam
   const steps = new Map<string, Written>();
   const sample = supplied(write, body, { ...options, steps, open: [] });
   if (steps.size === 0) return null;
-  const isShared = !/\$\{(?!key\})/.test(sample.path) && [...steps.keys()].every((name) => LASTING.test(name));
+  const isShared = !/\$\{(?!key\})/.test(sample.path) && [...steps.keys()].every(isLasting);
   return { ...sample, [isShared ? "setup" : "ownSetup"]: Object.fromEntries(steps) };
+}
+
+/** `step`: such as `account_id`. */
+export function isLasting(step: string): boolean {
+  return LASTING.test(step.replace(/(_id)?$/, "_id"));
+}
+
+/** For each operation that creates a resource: a setup that ends with it. The lasting resources come last. */
+export function creatingSetups(writes: readonly Write[]): readonly Written[] {
+  const makers = makersIn(writes).filter(({ write }) => write.method === "POST" && !isAboutAccounts(write));
+  return ranked(makers, ({ write }) => Number(isLasting(resourceNameOf(write)))).map(({ write }) => {
+    const plan = { writes, turn: 0, mayInvent: true, steps: new Map<string, Written>(), open: [] };
+    const request = stepRequest(write, plan);
+    return { ...Object.fromEntries(plan.steps), [resourceNameOf(write)]: { request } };
+  });
 }
 
 /** Adds the steps that the request needs to the plan. */

@@ -43,12 +43,22 @@ function bodyOf(files: ProjectFiles, fields: readonly Field[], depth: number): W
     const nested = depth === DEPTH_MAX ? [] : type.includes("{") ? ofObject(type) : named ? fieldsOf(named) : [];
     const isList = /\[\]|List<|array/i.test(type.split("{")[0] ?? "");
     if (nested.length === 0)
-      return isList ? [valuesFor("", type.replaceAll(/array|list/gi, ""))[0]] : valuesFor(name, type)[0];
+      return isList ? [valuesFor("", type.replaceAll(/array|list/gi, ""))[0]] : plainValue(files, name, type);
     return isList ? [bodyOf(files, nested, depth + 1)] : bodyOf(files, nested, depth + 1);
   };
   return Object.fromEntries(
     fields.filter(([name]) => !GIVEN_BY_THE_SERVICE.test(name)).map((one) => [one[0], guessFor(one)]),
   );
+}
+
+/** If neither the code nor the name says what a field takes, a column with its name may. */
+function plainValue(files: ProjectFiles, name: string, type: string): unknown {
+  const [guess] = valuesFor(name, type);
+  if (guess !== "text" || type !== "") return guess;
+  const column = new RegExp(`[(,]\\s*${name} (?:big|small)?(int|numeric|decimal|bool|timestamp|date\\b)`, "i");
+  const schemas = files.paths.filter((path) => path.endsWith(".sql")).map((path) => files.text(path));
+  const [, kind = ""] = column.exec([...schemas, ...files.sources.map(({ text }) => text)].join("\n")) ?? [];
+  return valuesFor(name, kind)[0];
 }
 
 /** A route may only name its handler, and the schema of its body. The last name comes first. */
@@ -170,7 +180,7 @@ function ofUses(code: string): readonly Field[] {
     /(\w+)\s*=\s*(?:await )?(?:json\.loads\(|request\.(?:(?:get_)?json|data)\b(?!\.get|\[))/.exec(code) ?? [];
   const uses = code.matchAll(
     new RegExp(
-      `\\b(?:body|request\\.(?:data|json)|${variable})(?:\\[["'](\\w+)|\\.get\\(["'](\\w+))|\\bbody\\??\\.(\\w+)\\b(?!\\()|loads\\([\\w.]+\\)\\[["'](\\w+)|(?<![.\\w])body\\(["'](\\w+)`,
+      `\\b(?:body|request\\.(?:data|json|form|POST)|${variable})(?:\\[["'](\\w+)|\\.get\\(["'](\\w+))|\\bbody\\??\\.(\\w+)\\b(?!\\()|loads\\([\\w.]+\\)\\[["'](\\w+)|(?<![.\\w])body\\(["'](\\w+)`,
       "g",
     ),
   );

@@ -22,6 +22,21 @@ const REMARK = /\s+(?:\(|#|\/\/|<-).*/;
 const EXAMPLE_CHARACTERS = 1_500;
 
 export function documentedRequests(files: ProjectFiles): readonly Documented[] {
+  return examplesIn(files).flatMap(({ path, text }) => {
+    const body = firstObjectIn(text.replace(path, "").replaceAll('\\"', '"'));
+    return body ? { path, headers: headersIn(text), body } : [];
+  });
+}
+
+/** Those of the first example for this path, also one without a body. `$NAME` gets the value of that variable. */
+export function documentedHeaders(files: ProjectFiles, path: string, env: Written): Headers {
+  const { text = "" } = examplesIn(files).find((one) => one.path === path) ?? {};
+  return headersIn(
+    text.replaceAll(/\$\{?(\w+)\}?|<(\w+)>/g, (whole, one, other) => String(env[one ?? other] ?? whole)),
+  );
+}
+
+function examplesIn(files: ProjectFiles): readonly { readonly path: string; readonly text: string }[] {
   const others = ["../README.md", ...["api.md", "API.md", "README.md"].map((name) => join("docs", name))];
   return [...files.paths.filter((path) => PAGE.test(path)), ...others].flatMap((page) => {
     const text = files.text(page).replaceAll(/^.{2000,}$/gm, "");
@@ -32,14 +47,16 @@ export function documentedRequests(files: ProjectFiles): readonly Documented[] {
         text
           .slice(index, end)
           .split(whole.startsWith("curl") ? /\n\s*(?:\n|```)/ : /\n\W*(?:response|returns|GET )/i)[0] ?? "";
-      const body = firstObjectIn(example.replace(path, "").replaceAll('\\"', '"'));
-      const headers = [...example.replaceAll(OPTIONAL, "").matchAll(HEADER)]
-        .map(([, name = "", value = ""]) => [name.toLowerCase(), value.replace(REMARK, "").trim()] as const)
-        .filter(([name, value]) => !/^content-/.test(name) && !/[$<{`]|\.\.\.|[^ -~]/.test(value));
-      const isPost = !/-X *(PUT|PATCH|DELETE|GET)/.test(example);
-      return body && isPost ? { path, headers: Object.fromEntries(headers), body } : [];
+      return /-X *(PUT|PATCH|DELETE|GET)/.test(example) ? [] : { path, text: example };
     });
   });
+}
+
+function headersIn(example: string): Headers {
+  const headers = [...example.replaceAll(OPTIONAL, "").matchAll(HEADER)]
+    .map(([, name = "", value = ""]) => [name.toLowerCase(), value.replace(REMARK, "").trim()] as const)
+    .filter(([name, value]) => !/^content-/.test(name) && !/[$<{`]|\.\.\.|[^ -~]/.test(value));
+  return Object.fromEntries(headers);
 }
 
 function firstObjectIn(text: string): Written | undefined {

@@ -83,10 +83,18 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     },
     ...(Object.keys(hook.files).length > 0 && { files: hook.files }),
     libraries:
-      provider === "" ? JSON.stringify(packages) : `${provider} ${packages.filter((one) => !/^pg$/.test(one))}`,
+      provider === ""
+        ? JSON.stringify(manifest === undefined ? packagesAbove(files) : packages)
+        : `${provider} ${packages.filter((one) => !/^pg$/.test(one))}`,
     urlOf: (kind) => (kind === "sqlite" && prisma.length > 0 ? "file:${scratch}/app.db" : undefined),
     local: (line) => localStep(packages, line),
   };
+}
+
+/** A folder without a package.json gets its packages from the one above. */
+function packagesAbove(files: ProjectFiles): readonly string[] {
+  const manifest = parseJson(files.text("../package.json"));
+  return isMap(manifest) && isMap(manifest["dependencies"]) ? Object.keys(manifest["dependencies"]) : [];
 }
 
 /** The lock file of a monorepo is above its packages. */

@@ -33,7 +33,12 @@ export function readVariables({ sources }: ProjectFiles): readonly Read[] {
     const matched = patterns
       .flatMap((pattern) => [...text.matchAll(pattern)])
       .map(([, name = "", hasFallback, fallback = ""]) => ({ name, fallback: hasFallback ? fallback : undefined }));
-    return [...matched.filter(({ name }) => name === name.toUpperCase()), ...destructured(text), ...settingsIn(source)];
+    return [
+      ...matched.filter(({ name }) => name === name.toUpperCase()),
+      ...destructured(text),
+      ...throughHelper(text),
+      ...settingsIn(source),
+    ];
   });
   return [...new Map(reads.map((read) => [read.name, read])).values()];
 }
@@ -44,6 +49,16 @@ function destructured(text: string): readonly Read[] {
       ([, name = "", hasFallback, fallback = ""]) => ({ name, fallback: hasFallback ? fallback : undefined }),
     ),
   );
+}
+
+/** Such as `required("SMTP_URL")`, where that function reads `process.env[name]`. */
+function throughHelper(text: string): readonly Read[] {
+  const helpers = text.matchAll(
+    /\b(?:function|const|def) (\w+)(?: = )?\((\w+)(?:: \w+)?\)[\s\S]{0,80}?\benv(?:iron)?\[\2\]/g,
+  );
+  return [...helpers]
+    .flatMap(([, helper]) => [...text.matchAll(new RegExp(`\\b${helper}\\(["']${NAME}["']\\)`, "g"))])
+    .map(([, name = ""]) => ({ name, fallback: undefined }));
 }
 
 /** The fields of pydantic's `BaseSettings`. */

@@ -17,6 +17,8 @@ export interface Route {
 
 type Found = Pick<Route, "source" | "code"> & { readonly mount: string; readonly own: string };
 
+const JSON_TYPE = "application/json";
+const FORM = "application/x-www-form-urlencoded";
 const QUOTE = "[\"'`]";
 const ROUTES = [
   // Express, Fastify, FastAPI, Flask, Gin, chi, and Echo. Clients of other services have a `post` too.
@@ -116,9 +118,12 @@ export function documentOf(files: ProjectFiles, routes: readonly Route[]): Writt
   // A class that stores the key may also be that of the body.
   const isInBody = ([name]: readonly [string, unknown]): boolean => !isKeyField(name) || !readsKeyHeader(files);
   const bodyOf = (route: Route): Written => Object.fromEntries(Object.entries(bodyIn(files, route)).filter(isInBody));
+  const hasOnlyForms = files.find(/\.urlencoded\(/) && !files.find(/(express|parser)\.json\(|[ (]json\(/i);
+  const typeOf = (route: Route): string =>
+    hasOnlyForms || /^(?:(?!\n@|json)[\s\S])*\brequest\.(form|POST)\b/.test(route.code) ? FORM : JSON_TYPE;
   return {
     openapi: "3.0.3",
-    paths: Object.fromEntries(distinct.map((one) => [one.path, postWith(bodyOf(one))])),
+    paths: Object.fromEntries(distinct.map((one) => [one.path, postWith(bodyOf(one), typeOf(one))])),
   };
 }
 
@@ -126,8 +131,8 @@ export function readsKeyHeader(files: ProjectFiles): boolean {
   return files.find(/["'`](x-|HTTP_(X_)?(?=\w+_KEY))?idempoten[a-z]+(-|(?<=HTTP_\w+)_)key["'`]/i) !== undefined;
 }
 
-export function postWith(example: Written): Written {
+export function postWith(example: Written, type = JSON_TYPE): Written {
   const key = Object.keys(example).find(isKeyField);
-  const content = { "application/json": { example, ...(key && { schema: { properties: { [key]: {} } } }) } };
+  const content = { [type]: { example, ...(key && { schema: { properties: { [key]: {} } } }) } };
   return { post: { requestBody: { content } } };
 }

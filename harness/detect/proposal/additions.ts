@@ -9,6 +9,8 @@ export function additionsTo(
   { place, own = {} }: Given,
   { effects, operations, contract }: Proposal,
 ): readonly string[] {
+  // All of them are about keys.
+  if (operations.length === 0) return [];
   const isStarted = "start" in place;
   const lacks = (...path: readonly string[]): boolean => valueIn(own, path) === undefined;
   const all = [

@@ -34,7 +34,9 @@ const USED_KEYS = ["processor", "dependencies", "http2", "redact"];
 export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Written = {}): DescribedTarget {
   const { name, place, own = {}, directory = process.cwd() } = given;
   const contract = mapIn(own, ["contract"]);
-  const operation = { ...more, request: writtenRequest(sample), ...(sample.ownSetup && { setup: sample.ownSetup }) };
+  // The requests of `init` choose for themselves whether they have a key.
+  const { once: _, scheduled: __, caller: ___, ...keys } = more;
+  const operation = { ...keys, request: writtenRequest(sample), ...(sample.ownSetup && { setup: sample.ownSetup }) };
   const written = {
     ...Object.fromEntries(Object.entries(own).filter(([one]) => USED_KEYS.includes(one))),
     name,

@@ -62,6 +62,6 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
 }
 
 /** Without the time of the last change. */
-function contentOf({ table, cells }: WrittenRow): string {
+export function contentOf({ table, cells }: WrittenRow): string {
   return JSON.stringify([table, cells.filter(({ column }) => !/updated|modified/i.test(column))]);
 }

@@ -15,12 +15,18 @@ const OTHER_PLACES: readonly KeyPlace[] = [
 ];
 export const KEY_SEARCH_REQUESTS = 2 * (1 + OTHER_PLACES.length);
 
+/** The place of the draft, and then the other usual ones. */
+export function placesFor({ sample, key }: Draft): readonly KeyPlace[] {
+  const hasFields = isMap(parseJson(sample.body));
+  const others = OTHER_PLACES.filter(
+    (place) => ("header" in place || hasFields) && placeInWords(place) !== placeInWords(key.placement),
+  );
+  return [key.placement, ...others];
+}
+
 /** The draft with the first place at which a retry is not executed again. The draft itself if there is none. */
 export async function withKeyFound(draft: Draft): Promise<Draft> {
-  const hasFields = isMap(parseJson(draft.sample.body));
-  const others = OTHER_PLACES.filter(
-    (place) => ("header" in place || hasFields) && placeInWords(place) !== placeInWords(draft.key.placement),
-  );
+  const [, ...others] = placesFor(draft);
   let failing: Draft | undefined;
   for (const one of [draft, ...others.map((placement) => draft.withKey({ placement }))]) {
     const client = one.clientFor(one.sample);

@@ -22,6 +22,26 @@ export interface ProposedOperation {
   readonly lines: Readonly<Record<string, Line>> & { readonly outcome: Line<Written> };
 }
 
+/** An operation that takes no key. */
+export interface KeylessOperation {
+  readonly name: string;
+  /** Such as `POST /invoices/{id}/pay`. */
+  readonly line: string;
+  readonly sample: Sample;
+  /** The keys beside `request`, with `once` or `scheduled`. */
+  readonly lines: Readonly<Record<string, Line>>;
+  /** What the user has to check. */
+  readonly note?: string | undefined;
+  /** It is written as a comment, with this reason. */
+  readonly whyOff?: string | undefined;
+  /** A yes to it makes the operation a part of the file. */
+  readonly question?: string | undefined;
+}
+
+export function isOn({ whyOff }: KeylessOperation): boolean {
+  return whyOff === undefined;
+}
+
 /** A write that may or may not be an effect. */
 export type Question = WatchedTables["warnings"][number];
 
@@ -38,7 +58,9 @@ export interface ProposedTables {
 
 export interface Proposal {
   readonly key: Line<KeyPlace>;
+  /** Those that take a key. */
   readonly operations: readonly ProposedOperation[];
+  readonly keyless: readonly KeylessOperation[];
   readonly contract: readonly Observation[];
   /** Left out if a run watches the tables. */
   readonly effects?: Line | undefined;

@@ -3,12 +3,14 @@ import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../client.ts";
 import { placeInWords } from "../key-place.ts";
+import { chosenKeyless } from "../keyless/chosen.ts";
+import { isDeclaredKeyless, tryKeyless } from "../keyless/try-keyless.ts";
 import type { Observation } from "../promises/observation.ts";
 import { contractFrom } from "../promises/observe.ts";
 import { type Candidate, ranked } from "../sample.ts";
 import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
-import type { Proposal, ProposedOperation } from "./proposal.ts";
+import { isOn, type KeylessOperation, type Proposal, type ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./reference.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
 import { tryOperation } from "./try-operation.ts";
@@ -18,12 +20,20 @@ export type Candidates = readonly [Candidate, ...Candidate[]];
 
 const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets a run count the effects";
 
-/** Without operations if none needs a key. Throws if none works. `on` names the database in the file. */
+/** Without operations if none is worth a test. Throws if none works. `on` names the database in the file. */
 export async function triedProposal(explored: Explored, candidates: Candidates, on: string): Promise<Proposal> {
   const tried: TriedOperation[] = [];
   const notes: string[] = [];
-  const problems: string[] = [];
+  const failures: string[] = [];
+  // These come first: the others make many items, and a scheduled run may take only some of them.
+  const withoutKey: KeylessOperation[] = [];
+  const rest: Candidate[] = [];
   for (const candidate of candidates) {
+    const found = await tryKeyless(explored, candidate);
+    if (found !== null) withoutKey.push(found);
+    if (found === null || !isOn(found)) rest.push(candidate);
+  }
+  for (const candidate of rest) {
     try {
       const found = await tryOperation(explored, candidate, tried[0]);
       const needless = typeof found === "string" ? found : found.needless;
@@ -36,15 +46,22 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       tried.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
-      if (/^it got (?!40[13]\b)/.test(error.message)) explored.onRefused?.(candidate);
+      if (/^it got (?!40[13]\b|30[23]\b)/.test(error.message)) explored.onRefused?.(candidate);
       // The user's operation stays in the file, and would stop every run.
       if (candidate.own !== undefined)
         throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });
-      problems.push(`${candidate.line}: ${error.message}`);
+      failures.push(`${candidate.line}: ${error.message}`);
     }
   }
-  const [problem, ...more] = problems.map(oneLine);
-  if (tried.length === 0 && problem !== undefined) {
+  const { keyless, obstacles, ...chosen } = chosenKeyless(
+    withoutKey,
+    candidates,
+    tried.map(({ line }) => line),
+    failures,
+  );
+  const problems = [...chosen.problems];
+  const [problem, ...more] = obstacles.map(oneLine);
+  if (problem !== undefined) {
     const others = more.length === 0 ? "" : ` (${counted(more.length, "other operation")} failed too)`;
     throw new Failure("not-ready", `${problem}${others}`);
   }
@@ -69,6 +86,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     key: { value: tried[0]?.key.placement ?? candidates[0].key, seen: "where the requests had their key" },
     // Many scenarios use only the first operation.
     operations: ranked(kept, ({ isKeyRead }) => Number(isKeyRead === false)),
+    keyless,
     contract: contractFrom([...kept.flatMap(({ observations }) => observations), ...shortKeys(tried[0])]),
     ...groundTruth,
     tables: explored.database?.hasLog && !isFound ? { on } : {},
@@ -87,7 +105,10 @@ function shortKeys(tried?: TriedOperation): readonly Observation[] {
 export function untriedProposal(candidates: Candidates): Proposal {
   return {
     key: { value: candidates[0].key, seen: "not tried" },
-    operations: candidates.map(untried),
+    operations: candidates.filter((one) => !isDeclaredKeyless(one)).map(untried),
+    keyless: candidates
+      .filter(isDeclaredKeyless)
+      .map(({ name, line, samples }) => ({ name, line, sample: samples[0], lines: {} })),
     // Without a database, only equal responses show that a retry was not executed.
     contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
     ...withoutGroundTruth(NO_DATABASE),

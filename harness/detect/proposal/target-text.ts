@@ -4,10 +4,10 @@ import { isDeepStrictEqual } from "node:util";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { KeyPlace } from "../key-place.ts";
 import { UNSEEN } from "../promises/observation.ts";
-import { type Written, writtenRequest } from "../sample.ts";
+import { ranked, type Written, writtenRequest } from "../sample.ts";
 import { completedText } from "./partial-text.ts";
 import { placeLines } from "./place-lines.ts";
-import { callersOf, type Given, type Proposal, type ProposedOperation } from "./proposal.ts";
+import { callersOf, type Given, isOn, type KeylessOperation, type Proposal } from "./proposal.ts";
 import { tableComments, tableLines } from "./table-lines.ts";
 import { below, comment, commented, entries, indented } from "./yaml-lines.ts";
 
@@ -17,20 +17,21 @@ const FOOT = "What else `idemproof init` saw:";
 const EARLIER = /^# (Written by|Draft( \w+)? of|What else) `idemproof init`.*\n(#.*\n)*\n?/gm;
 const DRAFT = /^# Draft (\w+) of `idemproof init`.*\n/;
 
-type Operation = Pick<ProposedOperation, "name" | "sample"> & { readonly lines?: ProposedOperation["lines"] };
+export type Operation = Pick<KeylessOperation, "name" | "sample" | "whyOff"> & Partial<Pick<KeylessOperation, "lines">>;
 
 /** `own`: the text of the user's partial file. */
 export function targetText(given: Given, proposal: Proposal, own = ""): string {
-  const { operations, findings, notes } = proposal;
-  const groundTruth = (["effects", "records"] as const).filter((name) => given.own?.[name] === undefined);
+  const { operations, keyless, findings, notes } = proposal;
+  const hasKeys = operations.length > 0;
+  const groundTruth = (["effects", "records"] as const).filter((name) => hasKeys && given.own?.[name] === undefined);
   const linesOf = (isOff: boolean): readonly string[] =>
     groundTruth.flatMap((name) => {
       const line = proposal[name];
       return line !== undefined && (line.isOff ?? false) === isOff ? commented(name, line) : [];
     });
   const body = [
-    ...requestLines(given, operations),
-    ...below("contract", contractLines(given, proposal)),
+    ...requestLines(given, [...operations, ...ranked(keyless, (one) => Number(!isOn(one)))]),
+    ...(hasKeys ? below("contract", contractLines(given, proposal)) : []),
     ...linesOf(false),
     ...(proposal.totals ? commented("totals", proposal.totals) : []),
     ...tableLines(given, proposal.tables),
@@ -97,7 +98,7 @@ function requestLines(given: Given, operations: readonly Operation[], keepsCalle
   const names = uniqueNames(operations);
   const setup: Written = Object.assign({}, ...operations.map(({ sample }) => sample.setup));
   const callers = callersOf(given, setup);
-  const all = operations.flatMap((operation, index) => below(names[index] ?? "", operationLines(operation)));
+  const all = operations.flatMap((operation, index) => namedLines(names[index] ?? "", operation));
   return [
     ...entries({ name: given.name }),
     ...placeLines(given),
@@ -115,6 +116,11 @@ function uniqueNames(operations: readonly Operation[]): readonly string[] {
     names.add(unique);
   }
   return [...names];
+}
+
+function namedLines(name: string, operation: Operation): readonly string[] {
+  const lines = below(name, operationLines(operation));
+  return operation.whyOff === undefined ? lines : lines.map((line) => `# ${line}`);
 }
 
 function operationLines({ sample, lines }: Operation): readonly string[] {

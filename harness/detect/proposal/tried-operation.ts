@@ -1,4 +1,5 @@
 /** An operation after it was tried at a service. */
+import type { CallTap } from "../../environment/dependencies/call-tap.ts";
 import type { Processor } from "../../environment/dependencies/running-processor.ts";
 import type { Client } from "../client.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
@@ -17,6 +18,8 @@ export interface Explored {
   readonly traffic: Traffic;
   readonly database: WatchedDatabase | null;
   readonly processor: Processor | null;
+  /** Shows the calls to the stand-ins. */
+  readonly tap?: CallTap | undefined;
 }
 
 export interface TriedOperation extends ProposedOperation, Referenced {

@@ -5,6 +5,7 @@ import type { Exchange } from "../client.ts";
 import { RESOURCE_REQUESTS } from "../ground-truth/resource-ledger.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { Identity } from "../identity.ts";
+import { keylessRequestsAtMost } from "../keyless/try-keyless.ts";
 import type { Observation } from "../promises/observation.ts";
 import { OBSERVING_REQUESTS_MAX, OPTIONAL_REQUESTS_MAX, observe, PlainRequestFailed } from "../promises/observe.ts";
 import { ofReplay } from "../promises/retries.ts";
@@ -20,6 +21,7 @@ import { withSecondOperation } from "./second-operation.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
 import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-writes.ts";
 
+export const NO_KEY_SEEN = "it declares no key, and was not seen to honour one: name the place of its key";
 /** A request of `setup` is tried this often. */
 const SETUP_TRIES = 4;
 /** Other jobs may take longer than the first one. */
@@ -40,7 +42,8 @@ export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): 
   const observing = OBSERVING_REQUESTS_MAX + (own !== undefined || callers > 1 ? OPTIONAL_REQUESTS_MAX : 0);
   const searching = candidate.isKeyAssumed ? KEY_SEARCH_REQUESTS : 0;
   const steps = Math.max(...samples.map(({ ownSetup = {} }) => Object.keys(ownSetup).length));
-  return (1 + steps) * (accepting + Math.max(...samples.map(varying)) + fixed + observing + searching + further);
+  const keyed = accepting + Math.max(...samples.map(varying)) + fixed + observing + searching + further;
+  return (1 + steps) * keyed + keylessRequestsAtMost(candidate);
 }
 
 /** A text says why the operation needs no key. Throws a `not-ready` failure if a run could not test it. */
@@ -109,8 +112,7 @@ async function withPromises(
     database,
   );
   if (!isKeyRead && needless !== null) return needless;
-  if (!isKeyRead && !isKnownByPayload && candidate.isGuess)
-    throw new Failure("not-ready", "it declares no key, and was not seen to honour one: name the place of its key");
+  if (!isKeyRead && !isKnownByPayload && candidate.isGuess) throw new Failure("not-ready", NO_KEY_SEEN);
   const observations = [...(await observe(client, earlier?.client))];
   if (draft.first.answer.status === 202) observations.push(...(await afterJob(draft)));
   const lines = { ...plain.lines, outcome, ...invalid };
