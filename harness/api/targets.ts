@@ -16,8 +16,8 @@ export interface ZooTarget extends ShippedTarget {
   readonly possible: readonly string[];
   /** Scenarios that show all of these violations. Empty if not known. */
   readonly seenIn: readonly string[];
-  /** The id of the repair that its defect needs. The reference has none. */
-  readonly repair?: string;
+  /** The id of the repair that its defect needs. The reference has none, and neither has a defect that only a rule finds. */
+  readonly repair?: string | undefined;
   /** Its defect is in this part of its file. Default: the first. */
   readonly part?: string | undefined;
   /** Only generated sequences show its defect. The search with this seed finds it soon. */
@@ -34,7 +34,7 @@ export interface ZooLoad {
 /** The file `violates.json` of a target in the zoo. */
 interface Violates {
   readonly violates: readonly string[];
-  readonly repair: string;
+  readonly repair?: string;
   readonly mayViolate?: readonly string[];
   readonly seenIn?: readonly string[];
   readonly part?: string;

@@ -165,6 +165,18 @@ test.each(Object.entries(OF_JOBS))(
   },
 );
 
+/** They are copies of the box office. */
+const isKeyless = ({ file }: (typeof zooFiles)[number]): boolean => file.related !== undefined;
+
+test.each(zooFiles.filter(isKeyless))(
+  "the file of $id has only its name and parts of the box office's file",
+  async ({ file: { name: _, callers, ...file } }) => {
+    const correct = (await readTarget(join(TARGETS, "examples", "box-office"))).file;
+    expect(correct).toMatchObject(file.operations["ann-books"] === undefined ? file : { ...file, callers });
+    expect(file.start).toEqual(correct.start);
+  },
+);
+
 const hasDependencies = ({ id, file }: (typeof zooFiles)[number]): boolean =>
   file.dependencies !== undefined && !(id in OF_JOBS);
 
@@ -185,6 +197,7 @@ test.each(
   zooFiles.filter(
     (one) =>
       !isReceiver(one) &&
+      !isKeyless(one) &&
       !hasDependencies(one) &&
       !(one.id in OF_STORES) &&
       !(one.id in OF_JOBS) &&

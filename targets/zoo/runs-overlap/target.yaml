@@ -1,0 +1,13 @@
+# yaml-language-server: $schema=../../../harness/target.schema.json
+name: runs-overlap
+start:
+  command: exec node server.mjs
+  env: { PORT: "${port}", DATABASE_URL: "${postgres}" }
+  ready: GET /health
+  sandbox: true
+operations:
+  billing:
+    setup:
+      membership: { request: { path: /memberships, body: { name: "${operation}", fee: 900 } } }
+    request: { path: /cron/billing }
+    scheduled: true
