@@ -54,6 +54,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   "harness/api/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
   "harness/cli/action.integration": [['repository "ann/tool"', 'repository ""']],
+  "harness/cli/keyless-guide.long": ["the double click of the guide"],
   "harness/cli/crash.integration": [
     ["an uncaught error exits with 5", "an unhandled rejection exits with 5"],
     ["an uncaught error in a call", "a full heap in a call"],
