@@ -75,7 +75,8 @@ async function repeatAfter(
 
 /** Without a recipe, nothing has shown that this scenario made the rows of a rule, and not one beside it. */
 function unlessOfOthers(repeat: Repeat, { violation, report }: RecordedViolation): Repeat {
-  const others = violation.rule?.otherScenarios;
+  if (violation.rule === undefined) return repeat;
+  const others = violation.attempts.length === 0 ? ["the first requests of the run"] : violation.rule.otherScenarios;
   const hasRecipe = report.causes?.some((cause) => cause.violation === violation.id && cause.recipe !== undefined);
   if (repeat.result !== "held" || others === undefined || hasRecipe) return repeat;
   const because = `the rule held, but ${others.join(", ")} may have made its rows: run ${report.command} --seed ${report.seed}`;

@@ -127,6 +127,7 @@ function searchFor(
   const history = scenarios.find(({ scenario }) => scenario.id === finding.scenario);
   const given = stages.find(({ name }) => name === history?.scenario.stage);
   const played = given?.state.plans.get(finding.scenario);
+  if (finding.violation.rule && finding.violation.attempts.length === 0) return "No scenario made its rows.";
   if (given?.state.isBroken) return "The service did not recover, so no trial could run.";
   const failed = given && history && failedTrialOf(given, history, finding);
   if (given && failed) return new TrialSearch(trials, given, finding, failed, end);

@@ -42,8 +42,8 @@ export function causesOf(findings: readonly Finding[]): readonly Cause[] {
 
 /** Only its owner knows what a rule has to do with other violations, so each is a cause of its own. */
 function causesByRule(findings: readonly Finding[]): readonly Cause[] {
-  const doubtOf = ({ violation: { rule }, experiment }: Finding): number =>
-    Number(!experiment && !!rule?.otherScenarios);
+  const doubtOf = ({ violation: { rule, attempts }, experiment }: Finding): number =>
+    attempts.length === 0 ? 2 : Number(!experiment && rule?.otherScenarios !== undefined);
   const sorted = findings.toSorted((one, other) => doubtOf(one) - doubtOf(other) || byTrigger(one, other));
   return [...grouped(sorted, ({ violation }) => violation.rule?.name).values()].map((members) => ({
     lead: members[0],

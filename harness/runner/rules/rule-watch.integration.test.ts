@@ -31,10 +31,10 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-function watchOf(sql: string, on: string | undefined, limitMs?: number): RuleWatch {
+function watchOf(sql: string, on: string | undefined, limitMs?: number, name = "bank"): RuleWatch {
   const operations = { create: { request: { path: "/orders", body: { note: "${operation}" } } } };
   const file = {
-    name: "bank",
+    name,
     urls: ["http://127.0.0.1:1"],
     operations,
     rules: { covered: { sql, ...(on && { on }) } },
@@ -58,6 +58,8 @@ async function expectWatched(url: string, run: (sql: string) => Promise<unknown>
   });
   await run("update accounts set balance = -9 where id = 1");
   expect(await watch.settled(1, signal)).toEqual({ failure: null, standing: [], gone: [] });
+  // The next part of the file finds that row too.
+  await watchOf(NEGATIVE, url, undefined, "bank-related").begin(signal);
   await expect(watchOf("select nothing from accounts", url).begin(signal)).rejects.toMatchObject({
     code: "usage",
     message: expect.stringMatching(/^bank: rules\.covered: found the error .*nothing.*correct its SQL/),

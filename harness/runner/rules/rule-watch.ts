@@ -21,8 +21,11 @@ const ROWS_RECORDED_MAX = 20;
 /** A database that a fault has restarted gets this long to accept a session. */
 const FAILING_MS = 2_000;
 
-/** A target at `urls` keeps its rows, and the next part of the file must not take those of this one for a mistake. */
-const reportedEarlier = new Set<string>();
+/**
+ * For each row, the name of the target whose run reported it. A target at `urls` keeps its rows, and the next part of the
+ * file must not take them for a mistake.
+ */
+const reportedBy = new Map<string, string>();
 
 type Parts = Pick<StageParts, "target" | "secrets" | "now"> & {
   readonly running: Pick<StageParts["running"], "databases" | "names">;
@@ -56,7 +59,8 @@ export class RuleWatch {
     const { target, running } = this.#parts;
     this.#watched = new Map(placedRules(target, running.databases).map((rule) => [rule, new Sightings()]));
     let failed = await this.#read(signal);
-    for (const [rule, one] of this.#unreported()) one.isReported = reportedEarlier.has(nameOf(rule, one));
+    const { name } = target.file;
+    for (const [rule, one] of this.#unreported()) one.isReported = (reportedBy.get(nameOf(rule, one)) ?? name) !== name;
     const since = this.#parts.now();
     // The service may still be writing its first data, and others may be using one that Idemproof does not start.
     failed ??= (await this.#outwait(EFFECT_WITHIN_MS, since, signal)).failed;
@@ -86,6 +90,7 @@ export class RuleWatch {
     const since = this.#parts.now();
     const { failed = unread, isChanging } = await this.#outwait(quietMs, since, signal);
     const standing = isChanging ? [] : this.#take(since);
+    this.#remember();
     const gone = [...this.#watched].flatMap(([{ name: rule }, sightings]) => {
       const { gone: one } = sightings;
       sightings.gone = undefined;
@@ -121,13 +126,19 @@ export class RuleWatch {
   #take(since: number): readonly RuleRows[] {
     const all = this.#unreported(since);
     for (const [, one] of all) one.isReported = true;
-    if (this.#parts.target.file.start === undefined)
-      for (const [rule, one] of all) reportedEarlier.add(nameOf(rule, one));
     return [...grouped(all, ([{ name }, { seenAt }]) => `${seenAt} ${name}`).values()].map((same) => {
       const [[{ name, sql }, { absentAt, seenAt }]] = same;
       const rows = same.slice(0, ROWS_RECORDED_MAX).map(([, { row }]) => this.#shown(row));
       return { rule: name, table: onlyTableOf(sql), absentAt, seenAt, count: same.length, rows };
     });
+  }
+
+  #remember(): void {
+    const { start, name } = this.#parts.target.file;
+    if (start !== undefined) return;
+    for (const [rule, { reported }] of this.#watched) {
+      for (const row of reported.map((one) => nameOf(rule, one))) reportedBy.set(row, reportedBy.get(row) ?? name);
+    }
   }
 
   async #readPatiently(signal: AbortSignal): Promise<Failed | undefined> {

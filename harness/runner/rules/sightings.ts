@@ -18,6 +18,10 @@ export class Sightings {
   /** Of the rows that went away unreported, the one that stayed longest. */
   gone: Sighting | undefined;
 
+  get reported(): readonly Sighting[] {
+    return this.#present.filter(({ isReported }) => isReported);
+  }
+
   get unreported(): readonly Sighting[] {
     return this.#present.filter(({ isReported }) => !isReported);
   }
