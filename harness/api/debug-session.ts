@@ -27,7 +27,7 @@ export function sessionOf(replay: RecordedViolation): Session {
   const failure = [`Expected: ${expected}`, `Found in the run: ${actual}`];
   const expires = target.file.operations[endpoint]?.sign === undefined ? [] : [SIGNED];
   if (recipe !== undefined) {
-    const ofGroup = ofRecipe && groupSession(ofRecipe.scenario);
+    const ofGroup = ofRecipe && groupSession(ofRecipe.scenario, violation.action !== undefined);
     const session = ofGroup ?? (isQueued ? queuedSession(recipe) : recipeSession(recipe, expires));
     const before = [`Recipe: ${recipe.words.join(", ")}`, ...failure, ...session.before];
     return { ...session, before, recipe: recipe.steps as readonly Step[] };
@@ -62,8 +62,9 @@ function recipeSession(recipe: ReportedRecipe, expires: readonly string[]): Sess
   return { scenario: { ...recipeScenario(recipe), plan: () => played }, isPlayed, manual, before, words };
 }
 
-function groupSession(scenario: Scenario): Session {
-  const before = ["Idemproof has played it to its end. A recipe of related messages has no curl lines:"];
+function groupSession(scenario: Scenario, isKeyless: boolean): Session {
+  const recipe = isKeyless ? "This kind of recipe" : "A recipe of related messages";
+  const before = [`Idemproof has played it to its end. ${recipe} has no curl lines:`];
   const words = ["Clean sequences with other objects run before and after the recipe. They are not shown."];
   return { scenario, isPlayed: true, manual: [], before, words };
 }

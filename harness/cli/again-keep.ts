@@ -10,6 +10,7 @@ import { escaped } from "../core/escaped.ts";
 import { messageOf } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { invariants } from "../judge/invariants/list.ts";
+import { keylessKindOf } from "../model/run/related.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { removedAtEnd } from "../recording/removed-at-end.ts";
 import { runRecipe } from "../runner/run-recipe.ts";
@@ -33,7 +34,7 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
     play: async ([first, ...others], ...rest) => {
       const stage = { ...first, skipsRecovery: true } as const;
       const played: string[] = [];
-      if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session.recipe);
+      if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session);
       if (session.isPlayed) await runAll([stage, ...others], ...rest);
       progress.end();
       if (!signal.aborted) await handOver(stage, { ...session, before: [...session.before, ...played] }, directory);
@@ -61,9 +62,10 @@ async function handOver(stage: Stage, session: Session, directory: string): Prom
   // A secret that is also a common word must not be replaced in a line that has to work.
   if (script.length > 0) process.stdout.write(`${script.join("\n")}\n\n`);
   const all = session.recipe === undefined ? "the scenario" : "the whole recipe";
-  print(`To let Idemproof play ${all} with new keys, run: kill -USR2 ${process.pid}`);
+  const fresh = keylessKindOf(session.scenario.id) ? "objects" : "keys";
+  print(`To let Idemproof play ${all} with new ${fresh}, run: kill -USR2 ${process.pid}`);
   print(`To stop it, press Ctrl-C or run: kill ${process.pid}`);
-  showNews(stage, print, session.recipe);
+  showNews(stage, print, session);
   await untilStopped(stage.signal);
 }
 

@@ -1,6 +1,6 @@
 /** `idemproof again [target]`: replays the failures that are still open, and says which of them are fixed. */
 
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { Command } from "commander";
 import type { EnvironmentChoices } from "../api/backends.ts";
 import { closeFailure, type OpenFailure, openFailures } from "../api/open-failures.ts";
@@ -143,7 +143,11 @@ async function outcomeOf(
     await using _ = await ReportDirectory.claim(reportDir);
     const repeats = await repeatsOf(replay, { ...options, times, reportDir, endsAtFailure: true }, signal);
     const evidence = `${replay.report.target}, ${violation}: failed again in ${countOf(repeats, "failed")} of ${repeats.length}`;
-    return { result: resultOf(repeats), because: evidence };
+    const result = resultOf(repeats);
+    const doubt = result === "inconclusive" ? repeats.find((one) => one.result === "inconclusive") : undefined;
+    const isSearched = replay.violation.searchedBy !== undefined && !replay.ofRecipe && doubt !== undefined;
+    const remedy = `If that passes, remove ${dirname(dirname(path))} to close the failures of this target`;
+    return { result, because: isSearched ? `${evidence}. ${doubt.because}. ${remedy}` : evidence };
   } catch (error) {
     // A target that is gone or has changed proves nothing about the failure. The others can still be replayed.
     if (error instanceof Failure) return { result: "inconclusive", because: error.message };

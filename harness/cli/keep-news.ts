@@ -1,7 +1,9 @@
 /** One line for each response and call while `again --keep` runs. They are in no database and no log. */
+
+import type { Session } from "../api/debug-session.ts";
 import { escaped } from "../core/escaped.ts";
 import { trialIn } from "../model/run/recipe.ts";
-import type { Step } from "../model/run/scenario.ts";
+import { keylessKindOf } from "../model/run/related.ts";
 import type { Attempt } from "../model/target/operation.ts";
 import { describe, excerpt } from "../model/target/operation.ts";
 import type { Stage } from "../runner/stage.ts";
@@ -12,25 +14,31 @@ type Print = (line: string) => void;
 const stops = new WeakMap<Stage["state"], () => void>();
 
 /** Replaces an earlier `print`. Without a `recipe` the whole scenario runs, which has too many responses to show. */
-export function showNews(stage: Stage, print: Print, recipe: readonly Step[] | undefined): void {
+export function showNews(stage: Stage, print: Print, { recipe, scenario }: Pick<Session, "recipe" | "scenario">): void {
   stops.get(stage.state)?.();
   const trial = trialIn(recipe ?? []);
   // The clean sequences of a group have objects of their own.
   const isShown = ({ reference }: Attempt): boolean => !trial || stage.state.trialPlans.get(reference) === trial;
+  const isKeyless = keylessKindOf(scenario.id) !== undefined;
   const inFlight = new Map<string, Attempt>();
-  if (recipe !== undefined) stops.set(stage.state, showResponses(stage, print, inFlight, isShown));
-  showCalls(stage, (line) => ([...inFlight.values()].every(isShown) ? print(line) : undefined));
+  if (recipe !== undefined) stops.set(stage.state, showResponses(stage, print, inFlight, isShown, isKeyless));
+  showCalls(stage, isKeyless, (line) => ([...inFlight.values()].every(isShown) ? print(line) : undefined));
 }
 
-function showCalls({ running }: Stage, print: Print): void {
+function showCalls({ running }: Stage, isKeyless: boolean, print: Print): void {
   for (const tap of [running.dependencies?.tap, running.processor?.tap]) {
     if (tap === undefined) continue;
     tap.listener = () => (served) => {
       if (served === null) return;
       const { dependency, route, key, result } = served.call;
-      print(escaped(`call to ${dependency}: ${route}, ${key === null ? "no key" : `key ${key}`}: ${result}`));
+      const ofKey = isKeyless ? (key === null ? "" : `, provider key ${key}`) : keyWords(key);
+      print(escaped(`call to ${dependency}: ${route}${ofKey}: ${result}`));
     };
   }
+}
+
+function keyWords(key: string | null): string {
+  return key === null ? ", no key" : `, key ${key}`;
 }
 
 /** Those of Idemproof's own requests. */
@@ -39,6 +47,7 @@ function showResponses(
   print: Print,
   inFlight: Map<string, Attempt>,
   isShown: (attempt: Attempt) => boolean,
+  isKeyless: boolean,
 ): () => void {
   return journal.listen((event) => {
     if (event.type === "invoked") inFlight.set(event.attempt.id, event.attempt);
@@ -50,7 +59,7 @@ function showResponses(
     const body = outcome.kind === "responded" ? excerpt(outcome.body.text) : "";
     print(
       escaped(
-        `${request.method} ${request.path}, ${key === null ? "no key" : `key ${key}`}: ${describe(outcome)} ${body}`.trim(),
+        `${request.method} ${request.path}${isKeyless ? "" : keyWords(key)}: ${describe(outcome)} ${body}`.trim(),
       ),
     );
   });

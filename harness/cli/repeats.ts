@@ -10,7 +10,7 @@ import { prefixed } from "../api/run-parts.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { reportOf } from "../report/make-report.ts";
-import { countOf, hasTrialHeld, type Repeat, repeatIn } from "../report/replay.ts";
+import { countOf, hasTrialHeld, type Repeat, repeatIn, repeatWithoutRecipe } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { progressOn } from "./output/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
@@ -70,7 +70,7 @@ async function repeatAfter(
     if (repeat.result === "failed" || (hasHeld && !mustConfirm)) return repeat;
   }
   const judgement = await runOnce(replay, number, options, signal);
-  return judgement && unlessOfOthers(repeatIn(judgement, violation), replay);
+  return judgement && unlessOfOthers((ofRecipe ? repeatIn : repeatWithoutRecipe)(judgement, violation), replay);
 }
 
 /** Without a recipe, nothing has shown that this scenario made the rows of a rule, and not one beside it. */

@@ -5,9 +5,10 @@
 
 import type { RunFacts } from "../model/run/event.ts";
 import { isCommand } from "../model/target/command.ts";
-import type { Attempt, HttpRequest } from "../model/target/operation.ts";
+import type { HttpRequest } from "../model/target/operation.ts";
+import type { ShownAttempt } from "./shown-attempt.ts";
 
-export function curlOf({ request, caller, replica }: Attempt, run: RunFacts): string {
+export function curlOf({ request, caller, replica }: ShownAttempt, run: RunFacts): string {
   if (request.method === "PUBLISH") return publishing(request);
   if (isCommand(request)) return request.path;
   const base = (run.urls[replica % Math.max(run.urls.length, 1)] ?? "http://localhost").replace(/\/$/, "");

@@ -10,6 +10,7 @@ import { hasOtherCredential, isInvalid } from "./advice/attempts.ts";
 import { subjectOf } from "./advice/incident.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import { resourceNameOf } from "./resource-name.ts";
+import { shownAttempt } from "./shown-attempt.ts";
 import { shownEffects } from "./shown-effects.ts";
 import type { Story, StoryRequest } from "./story.ts";
 import { callStoryOf } from "./story-calls.ts";
@@ -43,7 +44,9 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
   if (last === undefined) return null;
   const { reference, key, request } = last.attempt;
   const thing = resourceNameOf(request.path);
-  const requests = shown.map((one) => requestOf(one, violation.trace?.labels[one.attempt.id] ?? one.attempt.id));
+  const requests = shown.map((one) =>
+    requestOf(one, history, violation.trace?.labels[one.attempt.id] ?? one.attempt.id),
+  );
   const references = shown.map(({ attempt }) => attempt.reference);
   return {
     violation: violation.id,
@@ -76,12 +79,12 @@ function known<Value>(truth: GroundTruth<Value>): Value | null {
   return truth.known ? truth.value : null;
 }
 
-function requestOf(recorded: Recorded, label: string): StoryRequest {
+function requestOf(recorded: Recorded, history: History, label: string): StoryRequest {
   const { attempt, invokedAt, completedAt, outcome } = recorded;
-  const { id, caller, replica, request, key } = attempt;
+  const { caller, replica, request, key } = shownAttempt(attempt, history);
   const hasResponse = outcome.kind === "responded";
   return {
-    id,
+    id: attempt.id,
     label,
     key,
     caller,

@@ -1,10 +1,12 @@
 /** Decides the result for each harm: was it found, is a question open about it, and could the run have seen it? */
+
 import { counted } from "../core/counted.ts";
 import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant.ts";
 import type { PlaceProof } from "../model/run/proof.ts";
 import type { Harm } from "../model/target/harm.ts";
 import type { Found } from "./found.ts";
 import type { Report } from "./report.ts";
+import { isKeylessRun } from "./report-parts.ts";
 import { sourcesOf } from "./sources.ts";
 import type { Summary, SummaryResult } from "./summary.ts";
 
@@ -123,8 +125,9 @@ function ofEffects(harm: "twice" | "lost", report: Report, { blindSpot }: Seen):
   if (keys > 0)
     return { state: "inconclusive", reason: "some keys are counted as duplicated or lost, but no invariant failed" };
   const { undecided = 0 } = report.reconciliation.counts;
+  const noun = isKeylessRun(report) ? "trial" : "operation";
   if (harm === "lost" && undecided > 0 && blindSpot === undefined)
-    return { state: "partial", reason: `apart from ${counted(undecided, "operation")} that the run could not decide` };
+    return { state: "partial", reason: `apart from ${counted(undecided, noun)} that the run could not decide` };
   const { tables, queries, dependencies } = sourcesOf(report);
   if (tables.length + queries.length > 0)
     return blindSpot === undefined ? { state: "held" } : { state: "inconclusive", reason: blindSpot };

@@ -27,6 +27,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),
       ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),
+      ...(run.groupKinds && { groupKinds: [...run.groupKinds] }),
       ...leadsIn(judgement),
       ...(footprints.length > 0 && { footprints: [...footprints] }),
     },
@@ -34,6 +35,6 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
   };
 }
 
-function watchedGroup({ name, trials, ignoredFields }: RelatedGroup) {
-  return { name, trials: trials.length, hasRead: ignoredFields !== null };
+function watchedGroup({ name, kind, trials, ignoredFields }: RelatedGroup) {
+  return { name, trials: trials.length, hasRead: ignoredFields !== null, kind };
 }

@@ -20,7 +20,7 @@ export function recipeLines({ recipe, notMinimised, operations = [], lead }: Tol
     ...fine.map((one): Line => ["is fine", `${one.words.join(", ")} (${one.fine} of ${one.tries})`]),
     ...needsLines(recipe),
     ...(fine.length === 0 && recipe.failed < recipe.tries ? [["note", TOO_RARE] as const] : []),
-    ...(recipe.ingredients.length === 0 && !recipe.isOfJob ? [["note", NOT_FIRST] as const] : []),
+    ...(recipe.ingredients.length === 0 && !recipe.isOfJob && !lead.action ? [["note", NOT_FIRST] as const] : []),
     ...alsoIn,
   ];
 }

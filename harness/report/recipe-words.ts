@@ -31,7 +31,11 @@ export interface Wording {
 
 export function recipeWords(steps: readonly Step[], wording: Wording): readonly string[] {
   const trial = trialIn(steps);
-  if (trial !== undefined) return trialWords(trial);
+  if (trial !== undefined)
+    return trialWords(
+      trial,
+      steps.some((step) => step.do === "related" && step.kind === "scheduled"),
+    );
   // Only a request with a fault is likely to need its retries, and a later step may name them anyway.
   const all = new Words(wording)
     .of(steps)
@@ -49,13 +53,14 @@ export function recipeWords(steps: readonly Step[], wording: Wording): readonly 
 }
 
 /** The members of a group have names, so they need no letters. */
-function trialWords({ words, steps, withheld }: TrialPlan): readonly string[] {
+function trialWords({ words, steps, withheld }: TrialPlan, isScheduled: boolean): readonly string[] {
+  const verb = isScheduled ? "run" : "send";
   const all = steps.length === 0 ? [] : words.split(", then ");
   const sent = all.flatMap((one, index) => {
     const step = steps[index];
-    if (step?.do === "fail") return [`send ${one}`, MAY_RETRY];
+    if (step?.do === "fail") return [`${verb} ${one}`, isScheduled ? "run it again" : MAY_RETRY];
     const isAgain = step?.do === "deliver" && step.members.length === 1 && all.indexOf(one) < index;
-    return `send ${one}${isAgain ? " again" : ""}`;
+    return `${verb} ${one}${isAgain ? " again" : ""}`;
   });
   return [...(withheld === undefined ? [] : [`keep back ${withheld} of the setup`]), ...sent];
 }

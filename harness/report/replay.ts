@@ -40,6 +40,17 @@ export function repeatIn(
   }
 }
 
+/** The scenario of a group lacks the trials of `fuzz` and `explore`. So its pass says nothing about what they found. */
+export function repeatWithoutRecipe(judgement: Judgement, violation: ReportedViolation): Repeat {
+  const { searchedBy, scenario } = violation;
+  const repeat = repeatIn(judgement, violation);
+  if (repeat.result !== "held" || searchedBy === undefined) return repeat;
+  return {
+    result: "inconclusive",
+    because: `\`${searchedBy}\` found it, and it has no recipe. The scenario ${scenario} passes, but may lack its trial. Run \`${searchedBy}\` again`,
+  };
+}
+
 /** Has a trial of a group reached its situation, and ended as its clean sequence where the violation did not? */
 export function hasTrialHeld({ history }: Judgement, { words }: TrialPlan, violation: ReportedViolation): boolean {
   const own = history.scenarios.flatMap(relatedEntriesOf).filter(({ trial }) => trial.words === words);

@@ -1,5 +1,7 @@
 /** How reporters see the parts of a joined report. What depends on the kind of a part is put into words part by part. */
+
 import { grouped } from "../core/grouped.ts";
+import { isKeyless } from "../model/target/related.ts";
 import type { Report } from "./report.ts";
 import type { PartName } from "./whole.ts";
 
@@ -21,6 +23,11 @@ export function isJoined(report: object): report is JoinedReport {
 
 export function reportsIn(report: Report): readonly Report[] {
   return isJoined(report) ? report.parts.map((part) => part.report) : [report];
+}
+
+/** It has only actions with `once`, `scheduled`, or `race`. They have no key, so the contract says nothing about them. */
+export function isKeylessRun(report: Report): boolean {
+  return reportsIn(report).every(({ watched }) => watched?.groupKinds?.every(isKeyless));
 }
 
 /** Lists equal items once. An item that only some parts have gets their names as a prefix, such as `[deliveries] `. */

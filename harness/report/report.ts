@@ -9,6 +9,7 @@ import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
+import { reportedAction } from "./keyless.ts";
 import { proofSchema } from "./proof.ts";
 import { reportedRecipe } from "./reported-recipe.ts";
 import { reportedTrace } from "./reported-trace.ts";
@@ -82,6 +83,10 @@ const violation = z.strictObject({
   header: z.string().optional(),
   /** For a rule of the target file: its name, and the other scenarios that may have made its rows. */
   rule: z.strictObject({ name: z.string(), otherScenarios: z.array(z.string()).optional() }).optional(),
+  /** Only for `once`, `scheduled`, and `race`: which of them, and what the failed trial shows. */
+  action: reportedAction.optional(),
+  /** Only for a group: this command ran trials that its scenario alone does not. */
+  searchedBy: z.enum(["fuzz", "explore"]).optional(),
   /** For a kind about time: how long the client waited, or how long the lock was held. */
   durationMs: z.number().optional(),
   message: z.string(),

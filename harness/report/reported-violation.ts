@@ -1,12 +1,15 @@
 /** One violation as the report lists it, with the attempts that prove it. */
+
 import type { History, Recorded } from "../model/run/history.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { describe } from "../model/target/operation.ts";
 import { faultWords } from "./advice/faults.ts";
 import type { Finding } from "./advice/finding.ts";
 import { curlOf } from "./curl.ts";
+import { actionOf } from "./keyless-symptom.ts";
 import type { ReportedViolation } from "./report.ts";
 import { reportedInterleaving } from "./reported-interleaving.ts";
+import { shownAttempt } from "./shown-attempt.ts";
 
 /** Further faults are only in the history. */
 const FAULTS_LISTED_MAX = 4;
@@ -23,6 +26,8 @@ export function reportedViolation(
   const replaySettings = history?.run.recipe;
   const named = history?.attempts.find(({ attempt }) => attempt.id === found.attempts[0]);
   const order = history === undefined ? null : reportedInterleaving(history, found);
+  const action = history && actionOf(history, found);
+  const searchedBy = history && searchOf(history);
   return {
     id,
     invariant,
@@ -31,6 +36,8 @@ export function reportedViolation(
     ...(found.header !== undefined && { header: found.header }),
     ...(found.rule !== undefined && { rule: found.rule }),
     ...(found.durationMs !== undefined && { durationMs: found.durationMs }),
+    ...(action && { action }),
+    ...(searchedBy && { searchedBy }),
     message: found.message,
     scenario: history?.scenario.id ?? "",
     ...(named && { operation: named.attempt.endpoint }),
@@ -39,7 +46,8 @@ export function reportedViolation(
     actual: found.actual,
     key: found.key,
     ...(found.harm !== undefined && { harm: found.harm }),
-    ...(found.permit !== undefined && { permit: found.permit }),
+    // To ignore the missing effect would not make the response true.
+    ...(found.permit !== undefined && action?.symptom !== "done-too-early" && { permit: found.permit }),
     ...(found.call !== undefined && { call: found.call }),
     ...(isLead && adviceOf(finding)),
     attempts: [...found.attempts],
@@ -80,6 +88,11 @@ function repeatOf({ run: { command, seed }, scenario, related }: History): strin
   return isUnderLoad(scenario) ? command : `${command} --seed ${seed} --only ${scenario.id}`;
 }
 
+function searchOf({ run, related = [] }: History): ReportedViolation["searchedBy"] {
+  if (related.some(({ hasRandomTrials }) => hasRandomTrials)) return "fuzz";
+  return related.length > 0 && run.explores ? "explore" : undefined;
+}
+
 /** Points out spaces around a key, which the reader cannot see. */
 function spacesIn(key: string | null): string {
   return key === null || key === key.trim()
@@ -87,7 +100,7 @@ function spacesIn(key: string | null): string {
     : `, key ${JSON.stringify(key)}: spaces around a header's value are not part of it (RFC 9110 section 5.5)`;
 }
 
-function witnessOf(recorded: Recorded, { run }: History): ReportedViolation["witnesses"][number] {
+function witnessOf(recorded: Recorded, history: History): ReportedViolation["witnesses"][number] {
   const { attempt, invokedAt, completedAt, outcome } = recorded;
   return {
     id: attempt.id,
@@ -95,6 +108,6 @@ function witnessOf(recorded: Recorded, { run }: History): ReportedViolation["wit
     invokedAt,
     completedAt: Number.isFinite(completedAt) ? completedAt : null,
     outcome: describe(outcome),
-    curl: curlOf(attempt, run),
+    curl: curlOf(shownAttempt(attempt, history), history.run),
   };
 }

@@ -1,4 +1,5 @@
 /** The conditions that trigger a defect. */
+import type { KeylessKind } from "../model/run/related.ts";
 
 /** The most common one first. */
 export const TRIGGERS = [
@@ -14,9 +15,15 @@ export const TRIGGERS = [
 
 export type Trigger = (typeof TRIGGERS)[number];
 
-export const TRIGGER_WORDS: Readonly<Record<Trigger, string>> = {
+/** `action`: the kind of an action without a key. */
+export function triggerText(trigger: Trigger, action: KeylessKind | undefined): string {
+  const noun = action === "scheduled" ? "run" : "request";
+  if (action !== undefined && trigger === "plain") return `one ${noun} at a time, no injected fault`;
+  return trigger === "concurrent" ? `concurrent ${noun}s, no injected fault` : TRIGGER_WORDS[trigger];
+}
+
+const TRIGGER_WORDS: Readonly<Record<Exclude<Trigger, "concurrent">, string>> = {
   plain: "one request at a time for this key, no injected fault",
-  concurrent: "concurrent requests, no injected fault",
   error: "an error, a network fault, or a lost response",
   "other-request": "requests that differ, no injected fault",
   crash: "a process that crashes or restarts",

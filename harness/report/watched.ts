@@ -1,6 +1,10 @@
 /** What a run watched for effects, and where its evidence was too weak for a verdict. */
+
 import { z } from "zod";
 import { HARM_IDS } from "../model/target/harm.ts";
+import { GROUP_LISTS } from "../model/target/related.ts";
+
+const kind = z.enum([...GROUP_LISTS, "once", "scheduled"]);
 
 export const watchedSchema = z.strictObject({
   /** The tables whose change stream was judged. Empty if no operation has an effect in any of them. */
@@ -19,9 +23,10 @@ export const watchedSchema = z.strictObject({
     .optional()
     .describe("The deliveries that are in no group of `related`, if there are several"),
   groups: z
-    .array(z.strictObject({ name: z.string(), trials: z.number(), hasRead: z.boolean() }))
+    .array(z.strictObject({ name: z.string(), trials: z.number(), hasRead: z.boolean(), kind: kind.optional() }))
     .optional()
     .describe("Only for the run of `related`: its groups, each with the number of its objects"),
+  groupKinds: z.array(kind).optional().describe("Only for the run of `related`: the kinds of all groups of the file"),
   leads: z
     .array(z.strictObject({ harm: z.string(), topic: z.string(), fix: z.string() }))
     .optional()

@@ -2,12 +2,14 @@
  * Finds the recipe of a failed trial of a group. A group takes seconds to show what is right, so a round runs the trial and
  * its smaller versions in one step, each with fresh objects, and is judged once.
  */
+
 import { counted } from "../../core/counted.ts";
 import { differsAt, relatedEntriesOf } from "../../judge/ledger/related-entries.ts";
 import type { History } from "../../model/run/history.ts";
 import { type BrokenInvariant, type Found, isSameFailure, type Tried } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { isKeyless } from "../../model/target/related.ts";
 import { nameOf, smallerTrials, trialCuts } from "../../plan/recipe-trials.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { Trial, Trials } from "./trials.ts";
@@ -104,7 +106,8 @@ export class TrialSearch {
   whyNot(): Found {
     const { length } = this.#triesOf(this.#failed.plan);
     if (length === 0) return { reason: "No trial of it reached its end within the time for one cause." };
-    return { reason: `It did not fail again when its messages ran alone (${counted(length, "trial")}).` };
+    const subject = isKeyless(this.#failed.step.kind) ? "it" : "its messages";
+    return { reason: `It did not fail again when ${subject} ran alone (${counted(length, "trial")}).` };
   }
 
   /** The smallest version that fails, unless it does so far more seldom than the original. */

@@ -150,12 +150,12 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
     ...omitted,
     ...(givenUp
       ? [
-          `after ${sentIn(givenUp)}, the work was never finished. A call without a key is either repeated or given up there, so this is no failure`,
+          `after ${sentIn(givenUp)}, the work was never finished. A call cannot commit with a write, so it is either repeated or given up there. This is no failure`,
         ]
       : []),
     ...repeated.map(
       (one) =>
-        `after a fault, a handler repeated ${evidence.siteOf(one).name}. Without keys, such a call is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,
+        `after a fault, a handler repeated ${evidence.siteOf(one).name}. ${isKeyless(kind) ? "Such a call cannot commit with a write, so it" : "Without keys, such a call"} is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,
     ),
     ...(kind === "inOrder" && ignoredFields === null && histories.length > 0
       ? [

@@ -6,6 +6,6 @@ import { relatedVerdict } from "../ledger/related-verdict.ts";
 export const oncePerObject = {
   id: "once-per-object",
   level: "must",
-  statement: "A request without a key takes effect once for each object",
+  statement: "A repeated request takes effect once for each object",
   check: (history: History) => relatedVerdict(history, "once"),
 } as const satisfies Invariant;

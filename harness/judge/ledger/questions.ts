@@ -1,9 +1,11 @@
 /** What stays undecided: harm that the ledger would find if a write without proof were an effect. */
+
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { PROCESSOR } from "../../model/run/outbound.ts";
+import { keylessKindOf } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor } from "../../model/run/writes.ts";
@@ -84,11 +86,12 @@ export function joinedQuestions(questions: readonly Question[]): readonly Questi
 
 function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
   const { tally, harm, attempts, scenario } = doubts.find((one) => one.harm === "twice") ?? doubts[0];
-  const operations = counted(doubts.filter((one) => one.harm === harm).length, "operation");
+  const count = doubts.filter((one) => one.harm === harm).length;
   const { what, found, expected, sent = counted(attempts, "attempt"), after = "one success" } = tally.amounts ?? {};
   const example = `${what} is ${found} after ${sent} in ${scenario}, and ${expected} after ${after}`;
+  if (keylessKindOf(scenario)) return `${tally.site} differs in ${counted(count, "trial")}: ${example}`;
   const deed = tally.isOtherAmount ? "has another amount in" : DEEDS[harm];
-  return `${tally.site} ${deed ?? "was written despite the refusal of"} ${operations}: ${example}`;
+  return `${tally.site} ${deed ?? "was written despite the refusal of"} ${counted(count, "operation")}: ${example}`;
 }
 
 /** With `tables.undecided: inconclusive`, a pass needs an effect that was watched, and no open question. */

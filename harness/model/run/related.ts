@@ -11,6 +11,15 @@ export const GROUP_SCENARIOS: Readonly<Record<GroupKind, string>> = {
   race: "race",
 };
 
+export const KEYLESS_KINDS = ["once", "scheduled", "race"] as const satisfies readonly GroupKind[];
+
+export type KeylessKind = (typeof KEYLESS_KINDS)[number];
+
+/** `scenario`: its id, which in a joined report begins with the folder of its part. */
+export function keylessKindOf(scenario: string): KeylessKind | undefined {
+  return KEYLESS_KINDS.find((kind) => GROUP_SCENARIOS[kind] === scenario.split("/").at(-1));
+}
+
 /** The name of the measure that counts the winners of a race. */
 export const ACCEPTED = "accepted requests";
 

@@ -3,7 +3,7 @@
 import { recipeLines } from "../recipe-lines.ts";
 import type { ReportedViolation } from "../report.ts";
 import { sequenceLines } from "../sequence-report.ts";
-import { TRIGGER_WORDS } from "../trigger.ts";
+import { triggerText } from "../trigger.ts";
 import { interleavingTitle } from "./interleaving-text.ts";
 import type { Line } from "./shown-failure.ts";
 import type { ToldCause } from "./told-causes.ts";
@@ -11,13 +11,13 @@ import type { ToldCause } from "./told-causes.ts";
 export const NO_DIAGNOSIS = "The history shows what happened, but does not prove which change repairs it.";
 
 export function triggerLines(cause: ToldCause): readonly Line[] {
-  const { trigger, faults = [], sequence, order, trace } = cause.lead;
+  const { trigger, faults = [], sequence, order, trace, action } = cause.lead;
   if (cause.recipe !== undefined) return recipeLines(cause);
   return [
     ...recipeLines(cause),
     ...sequenceLines(sequence),
-    ...(trigger === undefined ? [] : [["trigger", TRIGGER_WORDS[trigger]] as const]),
-    ...(order === undefined ? [] : [["order", interleavingTitle(order)] as const]),
+    ...(trigger === undefined ? [] : [["trigger", triggerText(trigger, action?.kind)] as const]),
+    ...(order === undefined ? [] : [["order", interleavingTitle(order, action !== undefined)] as const]),
     ...(trace === undefined ? faults : []).map((fault): Line => ["fault", fault]),
   ];
 }

@@ -1,4 +1,5 @@
 /** Names an interleaving, and says how many were run. */
+import { isKeylessScenario } from "../keyless.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { counted } from "./counted.ts";
 
@@ -12,20 +13,21 @@ const STARTS: Readonly<Record<Interleaving["start"], string>> = {
 };
 
 /** Such as `interleaving 2 of 23 (1 switch), failed 10 of 10 times`. */
-export function interleavingTitle({ number, of, switches, start, again }: Interleaving): string {
-  const which = `interleaving ${number}${of === undefined ? "" : ` of ${of}`} from ${STARTS[start]}`;
+export function interleavingTitle({ number, of, switches, start, again }: Interleaving, isKeyless = false): string {
+  const which = `interleaving ${number}${of === undefined ? "" : ` of ${of}`}${isKeyless ? "" : ` from ${STARTS[start]}`}`;
   const times = again === undefined ? "" : `, failed ${again.failed} of ${again.times} times`;
   return `${which} (${counted(switches, "switch", "switches")})${times}`;
 }
 
 /** Such as `create-order, a fresh key`. */
-export function caseText({ endpoint, start }: Pick<Interleaving, "endpoint" | "start">): string {
-  return `${endpoint}, ${STARTS[start]}`;
+export function caseText({ scenario, endpoint, start }: Explored): string {
+  return isKeylessScenario(scenario) ? endpoint : `${endpoint}, ${STARTS[start]}`;
 }
 
 /** Such as `create-order, a fresh key: 26 of 26 interleavings`. */
-export function scenariosRunText({ endpoint, start, played, left, switches, reason }: Explored): string {
-  const name = caseText({ endpoint, start });
+export function scenariosRunText(explored: Explored): string {
+  const { played, left, switches, reason } = explored;
+  const name = caseText(explored);
   if (played === 0) return `${name}: no interleaving, because ${reason ?? "no time was left"}`;
   const warning = reason === undefined ? "" : ` (${reason})`;
   if (left === 0) return `${name}: ${played} of ${played} interleavings${warning}`;

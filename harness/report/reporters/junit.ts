@@ -16,7 +16,7 @@ import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
 import { proofLines } from "./proof-terminal.ts";
 import { questionLines, questionsOf } from "./questions.ts";
-import { countsText } from "./reconciled-keys.ts";
+import { countsLabel, countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { commandLines, type Line, shownFailure } from "./shown-failure.ts";
 import { summaryRows } from "./summary-rows.ts";
@@ -96,7 +96,7 @@ function summaryCases(report: Report): readonly Case[] {
     caseOf("what was watched", "pass", [
       ...partsLines(report),
       watchedText(report),
-      `keys: ${countsText(report)}`,
+      `${countsLabel(report)}: ${countsText(report)}`,
       ...proofLines(proofOfRun(report)),
       ...remarksOf(report).map(remarkText),
       ...nextSteps(report).map((step) => `to check next: ${step}`),

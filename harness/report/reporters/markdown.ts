@@ -1,7 +1,7 @@
 /** The report for pull requests and job summaries. */
 
 import type { Report } from "../report.ts";
-import { textsFromParts } from "../report-parts.ts";
+import { isKeylessRun, textsFromParts } from "../report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../shard-report.ts";
 import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
@@ -15,7 +15,7 @@ import { printable } from "./printable.ts";
 import { proofMarkdown } from "./proof-markdown.ts";
 import { proofOfRun } from "./proof-table.ts";
 import { questionsOf } from "./questions.ts";
-import { countsText, knownText } from "./reconciled-keys.ts";
+import { countsLabel, countsText, knownText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { shownFailure } from "./shown-failure.ts";
 import { skipCountLines } from "./skip-counts.ts";
@@ -30,7 +30,7 @@ export function markdownReport(given: Report): string {
   const lines = [
     titleOf(report),
     "",
-    `Contract ${contractText(report.contract)}. ${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
+    `${isKeylessRun(report) ? "" : `Contract ${contractText(report.contract)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...summary(report),
     ...proofMarkdown(proofOfRun(report)),
@@ -143,7 +143,11 @@ function keys(report: Report): string[] {
     (one) =>
       `- unresolved: \`${one.reference}\` in \`${one.scenario}\`, key ${one.key === null ? "none" : `\`${one.key}\``}: ${cell(knownText(one))}`,
   );
-  return [`Keys: ${cell(countsText(report))}.`, "", ...(unresolved.length > 0 ? [...unresolved, ""] : [])];
+  return [
+    `${sentence(countsLabel(report))}: ${cell(countsText(report))}.`,
+    "",
+    ...(unresolved.length > 0 ? [...unresolved, ""] : []),
+  ];
 }
 
 function failures(report: Report): string[] {

@@ -1,14 +1,26 @@
 /** The few steps that would add most to a run without a failure, ranked by what the run saw the service do. */
 
 import type { Report } from "../report.ts";
-import { fromParts } from "../report-parts.ts";
+import { fromParts, isKeylessRun } from "../report-parts.ts";
 import { RANKS } from "./gap-topics.ts";
 import { type Gap, gapIn, gapsOf, gapText } from "./gaps.ts";
 
 const STEPS_MAX = 3;
 
 /** Steps that no skipped check leads to. Return one only if the report has evidence that it fits the service. */
-const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [leadSteps, relatedSteps, leaseSteps];
+const PROPOSALS: readonly ((report: Report) => readonly Gap[])[] = [leadSteps, relatedSteps, leaseSteps, keylessSteps];
+
+const RULES: Gap = {
+  topic: "what must never be true of your data",
+  fix: "rules: { no-negative-balance: select id from accounts where balance < 0 }",
+  rank: RANKS.likely,
+};
+const RACE: Gap = {
+  topic: "different requests that compete for a limited thing",
+  fix: "related: { seat: { setup: …, race: [book, book] } }",
+  rank: RANKS.possible,
+};
+const LOAD: Gap = { topic: "many objects at once", fix: "idemproof load <this target file>", rank: RANKS.possible };
 
 /** `isNarrowed`: the user chose only some scenarios. */
 export function nextSteps(report: Report, isNarrowed = false): readonly string[] {
@@ -32,6 +44,18 @@ function leaseSteps({ scenarios, invariants }: Report): readonly Gap[] {
   if (!hasLease || !isUnnamed) return [];
   const topic = "how long a key stays locked, since a retry took over the key of a lost request";
   return [{ topic, fix: "contract.leaseMs: 2s, and start the service with that lease", rank: RANKS.seen }];
+}
+
+/** Its scenarios skip nothing, so no skip leads to the other checks for actions without a key. */
+function keylessSteps(report: Report): readonly Gap[] {
+  const { groupKinds = [], tables = [], rules } = report.watched ?? {};
+  if (!isKeylessRun(report)) return [];
+  const hasOnce = groupKinds.includes("once");
+  return [
+    ...(rules === undefined && tables.length > 0 ? [RULES] : []),
+    ...(hasOnce && !groupKinds.includes("race") ? [RACE] : []),
+    ...(hasOnce ? [LOAD] : []),
+  ];
 }
 
 function relatedSteps({ watched }: Report): readonly Gap[] {

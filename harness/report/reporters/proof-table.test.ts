@@ -65,7 +65,7 @@ test("a long proof is folded, but never a row with a question mark", () => {
 });
 
 test("a group has a heading of its own", () => {
-  const [heading] = proofLines(proofBlocks([rowOf("orders", { operation: "checkout" })], ["checkout"]));
+  const [heading] = proofLines(proofBlocks([rowOf("orders", { operation: "checkout" })], [{ name: "checkout" }]));
   expect(heading).toMatch(/^the group checkout writes /);
 });
 

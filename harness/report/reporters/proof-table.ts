@@ -22,10 +22,16 @@ const BLOCKS_MAX = 3;
 
 const WORDS = { fails: "would fail", asks: "would ask", passes: "? would pass", untried: "? not tried" };
 
-/** `groups`: the names that belong to groups of `related`, and not to operations. */
-export function proofBlocks(rows: readonly ProofRow[], groups: readonly string[] = []): readonly ProofBlock[] {
-  const headingOf = ({ operation }: ProofRow): string =>
-    groups.includes(operation) ? `the group ${operation} writes` : `one ${operation} writes`;
+type Groups = readonly { readonly name: string; readonly kind?: keyof typeof SUBJECTS | undefined }[];
+
+const SUBJECTS = { same: "the group", inOrder: "the group", once: "one", scheduled: "one run of", race: "the race" };
+
+/** Any other name than those of `groups` belongs to an operation. */
+export function proofBlocks(rows: readonly ProofRow[], groups: Groups = []): readonly ProofBlock[] {
+  const headingOf = ({ operation }: ProofRow): string => {
+    const group = groups.find(({ name }) => name === operation);
+    return `${group === undefined ? "one" : SUBJECTS[group.kind ?? "same"]} ${operation} writes`;
+  };
   return [...grouped(rows, headingOf)].map(([heading, rows]) => ({ heading, rows }));
 }
 
@@ -41,10 +47,7 @@ export function proofOfRun(report: Report): readonly ProofBlock[] {
 }
 
 function blocksOfPart({ proof = [], watched }: Report): readonly ProofBlock[] {
-  return proofBlocks(
-    proof,
-    watched?.groups?.map(({ name }) => name),
-  );
+  return proofBlocks(proof, watched?.groups);
 }
 
 /** The run cannot show that it would notice a defect here. */

@@ -1,7 +1,7 @@
 /** The final state of the keys, in words: one line of counts, and one line for each key that cannot be resolved. */
 
 import type { Report } from "../report.ts";
-import { isJoined, reportsIn } from "../report-parts.ts";
+import { isJoined, isKeylessRun, reportsIn } from "../report-parts.ts";
 import { counted } from "./counted.ts";
 import { isUnproved } from "./proof-table.ts";
 import { isResponsesOnly } from "./watched-text.ts";
@@ -25,14 +25,27 @@ const UNPROVED_WORDS = { ...WORDS, refused: "refused", "resolved-unknown": "with
 /** If the run has proved them, these are shown even if they are zero: they say what did not go wrong. */
 const ALWAYS = ["duplicated", "lost"];
 
+/** The trials of a race or of a scheduled run have several operations or items, so "exactly once" does not fit them. */
+const OF_TRIALS = { duplicated: "with an effect too many", lost: "with a missing or wrong effect" };
+
+/** What `countsText` counts. */
+export function countsLabel(report: Report, withKeys = "keys"): string {
+  return isKeylessRun(report) ? "trials" : withKeys;
+}
+
 export function countsText(report: Report): string {
   const { counts, notCompared, reason } = report.reconciliation;
   if (reason !== null) return `not reconciled: ${reason}`;
   const isCertain = isProved(report);
-  const words = Object.entries(isCertain ? WORDS : UNPROVED_WORDS).flatMap(([name, text]) => {
-    const count = counts[name as keyof typeof WORDS] ?? 0;
-    return count > 0 || (isCertain && ALWAYS.includes(name)) ? `${count} ${text}` : [];
-  });
+  const isKeyless = isKeylessRun(report);
+  const words = Object.entries({ ...(isCertain ? WORDS : UNPROVED_WORDS), ...(isKeyless && OF_TRIALS) }).flatMap(
+    ([name, text]) => {
+      const count = counts[name as keyof typeof WORDS] ?? 0;
+      return count > 0 || (isCertain && ALWAYS.includes(name)) ? `${count} ${text}` : [];
+    },
+  );
+  const right = `${counted(counts["exactly-once"], "trial")} ${isCertain ? "ended correctly" : "without a finding"}`;
+  if (isKeyless) return [right, ...words].join(", ");
   // Without its noun, the count reads like an HTTP status.
   const noun = report.watched?.groups && !isJoined(report) ? "object" : "operation";
   const once = `${counted(counts["exactly-once"], noun)} ${isCertain ? "took effect exactly once" : "without a finding"}`;

@@ -2,6 +2,7 @@
 
 import { HARM_IDS } from "../../model/target/harm.ts";
 import type { Report } from "../report.ts";
+import { isKeylessRun } from "../report-parts.ts";
 import type { Summary, SummaryResult } from "../summary.ts";
 import { counted } from "./counted.ts";
 import { fewNames } from "./few-names.ts";
@@ -24,6 +25,9 @@ const LABELS: Readonly<Record<keyof Summary, string>> = {
   promises: "broken promises",
 };
 
+/** Only the scenarios about keys look for these. */
+const OF_KEYS = ["wrong-answer", "stuck", "fails-for-good"];
+
 const OF_RULES = "owner-rules-hold";
 
 /** The questions themselves have all names. */
@@ -36,7 +40,9 @@ export function summaryRows(report: Report): readonly SummaryRow[] {
   const hasBrokenRule = report.invariants.some(({ id, verdict }) => id === OF_RULES && verdict === "fail");
   const isOnlyRule = hasBrokenRule && brokenPromises(report, scenarios).length === 0;
   const ids = [
-    ...HARM_IDS,
+    ...HARM_IDS.filter(
+      (harm) => !isKeylessRun(report) || !OF_KEYS.includes(harm) || summary[harm].state !== "unchecked",
+    ),
     ...(scenarios.length > 0 && state !== "advice" && !isOnlyRule ? (["promises"] as const) : []),
   ];
   const rows = ids.map((id) => ({

@@ -2,7 +2,7 @@
 
 import { exitCodeOf } from "../../core/exit.ts";
 import type { Report } from "../report.ts";
-import { isJoined } from "../report-parts.ts";
+import { isJoined, isKeylessRun } from "../report-parts.ts";
 import { contractText } from "./contract-text.ts";
 import { counted } from "./counted.ts";
 import { gapsOf } from "./gaps.ts";
@@ -11,7 +11,7 @@ import { type Ending, lastLine, timeText } from "./last-line.ts";
 import { nextSteps } from "./next-steps.ts";
 import { partsLines } from "./parts-text.ts";
 import { questionLines, questionsOf } from "./questions.ts";
-import { countsText, knownText } from "./reconciled-keys.ts";
+import { countsLabel, countsText, knownText } from "./reconciled-keys.ts";
 import { summaryRows } from "./summary-rows.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
 import { isResponsesOnly } from "./watched-text.ts";
@@ -20,8 +20,10 @@ type Verdict = Report["verdict"];
 
 const UNRESOLVED_SHOWN_MAX = 10;
 
-export function titleLine({ target, contract, seed, starts }: Report, colors: Colors): string {
-  return `${colors.bold(`idemproof ${target}`)}  contract ${contractText(contract)}  ${colors.dim(`(${starts ? counted(starts.length, "start") : `seed ${seed}`})`)}`;
+export function titleLine(report: Report, colors: Colors): string {
+  const { target, contract, seed, starts } = report;
+  const promised = isKeylessRun(report) ? "" : `  contract ${contractText(contract)}`;
+  return `${colors.bold(`idemproof ${target}`)}${promised}  ${colors.dim(`(${starts ? counted(starts.length, "start") : `seed ${seed}`})`)}`;
 }
 
 const LABEL_CHARACTERS = 20;
@@ -42,7 +44,7 @@ export function keyLines(report: Report, colors: Colors): string[] {
   const shown = unresolved.slice(0, UNRESOLVED_SHOWN_MAX);
   const more = counts["unresolved-unknown"] - shown.length;
   return [
-    `${watched?.groups && !isJoined(report) ? "objects" : "keys"}: ${countsText(report)}`,
+    `${countsLabel(report, watched?.groups && !isJoined(report) ? "objects" : "keys")}: ${countsText(report)}`,
     ...shown.map(
       (one) =>
         `  ${colors.yellow(`${MARKS.inconclusive} ${one.reference}`)} in ${one.scenario}, key ${one.key ?? "none"}: ${knownText(one)}`,
@@ -83,7 +85,9 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
   // A scenario or the run itself can be inconclusive while no invariant is.
   const isElsewhere = result === "inconclusive" && count("inconclusive") === 0;
   const undecided = isElsewhere ? "" : `, ${count("inconclusive")} inconclusive`;
-  const counts = `${count("pass")} invariants hold, ${violated} violated${advice}${undecided}, ${count("skip")} skipped`;
+  // Scripts know the plural from the runs of earlier releases.
+  const held = count("pass") === 1 && isKeylessRun(report) ? "1 invariant holds" : `${count("pass")} invariants hold`;
+  const counts = `${held}, ${violated} violated${advice}${undecided}, ${count("skip")} skipped`;
   const open = (["inconclusive", "skip"] as const).flatMap((verdict) => {
     const few = report.scenarios.filter((scenario) => scenario.verdict === verdict).length;
     return few === 0 ? [] : [`; ${few} of ${report.scenarios.length} scenarios ${VERDICT_WORDS[verdict]}`];

@@ -3,6 +3,7 @@
 import { HARMS, type Harm } from "../../model/target/harm.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { isJoined } from "../report-parts.ts";
+import { keylessWords } from "./keyless-words.ts";
 
 type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
 
@@ -45,7 +46,9 @@ function causesOf(report: Report): ToldCause[] {
     const others = consequences.flatMap((id) => byId.get(id) ?? []);
     return [
       {
-        title: harm === undefined ? invariant.statement : sentence(harmText(harm, lead)),
+        title:
+          keylessWords(minimising.recipe?.failure ?? lead)?.title ??
+          (harm === undefined ? invariant.statement : sentence(harmText(harm, lead))),
         ...minimising,
         lead,
         others,
@@ -80,9 +83,9 @@ export function partPrefix({ part }: ToldCause): string {
   return part === undefined ? "" : `[${part}] `;
 }
 
-/** The headline for a client, whose causes have no story. */
-export function plainHeadline({ title, lead }: ToldCause): string {
-  return lead.harm === undefined ? sentence(lead.message) : title;
+/** The headline of a cause that has no story, such as that of a client. */
+export function plainHeadline({ title, lead, recipe }: ToldCause): string {
+  return keylessWords(recipe?.failure ?? lead)?.headline ?? (lead.harm === undefined ? sentence(lead.message) : title);
 }
 
 /** Reports of the first release have no causes. */

@@ -1,9 +1,11 @@
 /** Makes the trace of one violation from the history of its scenario. A scenario without recorded steps gives a shorter one. */
+
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { curlOf } from "../curl.ts";
 import type { ReportedViolation } from "../report.ts";
 import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
+import { shownAttempt } from "../shown-attempt.ts";
 import type { Case } from "./case.ts";
 import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
 import { deedsOf } from "./deeds.ts";
@@ -50,7 +52,9 @@ export function traceOf(history: History, violation: ReportedViolation, experime
     labels: labelsOf(found, shown),
     rows: rowsOf(found, shown, entries, remarks, foldedIn(entries, subjects, found)),
     omissions: [...omissionsOf(found, shown), ...untied(found, remarks, entries)],
-    ...(history.run.outlivesRun && { curl: [...new Set(shown.map(({ attempt }) => curlOf(attempt, history.run)))] }),
+    ...(history.run.outlivesRun && {
+      curl: [...new Set(shown.map(({ attempt }) => curlOf(shownAttempt(attempt, history), history.run)))],
+    }),
     logs: (history.trace?.logs ?? []).map((log) => ({ ...log, lines: [...log.lines] })),
   };
 }
@@ -69,7 +73,8 @@ function caseOf(history: History, violation: ReportedViolation, experiment: Expe
   // What came before the first request belongs to its setup.
   const since = deeds.filter(({ step }) => step.at >= from);
   const own = since.filter((deed) => belongsTo(deed, cast.victims));
-  const isOfKey = keyLayerIn([...since.filter((deed) => belongsTo(deed, cast.requests)), ...(clean ?? [])]);
+  const ofRequests = [...since.filter((deed) => belongsTo(deed, cast.requests)), ...(clean ?? [])];
+  const isOfKey = violation.action ? () => false : keyLayerIn(ofRequests);
   const found = { ...cast, history, violation, deeds, own, clean, isOfKey, isTrial: experiment !== undefined };
   // A job may have only a serial number. If the trial has one operation, the writes that were counted for it are its own.
   const isAlone = history.trace?.isAlone === true && history.attempts.every((one) => cast.victims.includes(one));

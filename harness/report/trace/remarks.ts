@@ -2,6 +2,7 @@
 
 import { callDifferences, changedCalls, secondCalls, wrongCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
+import { keylessRemarks } from "./keyless-remarks.ts";
 import { missedLookup, sharedLookup } from "./lookup-notes.ts";
 import { repeatNotes } from "./repeat-notes.ts";
 import {
@@ -17,7 +18,8 @@ import { outsideWrites, takenJob } from "./transaction-notes.ts";
 import { lastWrite, lostWrites, secondFunction, secondWrites } from "./write-marks.ts";
 
 export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; readonly missing: readonly Deed[] } {
-  const { harm, call, kind = "" } = found.violation;
+  const { harm, call, kind = "", action } = found.violation;
+  if (action) return { remarks: [...earlyResponses(found), ...keylessRemarks(found, action)], missing: [] };
   const losses = harm === "lost" ? lostWrites(found) : { remarks: [], missing: [] };
   const isAboutCalls = harm !== "lost" && (call !== undefined || /charge|call|provider/.test(kind));
   const searches = [

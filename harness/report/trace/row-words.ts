@@ -3,7 +3,7 @@
 import { counted } from "../../core/counted.ts";
 import { bodyFields } from "../../model/client/request-fields.ts";
 import type { Recorded } from "../../model/run/history.ts";
-import type { OutboundResult } from "../../model/run/outbound.ts";
+import { movesMoney, type OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
 import { gistOf, isCommand } from "../../model/target/command.ts";
 import { describe, type IndeterminateReason } from "../../model/target/operation.ts";
@@ -33,15 +33,19 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
     case "healed":
       return { kind: "fault", by: "", text: "the fault ends" };
     case "missing":
-      return { kind: "missing", by: "", text: stepWords(entry.deed).text.replace(/, (no key|key .*)$/, "") };
+      return { kind: "missing", by: "", text: stepWords(entry.deed, cast).text.replace(/, (no key|key .*)$/, "") };
     case "deed":
-      return { by: makerWords(entry.deed, cast), ...stepWords(entry.deed), ...subjectWords(entry.deed, cast, shown) };
+      return {
+        by: makerWords(entry.deed, cast),
+        ...stepWords(entry.deed, cast),
+        ...subjectWords(entry.deed, cast, shown),
+      };
   }
 }
 
 function requestWords(
   request: Recorded,
-  { labelOf }: Cast,
+  { labelOf, violation: { action } }: Case,
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { attempt } = request;
@@ -56,8 +60,8 @@ function requestWords(
   const member = memberOf(request);
   const facts = [
     ...(member === null ? [] : [member]),
-    key,
-    ...(member === null && varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
+    ...(action ? [] : [key]),
+    ...((member === null || action) && varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
     ...(varies((one) => one.attempt.credential) && attempt.credential !== undefined ? ["with another credential"] : []),
     ...(attempt.payload.kind === "invalid" ? ["invalid"] : []),
     ...(attempt.condition === null ? [] : [attempt.condition === "slow" ? "set to be slow" : "set to fail"]),
@@ -150,9 +154,9 @@ function subjectWords({ step, makers }: Deed, { letterOf }: Cast, shown: readonl
   return isTelling ? { about: [...named].join(" and ") } : {};
 }
 
-function stepWords({ step, makers }: Deed): Pick<TraceRow, "kind" | "text" | "result"> {
+function stepWords({ step, makers }: Deed, { violation }: Case): Pick<TraceRow, "kind" | "text" | "result"> {
   if (step.type === "call") {
-    const key = step.key === null ? (step.noun === null ? "" : ", no key") : `, key ${JSON.stringify(cut(step.key))}`;
+    const key = callKeyWords(step, violation.action !== undefined);
     const result = callResult(step);
     return { kind: "call", text: `call to ${step.dependency}: ${step.route}${key}`, ...(result !== "" && { result }) };
   }
@@ -164,6 +168,13 @@ function stepWords({ step, makers }: Deed): Pick<TraceRow, "kind" | "text" | "re
   const result = statementResult(step);
   const text = step.isAutocommit ? "commit (automatic)" : step.text;
   return { kind: "statement", text: `${place}${text}`, ...(result !== "" && { result }) };
+}
+
+/** Where the requests have no key, the provider's is named as such. It is missed only where money moves. */
+function callKeyWords({ key, noun }: TracedCall, isKeyless: boolean): string {
+  const name = isKeyless ? "provider key" : "key";
+  if (key !== null) return `, ${name} ${JSON.stringify(cut(key))}`;
+  return noun === null || (isKeyless && !movesMoney({ noun })) ? "" : `, no ${name}`;
 }
 
 function statementResult(step: TracedStatement): string {

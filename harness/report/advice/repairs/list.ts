@@ -27,6 +27,18 @@ import {
   scopeByResource,
 } from "./identity.ts";
 import { commitKeyWithEffect, confirmAfterCommit, findEarlierEffect, resumeAfterFailure } from "./interruptions.ts";
+import {
+  checkTheLimit,
+  claimEachItem,
+  commitStateWithEffect,
+  guardTheWrite,
+  leaveFailedWorkOpen,
+  providerKeyFromItem,
+  refuseBeforeWriting,
+  sayDoneWhenDone,
+  skipWhatIsDone,
+  updateInPlace,
+} from "./keyless.ts";
 import { keepKeysUnderOverload } from "./overload.ts";
 import { countOnce, keepThePromise, parkPoisonMessages } from "./promises.ts";
 import {
@@ -92,15 +104,16 @@ const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, recordBefor
 const PROVIDER = [storeTheDecline, useProviderAnswer, stableProviderKey, surviveDisconnect, askTheProvider];
 const REFUSED = [sameProviderPayload, refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
 const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];
+const AFTER_FAULT = [providerKeyFromItem, commitStateWithEffect, leaveFailedWorkOpen];
 
 const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "consumed-once": DUPLICATED,
   "acknowledged-message-has-its-effect": LOST,
   "poison-does-not-block": [parkPoisonMessages],
   "same-fact-counts-once": [oneEffectPerObject, lockTheObject, acknowledgeAfterCommit],
-  "once-per-object": [],
-  "each-item-once": [],
-  "race-ends-as-sequence": [],
+  "once-per-object": [refuseBeforeWriting, skipWhatIsDone, guardTheWrite, ...AFTER_FAULT, sayDoneWhenDone],
+  "each-item-once": [skipWhatIsDone, claimEachItem, ...AFTER_FAULT],
+  "race-ends-as-sequence": [checkTheLimit, refuseBeforeWriting, guardTheWrite, updateInPlace],
   "any-order-same-state": [
     expectEarlyEvents,
     oneEffectPerObject,

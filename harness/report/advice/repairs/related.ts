@@ -78,16 +78,16 @@ export const fetchTheObject: Repair = {
   },
 };
 
-function trialsOf({ history, last }: Incident) {
+export function trialsOf({ history, last }: Incident) {
   const entries = relatedEntriesOf(history);
   const entry = entries.find(({ trial }) => trial.reference === last.attempt.reference);
   return { entry, group: entries.filter(({ group }) => group === entry?.group) };
 }
 
-function isSequence({ trial }: RelatedEntry): boolean {
+export function isSequence({ trial }: RelatedEntry): boolean {
   return ["clean", "order", "repeat"].includes(trial.kind);
 }
 
-function evidenceOf({ witnesses }: Incident, fact: string): Evidence {
+export function evidenceOf({ witnesses }: Incident, fact: string): Evidence {
   return { facts: [fact], attempts: witnesses.slice(0, ATTEMPTS_MAX) };
 }

@@ -1,6 +1,8 @@
 /** What was checked, what was not, and what would add it. Folded, since most readers come for the failure. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
+import { isKeylessRun } from "../../report-parts.ts";
 import { counted } from "../counted.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { sentence, toldCauses } from "../told-causes.ts";
@@ -24,6 +26,7 @@ const WORDS: Readonly<Record<Verdict, string>> = {
 export function Checked({ report }: { report: Report }): VNode {
   const { invariants, scenarios, notes } = report;
   const held = invariants.filter(({ verdict }) => verdict === "pass").length;
+  const isKeyless = isKeylessRun(report);
   return (
     <section id="checked" aria-labelledby="checked-says">
       <h2 id="checked-says">{`What was checked: ${counted(held, "promise")} held`}</h2>
@@ -49,7 +52,9 @@ export function Checked({ report }: { report: Report }): VNode {
         </details>
       )}
       <details>
-        <summary>{`All ${invariants.length} promises that Idemproof knows`}</summary>
+        <summary>
+          {isKeyless ? "The promises of this run" : `All ${invariants.length} promises that Idemproof knows`}
+        </summary>
         <Scrollable label="Promises">
           <table>
             <thead>
@@ -76,7 +81,7 @@ export function Checked({ report }: { report: Report }): VNode {
         </Scrollable>
       </details>
       <details>
-        <summary>{`All ${scenarios.length} scenarios`}</summary>
+        <summary>{isKeyless ? "The scenarios of this run" : `All ${scenarios.length} scenarios`}</summary>
         <Scrollable label="Scenarios">
           <table>
             <thead>

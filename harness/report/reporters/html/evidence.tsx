@@ -12,16 +12,19 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
     <>
       {story !== null && (
         <details>
-          <summary>The requests, their responses, and the database</summary>
+          <summary>
+            {violation.action ? "The requests and their responses" : "The requests, their responses, and the database"}
+          </summary>
           <Exchanges story={story} />
-          <GroundTruthReading violation={violation} story={story} />
+          {!violation.action && <GroundTruthReading violation={violation} story={story} />}
         </details>
       )}
       {commands.length > 0 && (
         <details id={`${violation.id}-curl`}>
           <summary>{`The requests as ${counted(commands.length, "curl line")}`}</summary>
           <p class="soft">
-            Names that begin with <code>$</code> stand for the callers’ secrets. The run has used these keys.
+            Names that begin with <code>$</code> stand for the callers’ secrets. The run has used these{" "}
+            {violation.action ? "objects" : "keys"}.
           </p>
           <pre class="code">{commands.join("\n\n")}</pre>
         </details>

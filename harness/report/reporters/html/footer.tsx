@@ -1,6 +1,8 @@
 /** Which run this report is about, and the command that repeats it. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
+import { isKeylessRun } from "../../report-parts.ts";
 
 export function Footer({ report }: { report: Report }): VNode {
   const { target, startedAt, durationMs, attempts, seed, contract, command, version } = report;
@@ -11,8 +13,12 @@ export function Footer({ report }: { report: Report }): VNode {
         <dd>{target}</dd>
         <dt>Run</dt>
         <dd>{`${startedAt}, ${(durationMs / 1000).toFixed(1)} s, ${attempts} requests, seed ${seed}`}</dd>
-        <dt>Contract</dt>
-        <dd>{contract}</dd>
+        {!isKeylessRun(report) && (
+          <>
+            <dt>Contract</dt>
+            <dd>{contract}</dd>
+          </>
+        )}
         {command !== "" && (
           <>
             <dt>Again</dt>

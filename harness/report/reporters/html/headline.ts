@@ -4,10 +4,12 @@ import type { ReportedViolation } from "../../report.ts";
 import { changedFields } from "../../request-difference.ts";
 import type { InvariantId, Story } from "../../story.ts";
 import { wrongPlaceOf } from "../../wrong-place.ts";
+import { keylessWords } from "../keyless-words.ts";
 import { callHeadline } from "./call-words.ts";
 import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
 
-type Headline = string | ((violation: ReportedViolation, story: Story) => string);
+/** Null: the symptom of the trial decides. */
+type Headline = string | null | ((violation: ReportedViolation, story: Story) => string);
 
 const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "consumed-once": (_, { effectCount }) => `One message took effect ${oftenOf(effectCount)}`,
@@ -18,11 +20,9 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "any-order-same-state": ({ harm }) =>
     harm === "twice" ? "Events about one object took effect twice" : "Events about one object left a wrong state",
   "equal-times-same-state": "Events with equal timestamps left a wrong state",
-  "once-per-object": ({ harm }) =>
-    harm === "twice" ? "A request about one object took effect twice" : "A request about one object lost its effect",
-  "each-item-once": ({ harm }) =>
-    harm === "twice" ? "Scheduled runs handled an item twice" : "Scheduled runs left an item behind",
-  "race-ends-as-sequence": "Competing requests ended as no sequence of them would",
+  "once-per-object": null,
+  "each-item-once": null,
+  "race-ends-as-sequence": null,
   "at-most-one-effect": duplicated,
   "totals-count-once": wrongTotal,
   "acknowledged-effect-exists": lost,
@@ -76,7 +76,8 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
 
 export function headlineOf(violation: ReportedViolation, story: Story | null): string {
   if (violation.rule !== undefined) return `The rule ${violation.rule.name} was broken`;
-  const headline = HEADLINES[violation.invariant as InvariantId] ?? violation.message;
+  const headline =
+    HEADLINES[violation.invariant as InvariantId] ?? keylessWords(violation)?.headline ?? violation.message;
   if (typeof headline === "string") return headline;
   return story === null ? violation.message : headline(violation, story);
 }

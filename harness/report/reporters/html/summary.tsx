@@ -1,10 +1,12 @@
 /** The result for each harm, the keys, and the open questions, as the terminal prints them. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { questionsOf } from "../questions.ts";
-import { countsText } from "../reconciled-keys.ts";
+import { countsLabel, countsText } from "../reconciled-keys.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { MARKS } from "../terminal-style.ts";
+import { sentence } from "../told-causes.ts";
 
 export function Summary({ report }: { report: Report }): VNode | null {
   const rows = summaryRows(report);
@@ -21,7 +23,9 @@ export function Summary({ report }: { report: Report }): VNode | null {
           ))}
         </tbody>
       </table>
-      {report.reconciliation.reason === null && <p class="after">{`Keys: ${countsText(report)}.`}</p>}
+      {report.reconciliation.reason === null && (
+        <p class="after">{`${sentence(countsLabel(report))}: ${countsText(report)}.`}</p>
+      )}
     </>
   );
 }

@@ -2,7 +2,7 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { textsFromParts } from "../../report-parts.ts";
+import { isKeylessRun, textsFromParts } from "../../report-parts.ts";
 import { shardFinding } from "../../shard-report.ts";
 import { counted } from "../counted.ts";
 import { scenariosRunText } from "../interleaving-text.ts";
@@ -60,6 +60,7 @@ function headlineOf(report: Report): string {
   if (limits.length > 0) return "The only harm that was found is a documented limit";
   const isCounted = summary?.twice.state === "held" && summary.lost.state === "held" && reason === null;
   if (!isCounted || !isProved(report) || counts["exactly-once"] === 0) return "Every promise that was checked is kept";
+  if (isKeylessRun(report)) return `${counted(counts["exactly-once"], "trial")} ended correctly`;
   return `${counted(counts["exactly-once"], "operation")} took effect exactly once`;
 }
 
@@ -71,8 +72,10 @@ function leadOf({ verdict, invariants, attempts, scenarios }: Report): string {
 }
 
 function provedBy(report: Report): readonly string[] {
+  // The requests of a race differ.
+  const of = report.watched?.groupKinds?.includes("race") ? "" : " of equal requests";
   const bursts = textsFromParts(report, ({ race }) =>
-    race === null ? [] : [`${race.overlapped} of ${counted(race.bursts, "burst")} of equal requests overlapped.`],
+    race === null ? [] : [`${race.overlapped} of ${counted(race.bursts, "burst")}${of} overlapped.`],
   );
   return [`${sentence(watchedText(report))}.`, ...bursts];
 }

@@ -1,0 +1,169 @@
+/**
+ * What a trace points out for an action without a key. No table of keys decides there, the members of a race are
+ * different requests, and a scheduled run has several items. So only a step of another request can be a repeat.
+ */
+
+import type { Recorded } from "../../model/run/history.ts";
+import { movesMoney } from "../../model/run/outbound.ts";
+import type { TracedCall } from "../../model/run/trace.ts";
+import type { ReportedAction, Symptom } from "../keyless.ts";
+import { entryOf, hasSucceeded, wasRefused } from "../keyless-symptom.ts";
+import { changedCalls } from "./call-marks.ts";
+import type { Case } from "./case.ts";
+import {
+  type Deed,
+  isCall,
+  isLasting,
+  isLock,
+  isSameActor,
+  isStatement,
+  mark,
+  note,
+  placeOf,
+  type Remark,
+  rowsOf,
+} from "./timeline.ts";
+import { outsideWrites } from "./transaction-notes.ts";
+import { lastWrite } from "./write-marks.ts";
+
+/** More marks would hide the first. */
+const MARKS_MAX = 2;
+
+const MARKS: Readonly<Record<Symptom, (found: Case) => readonly Remark[]>> = {
+  repeated: repeatedSteps,
+  "refusal-took-effect": stepsOfRefusal,
+  "done-too-early": earlyDone,
+  unfinished: (found) => [...lastResponse(found), ...leftByFailure(found)],
+  "given-up": (found) => [...lastResponse(found), ...leftByFailure(found)],
+  "too-many-winners": lastWinner,
+  "wrong-end": lastWrite,
+};
+
+export function keylessRemarks(found: Case, { symptom }: ReportedAction): readonly Remark[] {
+  const marks = symptom === undefined ? [] : MARKS[symptom](found);
+  const notes = marks.slice(0, 1).flatMap((one) => wayPastCheck(found, one));
+  return [...marks, ...changedCalls(found), ...outsideWrites(found), ...notes];
+}
+
+/** The lasting steps at the place that the violation counts, and at the others that it names. */
+function wrongSteps({ own, violation: { message } }: Case): readonly Deed[] {
+  // The words before the figure name the place of the fault.
+  const places = message.slice(Math.max(0, message.search(/, (?:the (?:number|change) of |\S+ is )/)));
+  const words = places.split(/[^\w$]+/);
+  return own
+    .filter(isLasting)
+    .filter((deed) =>
+      isStatement(deed) ? deed.step.writes.some((table) => words.includes(table)) : places.includes(placeOf(deed)),
+    );
+}
+
+function repeatedSteps(found: Case): readonly Remark[] {
+  const steps = wrongSteps(found);
+  const hasItems = found.violation.action?.kind === "scheduled";
+  const pairs = steps.flatMap((second, index) => {
+    const earlier = steps.slice(0, index).filter((one) => isSameStep(one, second) && !isSameActor(one, second));
+    // Only equal values show that two steps are about one item.
+    const first = earlier.find((one) => hasSameValues(one, second)) ?? (hasItems ? undefined : earlier[0]);
+    return first === undefined ? [] : { first, second };
+  });
+  return pairs.slice(0, MARKS_MAX).flatMap(({ first, second }) => {
+    if (isCall(first) && isCall(second)) return repeatedCall(first.step, second.step);
+    const same = hasItems ? "has the same values" : "did the same";
+    return mark(
+      second.step,
+      (stepOf) => `written a second time: ${stepOf(first.step)} ${same}, and both were committed`,
+    );
+  });
+}
+
+function isSameStep(one: Deed, other: Deed): boolean {
+  return isStatement(one) && isStatement(other) ? one.step.text === other.step.text : placeOf(one) === placeOf(other);
+}
+
+function hasSameValues({ step: one }: Deed, { step: other }: Deed): boolean {
+  return "digest" in one && "digest" in other && one.digest === other.digest;
+}
+
+function repeatedCall(first: TracedCall, second: TracedCall): readonly Remark[] {
+  const noun = second.noun ?? "call";
+  const what = first.digest === second.digest ? `the same ${noun} again` : `another ${noun}`;
+  const again = mark(second, (stepOf) => `${what}: ${stepOf(first)} has taken effect`);
+  if (first.key !== second.key) return [again, note(second, (stepOf) => `${stepOf(first)} has another provider key`)];
+  return first.key === null && movesMoney({ noun })
+    ? [again, note(second, () => "neither call has a provider key")]
+    : [again];
+}
+
+function stepsOfRefusal(found: Case): readonly Remark[] {
+  const marks = wrongSteps(found).flatMap(({ step, makers: [maker, ...others] }) => {
+    if (maker === undefined || others.length > 0 || !wasRefused(maker)) return [];
+    const fate = step.type === "call" ? "takes effect" : "is committed";
+    return mark(step, (stepOf) => `this ${fate}, although ${found.labelOf(maker)} is refused in ${stepOf(maker)}`);
+  });
+  return marks.slice(0, MARKS_MAX);
+}
+
+function earlyDone({ victims: [first, duplicate], labelOf }: Case): readonly Remark[] {
+  if (first === undefined || duplicate === undefined) return [];
+  return [
+    mark(
+      duplicate,
+      (stepOf) =>
+        `the response of a finished request, but ${labelOf(first)} is still at work, and fails in ${stepOf(first)}`,
+    ),
+  ];
+}
+
+function lastResponse({ victims, violation: { action } }: Case): readonly Remark[] {
+  const last = victims.at(-1);
+  if (last === undefined) return [];
+  if (action?.kind === "scheduled") return [mark(last, () => "an item is still unfinished after this run")];
+  if (action?.symptom === "given-up") return [mark(last, () => "the last retry fails too, and an effect is missing")];
+  return [mark(last, () => "the response of a finished request, so the client stops. But an effect is missing")];
+}
+
+/** The next try finds what the failed one has committed. */
+function leftByFailure({ own, victims: [first], labelOf }: Case): readonly Remark[] {
+  if (first === undefined || hasSucceeded(first)) return [];
+  const last = own.filter(isStatement).findLast((deed) => isLasting(deed) && isOnlyBy(deed, first));
+  return last === undefined
+    ? []
+    : [note(last.step, () => `this is committed and stays, although ${labelOf(first)} fails`)];
+}
+
+function lastWinner({ victims, history, violation, labelOf }: Case): readonly Remark[] {
+  const winners = victims.filter(hasSucceeded).sort((one, other) => one.completedAt - other.completedAt);
+  const last = winners.pop();
+  if (last === undefined || winners.length === 0) return [];
+  const allowed = entryOf(history, violation)?.group.winners ?? Infinity;
+  const why = allowed <= winners.length ? `only ${allowed} may win` : "one after another they do not all win";
+  return [mark(last, () => `accepted as well as ${winners.map(labelOf).join(" and ")}, but ${why}`)];
+}
+
+/** How the request with the marked step got past its check, if another one was at work. */
+function wayPastCheck(found: Case, { about }: Remark): readonly Remark[] {
+  const lasting = found.own.filter(isLasting);
+  const effect = lasting.findLast((one) => one.step === about || one.makers[0] === about);
+  const [request, ...others] = effect?.makers ?? [];
+  if (effect === undefined || request === undefined || others.length > 0) return [];
+  const isRival = (one: Recorded): boolean =>
+    one !== request && one.invokedAt < request.completedAt && request.invokedAt < one.completedAt;
+  const rivals = lasting.filter(isStatement).filter(({ makers: [one, other] }) => one && !other && isRival(one));
+  const before = found.own
+    .filter(isStatement)
+    .filter((one) => isOnlyBy(one, request) && one.step.at < effect.step.at)
+    .reverse();
+  for (const deed of before) {
+    const { kind, text, reads, at } = deed.step;
+    if (kind === "write" && rowsOf(deed.step) === 0 && rivals.some(({ step }) => step.text === text))
+      return [note(deed.step, (stepOf) => `this changes nothing, but the request goes on to ${stepOf(effect.step)}`)];
+    const write = rivals.find(({ step, end = step }) => end.at > at && step.writes.some((to) => reads.includes(to)));
+    if (kind !== "read" || isLock(deed) || write === undefined) continue;
+    return [note(deed.step, (stepOf) => `this reads before the write of ${stepOf(write.step)} is committed`)];
+  }
+  return [];
+}
+
+function isOnlyBy({ makers }: Deed, request: Recorded): boolean {
+  return makers.length === 1 && makers[0] === request;
+}
