@@ -59,9 +59,43 @@ const RELATED = ["right", "two-events", "page-race", "stale-overwrites"] as cons
 /** It is never drawn. A service with this axis gives a bonus to some of its orders. */
 const RARE = ["tenth", "half"] as const;
 
+/** It is never drawn. A service with this axis has one action without a key: its kind, and then its defect. */
+export const KEYLESS = [
+  "click-right",
+  "click-no-check",
+  "click-check-then-act",
+  "click-two-commits",
+  "click-swallowed-error",
+  "click-refusal-moves-money",
+  "run-right",
+  "run-no-check",
+  "run-check-then-act",
+  "run-two-commits",
+  "run-swallowed-error",
+  "race-right",
+  "race-both-fit",
+  "race-no-check",
+  "race-check-then-act",
+  "race-refusal-moves-money",
+  "race-lost-update",
+] as const;
+
+type DefectOf<Value> = Value extends `${string}-${infer Defect}` ? Defect : never;
+
 export type Axis = keyof typeof AXES;
-type Values = typeof AXES & { readonly RELATED?: typeof RELATED; readonly RARE?: typeof RARE };
+type Values = typeof AXES & {
+  readonly RELATED?: typeof RELATED;
+  readonly RARE?: typeof RARE;
+  readonly KEYLESS?: typeof KEYLESS;
+};
 export type Axes = { readonly [Name in keyof Values]: NonNullable<Values[Name]>[number] };
+
+/** The parts of the axis KEYLESS. `bothFit`: there is enough for both requests of its race. */
+export function keylessOf({ KEYLESS: value }: Partial<Axes>) {
+  const [, kind, rest = "right"] = /^(\w+)-(.*)/.exec(value ?? "") ?? [];
+  const defect = (rest === "both-fit" ? "right" : rest) as DefectOf<Axes["KEYLESS"]>;
+  return { kind, defect, bothFit: rest === "both-fit" || rest === "lost-update" };
+}
 
 /** Reads `SHAPE=balance,DEFECT=none`. */
 export function parseAxes(text: string): Partial<Axes> {
@@ -69,7 +103,7 @@ export function parseAxes(text: string): Partial<Axes> {
   return Object.fromEntries(
     pairs.map((pair) => {
       const [axis = "", value = ""] = pair.split("=");
-      const all = { ...AXES, RELATED, RARE };
+      const all = { ...AXES, RELATED, RARE, KEYLESS };
       if (!Object.hasOwn(all, axis)) throw new Error(`found ${axis}, expected one of: ${Object.keys(all).join(" ")}`);
       const values: readonly string[] = all[axis as Axis];
       if (!values.includes(value)) throw new Error(`found ${pair}, expected one of: ${values.join(" ")}`);

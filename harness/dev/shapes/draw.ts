@@ -55,7 +55,7 @@ function withWorkers(drawn: readonly Axes[], random: Random, fixed: Partial<Axes
   const workers = dealer(WORKERS, random);
   const defects = dealer([...WORK_DEFECTS, undefined], random);
   return drawn.map((axes) => {
-    const choices = [workers(), random.pick(["replicas", "beside"] as const)];
+    const choices = [workers(), random.pick(["replicas", "beside"] as const), "none" as const];
     const services = choices.map((WORKER) => ({ ...axes, WORKER, ...fixed }));
     const service = services.find((one) => conflictOf(one) === undefined) as Axes;
     if (service.WORKER === "none" || service.DEFECT === "none") return service;

@@ -1,6 +1,6 @@
 /** Compares the verdicts of Idemproof with the tally of the same run. */
 import { isAboutRequestLog } from "./answers.ts";
-import type { Axes } from "./axes.ts";
+import { type Axes, keylessOf } from "./axes.ts";
 import type { Judgement, Trial } from "./trial.ts";
 
 /** `unprovoked`: the service has a defect, but this run never made it do harm. No verdict is wrong then. */
@@ -40,7 +40,8 @@ const RESULTS = {
 } as const satisfies Record<Truth, Record<Judgement["verdict"], string>>;
 
 export function truthOf({ axes, tally }: Trial): Truth {
-  if (axes.DEFECT === "none" && (axes.RELATED ?? "right") === "right") return "correct";
+  const defects = [axes.DEFECT, axes.RELATED ?? "right", keylessOf(axes).defect];
+  if (defects.every((one) => one === "none" || one === "right")) return "correct";
   return Object.keys(tally.harms).length > 0 ? "broken" : "unprovoked";
 }
 

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { type Axes, axesInWords } from "./axes.ts";
+import { keylessLines } from "./keyless-lines.ts";
 import { RELATED_LINES, RETURN_PAGE } from "./related-lines.ts";
 import { blueprintOf } from "./service/blueprint.ts";
 
@@ -54,6 +55,7 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string, know
       ...(axes.RELATED && { "return-page": RETURN_PAGE }),
     },
     ...(axes.RELATED && RELATED_LINES),
+    ...(axes.KEYLESS && keylessLines(axes)),
     contract: "neutral",
     ...(axes.WORKER !== "none" &&
       knows("comesBackMs") && { work: { comesBackMs: COMES_BACK_MS, ...(isBeside && { several: ["worker"] }) } }),

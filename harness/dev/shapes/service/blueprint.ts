@@ -1,6 +1,7 @@
 /** Puts a service together from one part for each axis. It opens nothing, so the scorer can read it too. */
 import type { Axes } from "../axes.ts";
 import type { Part } from "./part.ts";
+import { billsOf } from "./parts/bills.ts";
 import { FAILURES } from "./parts/failures.ts";
 import { MECHANISMS } from "./parts/mechanisms.ts";
 import { NOISES } from "./parts/noises.ts";
@@ -29,6 +30,6 @@ export function blueprintOf(axes: Axes) {
   const rare = rareOf(tables);
   const worker = workerOf(tables);
   const related = relatedOf(tables);
-  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise, rare, worker, related];
-  return { axes, dialect: tables.dialect, shape, side, mechanism, failures, noise, rare, worker, related, parts };
+  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise, rare, worker, related, billsOf(tables)];
+  return { axes, tables, dialect: tables.dialect, shape, side, mechanism, failures, noise, rare, worker, related, parts };
 }

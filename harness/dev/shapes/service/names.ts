@@ -65,6 +65,7 @@ const WORDS: Readonly<Record<string, readonly [string, string?]>> = {
   plans: ["abos", "plan_events"],
   step: ["schritt"],
   bonuses: ["praemien", "bonus_log"],
+  bills: ["forderungen", "bill_history"],
 };
 
 export function namerOf(style: Axes["NAMES"]): (sql: string) => string {

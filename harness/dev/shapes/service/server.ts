@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { handle, type Response } from "./handler.ts";
+import { receiveKeyless } from "./keyless.ts";
 import type { Part } from "./part.ts";
 import type { Service } from "./service.ts";
 
@@ -43,6 +44,8 @@ async function route(service: Service, request: IncomingMessage, respond: (respo
   if (path === "/health") return respond([200, {}]);
   const status = await service.related.receive?.(service, request);
   if (status !== undefined) return respond([status, {}]);
+  const ofBill = await receiveKeyless(service, request);
+  if (ofBill !== undefined) return respond(ofBill);
   const match = new RegExp(resource ? `^${resource.path}(?:/([\\da-f-]+)/${resource.action})?$` : "^/orders$").exec(
     path,
   );
