@@ -36,7 +36,8 @@ export function plantedBy(
     const plant = (kind: string, defect: Defect, victims: readonly Victim[], where: string): Planted | [] => {
       const reaction = victims.length === 0 ? null : planter.outcomeOf(place, defect, victims);
       if (reaction === null) return [];
-      const isExcused = reaction === "allowed" || (reaction === "passes" && place.excuses[defect] !== undefined);
+      const hasExcuse = place.excuses[defect] !== undefined || victims.every(({ fault }) => fault?.excuses[defect]);
+      const isExcused = reaction === "allowed" || (reaction === "passes" && hasExcuse);
       const target = recorded.run?.target ?? "";
       return {
         kind,
@@ -47,13 +48,15 @@ export function plantedBy(
       };
     };
     const victims = place.victims.filter(isUnharmed);
-    const kinds = grouped(victims, ({ scenario, isRetried }) => `${scenario} ${isRetried}`);
+    const kinds = grouped(victims, ({ scenario, isRetried, fault }) => `${scenario} ${isRetried} ${fault?.words}`);
     const often = victims.filter((_, index) => index % EVERY === 0);
     return [
       ...[...kinds.values()].flatMap(([victim]) => {
-        const where = `${recorded.scenarios[victim.scenario]?.scenario.id}${victim.isRetried ? "" : ", sent once"}`;
+        const id = recorded.scenarios[victim.scenario]?.scenario.id;
+        const where = victim.fault?.words ?? `${id}${victim.isRetried ? "" : ", sent once"}`;
+        const after = victim.fault ? " after a fault" : "";
         return (Object.keys(ONCE) as Defect[]).flatMap((defect) =>
-          isDrawn() ? plant(ONCE[defect], defect, [victim], where) : [],
+          isDrawn() ? plant(`${ONCE[defect]}${after}`, defect, [victim], where) : [],
         );
       }),
       ...OFTEN.flatMap(([defect, kind]) => plant(kind, defect, often, `${often.length} operations`)),

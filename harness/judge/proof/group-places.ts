@@ -5,13 +5,17 @@ import { grouped } from "../../core/grouped.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
+import { isKeyless } from "../../model/target/related.ts";
 import { extended } from "../extended.ts";
 import { evidenceOf, type GroupEvidence } from "../footprints/related-evidence.ts";
 import { type Measure, minus } from "../footprints/related-measure.ts";
 import { mayTakeOtherWay } from "../footprints/related-rule.ts";
 import { doneIn, hasStaleEvents, mayBeSkipped } from "../footprints/related-sequences.ts";
-import { answersFor } from "../footprints/related-tallies.ts";
+import { answersFor, sentIn } from "../footprints/related-tallies.ts";
+import { copiedColumns, excusesAfter, itemsOf, keylessVictims, shareIn } from "./keyless-defects.ts";
 import type { Defect, Place, Victim } from "./place.ts";
+
+const NOUNS = { call: "call", read: "item", table: "row", query: "row", total: "row" };
 
 export function groupPlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
@@ -19,22 +23,23 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
       const sites = evidenceOf(group).flatMap((evidence) => evidence.changed.map((measure) => ({ evidence, measure })));
       const places = sites.flatMap(({ evidence, measure }): Place | [] => {
         const unit = unitOf(evidence, measure);
-        if (unit === 0) return [];
-        const trials = victimsOf(evidence, measure);
-        const noun = { call: "call", read: "item", table: "row", query: "row", total: "row", response: "request" }[
-          measure.source
-        ];
+        // A response is no write.
+        if (unit === 0 || measure.source === "response") return [];
+        const trials = (isKeyless(group.kind) ? keylessVictims : victimsOf)(evidence, measure);
+        const items = itemsOf(evidence, measure);
+        const amount = `${counted(unit / items, NOUNS[measure.source])}${items > 1 ? " per item" : ""}`;
         return {
           operation: group.name,
           name: evidence.siteOf(measure).name,
-          ...(measure.kind === "count" && unit > 0 && { amount: counted(unit, noun) }),
+          ...(measure.kind === "count" && unit > 0 && { amount }),
           excuses: excusesOf(evidence, measure, trials),
           choices: answersFor(evidence, measure),
-          victims: trials.map(({ reference, sent }) => ({
+          victims: trials.map((trial) => ({
             scenario,
-            reference,
-            isRetried: new Set(sent).size < sent.length,
-            isDisturbed: false,
+            reference: trial.reference,
+            isRetried: new Set(trial.sent).size < trial.sent.length,
+            isDisturbed: trial.fault !== undefined || trial.isUnfinished,
+            ...(trial.fault && { fault: { words: sentIn(trial), excuses: excusesAfter(trial, measure) } }),
           })),
           plant(defect, victims) {
             const changed = planted(group, evidence, measure, defect, victims);
@@ -76,7 +81,7 @@ function victimsOf(evidence: GroupEvidence, measure: Measure): readonly RelatedT
       : (hasStaleEvents(evidence, trial) && measure.followsEvents) || mayTakeOtherWay(evidence, measure, trial, false);
   return evidence.trials.filter(
     (trial) =>
-      !["clean", "unknown-type", "idle", "equal-times", "fault"].includes(trial.kind) &&
+      !["clean", "unknown-type", "equal-times", "fault"].includes(trial.kind) &&
       doneIn(evidence, trial).length === members.length &&
       new Set(trial.sent).size === members.length &&
       !trial.isUnfinished &&
@@ -110,13 +115,18 @@ function planted(
   const isInColumn = defect === "wrong-amount" && place.kind === "count";
   const measure = isInColumn ? place.columns.find((one) => one.hasAmount) : place;
   if (measure === undefined) return null;
-  const { name } = evidence.siteOf(measure);
   const factor = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR }[defect];
   const trials = group.trials.map((trial) => {
     if (!victims.some(({ reference }) => reference === trial.reference)) return trial;
-    const unit = isInColumn ? gainOf(measure, trial) : unitOf(evidence, measure);
-    const value = Number(measure.valueIn(trial)) + (factor - 1) * unit;
-    return { ...trial, values: { ...trial.values, [name]: value } };
+    const ofMessage = isInColumn ? gainOf(measure, trial) : unitOf(evidence, measure);
+    const unit = isKeyless(group.kind) ? shareIn(evidence, measure, trial, place) : ofMessage;
+    const hasCopies = isKeyless(group.kind) && measure.kind === "count";
+    const changes = [
+      [measure, minus(measure.valueIn(trial), (1 - factor) * unit)] as const,
+      ...(hasCopies ? copiedColumns(evidence, measure, trial, factor - 1) : []),
+    ];
+    const values = Object.fromEntries(changes.map(([one, value]) => [evidence.siteOf(one).name, value]));
+    return { ...trial, values: { ...trial.values, ...values } };
   });
   return { ...group, trials };
 }

@@ -14,6 +14,8 @@ export interface Victim {
   readonly isRetried: boolean;
   /** A fault or a failure may have interrupted it. */
   readonly isDisturbed: boolean;
+  /** Only for a trial with a fault: its words, and the defects that this fault may cause in a correct service. */
+  readonly fault?: { readonly words: string; readonly excuses: Place["excuses"] };
 }
 
 export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount"> {

@@ -1,0 +1,61 @@
+/** What a planted defect is for an action without a key: one click, one item of a run, or one winner, twice or not at all. */
+import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
+import type { GroupEvidence } from "../footprints/related-evidence.ts";
+import { type Measure, minus } from "../footprints/related-measure.ts";
+import { rightEnds } from "../footprints/related-sequences.ts";
+import type { Place } from "./place.ts";
+
+/** The setup of a scheduled run makes at least so many items due. */
+const ITEMS_MIN = 2;
+
+/** The trials that wrote here, and ended right. If every repeat differs, the run asks about the place, and any will do. */
+export function keylessVictims(evidence: GroupEvidence, measure: Measure): readonly RelatedTrial[] {
+  const writers = evidence.trials.filter(
+    (trial) => trial.kind !== "clean" && trial.kind !== "idle" && shareIn(evidence, measure, trial) !== 0,
+  );
+  const right = writers.filter((trial) =>
+    rightEnds(evidence, measure, trial).some((end) => measure.isWrittenIn(end) && measure.isEqual(end, trial)),
+  );
+  return right.some(({ fault }) => fault === undefined) ? right : writers;
+}
+
+/** What the click, one item, or one winner of a trial adds. `writer`: the winner is one that writes there. */
+export function shareIn(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, writer = measure): number {
+  const actors = evidence.alone(evidence.kind === "race" ? winnersOf(trial) : evidence.members);
+  const alone = actors.findLast((one) => writer.sizeIn(one) !== 0);
+  return alone === undefined ? 0 : minus(measure.valueIn(alone), measure.inOrder[0]) / itemsOf(evidence, writer);
+}
+
+/** How many items share what a run writes here. 1: it is no scheduled run, or it writes that once for all items. */
+export function itemsOf(evidence: GroupEvidence, measure: Measure): number {
+  const { kind, measures } = evidence.group;
+  if (kind !== "scheduled") return 1;
+  const ofSetup = Object.entries(evidence.clean([])?.values ?? {});
+  const rows = ofSetup.flatMap(([name, value]) => (measures[name]?.kind === "count" ? Number(value) : []));
+  const counts = rows.filter((count) => count >= ITEMS_MIN);
+  const items = counts.length > 0 ? Math.min(...counts) : ITEMS_MIN;
+  const [step = 0] = measure.steps;
+  return Number.isInteger(step) && step % items !== 0 && (measure.kind === "count" || !measure.hasAmount) ? 1 : items;
+}
+
+/** The columns of a trial that has `copies` more of its rows or calls. A second row says what the first one says. */
+export function copiedColumns(evidence: GroupEvidence, rows: Measure, trial: RelatedTrial, copies: number) {
+  const added = copies * shareIn(evidence, rows, trial);
+  return rows.columns.flatMap((column): readonly (readonly [Measure, number | string])[] => {
+    const value = column.valueIn(trial);
+    if (typeof value === "number") return [[column, minus(value, -copies * shareIn(evidence, column, trial, rows))]];
+    const texts = value?.split(", ") ?? [];
+    if (texts.length === 0) return [];
+    return [[column, (added > 0 ? [...texts, ...texts.slice(-added)] : texts.slice(0, added)).join(", ")]];
+  });
+}
+
+/** What a fault may do to a correct service. It never repeats an amount, and only the file can let it lose one. */
+export function excusesAfter({ fault }: RelatedTrial, measure: Measure): Place["excuses"] {
+  const excuse = "a call without a key cannot commit with a write";
+  if (fault === undefined || measure.has("keyed")) return {};
+  if (measure.has("at-most-once")) return { missing: excuse };
+  if (measure.hasAmount) return {};
+  if (measure.source === "call") return { second: excuse, missing: excuse };
+  return fault.besideCall === undefined ? {} : { missing: excuse };
+}
