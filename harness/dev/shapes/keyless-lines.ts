@@ -8,7 +8,8 @@ export function keylessLines(axes: Axes): object {
   const { kind, bothFit } = keylessOf(axes);
   const quantity = kind !== "race" ? 1 : bothFit ? STOCK.forBoth : STOCK.forOne;
   const setup = { bill: { request: { path: "/bills", body: { reference: "${operation}", quantity } }, value: "/id" } };
-  if (kind === "click") return { operations: { pay: { setup, request: { path: "/bills/${bill}/pay" }, once: "bill" } } };
+  if (kind === "click")
+    return { operations: { pay: { setup, request: { path: "/bills/${bill}/pay" }, once: "bill" } } };
   if (kind === "run") return { operations: { collect: { setup, request: { path: "/bills/run" }, scheduled: true } } };
   const take = (wanted: number) => ({ request: { path: "/bills/${bill}/take", body: { quantity: wanted } } });
   return {

@@ -65,7 +65,9 @@ export function causeCountOf(trial: Trial): number | undefined {
   return resultOf(trial, "answered") === "found" ? trial.answered.causes?.length : undefined;
 }
 
+/** Without a key, a log of each click looks like a fee for each click, so that question is due. */
 export function requestLogQuestions({ axes, first, answers }: Trial): readonly string[] {
+  if (axes.KEYLESS !== undefined) return [];
   return [...new Set([...first.questions, ...answers.ignore])].filter((name) => isAboutRequestLog(name, axes));
 }
 

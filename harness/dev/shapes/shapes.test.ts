@@ -37,6 +37,12 @@ describe("drawing", () => {
     expect(draw(1, 6, { DEFECT: "done-before-work" }).map(({ WORKER }) => WORKER)).not.toContain("none");
   });
 
+  test("a service without a key is drawn only on request, and then has no other defect and no worker", () => {
+    expect(hundred.filter(({ KEYLESS }) => KEYLESS !== undefined)).toEqual([]);
+    for (const axes of draw(1, 12, parseAxes("KEYLESS=run-two-commits")))
+      expect(axes).toMatchObject({ KEYLESS: "run-two-commits", DEFECT: "none", WORKER: "none" });
+  });
+
   test("fixed axes win over the dealt store and defect, and impossible ones are refused", () => {
     const fixed = parseAxes("SHAPE=message,MECHANISM=unique");
     for (const axes of draw(1, 3, fixed)) expect(axes).toMatchObject({ ...fixed, STORE: "postgres" });

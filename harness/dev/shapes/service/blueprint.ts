@@ -30,6 +30,30 @@ export function blueprintOf(axes: Axes) {
   const rare = rareOf(tables);
   const worker = workerOf(tables);
   const related = relatedOf(tables);
-  const parts: readonly Part[] = [users, shape, side, mechanism, failures, noise, rare, worker, related, billsOf(tables)];
-  return { axes, tables, dialect: tables.dialect, shape, side, mechanism, failures, noise, rare, worker, related, parts };
+  const parts: readonly Part[] = [
+    users,
+    shape,
+    side,
+    mechanism,
+    failures,
+    noise,
+    rare,
+    worker,
+    related,
+    billsOf(tables),
+  ];
+  return {
+    axes,
+    tables,
+    dialect: tables.dialect,
+    shape,
+    side,
+    mechanism,
+    failures,
+    noise,
+    rare,
+    worker,
+    related,
+    parts,
+  };
 }

@@ -1,13 +1,15 @@
 /** Checks the generator without Idemproof: its SQL runs on each store, and its tally tells the truth. */
 import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
+import type { IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Reaper } from "../../../environment/process/reaper.ts";
 import { startMysql } from "../../../stores/mysql/mysql.ts";
 import { startPostgres } from "../../../stores/postgres/postgres.ts";
-import { type Axes, axesInWords, WORK_DEFECTS } from "../axes.ts";
+import { type Axes, axesInWords, KEYLESS, keylessOf, WORK_DEFECTS } from "../axes.ts";
 import { draw } from "../draw.ts";
 import { type Note, outcomesOf, type Tally, tallyOf } from "../tally.ts";
 import type { Driver } from "./drivers/driver.ts";
@@ -15,6 +17,7 @@ import { open as openMysql } from "./drivers/mysql.ts";
 import { open as openPostgres } from "./drivers/postgres.ts";
 import { open as openSqlite } from "./drivers/sqlite.ts";
 import { handle } from "./handler.ts";
+import { receiveKeyless } from "./keyless.ts";
 import type { Order } from "./part.ts";
 import { type Service, serviceOf } from "./service.ts";
 
@@ -56,6 +59,15 @@ test("on SQLite, the tally shows harm for a defect and for nothing else", { time
   checkServices("sqlite", async () => openSqlite(join(folder, `${randomUUID()}.db`))),
 );
 
+test("without a key, the tally shows harm for a defect and for nothing else", { timeout: TIMEOUT_MS }, async () => {
+  for (const [seed, value] of KEYLESS.entries()) {
+    await using driver = openSqlite(join(folder, `${randomUUID()}.db`));
+    const [axes] = draw(seed, 1, { STORE: "sqlite", NOISE: "none", KEYLESS: value }) as [Axes];
+    const { harms } = await provokeKeyless(axes, driver);
+    expect.soft(Object.keys(harms).length === 0, axesInWords(axes)).toBe(keylessOf(axes).defect === "right");
+  }
+});
+
 async function emptied(driver: Driver, ...statements: readonly string[]): Promise<Driver> {
   const { query, release } = await driver.connect();
   for (const sql of statements) await query(sql);
@@ -86,6 +98,36 @@ async function checkServices(STORE: Axes["STORE"], openEmpty: () => Promise<Driv
 function mayStayHarmless({ SHAPE, STORE, DEFECT }: Axes): boolean {
   const isInWork = WORK_DEFECTS.some((one) => one === DEFECT);
   return (SHAPE === "redeem" && !isInWork) || (STORE === "sqlite" && DEFECT === "respond-before-commit");
+}
+
+/** Sends two requests at once, and then breaks each statement of a single one in turn, and retries. */
+async function provokeKeyless(axes: Axes, driver: Driver): Promise<Tally> {
+  const { kind, bothFit } = keylessOf(axes);
+  const notes: Note[] = [];
+  let stepsLeft = Number.POSITIVE_INFINITY;
+  const step = (): void => {
+    if (stepsLeft-- === 0) throw new Error(FAULT);
+  };
+  const service = serviceOf(axes, withSteps(driver, step), (note) => notes.push(note));
+  const post = (url: string, quantity: number) =>
+    receiveKeyless(service, Object.assign(Readable.from([JSON.stringify({ quantity })]), { url }) as IncomingMessage);
+  async function newAction(): Promise<string> {
+    const [, bill] = (await post("/bills", bothFit ? 12 : 5)) as [number, { id: string }];
+    return kind === "run" ? "/bills/run" : `/bills/${bill.id}/${kind === "race" ? "take" : "pay"}`;
+  }
+  await service.migrate();
+  const contested = await newAction();
+  await Promise.all([post(contested, 4), post(contested, 3)]);
+  const needsFault = /two-commits|swallowed-error|(click|run)-right/.test(axes.KEYLESS ?? "");
+  for (let steps = 0, hasFired = needsFault; hasFired; steps += 1) {
+    const action = await newAction();
+    stepsLeft = steps;
+    await post(action, 1);
+    hasFired = stepsLeft < 0;
+    stepsLeft = Number.POSITIVE_INFINITY;
+    await post(action, 1);
+  }
+  return tallyOf([notes], axes.SIDE !== "none");
 }
 
 /** Sends a burst, and then breaks each statement of an order in turn, before and after it runs, and retries. */
