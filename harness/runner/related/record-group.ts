@@ -41,7 +41,7 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   const readers = new Map(trials.map((trial) => [trial, new CellReader(stage, trial, beganMs)]));
   const measures = new Measures(isKeyless(kind));
   // A lost stream would show every later effect as missing.
-  const overwritten = failure.length > 0 ? [] : measureTables(bookings, measures, readers);
+  const overwritten = failure.length > 0 ? [] : measureTables(bookings, measures, readers, isKeyless(kind));
   measureCalls(stage, bookings, measures);
   if (kind === "race")
     for (const trial of trials)

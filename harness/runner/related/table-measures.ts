@@ -9,11 +9,15 @@ import type { Cell, CellReader } from "./cell-reader.ts";
 import type { Measures } from "./measures.ts";
 import type { Trial } from "./trial.ts";
 
-/** Returns the columns that objects share and overwrite, which show no object's state. */
+/**
+ * Returns the columns that objects share and overwrite, which show no object's state. `countsTaken`: an old row that a
+ * request deletes is an effect, even if it names no object, such as a voucher from a stock.
+ */
 export function measureTables(
   watch: Bookings,
   measures: Measures,
   readers: ReadonlyMap<Trial, CellReader>,
+  countsTaken: boolean,
 ): readonly string[] {
   const booked = watch.changes();
   const own = (commit: Commit): Commit => ({
@@ -31,6 +35,8 @@ export function measureTables(
     // A row that was there before is an object's own only if a name says so.
     if (!isOwn || !trial || (change.kind !== "insert" && !first.isNamed)) {
       for (const one of changes) measureSteps(one, measures, overwritten);
+      if (countsTaken && trial && change.kind === "delete" && !first.isLate)
+        measures.add(trial, { source: "table", kind: "count", place }, -1);
     } else if (reader) {
       const site = { source: "table", place } as const;
       const traits = {
