@@ -46,6 +46,9 @@ export function eventsOfGroup(group: RelatedGroup): readonly Event[] {
   for (const { reference } of group.trials) sketch.attempt({ operation: reference, key: null }, 0, 20);
   return sketch
     .events()
-    .map((event): Event => (event.type === "run" ? { ...event, run: { ...event.run, isRelated: true } } : event))
+    .map(
+      (event): Event =>
+        event.type === "run" ? { ...event, run: { ...event.run, isRelated: true, groupKinds: [group.kind] } } : event,
+    )
     .toSpliced(-2, 0, { type: "related", at: 30_000, scenario: SCENARIO, group });
 }

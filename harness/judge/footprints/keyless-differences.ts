@@ -14,7 +14,9 @@ export function keylessDifference(
   due: RelatedTrial,
 ): Difference | null {
   const isMore = measure.isLarger(trial, due);
-  const isOpen = trial.isUnfinished || (evidence.kind === "once" && winnersOf(trial).length === 0);
+  // A loser that is told to try again may still win. That takes nothing from the writes of a winner.
+  const mayFollow = trial.isUnfinished && (evidence.kind !== "race" || measure.source === "response");
+  const isOpen = mayFollow || (evidence.kind === "once" && winnersOf(trial).length === 0);
   if ((isOpen && !isMore && !isGivenUp(evidence, trial)) || isCutAtCall(evidence, measure, trial, due)) return null;
   const isGuarded = isRightInTurn(evidence, measure);
   const columns = measure.source !== "call" && (trial.fault || !isGuarded) ? measure.newsIn(trial, due) : [];

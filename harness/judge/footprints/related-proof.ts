@@ -61,8 +61,12 @@ function isEvident(evidence: Evidence, measure: Measure, trial: RelatedTrial, fo
   if (needs !== "plain-name" || measure.kind === "count" || mayBePerDelivery(evidence, measure, trial, due))
     return false;
   const surplus = minus(measure.valueIn(trial), measure.valueIn(due));
-  const isWholeStep = surplus !== 0 && measure.steps.some((step) => Math.abs(step) === Math.abs(surplus));
-  return isWholeStep && measure.hasAmount;
+  // The step of a scheduled run is that of several items.
+  const isStep = (step: number): boolean =>
+    evidence.kind === "scheduled"
+      ? step !== 0 && Number.isInteger(minus(step / surplus, 0))
+      : Math.abs(step) === Math.abs(surplus);
+  return surplus !== 0 && measure.steps.some(isStep) && measure.hasAmount;
 }
 
 /** A quota may charge for each delivery, unless each repeated message was repeated without a charge in another trial. */

@@ -47,6 +47,16 @@ test("a defect of a scheduled run hits one item, with its amount, and never a ru
   expect(valuesAfter("missing")).toMatchObject({ ledger: 1, "ledger.amount": 420 });
 });
 
+test("the amount of one item is a failure under the name of a log too", () => {
+  const measures = { "history.credit": { ...column("history", "credit"), kind: "step" } } as const;
+  const history = runOf({ kind: "scheduled", measures }, [
+    ["clean", "", {}],
+    ["clean", "a", { "history.credit": 8.4 }],
+    ["repeat", "a a", { "history.credit": 8.4 }],
+  ]);
+  expect(proofOf(history)).toEqual(["history.credit, undefined: fails fails"]);
+});
+
 test("a kill beside a mail excuses a second or missing mail, and never an amount", () => {
   const history = scheduledRun({ fault: { id: "kill", member: "a", place: "bills", besideCall: MAIL } });
   const planted = plantedInto(history).filter(({ kind }) => kind.endsWith("after a fault"));
@@ -56,10 +66,18 @@ test("a kill beside a mail excuses a second or missing mail, and never an amount
   ]);
 });
 
-test("a race is proved by the trials of each winner, and its responses are no place", () => {
+test.each([
+  ["for good", false],
+  ["for now", true],
+])("each winner proves a race whose loser is refused %s, and responses are no place", (_, mayRetry) => {
   const trialOf = (kind: TrialSketch[0], sent: string, winner = sent[0]): TrialSketch => {
     const refused = Object.fromEntries(sent.split(" ").flatMap((one) => (one === winner ? [] : [[one, "409"]])));
-    return [kind, sent, { ledger: 1, "ledger.amount": winner === "a" ? 700 : 455, [ACCEPTED]: 1 }, { refused }];
+    return [
+      kind,
+      sent,
+      { ledger: 1, "ledger.amount": winner === "a" ? 700 : 455, [ACCEPTED]: 1 },
+      { refused, isUnfinished: mayRetry && sent.length > 1 },
+    ];
   };
   const measures = { ...LEDGER, [ACCEPTED]: { ...rows(ACCEPTED), source: "response" } } as const;
   const history = runOf({ kind: "race", members: ["a", "b"], measures }, [
