@@ -26,7 +26,7 @@ export async function checkCommand(
   throw new Failure("not-ready", `operations.${name}.command (${redacted(command, secrets)}) ${how}; ${output}`);
 }
 
-/** For two runs whose statements no proxy holds. The first call of either waits until the other run calls too, or ends. */
+/** For two runs that get no interleavings. The first call of either waits until the other run calls too, or ends. */
 export async function meetingAtCall({ running }: Stage, runBoth: () => Promise<unknown>): Promise<void> {
   const calls = running.dependencies?.faults;
   if (calls === undefined) return void (await runBoth());

@@ -152,7 +152,7 @@ export class ObjectSteps {
     const from = performance.now();
     const { stage } = this.#tools;
     const send = () => trial.send(members, (index) => replica + (isOneReplica ? 0 : index));
-    const needsMeeting = members[1]?.command !== undefined && stage.running.storeProxies.length === 0;
+    const needsMeeting = members[1]?.command !== undefined && stage.running.storeProxies.length < 2;
     await (needsMeeting ? meetingAtCall(stage, send) : send());
     for (const member of members) if (!this.#tookMs.has(member)) this.#tookMs.set(member, performance.now() - from);
   }
