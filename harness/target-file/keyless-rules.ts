@@ -49,7 +49,7 @@ function onceProblem(file: Json, name: string): string | null {
     const fix =
       steps.length === 0
         ? `add the request that makes the object as operations.${name}.setup.<step>, or write \`once: operation\` if \${operation} names the object`
-        : `write \`once: ${named.at(-1) ?? steps.at(-1)}\`${suggestion(once, steps)}`;
+        : `write \`once: ${named.at(-1) ?? steps.at(-1)}\``;
     return `found ${found(once)}, expected the name of a step of \`setup\`: ${fix}`;
   }
   // A step without a value can make the object under the name ${operation}.

@@ -132,7 +132,8 @@ export class GroupEvidence {
   isWrittenByAnyRun(measure: Measure): boolean {
     const idle = this.trials.find(({ kind }) => kind === "idle");
     const [step = 0] = measure.steps;
-    return idle !== undefined && measure.kind !== "value" && step !== 0 && measure.valueIn(idle) === step;
+    const isTally = measure.kind === "count" || (measure.kind === "step" && !measure.hasAmount);
+    return idle !== undefined && isTally && step !== 0 && measure.valueIn(idle) === step;
   }
 
   /** Why a measure is no effect. Null: nothing shows that. */

@@ -34,7 +34,7 @@ function oneRun(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends
 
 /**
  * `race`: a sequence in which its winners win, without the losers. If there is none, the sequences of all its members show
- * what is wrong. One sequence must fit all counts and sums, but any may have been the last to write a text.
+ * what is wrong. One sequence must fit all counts and sums, but any may have been the last to overwrite a value.
  */
 function sequenceOfWinners(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const sequencesOf = (members: readonly string[]): Ends =>
@@ -45,8 +45,8 @@ function sequenceOfWinners(evidence: Evidence, measure: Measure, trial: RelatedT
   const own = sequencesOf(all.slice(0, evidence.winners)).filter((one) => winnersOf(one).length === one.sent.length);
   const isByAll = own.length === 0 || (measure.source === "response" && all.length <= evidence.winners);
   const ends = isByAll ? sequencesOf([...new Set(trial.sent)]) : own;
-  if (measure.source === "response" || (typeof measure.valueIn(trial) === "string" && !measure.has("by-row")))
-    return ends;
+  const isOverwritten = measure.rows?.isNeverDue || (typeof measure.valueIn(trial) === "string" && !measure.has("by-row"));
+  if (measure.source === "response" || isOverwritten) return ends;
   const sums = evidence.measures.filter((one) => typeof one.valueIn(trial) === "number" || one.has("by-row"));
   const distanceOf = (end: RelatedTrial): number => sums.filter((one) => !one.isEqual(end, trial)).length;
   return ends.toSorted((one, other) => distanceOf(one) - distanceOf(other)).slice(0, 1);

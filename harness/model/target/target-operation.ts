@@ -57,12 +57,14 @@ const operationKeys = z.strictObject({
     ),
   once: z
     .string()
+    .meta({ title: "the name of a step of `setup`, such as `once: invoice`" })
     .optional()
     .describe(
       "For a request without a key: it takes effect once for each object. The name of the step of `setup` that makes the object, or `operation` if ${operation} names it",
     ),
   scheduled: z
     .boolean()
+    .meta({ title: "true, and no schedule: Idemproof starts each run itself" })
     .optional()
     .describe("`true`: it handles whatever is due, as a cron job does. Its `setup` makes an item due"),
   caller: z.string().optional().describe("For a member of `race`: the caller who sends it. Default: the first"),

@@ -46,8 +46,10 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   if (kind === "race")
     for (const trial of trials)
       measures.add(trial, { source: "response", kind: "count", place: ACCEPTED }, trial.acceptedCount);
-  const queries = await measureQueries(stage, measures, readers);
-  const ofRead = read && (await measureReads(stage, read, measures, readers));
+  // By now, later runs have taken the items of a trial without a run.
+  const shown = new Map([...readers].filter(([{ plan }]) => !bookings.takesAll || (plan.steps.length > 0 && plan.kind !== "idle")));
+  const queries = await measureQueries(stage, measures, shown);
+  const ofRead = read && (await measureReads(stage, read, measures, shown));
   const calls = bookings.calls().map(({ call }) => call);
   const undeclared = calls
     .filter(({ result }) => result === "undeclared")
