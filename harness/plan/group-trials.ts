@@ -46,12 +46,12 @@ export function groupPlan(shape: GroupShape, rounds: number): GroupPlan {
 /** One action meets itself. */
 function repeatPlan(kind: "once" | "scheduled", action: string, rounds: number): GroupPlan {
   const once = sequence("clean", [action]);
-  const clean = [sequence("clean", []), once];
+  const clean = [sequence("clean", []), sequence("clean", []), once, once];
   const idle: TrialPlan = { ...sequence("idle", [action]), words: `${action} with nothing due` };
   const burstOf = (round: number) => Array<string>(kind === "once" && round % 3 === 1 ? CLICKS_MAX : 2).fill(action);
   return {
     clean: kind === "scheduled" ? [...clean, idle] : clean,
-    twins: [...clean, once],
+    twins: [once],
     others: [sequence("repeat", [action, action]), ...atOnce(rounds, (round) => [burstOf(round)])],
     races: [trialOf("interleaving", [{ do: "deliver", members: [action, action] }])],
     faulted: [{ sequence: once, events: [action], hasDuplicates: kind === "once" }],

@@ -21,7 +21,9 @@ function measureOf(name: string): RelatedMeasure {
 /** The harms and the questions, or else the result. */
 function outcomeOf(facts: Pick<RelatedGroup, "kind"> & Partial<RelatedGroup>, all: readonly TrialSketch[]): string {
   const trials = [...all, ...all.filter(([kind]) => kind === "clean")];
-  const measures = Object.fromEntries(trials.flatMap(([, , values]) => Object.keys(values)).map((name) => [name, measureOf(name)]));
+  const measures = Object.fromEntries(
+    trials.flatMap(([, , values]) => Object.keys(values)).map((name) => [name, measureOf(name)]),
+  );
   const judged = judge(historyOf(eventsOfGroup(groupOf({ measures, ...facts }, trials))), invariants);
   const harms = judged.invariants.flatMap((one) => one.violations.map(({ violation }) => violation.harm));
   const questions = judged.history.watchedTables?.warnings.map(({ name }) => `${name}?`) ?? [];
@@ -29,14 +31,29 @@ function outcomeOf(facts: Pick<RelatedGroup, "kind"> & Partial<RelatedGroup>, al
 }
 
 function faulted(id: Fault["id"], values: Values, besideCall?: string, more: Partial<RelatedTrial> = {}): TrialSketch {
-  return ["fault", "a", values, { fault: { id, member: "a", place: "t1", ...(besideCall && { besideCall }) }, ...more }];
+  return [
+    "fault",
+    "a",
+    values,
+    { fault: { id, member: "a", place: "t1", ...(besideCall && { besideCall }) }, ...more },
+  ];
 }
 
 describe("once for each object", () => {
   const open = { t1: 1, "t1.state": "open", "t1.c1": 900, t2: 1, "t2.c1": 5000 };
   const paid = { ...open, "t1.state": "paid", "t2.c1": 4100, t3: 1, "t3.c1": 900 };
-  const outcome = (repeat: Values, others: readonly TrialSketch[] = [], facts: Partial<RelatedGroup> = {}, once: Values = paid) =>
-    outcomeOf({ kind: "once", members: ["a"], ...facts }, [["clean", "", open], ["clean", "a", once], ["repeat", "a a", repeat], ...others]);
+  const outcome = (
+    repeat: Values,
+    others: readonly TrialSketch[] = [],
+    facts: Partial<RelatedGroup> = {},
+    once: Values = paid,
+  ) =>
+    outcomeOf({ kind: "once", members: ["a"], ...facts }, [
+      ["clean", "", open],
+      ["clean", "a", once],
+      ["repeat", "a a", repeat],
+      ...others,
+    ]);
 
   test("twice must have the effects of once, whatever the names", () => {
     expect(outcome(paid, [["at-once", "a a", paid]])).toBe("pass");
@@ -71,7 +88,10 @@ describe("once for each object", () => {
   });
 
   test("an object that stays in progress is not decided, until the owner has said how long that may last", () => {
-    const stuck = faulted("kill", { ...open, "t1.state": "paying" }, undefined, { refused: { a: "409" }, isUnfinished: true });
+    const stuck = faulted("kill", { ...open, "t1.state": "paying" }, undefined, {
+      refused: { a: "409" },
+      isUnfinished: true,
+    });
     expect(outcome(paid, [stuck])).toBe("inconclusive");
     expect(outcome(paid, [stuck], { hasWaited: true })).toBe("lost");
   });
@@ -110,6 +130,18 @@ describe("a scheduled run", () => {
     expect(outcome("mail", [faulted("call-failed", done("mail", 3))])).toBe("twice");
   });
 
+  test("a claim with its time may be a lease, but an item that is marked as done is lost", () => {
+    const timed = { ...done("charge"), "t1.c2": "now, now" };
+    const ended = (state: string) =>
+      outcomeOf({ kind: "scheduled", members: ["a"] }, [
+        ["clean", "", due],
+        ["clean", "a", timed],
+        faulted("kill", { ...timed, charge: 1, "t1.state": state }),
+      ]);
+    expect(ended("claimed, done")).toBe("inconclusive");
+    expect(ended("done, done")).toBe("lost");
+  });
+
   test("an item with a note of its failure may get a later run", () => {
     const noted = faulted("call-failed", { ...done("charge", 1), "t1.state": "done, due", "t1.c2": "now" });
     expect(outcome("charge", [noted])).toBe("inconclusive");
@@ -119,10 +151,25 @@ describe("a scheduled run", () => {
 
 describe("a race", () => {
   const lost = (member: string) => ({ refused: { [member]: "409" } });
-  const won = (count: number, more: Values = {}): Values => ({ t1: 1, "t1.c1": 100 - 60 * count, t2: count, [ACCEPTED]: count, ...more });
-  const alone: readonly TrialSketch[] = [["clean", "", won(0)], ["clean", "a", won(1)], ["clean", "b", won(1)]];
+  const won = (count: number, more: Values = {}): Values => ({
+    t1: 1,
+    "t1.c1": 100 - 60 * count,
+    t2: count,
+    [ACCEPTED]: count,
+    ...more,
+  });
+  const alone: readonly TrialSketch[] = [
+    ["clean", "", won(0)],
+    ["clean", "a", won(1)],
+    ["clean", "b", won(1)],
+  ];
   const oneWins = (values: Values, ...others: TrialSketch[]) =>
-    outcomeOf({ kind: "race" }, [...alone, ["clean", "a b", values, lost("b")], ["clean", "b a", values, lost("a")], ...others]);
+    outcomeOf({ kind: "race" }, [
+      ...alone,
+      ["clean", "a b", values, lost("b")],
+      ["clean", "b a", values, lost("a")],
+      ...others,
+    ]);
   const bothWin = (facts: Partial<RelatedGroup>, ...others: TrialSketch[]) =>
     outcomeOf({ kind: "race", ...facts }, [
       ...alone,

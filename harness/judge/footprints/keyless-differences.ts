@@ -46,6 +46,21 @@ export function isCutAtCall(evidence: Evidence, measure: Measure, trial: Related
   return fault.id === "call-failed" ? measure.has("at-most-once") : fault.id === "kill" && isBeside;
 }
 
+/**
+ * After a fault, a run has left a mark on its item that may bring it back: one that no clean run leaves, such as an error,
+ * or the time of a claim while the state is not final.
+ */
+export function waitsForLaterRun(evidence: Evidence, trial: RelatedTrial): boolean {
+  const once = evidence.clean(evidence.members);
+  if (evidence.kind !== "scheduled" || !trial.fault || evidence.hasWaited || once === undefined) return false;
+  const own = evidence.changed.filter((one) => evidence.roleOf(one).role !== "log" && !one.has("shared"));
+  const isTime = (one: Measure): boolean => String(one.valueIn(once)).startsWith("now");
+  const isClaimTime = (one: Measure) => isTime(one) && one.inOrder[0] === undefined && one.isEqual(once, trial);
+  const isOpen = (one: Measure) =>
+    one.rows?.isNeverDue && !isTime(one) && typeof one.valueIn(once) === "string" && !one.isEqual(once, trial);
+  return own.some((one) => one.isNeverDue && one.isWrittenIn(trial)) || (own.some(isClaimTime) && own.some(isOpen));
+}
+
 /** Members that come one after another leave it as it should be. */
 function isRightInTurn(evidence: Evidence, measure: Measure): boolean {
   const inTurn = evidence.trials.filter(({ kind, sent }) => (kind === "clean" || kind === "repeat") && sent.length > 1);
@@ -76,8 +91,8 @@ function doubtOfWrite(evidence: Evidence, measure: Measure, trial: RelatedTrial,
   if (measure.isNeverDue) return measure.kind === "count" ? "answer" : "quantity-name";
   const isText = typeof measure.valueIn(due) !== "number" && !measure.has("by-row");
   if (isText) return "state-name";
-  if (isRightInTurn(evidence, measure))
-    return trial.fault && measure.kind !== "count" && measure.isLarger(trial, due) ? "quantity-name" : "plain-name";
+  if (!measure.isLarger(trial, due)) return "plain-name";
+  if (isRightInTurn(evidence, measure)) return trial.fault && measure.kind !== "count" ? "quantity-name" : "plain-name";
   // A service that guards its other effects may count or log each request here.
   const hasGuard =
     evidence.refuses || evidence.measures.some((one) => isAdded(evidence, one) && isRightInTurn(evidence, one));

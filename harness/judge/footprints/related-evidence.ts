@@ -140,7 +140,7 @@ export class GroupEvidence {
   #excuseOf(measure: Measure): string | null {
     const rows = measure.rows ?? measure;
     if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
-    if (this.isWrittenByAnyRun(rows) && this.hasOtherEffect(rows)) return "a run with nothing due writes it too";
+    if (this.isWrittenByAnyRun(rows)) return "a run with nothing due writes it too";
     if (this.#isBareInbox(rows) && this.hasOtherEffect(rows)) return "it holds only the id and the type of each event";
     if (measure.has("envelope") && this.measures.some((one) => one.isStateFrom(1)))
       return "it repeats the last event, and the state is compared";

@@ -1,9 +1,10 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 import { grouped } from "../../core/grouped.ts";
 import type { Footprints, WatchedTables } from "../../model/run/footprint.ts";
-import { type RelatedGroup, type RelatedTrial, winnersOf } from "../../model/run/related.ts";
+import type { RelatedGroup } from "../../model/run/related.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { isCutAtCall } from "./keyless-differences.ts";
+import { givenUpIn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
 import { isInterruptedCall } from "./related-rule.ts";
@@ -47,56 +48,19 @@ function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] 
     effects.length === 0
       ? tables.length === 0
         ? `no table was watched, and nothing else showed what the members do: let Idemproof start the database, name it in \`tables.on\`, or ${read}`
-        : `the members changed only logs and inboxes: check that they name the object of \`setup\`, or ${read}`
+        : kind === "scheduled"
+          ? "no run changed anything but its log: check that `setup` makes an item that is due at once, and that no guard allows only one run a day"
+          : `the members changed only logs and inboxes: check that they name the object of \`setup\`, or ${read}`
       : kind === "inOrder" && !effects.some(isState)
         ? `each event only adds rows, and they do not show which one counts: ${read}`
         : [];
   const ofLateWork = isQuiet ? [] : "the work after the responses did not stop";
-  const ofTrials = refused.length > 0 ? refused : [unseen, unlimited(main), unresolved(main)].flat();
+  const ofTrials = refused.length > 0 ? refused : [unseen, openIn(main)].flat();
   return [...obstacles, ...[ofLateWork].flat(), ...ofTrials].map((one) => `${pathOf(main.group)}: ${one}`);
 }
 
 function pathOf({ name, kind, members }: RelatedGroup): string {
   return `${isKeyless(kind) && members.join() === name ? "operations" : "related"}.${name}`;
-}
-
-/** A service without any check is wrong in every sequence too. Only the owner knows how many may win. */
-function unlimited({ group, trials }: GroupEvidence): string | [] {
-  const { name, kind, members, winners } = group;
-  if (kind !== "race" || winners !== undefined) return [];
-  if (trials.some((trial) => trial.kind === "clean" && winnersOf(trial).length < trial.sent.length)) return [];
-  return `all ${members.length} requests are accepted, also one after another. If only one may win, add \`related.${name}.winners: 1\`. If all may, add \`related.${name}.winners: ${members.length}\``;
-}
-
-/** After a fault, the action is neither done nor undone, and a later try may end it. */
-function unresolved(evidence: GroupEvidence): string | [] {
-  if (!isKeyless(evidence.kind) || evidence.hasWaited) return [];
-  const tallies = talliesOf(evidence);
-  const trial = evidence.trials.find(
-    (one) =>
-      one.fault &&
-      !isGivenUpAtCall(evidence, one) &&
-      (one.isUnfinished || tallies.get(one.reference)?.some(({ most }) => most === Infinity)) &&
-      isIncomplete(evidence, one),
-  );
-  if (trial === undefined) return [];
-  const [last] = Object.values(trial.refused);
-  return `after ${sentIn(trial)}, ${last === undefined ? "an effect is missing" : `every retry got ${last}`}. A later try may succeed: shorten the service's lease or retry delay for the test, and give that as \`work.comesBackMs\``;
-}
-
-function isIncomplete(evidence: GroupEvidence, trial: RelatedTrial): boolean {
-  const once = evidence.clean(evidence.members);
-  return (
-    once !== undefined && comparedIn(evidence).some((one) => !one.isEqual(once, trial) && !one.isLarger(trial, once))
-  );
-}
-
-/** All that the trial lacks is excused by a call without a key. */
-function isGivenUpAtCall(evidence: GroupEvidence, trial: RelatedTrial): boolean {
-  const once = evidence.clean(evidence.members);
-  if (once === undefined || !isKeyless(evidence.kind) || !isIncomplete(evidence, trial)) return false;
-  const lacking = comparedIn(evidence).filter((one) => !one.isEqual(once, trial) && !one.isLarger(trial, once));
-  return lacking.every((one) => isCutAtCall(evidence, one, trial, once));
 }
 
 function neverAccepted(evidence: GroupEvidence): readonly string[] {
@@ -145,14 +109,9 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
         );
       }),
   );
-  const givenUp = trials.find((trial) => isGivenUpAtCall(evidence, trial));
   return [
     ...omitted,
-    ...(givenUp
-      ? [
-          `after ${sentIn(givenUp)}, the work was never finished. A call cannot commit with a write, so it is either repeated or given up there. This is no failure`,
-        ]
-      : []),
+    ...givenUpIn(evidence),
     ...repeated.map(
       (one) =>
         `after a fault, a handler repeated ${evidence.siteOf(one).name}. ${isKeyless(kind) ? "Such a call cannot commit with a write, so it" : "Without keys, such a call"} is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,

@@ -45,7 +45,8 @@ function sequenceOfWinners(evidence: Evidence, measure: Measure, trial: RelatedT
   const own = sequencesOf(all.slice(0, evidence.winners)).filter((one) => winnersOf(one).length === one.sent.length);
   const isByAll = own.length === 0 || (measure.source === "response" && all.length <= evidence.winners);
   const ends = isByAll ? sequencesOf([...new Set(trial.sent)]) : own;
-  const isOverwritten = measure.rows?.isNeverDue || (typeof measure.valueIn(trial) === "string" && !measure.has("by-row"));
+  const isOverwritten =
+    measure.rows?.isNeverDue || (typeof measure.valueIn(trial) === "string" && !measure.has("by-row"));
   if (measure.source === "response" || isOverwritten) return ends;
   const sums = evidence.measures.filter((one) => typeof one.valueIn(trial) === "number" || one.has("by-row"));
   const distanceOf = (end: RelatedTrial): number => sums.filter((one) => !one.isEqual(end, trial)).length;

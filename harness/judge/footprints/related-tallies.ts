@@ -4,6 +4,7 @@ import { dependencyLine, safeLine } from "../../model/run/outbound.ts";
 import { measureName, type RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
+import { waitsForLaterRun } from "./keyless-differences.ts";
 import type { Difference } from "./related-difference.ts";
 import type { GroupEvidence } from "./related-evidence.ts";
 import { isHashed, type Measure } from "./related-measure.ts";
@@ -112,14 +113,6 @@ function awaitsJob(evidence: GroupEvidence, trial: RelatedTrial): boolean {
     const isStored = evidence.mayBeLog(rows) || evidence.roleOf(rows).role === "log" || one.isNeverDue;
     return rows.has("late") || (isStored && !rows.isLarger(due, trial));
   });
-}
-
-/** The run has noted something that no clean run does, such as an error or the end of its claim. */
-function waitsForLaterRun(evidence: GroupEvidence, trial: RelatedTrial): boolean {
-  if (evidence.kind !== "scheduled" || !trial.fault || evidence.hasWaited) return false;
-  return evidence.changed.some(
-    (one) => one.isNeverDue && one.isWrittenIn(trial) && evidence.roleOf(one).role !== "log" && !one.has("shared"),
-  );
 }
 
 /** Equal messages have equal effects. */

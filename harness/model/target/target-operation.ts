@@ -67,7 +67,12 @@ const operationKeys = z.strictObject({
     .meta({ title: "true, and no schedule: Idemproof starts each run itself" })
     .optional()
     .describe("`true`: it handles whatever is due, as a cron job does. Its `setup` makes an item due"),
-  caller: z.string().optional().describe("For a member of `race`: the caller who sends it. Default: the first"),
+  caller: z
+    .string()
+    .optional()
+    .describe(
+      "With `once`, `scheduled`, or in a group: the caller who sends it. Default: the first, who also sends each `setup`",
+    ),
   success: z.array(status).min(1).default([200, 201, 202, 204]).describe("Statuses that acknowledge the operation"),
   pending: pending
     .optional()

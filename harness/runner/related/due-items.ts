@@ -8,7 +8,7 @@ import type { Trial } from "./trial.ts";
 interface Runner {
   readonly group: Group;
   readonly bookings: Bookings;
-  readonly trials: readonly Trial[];
+  readonly trials: Trial[];
   newTrial(plan: TrialPlan): Trial;
   playOwn(plan: TrialPlan, work: (trial: Trial) => Promise<unknown>): Promise<void>;
   pause(pause: "afterMessageMs"): Promise<void>;
@@ -46,7 +46,7 @@ export async function takeDueItems(runner: Runner, trial: Trial): Promise<void> 
     await own.sendAgain(member, 0);
     await runner.pause("afterMessageMs");
   };
-  if (trial.plan.steps.some(isOverlap) && !(await isComplete(runner, trial)))
+  if (trial.plan.steps.some(isOverlap) && (await shareDone(runner, trial)) !== 1)
     await bookings.during(trial, () => run(trial));
   if (trial.messages.length === 0) {
     const sweep = runner.newTrial(trialOf("idle", []));
@@ -55,12 +55,26 @@ export async function takeDueItems(runner: Runner, trial: Trial): Promise<void> 
   }
 }
 
-/** It has as many changes and calls with its name as a clean run. */
-async function isComplete({ bookings, trials }: Runner, trial: Trial): Promise<boolean> {
+/**
+ * A fault may leave a lock that keeps out all later runs. Then the trials since the first fault show nothing, so they are
+ * dropped. Resolves to the reason, as a sentence.
+ */
+export async function dropIfLocked(runner: Runner): Promise<readonly string[]> {
+  const { bookings, trials } = runner;
+  const first = trials.findIndex(({ plan }) => plan.kind === "fault");
+  if (!bookings.takesAll || first < 0 || (await shareDone(runner, trials.at(-1))) !== 0) return [];
+  trials.splice(first);
+  return [
+    "since a fault, no run handles any item. If a lock expires later, shorten it for the test, and give that as `work.comesBackMs`",
+  ];
+}
+
+/** Its changes and calls with a name, as a share of those of a clean run. NaN: a clean run has none. */
+async function shareDone({ bookings, trials }: Runner, trial: Trial | undefined): Promise<number> {
   const work = await bookings.activity();
   const countOf = (owner?: Trial): number => work.filter((one) => one.isNamed && one.trial === owner).length;
-  const [setup, clean] = [0, 1].map((steps) =>
-    trials.find(({ plan }) => plan.kind === "clean" && plan.steps.length === steps),
+  const [setup = 0, clean = 0] = [0, 1].map((steps) =>
+    countOf(trials.find(({ plan }) => plan.kind === "clean" && plan.steps.length === steps)),
   );
-  return countOf(clean) > countOf(setup) && countOf(trial) === countOf(clean);
+  return (countOf(trial) - setup) / (clean - setup);
 }

@@ -13,6 +13,7 @@ import { faultOf } from "../../plan/handler-faults.ts";
 import { randomTrial } from "../../plan/random-trials.ts";
 import type { Disturbable, GroupPlan } from "../../plan/trial-steps.ts";
 import { Bookings } from "./bookings.ts";
+import { dropIfLocked } from "./due-items.ts";
 import { playFaults } from "./fault-trials.ts";
 import { playInterleavings } from "./interleaved-trials.ts";
 import { type Lateness, overdueIn, settle } from "./late-work.ts";
@@ -52,7 +53,8 @@ export async function runGroup(
   if (course !== first || !isDone) await playOrders(course, step, false);
   const omitted = [...course.omitted, ...(await playLast(course, step))];
   await course.runner.play(course.plan.twins);
-  const group = await recordOf(course.runner, { beganMs, omitted, isQuiet: late.isQuiet });
+  const obstacles = tools.stage.target.file.work?.comesBackMs === undefined ? await dropIfLocked(course.runner) : [];
+  const group = await recordOf(course.runner, { beganMs, omitted, obstacles, isQuiet: late.isQuiet });
   return step.search?.do === "fuzz" ? { ...group, hasRandomTrials: true } : group;
 }
 

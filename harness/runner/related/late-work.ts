@@ -1,6 +1,7 @@
 /** Finds out whether a service works after its responses, and how long a pause in that work can be. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import type { TargetFile } from "../../model/target/target.ts";
 import type { Booking, Bookings } from "./bookings.ts";
 
 /** The shortest wait for work after a response. */
@@ -37,4 +38,9 @@ export async function settle(bookings: Bookings, respondedAt: number): Promise<L
 
 export async function overdueIn(bookings: Bookings): Promise<readonly Booking[]> {
   return (await bookings.activity()).filter(({ isOverdue }) => isOverdue);
+}
+
+/** Any container of a compose stack may be one. */
+export function mayHaveWorkers(start: TargetFile["start"]): boolean {
+  return start?.compose !== undefined || Object.keys(start?.beside ?? {}).length > 0;
 }

@@ -7,12 +7,13 @@ import { redacted } from "../../model/target/secrets.ts";
 import { isRefusal } from "../calibration/refused-repeats.ts";
 import { rulesOf } from "../tables/table-rules.ts";
 import { CellReader } from "./cell-reader.ts";
+import { mayHaveWorkers } from "./late-work.ts";
 import { Measures } from "./measures.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 import { measureCalls, measureQueries, measureReads } from "./other-measures.ts";
 import { measureTables } from "./table-measures.ts";
 
-interface Played extends Pick<RelatedGroup, "omitted" | "isQuiet"> {
+interface Played extends Pick<RelatedGroup, "omitted" | "obstacles" | "isQuiet"> {
   readonly beganMs: number;
 }
 
@@ -34,8 +35,8 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   const isQuiet = isLate || comesBackMs !== undefined ? await bookings.untilQuiet(lastMs) : played.isQuiet;
   await bookings.activity();
   const hasPolls = stage.running.storeProxies.some((proxy) => proxy.hasBackground);
-  const hasWorkers = file.work !== undefined || Object.keys(file.start?.beside ?? {}).length > 0;
-  const hasJobs = isLate || hasPolls || hasWorkers || bookings.background.size > 0;
+  const hasJobs =
+    isLate || hasPolls || file.work !== undefined || mayHaveWorkers(file.start) || bookings.background.size > 0;
   const hasBackgroundWork = hasJobs && comesBackMs === undefined;
   const { tables = [], omitted: unwatched = [], failure = [] } = stage.state.tables?.scope ?? {};
   const readers = new Map(trials.map((trial) => [trial, new CellReader(stage, trial, beganMs)]));
@@ -47,7 +48,9 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
     for (const trial of trials)
       measures.add(trial, { source: "response", kind: "count", place: ACCEPTED }, trial.acceptedCount);
   // By now, later runs have taken the items of a trial without a run.
-  const shown = new Map([...readers].filter(([{ plan }]) => !bookings.takesAll || (plan.steps.length > 0 && plan.kind !== "idle")));
+  const shown = new Map(
+    [...readers].filter(([{ plan }]) => !bookings.takesAll || (plan.steps.length > 0 && plan.kind !== "idle")),
+  );
   const queries = await measureQueries(stage, measures, shown);
   const ofRead = read && (await measureReads(stage, read, measures, shown));
   const calls = bookings.calls().map(({ call }) => call);
@@ -69,6 +72,7 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   ];
   const obstacles = [
     ...failure,
+    ...played.obstacles,
     ...(typeof queries === "string" ? [queries] : []),
     ...(ofRead ? [ofRead] : []),
     ...new Set(undeclared),

@@ -7,6 +7,7 @@ import type { Outcome } from "../../model/target/operation.ts";
 import { RETURN } from "../../plan/stripe-facts.ts";
 import { trialOf } from "../../plan/trial-steps.ts";
 import type { Member } from "../related/group.ts";
+import { mayHaveWorkers } from "../related/late-work.ts";
 import { Trial, type TrialTools } from "../related/trial.ts";
 import { EVENTS_MAX } from "../sending/setup-events.ts";
 import type { Flow } from "./flow.ts";
@@ -56,7 +57,7 @@ async function play(flow: Flow, tools: TrialTools, afterSetupMs: number): Promis
   await sleep(afterSetupMs, undefined, { signal });
   const [response] = await trial.send([flow.request], () => 0);
   const outcomes = new Map([[flow.request, response]]);
-  const mayCallLater = response?.kind === "responded" && (response.status === 202 || hasWorkers(target.file.start));
+  const mayCallLater = response?.kind === "responded" && (response.status === 202 || mayHaveWorkers(target.file.start));
   const isLate = mayCallLater && mailbox.namesOf().length + mailbox.payments.length === 0;
   if (isLate) await sleep(EFFECT_WITHIN_MS, undefined, { signal });
   const echoes = mailbox.namesOf();
@@ -92,10 +93,6 @@ async function play(flow: Flow, tools: TrialTools, afterSetupMs: number): Promis
     hasSession,
     hasSubscription: mailbox.sequels.length > 0,
   };
-}
-
-function hasWorkers(start: TrialTools["stage"]["target"]["file"]["start"]): boolean {
-  return start?.compose !== undefined || Object.keys(start?.beside ?? {}).length > 0;
 }
 
 /** Throws if the target file must be wrong. */
