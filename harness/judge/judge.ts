@@ -223,7 +223,7 @@ function judgeScenario(
     findings,
     doubts: reconciled instanceof Error ? [] : doubtsIn(history),
     reconciliation,
-    tellsReplays: tellsReplays(history),
+    tellsReplays: history.related === undefined ? tellsReplays(history) : null,
   };
 }
 

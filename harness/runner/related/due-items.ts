@@ -69,6 +69,12 @@ export async function dropIfLocked(runner: Runner): Promise<readonly string[]> {
   ];
 }
 
+/** The second of two runs in a row has changed the items again. Then each run is longer than the last. */
+export async function touchesOldItems(runner: Runner): Promise<boolean> {
+  const repeat = runner.trials.find(({ plan }) => plan.kind === "repeat");
+  return runner.bookings.takesAll && (await shareDone(runner, repeat)) > 1;
+}
+
 /** Its changes and calls with a name, as a share of those of a clean run. NaN: a clean run has none. */
 async function shareDone({ bookings, trials }: Runner, trial: Trial | undefined): Promise<number> {
   const work = await bookings.activity();

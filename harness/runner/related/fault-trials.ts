@@ -1,6 +1,7 @@
 /** Runs a clean sequence once to hear its handlers, and then once for each fault in them. */
 import { counted } from "../../core/counted.ts";
 import type { HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
+import { isKeyless } from "../../model/target/related.ts";
 import { faultOf, faultTrials, killsAtCalls } from "../../plan/handler-faults.ts";
 import { type Faulted, faultInWords, membersIn } from "../../plan/trial-steps.ts";
 import { pointsDuring } from "./handler-fault.ts";
@@ -14,6 +15,7 @@ export async function playFaults(
 ): Promise<readonly string[]> {
   if (all.every(({ events }) => events.length === 0)) return [];
   const { running, target } = runner.tools.stage;
+  const { name, kind } = runner.group;
   const plans: TrialPlan[] = [];
   for (const one of all) plans.push(...(await faultTrialsOf(runner, one)));
   const kills = plans.filter((plan) => faultOf(plan)?.fault.id === "kill");
@@ -30,13 +32,19 @@ export async function playFaults(
     ...(words.length === 0 ? [] : [`these faults were not reached: ${[...new Set(words)].join("; ")}`]),
     ...(spared.length === 0
       ? []
-      : [`${runner.group.name} got ${kills.length - spared.length} of its ${counted(kills.length, "kill")}: ${why}`]),
+      : [`${name} got ${kills.length - spared.length} of its ${counted(kills.length, "kill")}: ${why}`]),
     ...(running.storeProxies.length === 0
       ? [
           `${isCommand ? "no run" : "no handler"} got ${running.controls.sqlite ? "" : "a refused write or "}a kill${isCommand ? " outside of its calls" : ""}, because no store proxy sees the database`,
         ]
       : []),
-    ...(runner.pace.afterMessageMs > 0 ? ["the work after the response to an event got no faults"] : []),
+    ...(runner.pace.afterMessageMs > 0
+      ? [
+          isKeyless(kind)
+            ? `the work after the response to ${name} got only bursts, and no faults or interleavings`
+            : "the work after the response to an event got no faults",
+        ]
+      : []),
   ];
 }
 

@@ -6,11 +6,12 @@ import { trialInStoryOf } from "../../plan/trial-steps.ts";
 import { InterleavingSearch } from "../../store-proxy/interleaving-search.ts";
 import { schedulerPartsOf } from "../interleavings/interleavings.ts";
 import type { Scheduled } from "../interleavings/scheduler.ts";
+import { touchesOldItems } from "./due-items.ts";
 import { type Interleave, interleave, pairInWords, type SchedulerParts } from "./interleave.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 
 /** Limit for the interleavings with one switch of one pair. The report says how many were left. */
-const FLOOR_MS = 60_000;
+const FLOOR_MS = { usual: 60_000, growing: 3_000 };
 
 type Parts = Omit<SchedulerParts, "isHarmless">;
 
@@ -33,10 +34,11 @@ async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms:
   if (burst?.do !== "deliver") throw new Error(`${race.words} has no race`);
   const { members } = burst;
   const search = new InterleavingSearch(members[0] === members[1] ? "at-start" : "none");
+  const floorMs = (await touchesOldItems(runner)) ? FLOOR_MS.growing : FLOOR_MS.usual;
   const from = performance.now();
   let [played, missed] = [0, 0];
   const gaps: string[] = [];
-  while (performance.now() - from < (search.level <= FLOOR_SWITCHES ? Math.max(FLOOR_MS, ms) : ms)) {
+  while (performance.now() - from < (search.level <= FLOOR_SWITCHES ? Math.max(floorMs, ms) : ms)) {
     const interleaving = search.next();
     if (interleaving === null) break;
     const step: Interleave = { do: "interleave", members, moves: interleaving.plan };

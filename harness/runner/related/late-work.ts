@@ -18,10 +18,12 @@ export interface Lateness {
   readonly isQuiet: boolean;
 }
 
-/** `respondedAt`: when the first object had its responses. A job for it would have run by the end of the first wait. */
-export async function settle(bookings: Bookings, respondedAt: number): Promise<Lateness> {
+/** `firstAt`: when the first object had its responses. A job for it would have run by the end of the first wait. */
+export async function settle(bookings: Bookings, firstAt: number): Promise<Lateness> {
   await bookings.idle();
   const idleAt = performance.now();
+  // The late work of a run hides among that of the next runs, so only the last one shows it.
+  const respondedAt = bookings.takesAll ? idleAt : firstAt;
   await sleep(Math.max(0, respondedAt + EFFECT_WITHIN_MS - QUIET_MS - performance.now()));
   let isQuiet = await bookings.untilQuiet(QUIET_MS);
   if ((await overdueIn(bookings)).length === 0) return { quietMs: 0, isUnnamed: false, isOfSetup: false, isQuiet };
@@ -29,7 +31,10 @@ export async function settle(bookings: Bookings, respondedAt: number): Promise<L
   const work = await overdueIn(bookings);
   // Work without a name is known to be late only after the last trial.
   const from = work.some(({ isNamed }) => isNamed) ? respondedAt : idleAt;
-  const times = [from, ...work.map(({ at }) => at).sort((one, other) => one - other)];
+  const times = [
+    from,
+    ...work.flatMap(({ at }) => (bookings.takesAll && at < from ? [] : at)).sort((one, other) => one - other),
+  ];
   const pauseMs = times.reduce((most, at, index) => Math.max(most, at - (times[index - 1] ?? at)), 0);
   const quietMs = work.length === 0 ? 0 : Math.min(Math.max(QUIET_MS, 1.5 * pauseMs), QUIET_MS_MAX);
   const isOfSetup = work.some(({ trial }) => trial?.messages.length === 0);

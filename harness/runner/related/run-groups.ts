@@ -40,7 +40,7 @@ async function courseOf(group: Group, rounds: number, tools: TrialTools, booking
   const course: Course = {
     runner,
     plan: { ...all, others },
-    omitted: isKeyless(kind) ? unseenIn(group) : untestedAlone(group, tools),
+    omitted: isKeyless(kind) || bookings.takesAll ? unseenIn(group) : untestedAlone(group, tools),
     async slowedBy({ quietMs, isUnnamed, isOfSetup }) {
       // Also if the trials so far hold, a fault must not reach the job of another object.
       runner.pace = {
@@ -71,6 +71,10 @@ function untestedAlone({ name, members }: Group, { stage: { target } }: TrialToo
 
 function unseenIn({ name, kind, members }: Group): readonly string[] {
   if (kind === "race") return [`the requests of ${name} got no faults. An operation with \`once\` gets them`];
+  if (kind === "same")
+    return [
+      `the members of ${name} handle whatever is due, and got no faults. Write one of them with its \`setup\` and \`scheduled: true\` instead`,
+    ];
   if (kind === "scheduled")
     return [
       `all runs of ${name} came on one day, for a few items. A guard that depends on the date, and a limit on the size of a batch, were not tested`,
