@@ -19,6 +19,8 @@ const ABOUT_RULES = `- **A rule is one query that only reads.** It has 10 s, and
   clients and jobs have ended. A row must then stay for 3 s more, or longer after faults and with slow workers. So a rule may be untrue
   between two commits, a row that goes away is only a note, and \`--bail\` does not stop for a rule. A row is inconclusive if a fault
   met a client that then gave up.
+- **A rule must hold whatever clients send.** A run also sends one body under two keys, and retries after a key has expired. So forbid two
+  rows with one \`\${operation}\` only if your service refuses the second. \`effects\` counts the rows of each key.
 - **Each row is reported once**, with the requests whose marker, key, or id it has, or else with those after which it turned up. So
   return ids, under names such as \`account_id\`, and give no two columns one name.
 - **Reports show five rows.** They hide secrets, columns such as \`api_key\`, and columns that are named like a pointer of \`redact\`.`;

@@ -67,7 +67,8 @@ function foundText({ rule, rows, count }: Blame): string {
 
 function originText({ by, count, suspects, others }: Blame, attempts: readonly Recorded[]): string {
   const [they, have] = count === 1 ? ["It", "has"] : ["They", "have"];
-  if (by === "none") return `${they} turned up before the first scenario, after the first requests of the run`;
+  if (by === "none")
+    return `${they} turned up before the first scenario. The first requests of a run include bursts, and one body under two keys`;
   const more = attempts.length > NAMED_MAX ? ` and ${attempts.length - NAMED_MAX} more` : "";
   const named = `${attempts.slice(0, NAMED_MAX).map(name).join(", ")}${more}`;
   if (by === "name") return `${they} ${have} a value of ${named}`;

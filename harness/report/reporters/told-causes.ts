@@ -85,6 +85,7 @@ export function partPrefix({ part }: ToldCause): string {
 
 /** The headline of a cause that has no story, such as that of a client. */
 export function plainHeadline({ title, lead, recipe }: ToldCause): string {
+  if (lead.rule !== undefined) return `The rule ${lead.rule.name} was broken`;
   return keylessWords(recipe?.failure ?? lead)?.headline ?? (lead.harm === undefined ? sentence(lead.message) : title);
 }
 
