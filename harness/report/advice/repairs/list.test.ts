@@ -8,9 +8,8 @@ import { allRepairs } from "./list.ts";
 
 const ids = allRepairs.map(({ id }) => id);
 
-test("every target of the zoo declares a repair that exists", async () => {
-  const unadvised = ["owner-rules-hold", "once-per-object", "each-item-once", "race-ends-as-sequence"];
-  const zoo = (await zooTargets()).filter(({ declared }) => !unadvised.includes(declared.join()));
+test("every target of the zoo declares a repair that exists, unless only a rule finds it", async () => {
+  const zoo = (await zooTargets()).filter(({ declared }) => declared.join() !== "owner-rules-hold");
   expect(zoo.filter(({ repair = "" }) => !ids.includes(repair))).toEqual([]);
 });
 
