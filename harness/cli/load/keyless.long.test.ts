@@ -40,3 +40,9 @@ test("a repeat that is told 'already done' needs the effect", { timeout: 200_000
   expect(code, stdout).toBe(1);
   expect(stdout).toContain("a success without an effect");
 });
+
+test("a click that fails after its mail may leave its state unfinished", { timeout: 200_000 }, async () => {
+  const { code, stdout, report } = await load("mail", ticketTarget("mail"), "--duration 8 --fault write-refused");
+  expect(code, stdout).toBe(0);
+  expect(report.total.errors).toBeGreaterThan(0);
+});

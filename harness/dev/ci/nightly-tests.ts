@@ -130,7 +130,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["before Toxiproxy is available", "if Toxiproxy is not available", "wait for Toxiproxy"],
   ],
   "harness/cli/fuzz.long": ["fuzz does not accuse the reference"],
-  "harness/cli/load/keyless.long": ["needs the effect"],
+  "harness/cli/load/keyless.long": [["no key is sent", "needs the effect", "leave its state unfinished"]],
   "harness/cli/keep.long": ["--keep ends everything"],
   "harness/cli/late-calls.long": [["names: 'yes'", "names: 'no'"]],
   "harness/cli/matrix/matrix.long": ["--resume keeps"],

@@ -10,7 +10,7 @@ import pg from "pg";
 const TABLES = `
   begin;
   select pg_advisory_xact_lock(1);
-  create table if not exists tickets (id uuid primary key default gen_random_uuid(), name text, status text default 'open');
+  create table if not exists tickets (id uuid primary key default gen_random_uuid(), name text, status text default 'open', sent_at timestamptz);
   create table if not exists sales (id serial primary key, ticket_id uuid references tickets, amount int);
   commit`;
 const RACE_MS = 50;
@@ -37,8 +37,16 @@ async function sell(id: string): Promise<unknown> {
   return (await pool.query(`with claimed as (${CLAIM}) ${SALE}`, [id])).rows[0];
 }
 
+/** It sends at most one mail. After a failure, the ticket stays claimed. */
+async function mail(id: string): Promise<Response> {
+  if ((await pool.query(CLAIM, [id])).rowCount === 0) return [409, { error: "already sent" }];
+  await fetch(`${process.env["MAIL_URL"]}/send`, { method: "POST", body: JSON.stringify({ id }) });
+  await pool.query("update tickets set status = 'sent', sent_at = now() where id = $1", [id]);
+  return [200, { id }];
+}
+
 async function respond(path: string, body: string): Promise<Response> {
-  const [, first, id] = path.split("/");
+  const [, first, id, action] = path.split("/");
   if (first === "health") return [200];
   if (first === "sell-all") {
     for (const ticket of (await pool.query("select id from tickets where status = 'open'")).rows) await sell(ticket.id);
@@ -49,6 +57,7 @@ async function respond(path: string, body: string): Promise<Response> {
       201,
       (await pool.query("insert into tickets (name) values ($1) returning *", [JSON.parse(body).name])).rows[0],
     ];
+  if (action === "mail") return mail(id);
   const sale = await sell(id);
   return sale === undefined ? [409, { error: `ticket ${id} is already sold` }] : [201, sale];
 }

@@ -7,7 +7,7 @@ import type { Share } from "../../model/run/footprint.ts";
 import { writeOf } from "../../model/run/writes.ts";
 import { idOf, isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
-import { hasRow, rowMayLack } from "./row-writes.ts";
+import { hasRow, mayLackWrite } from "./row-writes.ts";
 import { slotsOf } from "./windows.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
@@ -32,7 +32,7 @@ export function sharesOf(
         const { due, spare } = slotsOf(use, own.part, false);
         // Where only the changes that name an operation count, its window has found a loss already.
         must += own.part.bookings === null || isMovedOn(use, own.part) ? 0 : due.length;
-        if (own.part.bookings !== null && rowMayLack(use, own.part, own.footprint)) mayLack += due.length;
+        if (own.part.bookings !== null && mayLackWrite(use, own.part, own.footprint)) mayLack += due.length;
         may +=
           due.length + (spare.length > 0 && mayHaveReached(use, own.part, own.footprint, traced) ? spare.length : 0);
       } else if (!footprints.has(endpoint) || same.some((one) => one.endpoint === endpoint)) {

@@ -8,7 +8,7 @@ import { areTogether, isOfOwnRows } from "./measures.ts";
 import { otherAmountAt } from "./other-amounts.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
-import { hasRow, rowMayLack } from "./row-writes.ts";
+import { hasRow, mayLackWrite } from "./row-writes.ts";
 import { amountOf } from "./standard.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
@@ -41,7 +41,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     if (!isMain && !(isJudged && use.isComparable)) return [];
     const counted = executionsAt(part, use);
     const found = isMain ? counted : besideMain(counted, part, use, footprint, context);
-    const range = rowMayLack(use, part, footprint) ? { ...found, most: Infinity } : found;
+    const range = mayLackWrite(use, part, footprint) ? { ...found, most: Infinity } : found;
     const booking = part.bookings?.get(use);
     const mayDiffer = range.most < use.due.length && part !== footprint.main && hasRow(use);
     const isLate = part.traits.has("late");

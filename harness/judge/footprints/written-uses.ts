@@ -2,6 +2,7 @@
 
 import { requestShape } from "../../model/run/footprint.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
+import { movesMoney } from "../../model/run/outbound.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { AFTER_SCENARIO_MICROS } from "../../model/run/tolerances.ts";
 import type { Sample, Span, Write } from "../../model/run/writes.ts";
@@ -26,6 +27,8 @@ export interface WrittenUse extends ReferenceUse {
   readonly isDisturbed: boolean;
   /** A dependency failed or declined, so its job may rightly have given up. */
   readonly mayHaveFailed: boolean;
+  /** It has no key, and may have been stopped at a call that cannot commit with its writes. */
+  readonly mayBeCutAtCall: boolean;
   /** For each execution that was acknowledged: from the first attempt to the acknowledgement. */
   readonly due: readonly Span[];
   /** How many executions it may have. 0: it was refused. */
@@ -51,6 +54,11 @@ export function writtenUses(
     const shape = requestShape(attempt);
     return samples.some((one) => one.kind === "once" && one.endpoint === attempt.endpoint && one.request === shape);
   };
+  const hasPlainCall = (endpoint: string): boolean =>
+    history.run.endpoints[endpoint]?.keylessContract !== undefined &&
+    (history.outbound?.footprints[endpoint] ?? []).some(
+      (site) => site.isAwaited && (!movesMoney(site) || history.run.dependencies?.[site.dependency]?.atMostOnce),
+    );
   return referenceUses(history).map((use) => {
     const { reference, operations, attempts, requests } = use;
     const kinds = operations.flatMap((operation) => operation.kinds);
@@ -72,6 +80,7 @@ export function writtenUses(
       mayHaveFailed: history.faults.some(
         (fault) => fault.fault === "processor" && operations.some(({ operation }) => operation === fault.operation),
       ),
+      mayBeCutAtCall: endpoints.some(hasPlainCall) && attempts.some(hasFailed),
       due: (acknowledgementsByReference(history).get(reference)?.witnesses ?? []).map((one) => ({
         from,
         until: one.completedAt,
