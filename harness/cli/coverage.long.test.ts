@@ -145,7 +145,7 @@ for (const [defect = "", ...cells] of rows) {
       expect(output).toMatch(
         harm === "lost"
           ? /✗ lost effects|a success without an effect/
-          : /✗ duplicate effects|took effect more than once/,
+          : /took effect more than once|✗ (each-item-once|race-ends-as-sequence)/,
       );
     });
   }

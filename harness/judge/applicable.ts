@@ -4,6 +4,7 @@ import type { History } from "../model/run/history.ts";
 import type { Invariant, InvariantId } from "../model/run/invariant.ts";
 import { GROUP_SCENARIOS } from "../model/run/related.ts";
 import type { GroupKind } from "../model/target/related.ts";
+import { AT_ANY_LOAD } from "./overload.ts";
 
 const OF_MESSAGES: readonly InvariantId[] = ["same-fact-counts-once", "any-order-same-state", "equal-times-same-state"];
 const OF_GROUPS: Readonly<Record<GroupKind, readonly string[]>> = {
@@ -19,8 +20,11 @@ export const UNTESTED_ORDER =
 
 export function invariantsOfRun(run: RunFacts | null, invariants: readonly Invariant[]): readonly Invariant[] {
   const own = (run?.groupKinds ?? ["same"]).flatMap((kind) => OF_GROUPS[kind]);
+  const endpoints = Object.values(run?.endpoints ?? {});
+  const isKeylessLoad = endpoints.length > 0 && endpoints.every(({ keylessContract }) => keylessContract);
   return invariants.filter(({ id }) => {
     if (id === "owner-rules-hold") return run?.rules !== undefined;
+    if (isKeylessLoad) return AT_ANY_LOAD.includes(id);
     return run?.isRelated ? own.includes(id) : !Object.values(OF_GROUPS).flat().includes(id);
   });
 }

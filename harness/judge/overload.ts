@@ -6,7 +6,7 @@ import { isUnderLoad } from "../model/run/shed-load.ts";
 import type { Micros } from "../model/target/operation.ts";
 
 /** No amount of traffic excuses these. */
-const AT_ANY_LOAD: readonly string[] = [
+export const AT_ANY_LOAD: readonly string[] = [
   "at-most-one-effect",
   "totals-count-once",
   "acknowledged-effect-exists",
@@ -24,10 +24,9 @@ const WITH_KEYS: readonly string[] = [
   "every-key-resolves",
 ] satisfies readonly InvariantId[];
 
-export function invariantsFor({ scenario, run }: History, invariants: readonly Invariant[]): readonly Invariant[] {
+export function invariantsFor({ scenario }: History, invariants: readonly Invariant[]): readonly Invariant[] {
   if (scenario.id !== LOAD_SCENARIO) return invariants;
-  const hasKeys = Object.values(run.endpoints).some(({ keylessContract }) => keylessContract === undefined);
-  return invariants.filter(({ id }) => AT_ANY_LOAD.includes(id) || (hasKeys && WITH_KEYS.includes(id)));
+  return invariants.filter(({ id }) => AT_ANY_LOAD.includes(id) || WITH_KEYS.includes(id));
 }
 
 /** An operation with `once` breaks no promise about keys, and its violations name no key. */

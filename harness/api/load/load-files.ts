@@ -44,7 +44,7 @@ export async function withEvidencePage(report: LoadReport, directory: string): P
   if (history === null) return report;
   try {
     const stored = await storedRun(join(directory, history));
-    // Those reports would show a key that was never sent, and advise to keep it.
+    // Those reports count keys, and have no repair for an operation without one.
     const { endpoints = {} } = stored.judgement?.history.run ?? {};
     if (report.violations[0]?.key === null && Object.values(endpoints).some((one) => one.keylessContract))
       return report;

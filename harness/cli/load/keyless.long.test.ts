@@ -23,7 +23,7 @@ test("a refused repeat is a success, and no key is sent", { timeout: 200_000 }, 
   const { code, stdout, report } = await load(
     "correct",
     ticketTarget("once"),
-    "--duration 2 --mix duplicates=50,retries=50",
+    "--duration 2 --mix duplicates=50,retries=40",
   );
   expect(code, stdout).toBe(0);
   expect(stdout).toContain("a clean repeat of sell gets 409");

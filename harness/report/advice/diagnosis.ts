@@ -87,6 +87,8 @@ function mayBeMisbooked({ violation, history, last }: Incident): boolean {
 }
 
 function provenRepair(incident: Incident): Pick<Diagnosis, keyof Evidence | "repair" | "hasStatements"> | null {
+  // These repairs are about keys, and a load sends none for an operation with `once`.
+  if (incident.history.run.endpoints[incident.last.attempt.endpoint]?.keylessContract) return null;
   for (const repair of repairsFor(incident.invariant)) {
     if (incident.recipe !== null && !fits(incident.recipe, repair.recipe)) continue;
     const evidence = repair.evidence(incident);

@@ -45,7 +45,7 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
 
 function requestWords(
   request: Recorded,
-  { labelOf, violation: { action } }: Case,
+  { history, labelOf, violation: { action } }: Case,
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { attempt } = request;
@@ -60,7 +60,7 @@ function requestWords(
   const member = memberOf(request);
   const facts = [
     ...(member === null ? [] : [member]),
-    ...(action ? [] : [key]),
+    ...(action || history.run.endpoints[attempt.endpoint]?.keylessContract ? [] : [key]),
     ...((member === null || action) && varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
     ...(varies((one) => one.attempt.credential) && attempt.credential !== undefined ? ["with another credential"] : []),
     ...(attempt.payload.kind === "invalid" ? ["invalid"] : []),
