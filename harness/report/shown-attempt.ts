@@ -7,7 +7,7 @@ export type ShownAttempt = Pick<Attempt, "key" | "caller" | "replica" | "request
 
 export function shownAttempt(attempt: Attempt, history: History): ShownAttempt {
   const { key, caller, replica, request } = attempt;
-  if (history.run.endpoints[attempt.endpoint]?.keylessContract) return { ...attempt, key: null };
+  if (history.run.endpoints[attempt.endpoint]?.keylessContract) return { key: null, caller, replica, request };
   if (key === null || actionKindIn(history) === undefined) return attempt;
   const { placement } = history.run.contract.key;
   const header = "header" in placement ? placement.header.toLowerCase() : null;

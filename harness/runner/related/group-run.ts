@@ -95,7 +95,9 @@ async function playLast({ runner, plan }: Course, step: RelatedStep): Promise<re
     if (withoutInterleavings === null) await playInterleavings(runner, plan.races, search.ms);
     return [
       ...unexplored,
-      "`explore` injects no fault into handlers, and keeps messages in their order: `run` does both",
+      isKeyless(runner.group.kind)
+        ? "`explore` injects no fault: `run` does, for `once` and `scheduled`"
+        : "`explore` injects no fault into handlers, and keeps messages in their order: `run` does both",
     ];
   }
   const killsMax = isKeyless(runner.group.kind) ? Math.max(rounds, KEYLESS_KILLS) : rounds;
