@@ -17,11 +17,14 @@ interface Sent {
 const NUMBER = /(?<=":\s*"?|=)\d+(?:\.\d+)?(?=["\s,}&]|$)/g;
 const CENTS = 100;
 
-/** A service may count in cents what its API counts in whole units, or the other way round. No counter shrinks. */
-export function isAmountOf(attempt: Attempt, change: number): boolean {
+/**
+ * A service may count in cents what its API counts in whole units, or the other way round. No counter shrinks. `setup`: as
+ * JSON. A request that pays an invoice has no amount of its own.
+ */
+export function isAmountOf(attempt: Attempt, change: number, setup = ""): boolean {
   const size = Math.abs(change);
   if (size < AMOUNT_MIN && change >= -1) return false;
-  return (requestWithoutNames(attempt).match(NUMBER) ?? []).some((text) =>
+  return (`${requestWithoutNames(attempt)} ${setup}`.match(NUMBER) ?? []).some((text) =>
     [1, text.includes(".") ? CENTS : 1 / CENTS].some((scale) => isSame(size, Number(text) * scale)),
   );
 }

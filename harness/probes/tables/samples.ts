@@ -15,6 +15,8 @@ import { type SentSample, traitsOf } from "./traits.ts";
 export interface NotedSample extends SentSample, Pick<Sample, "kind"> {
   /** For `varied`: its amount, divided by that of the plain request. */
   readonly factor?: number;
+  /** The `setup` of its operation, as JSON. */
+  readonly setup?: string;
 }
 
 export interface SampleChange extends OwnedChange {
@@ -56,7 +58,7 @@ export function samplesOf(
         stamp: one.write.kind === "state" && own.every((change) => isStamped(change, one.write.column)),
         amount:
           other === undefined
-            ? one.kind === "sum" && isAmountOf(sample.attempt, one.net)
+            ? one.kind === "sum" && isAmountOf(sample.attempt, one.net, sample.setup)
             : isInProportion(one, other, varied?.factor ?? Number.NaN),
       };
       const copies = one.write.kind === "rows" ? copiesAmong(own) : 1;

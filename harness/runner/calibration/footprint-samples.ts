@@ -82,7 +82,11 @@ async function sample(parts: Parts, plan: AttemptPlan, what: Pick<NotedSample, "
     if (what.kind === "retried") await send(parts, plan, true);
     if (what.kind === "again")
       await send(parts, { ...plan, operation: `${plan.operation}-again`, reference: plan.operation });
-    return { ...sent, ...what };
+    return {
+      ...sent,
+      ...what,
+      setup: JSON.stringify(parts.stage.target.file.operations[sent.attempt.endpoint]?.setup ?? {}),
+    };
   });
 }
 
