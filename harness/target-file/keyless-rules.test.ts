@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { Failure } from "../core/fail.ts";
 import { mistakesIn } from "../dev/testing/target-text.ts";
+import { parseTarget } from "./target-file.ts";
 
 const SHOP = `name: shop
 urls: [http://localhost:3000]
@@ -53,4 +56,11 @@ test.each([
 test("a race of one says how to get a second member", async () => {
   const text = SHOP.replace(/ {2}late:.*\n/, "").replace("[early, late]", "[early]");
   expect(await mistakesIn(text)).toEqual([expect.stringMatching(/^17:\d+: .*or write its name twice/)]);
+});
+
+test("each action gets a group with the steps that it needs, also from its race", () => {
+  const written = parse(SHOP.replace("caller: ben }", "caller: ben, once: host }"));
+  const { file } = parseTarget(written, ".", (mistakes) => new Failure("usage", JSON.stringify(mistakes)), null);
+  const steps = Object.entries(file.related ?? {}).map(([name, { setup = {} }]) => `${name}: ${Object.keys(setup)}`);
+  expect(steps).toEqual(["seat: host", "pay: invoice", "remind: notice", "late: host"]);
 });

@@ -3,7 +3,7 @@ import { groupOutlinesOf, groupsIn } from "../model/target/related.ts";
 import type { Setup } from "../model/target/setup.ts";
 import type { Delivery, DescribedTarget, TargetFile } from "../model/target/target.ts";
 import { operationsOf, withDeliveries } from "./deliveries.ts";
-import { isOnlyMember, setupOfDelivery, setupOfGroup } from "./related-groups.ts";
+import { isOnlyMember, setupOfDelivery, wholeSetupOf } from "./related-groups.ts";
 
 export const PARTS = ["operations", "deliveries", "related"] as const;
 export type Part = (typeof PARTS)[number];
@@ -77,7 +77,7 @@ function withGroups(whole: TargetFile): TargetFile {
   const groups = groupsIn(whole);
   const related = Object.entries(groups).map(([name, group]) => [
     name,
-    { ...group, setup: setupOfGroup({ ...whole, related: groups }, name) },
+    { ...group, setup: wholeSetupOf({ ...whole, related: groups }, name) },
   ]);
   return {
     ...file,

@@ -29,6 +29,17 @@ export function setupOfGroup(file: unknown, group: string): Json {
   return Object.fromEntries(steps.filter(([name], index) => steps.findIndex(([first]) => first === name) === index));
 }
 
+/** As `setupOfGroup`. An operation that meets only itself may also need the steps of a race in which it takes part. */
+export function wholeSetupOf(file: unknown, group: string): Json {
+  const own = setupOfGroup(file, group);
+  const [member, other] = membersOf(file, group);
+  if (member === undefined || other !== undefined) return own;
+  const lacking = namesIn(JSON.stringify(mapIn(file, ["operations", member]))).filter((name) => !(name in own));
+  const setups = groupsWith(file, member).map((one) => setupOfGroup(file, one));
+  const isNeeded = (steps: Json): boolean => Object.keys(own).length === 0 || lacking.some((name) => name in steps);
+  return { ...setups.find(isNeeded), ...own };
+}
+
 /** The names of the steps that a member gets from its groups. */
 export function sharedStepsOf(file: unknown, member: string): readonly string[] {
   return groupsWith(file, member).flatMap((group) => Object.keys(setupOfGroup(file, group)));
