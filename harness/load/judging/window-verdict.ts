@@ -2,6 +2,7 @@
 
 import { callShares } from "../../judge/evidence/untied-calls.ts";
 import { invariants } from "../../judge/invariants/list.ts";
+import { oncePerObject } from "../../judge/invariants/once-per-object.ts";
 import { type Finding, judge, weight } from "../../judge/judge.ts";
 import { undeclaredCallReasons } from "../../judge/undeclared-calls.ts";
 import type { Share } from "../../model/run/footprint.ts";
@@ -89,9 +90,10 @@ function reported({ invariant, verdict, history }: Finding, path: string, subjec
   if (first === undefined) return [];
   const { kind, harm, message, expected, actual, key } = first;
   const attempts = first.attempts.slice(0, ATTEMPTS_LISTED_MAX).flatMap((id) => byId.get(id) ?? []);
+  const isKeyless = attempts.some(({ attempt }) => history.run.endpoints[attempt.endpoint]?.keylessContract);
   const violation: LoadViolation = {
     invariant: invariant.id,
-    statement: invariant.statement,
+    statement: (isKeyless && harm === "twice" ? oncePerObject : invariant).statement,
     kind,
     ...(harm && { harm }),
     count: verdict.violations.length,
