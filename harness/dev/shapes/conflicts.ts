@@ -53,7 +53,8 @@ export function conflictOf(axes: Partial<Axes>): string | undefined {
   if (axes.RELATED !== undefined && (axes.DEFECT ?? "none") !== "none") return "a run of related messages sends no key";
   if (axes.RELATED === "page-race" && axes.STORE === "sqlite") return "SQLite runs one transaction at a time";
   if (axes.KEYLESS !== undefined) {
-    if ((axes.DEFECT ?? "none") !== "none" || axes.RELATED !== undefined) return "its one action takes no key";
+    if ((axes.DEFECT ?? "none") !== "none" || axes.MECHANISM === "none" || axes.RELATED !== undefined)
+      return "its one action takes no key, and has defects of its own";
     if ((axes.WORKER ?? "none") !== "none" || axes.RARE !== undefined) return "a bill has no job and no bonus";
     if (axes.SHAPE === "capture" || axes.SHAPE === "redeem") return "the bill is the resource of the action";
   }

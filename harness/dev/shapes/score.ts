@@ -33,6 +33,17 @@ const RELATED_REPAIRS: Record<NonNullable<Axes["RELATED"]>, readonly string[]> =
   "stale-overwrites": ["apply-only-newer-events"],
 };
 
+const KEYLESS_REPAIRS: Record<ReturnType<typeof keylessOf>["defect"], readonly string[]> = {
+  right: [],
+  "both-fit": [],
+  "no-check": ["skip-what-is-done", "check-the-limit"],
+  "check-then-act": ["guard-the-write", "claim-each-item"],
+  "two-commits": ["commit-state-with-effect"],
+  "swallowed-error": ["leave-failed-work-open"],
+  "refusal-moves-money": ["refuse-before-writing"],
+  "lost-update": ["update-in-place"],
+};
+
 const RESULTS = {
   broken: { fail: "found", pass: "missed", inconclusive: "inconclusive", error: "error" },
   correct: { pass: "passed", fail: "accused", inconclusive: "inconclusive", error: "error" },
@@ -53,8 +64,9 @@ export function resultOf(trial: Trial, stage: "first" | "answered"): string {
 export function adviceOf(trial: Trial): "right" | "wrong" | "absent" | undefined {
   if (resultOf(trial, "answered") !== "found") return undefined;
   const { repair, causes = [] } = trial.answered;
-  const { RELATED, DEFECT } = trial.axes;
-  const right = RELATED === undefined ? REPAIRS[DEFECT] : RELATED_REPAIRS[RELATED];
+  const { RELATED, DEFECT, KEYLESS } = trial.axes;
+  const ofGroup = KEYLESS ? KEYLESS_REPAIRS[keylessOf(trial.axes).defect] : RELATED && RELATED_REPAIRS[RELATED];
+  const right = ofGroup ?? REPAIRS[DEFECT];
   const isWrong = (one: string | null | undefined): boolean => !!one && !right.includes(one);
   if ([repair, ...causes].some(isWrong)) return "wrong";
   return repair === undefined ? "absent" : "right";

@@ -6,6 +6,9 @@ import type { Evidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
 import { rightEnds } from "./related-sequences.ts";
 
+/** A row with such a word in place of its usual one says that it had no effect. */
+const FAILED = /^(failed|failure|error|declined|rejected|refused|denied)$/i;
+
 /** For a measure that differs from `due`. Null: a correct service makes this difference. */
 export function keylessDifference(
   evidence: Evidence,
@@ -18,10 +21,23 @@ export function keylessDifference(
   const mayFollow = trial.isUnfinished && (evidence.kind !== "race" || measure.source === "response");
   const isOpen = mayFollow || (evidence.kind === "once" && winnersOf(trial).length === 0);
   if ((isOpen && !isMore && !isGivenUp(evidence, trial)) || isCutAtCall(evidence, measure, trial, due)) return null;
+  if (isMore && hasOnlyFailedSurplus(measure, trial, due)) return null;
   const isGuarded = isRightInTurn(evidence, measure);
   const columns = measure.source !== "call" && (trial.fault || !isGuarded) ? measure.newsIn(trial, due) : [];
   const needs = measure.source === "call" ? doubtOfCall : doubtOfWrite;
   return { due, columns, needs: needs(evidence, measure, trial, due) };
+}
+
+/** Each surplus row records an attempt that failed or lost, such as a payment with the status `failed`. */
+function hasOnlyFailedSurplus(measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
+  if (measure.source !== "table" || measure.kind !== "count" || measure.isNeverDue) return false;
+  return measure.columns.some((column) => {
+    const [found, usual] = [column.valueIn(trial), column.valueIn(due)];
+    if (typeof found !== "string" || typeof usual !== "string" || column.isCountedColumn) return false;
+    const words = found.split(", ");
+    const others = words.filter((word) => !FAILED.test(word));
+    return words.length === measure.valueIn(trial) && others.join(", ") === usual;
+  });
 }
 
 /** After a fault, its retries were refused for as long as the owner says that a claim can last. */
@@ -86,6 +102,8 @@ function doubtOfCall(evidence: Evidence, measure: Measure, trial: RelatedTrial, 
 
 function doubtOfWrite(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): Needs {
   if (measure.has("shared")) return measure.isLarger(trial, due) ? "serial-name" : "never";
+  // What each repeat writes may be a log, and a fault may cut it short. If it is an effect, the repeat shows that.
+  if (trial.fault && !isRightInTurn(evidence, measure.rows ?? measure)) return "quantity-name";
   if (measure.source === "response" || movesKnownAmount(evidence, measure, trial, due)) return "plain-name";
   // It may note an attempt that failed or lost.
   if (measure.isNeverDue) return measure.kind === "count" ? "answer" : "quantity-name";

@@ -98,6 +98,7 @@ test("a table that each click writes is tried too, and would raise its question"
     ["clean", "", {}],
     ["clean", "a", after(1)],
     ["repeat", "a a", after(2)],
+    ["at-once", "a a", after(2)],
   ]);
   expect(proofOf(history)).toEqual(["ledger, 1 row: fails fails", "audit_log, 1 row: asks asks"]);
 });

@@ -8,7 +8,10 @@ import type { Place } from "./place.ts";
 /** The setup of a scheduled run makes at least so many items due. */
 const ITEMS_MIN = 2;
 
-/** The trials that wrote here, and ended right. If every repeat differs, the run asks about the place, and any will do. */
+/**
+ * The trials that wrote here, and ended right. If every repeat differs, the run asks about the place. Then any trial will
+ * do but the plain repeat, which a missing write would make right.
+ */
 export function keylessVictims(evidence: GroupEvidence, measure: Measure): readonly RelatedTrial[] {
   const writers = evidence.trials.filter(
     (trial) => trial.kind !== "clean" && trial.kind !== "idle" && shareIn(evidence, measure, trial) !== 0,
@@ -16,7 +19,7 @@ export function keylessVictims(evidence: GroupEvidence, measure: Measure): reado
   const right = writers.filter((trial) =>
     rightEnds(evidence, measure, trial).some((end) => measure.isWrittenIn(end) && measure.isEqual(end, trial)),
   );
-  return right.some(({ fault }) => fault === undefined) ? right : writers;
+  return right.some(({ fault }) => fault === undefined) ? right : writers.filter(({ kind }) => kind !== "repeat");
 }
 
 /** What the click, one item, or one winner of a trial adds. `writer`: the winner is one that writes there. */
