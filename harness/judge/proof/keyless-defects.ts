@@ -24,8 +24,7 @@ export function keylessVictims(evidence: GroupEvidence, measure: Measure): reado
 
 /** What the click, one item, or one winner of a trial adds. `writer`: the winner is one that writes there. */
 export function shareIn(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, writer = measure): number {
-  const actors = evidence.alone(evidence.kind === "race" ? winnersOf(trial) : evidence.members);
-  const alone = actors.findLast((one) => writer.sizeIn(one) !== 0);
+  const alone = actorOf(evidence, writer, trial);
   return alone === undefined ? 0 : minus(measure.valueIn(alone), measure.inOrder[0]) / itemsOf(evidence, writer);
 }
 
@@ -43,13 +42,16 @@ export function itemsOf(evidence: GroupEvidence, measure: Measure): number {
 
 /** The columns of a trial that has `copies` more of its rows or calls. A second row says what the first one says. */
 export function copiedColumns(evidence: GroupEvidence, rows: Measure, trial: RelatedTrial, copies: number) {
+  const alone = actorOf(evidence, rows, trial);
   const added = copies * shareIn(evidence, rows, trial);
   return rows.columns.flatMap((column): readonly (readonly [Measure, number | string])[] => {
     const value = column.valueIn(trial);
     if (typeof value === "number") return [[column, minus(value, -copies * shareIn(evidence, column, trial, rows))]];
-    const texts = value?.split(", ") ?? [];
-    if (texts.length === 0) return [];
-    return [[column, (added > 0 ? [...texts, ...texts.slice(-added)] : texts.slice(0, added)).join(", ")]];
+    const usual = textsOf(alone && column.valueIn(alone)).slice(-Math.abs(added));
+    const texts = textsOf(value);
+    const without = (all: readonly string[], text: string) => all.toSpliced(all.indexOf(text), 1);
+    const changed = added > 0 ? [...texts, ...usual].sort() : usual.reduce(without, texts);
+    return texts.length === 0 ? [] : [[column, changed.join(", ")]];
   });
 }
 
@@ -61,4 +63,14 @@ export function excusesAfter({ fault }: RelatedTrial, measure: Measure): Place["
   if (measure.hasAmount) return {};
   if (measure.source === "call") return { second: excuse, missing: excuse };
   return fault.besideCall === undefined ? {} : { missing: excuse };
+}
+
+/** The clean trial of the action, or of a winner that writes here. */
+function actorOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial): RelatedTrial | undefined {
+  const actors = evidence.alone(evidence.kind === "race" ? winnersOf(trial) : evidence.members);
+  return actors.findLast((one) => measure.sizeIn(one) !== 0);
+}
+
+function textsOf(value: number | string | undefined): readonly string[] {
+  return value === undefined ? [] : String(value).split(", ");
 }
