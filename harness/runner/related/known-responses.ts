@@ -40,12 +40,32 @@ export class KnownResponses {
 
   /** It is what a clean first request or its repeat got. */
   saysDone(outcome: Outcome): boolean {
-    return outcome.kind === "responded" && this.#done.some((pattern) => matches(pattern, outcome));
+    return this.#patternOf(outcome) !== undefined;
+  }
+
+  /**
+   * For a duplicate whose first request is still at work. A redirect leads to the present state. So may a page whose text
+   * differs too much to be learned.
+   */
+  promisesEffect(outcome: Outcome): boolean {
+    const pattern = this.#patternOf(outcome);
+    return pattern !== undefined && !isRedirect(pattern.status) && (hasText(pattern) || isRefusal(outcome));
+  }
+
+  #patternOf(outcome: Outcome): ResponsePattern | undefined {
+    if (outcome.kind !== "responded") return undefined;
+    return this.#done.find(
+      (one) => matches(one, outcome) && (hasText(one) || !isRefusal(outcome) || !saysInProgress(outcome)),
+    );
   }
 }
 
 export function isRedirect(status: number): boolean {
   return status >= 300 && status < 400;
+}
+
+function hasText(pattern: ResponsePattern): boolean {
+  return "pointer" in pattern;
 }
 
 /** The narrowest one that fits all samples. */

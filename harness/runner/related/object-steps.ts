@@ -8,7 +8,6 @@ import type { Group, Member } from "./group.ts";
 import { underFault } from "./handler-fault.ts";
 import { holdingCommit } from "./held-commit.ts";
 import { interleaveAgain } from "./interleave.ts";
-import { isRedirect } from "./known-responses.ts";
 import type { Trial, TrialTools } from "./trial.ts";
 
 /** The pauses before a refused message comes again. */
@@ -87,11 +86,10 @@ export class ObjectSteps {
     const told: Outcome[] = [];
     let duplicate: Promise<void> | undefined;
     const meanwhile = (): Promise<void> => {
-      // A redirect leads to the present state, and claims nothing.
       duplicate = trial
         .send([member], () => replica + 1)
         .then((outcomes) => {
-          told.push(...outcomes.filter((one) => one.kind === "responded" && !isRedirect(one.status)));
+          told.push(...outcomes.filter((one) => responses?.promisesEffect(one)));
         });
       return untilEndedOrBlocked(duplicate, 2 * (this.#tookMs.get(member) ?? 0));
     };
