@@ -20,7 +20,9 @@ export function serve(service: Service, port: number): void {
   createServer((request, response) => {
     const respond = ([status, body]: Response): void => {
       if (response.headersSent) return;
-      response.writeHead(status, { "content-type": "application/json", ...(status === 409 && { "retry-after": "1" }) });
+      // Without a key, a 409 is final.
+      const isBusy = status === 409 && service.axes.KEYLESS === undefined;
+      response.writeHead(status, { "content-type": "application/json", ...(isBusy && { "retry-after": "1" }) });
       response.end(body && JSON.stringify(body));
     };
     route(service, request, respond).catch((error: Error) => respond([500, { error: error.message }]));
