@@ -2,8 +2,8 @@
 import { suggestion } from "../core/nearest-name.ts";
 import { isMap, type Json, listIn, mapIn, type Path, valueIn } from "./file-value.ts";
 import { found, type Mistake } from "./mistake.ts";
-import { groupNamesIn, groupsWith, sharedStepsOf } from "./related-groups.ts";
-import { namesAt } from "./related-rules.ts";
+import { groupNamesIn, groupsWith, membersOf, sharedStepsOf } from "./related-groups.ts";
+import { namesAt, relatedRules } from "./related-rules.ts";
 
 const MARKER = "operation";
 
@@ -79,7 +79,10 @@ function callerProblem(file: Json, name: string): string | null {
         : `add \`callers: { ${caller}: { headers: … } }\``;
     return `found the unknown name ${found(caller)}, expected one from \`callers\`: ${fix}`;
   }
-  if (once !== undefined || scheduled || groupsWith(file, name).length > 0) return null;
+  // A mistyped member is reported where it stands.
+  const isMistyped =
+    relatedRules(file).length > 0 || groupNamesIn(file).some((one) => membersOf(file, one).length === 0);
+  if (once !== undefined || scheduled || isMistyped || groupsWith(file, name).length > 0) return null;
   return "found it on an operation with a key, which every caller sends: remove it, or add the operation to a group with `race`";
 }
 

@@ -140,5 +140,5 @@ function expectation(issue: Issue, forms: readonly Form[], value: unknown): stri
   }
   const words = forms.length === 0 ? "another value" : orWords(forms);
   const isBare = typeof value === "number" || typeof value === "boolean";
-  return form?.type === "string" && isBare ? `${words}, in quotes` : words;
+  return form?.type === "string" && isBare && !(value === true && form.title) ? `${words}, in quotes` : words;
 }

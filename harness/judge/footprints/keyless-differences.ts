@@ -21,7 +21,9 @@ export function keylessDifference(
   const mayFollow = trial.isUnfinished && (evidence.kind !== "race" || measure.source === "response");
   const isOpen = mayFollow || (evidence.kind === "once" && winnersOf(trial).length === 0);
   if ((isOpen && !isMore && !isGivenUp(evidence, trial)) || isCutAtCall(evidence, measure, trial, due)) return null;
-  if (isMore && hasOnlyFailedSurplus(measure, trial, due)) return null;
+  // An amount in such a row may still count, as in a ledger without balances.
+  if (isMore && hasOnlyFailedSurplus(measure, trial, due))
+    return measure.hasAmount && !measure.isCounted ? { due, needs: "never" } : null;
   const isGuarded = isRightInTurn(evidence, measure);
   const columns = measure.source !== "call" && (trial.fault || !isGuarded) ? measure.newsIn(trial, due) : [];
   const needs = measure.source === "call" ? doubtOfCall : doubtOfWrite;

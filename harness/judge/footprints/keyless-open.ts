@@ -12,8 +12,25 @@ export function openIn(evidence: GroupEvidence): readonly string[] {
 }
 
 /** What is no failure, but worth a note. */
-export function givenUpIn(evidence: GroupEvidence): readonly string[] {
-  const trial = isKeyless(evidence.kind) && evidence.trials.find((one) => isGivenUpAtCall(evidence, one));
+export function notesOn(evidence: GroupEvidence): readonly string[] {
+  return isKeyless(evidence.kind) ? [...givenUpIn(evidence), ...repeatedIn(evidence)] : [];
+}
+
+/** Each names the trial with the most calls, since a run may repeat its whole batch. */
+function repeatedIn(evidence: GroupEvidence): readonly string[] {
+  const once = evidence.clean(evidence.members);
+  if (once === undefined) return [];
+  return comparedIn(evidence).flatMap((call) => {
+    const [worst] = evidence.trials
+      .filter((one) => call.isLarger(one, once) && isCutAtCall(evidence, call, one, once))
+      .sort((one, other) => call.sizeIn(other) - call.sizeIn(one));
+    if (worst === undefined) return [];
+    return `after ${sentIn(worst)}, ${evidence.siteOf(call).name} came ${call.sizeIn(worst)} times instead of ${call.sizeIn(once)}. Such a call cannot commit with a write, so it is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``;
+  });
+}
+
+function givenUpIn(evidence: GroupEvidence): readonly string[] {
+  const trial = evidence.trials.find((one) => isGivenUpAtCall(evidence, one));
   if (!trial) return [];
   return [
     `after ${sentIn(trial)}, the work was never finished. That is no failure: ${trial.fault?.besideCall} cannot commit with a write, so a service must either repeat it or give it up`,

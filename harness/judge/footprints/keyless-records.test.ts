@@ -41,3 +41,8 @@ test("a log of each click that a fault has cut short raises a question, and is n
   expect(findingsOf(logged(1, 200), logged(2, 609), rows("paid"))).toEqual(["t2?"]);
   expect(findingsOf(logged(1, 200), logged(2, 609), logged(1, 409))).toEqual(["t2?", "t2.c1?"]);
 });
+
+test("a failed row with an amount raises a question, because a ledger may add it up", () => {
+  const paid = { ...rows("paid"), "t1.c1": 900 };
+  expect(findingsOf(paid, paid, { ...rows("failed, paid"), "t1.c1": 1800 })).toEqual(["t1?"]);
+});

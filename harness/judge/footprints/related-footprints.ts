@@ -3,8 +3,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { Footprints, WatchedTables } from "../../model/run/footprint.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import { isKeyless } from "../../model/target/related.ts";
-import { isCutAtCall } from "./keyless-differences.ts";
-import { givenUpIn, openIn } from "./keyless-open.ts";
+import { notesOn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
 import { isInterruptedCall } from "./related-rule.ts";
@@ -101,20 +100,16 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
     (one) =>
       one.kind === "count" &&
       trials.some((trial) => {
-        const due = evidence.clean([...new Set(trial.sent)]);
-        return (
-          due &&
-          one.isLarger(trial, due) &&
-          (isKeyless(kind) ? isCutAtCall(evidence, one, trial, due) : isInterruptedCall(one, trial, due))
-        );
+        const due = evidence.clean(trial.sent);
+        return due && !isKeyless(kind) && one.isLarger(trial, due) && isInterruptedCall(one, trial, due);
       }),
   );
   return [
     ...omitted,
-    ...givenUpIn(evidence),
+    ...notesOn(evidence),
     ...repeated.map(
       (one) =>
-        `after a fault, a handler repeated ${evidence.siteOf(one).name}. ${isKeyless(kind) ? "Such a call cannot commit with a write, so it" : "Without keys, such a call"} is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,
+        `after a fault, a handler repeated ${evidence.siteOf(one).name}. Without keys, such a call is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,
     ),
     ...(kind === "inOrder" && ignoredFields === null && histories.length > 0
       ? [

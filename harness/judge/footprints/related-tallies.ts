@@ -90,7 +90,7 @@ function tallyOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial)
   // An effect has two rows that differ. Only the owner knows whether that column makes them two things.
   const [asked = measure] = measure.isCounted ? (difference.columns ?? []) : [];
   // A job that looks seldom is not seen.
-  const mayBeClaimed = executions === 0 && trial.fault && evidence.kind === "scheduled";
+  const mayBeClaimed = executions === 0 && trial.fault && evidence.kind === "scheduled" && !evidence.hasWaited;
   const permit = mayBeClaimed ? LONG_CLAIM : mayAwaitJob ? SLOW_JOB : permitOf(evidence, measure, executions);
   return {
     ...place,

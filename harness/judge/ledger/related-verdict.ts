@@ -8,6 +8,7 @@ import { isLost, isTwice } from "./harm.ts";
 import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 
 const OTHERS_NAMED_MAX = 3;
+const REFUSED_BY_BODY = ". If one of these responses is a refusal, describe it in `refused` of its operation";
 
 /** `hasEqualTimes`: it judges only the trials with equal timestamps, and otherwise all others. */
 export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes = false): Verdict {
@@ -46,7 +47,9 @@ function accuse(entry: RelatedEntry): Violation | null {
   const isMissing = group.kind !== "inOrder" || (trial.fault !== undefined && old === undefined);
   const also = others.slice(0, OTHERS_NAMED_MAX).map(({ site }) => site);
   const isTooMany = winnersOf(trial).length > (group.winners ?? Infinity);
-  const limit = isTooMany ? `. related.${group.name}.winners allows ${group.winners}` : "";
+  const limit = isTooMany
+    ? `. related.${group.name}.winners allows ${group.winners}${trial.kind === "clean" ? REFUSED_BY_BODY : ""}`
+    : "";
   const refused = Object.entries(trial.refused).map(([member, last]) => `. ${member} got only ${last}`);
   return {
     ...violation(use.attempts, {

@@ -1,12 +1,11 @@
 /** What a planted defect is for an action without a key: one click, one item of a run, or one winner, twice or not at all. */
+
 import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
+import { ITEMS_MIN } from "../../model/run/tolerances.ts";
 import type { GroupEvidence } from "../footprints/related-evidence.ts";
 import { type Measure, minus } from "../footprints/related-measure.ts";
 import { rightEnds } from "../footprints/related-sequences.ts";
 import type { Place } from "./place.ts";
-
-/** The setup of a scheduled run makes at least so many items due. */
-const ITEMS_MIN = 2;
 
 /**
  * The trials that wrote here, and ended right. If every repeat differs, the run asks about the place. Then any trial will

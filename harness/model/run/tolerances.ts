@@ -218,6 +218,8 @@ export const JUDGED_KEYS_MAX = 2_000;
 export const VERSION_STEP_MAX = 3;
 /** A number that this many trials of a group share is no id. */
 export const USUAL_TRIALS_MIN = 3;
+/** The setup of a scheduled run makes at least so many items due. */
+export const ITEMS_MIN = 2;
 /** A larger number in a column may be a time: the seconds from 1970 to 2001. */
 export const EPOCH_SECONDS_MIN = 1e9;
 

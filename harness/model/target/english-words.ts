@@ -14,6 +14,9 @@ export const ABOUT_THE_KEY = /idempot|(?<![a-z])key(?![a-z])|duplicate|conflict|
 /** A conflict says that the work is done, so waiting will not help: "order already paid". */
 export const ALREADY_DONE = /already.?(exists|paid|captured|charged|completed|processed)/i;
 
+/** A body or a redirect refuses, whatever its status: `"ok": false`, `"error": "full"`, `?error=full`. */
+export const SAYS_NO = /"(ok|success|accepted)"\s*:\s*false|"errors?"\s*:\s*("[^"]|\[\s*[^\]\s]|\{\s*")|[?&]error\b/i;
+
 /** What is already there may be the key or the request itself: "request already exists". Then a retry can still succeed. */
 export const KEY_OR_REQUEST = /key|request/i;
 

@@ -56,17 +56,27 @@ export async function takeDueItems(runner: Runner, trial: Trial): Promise<void> 
 }
 
 /**
- * A fault may leave a lock that keeps out all later runs. Then the trials since the first fault show nothing, so they are
- * dropped. Resolves to the reason, as a sentence.
+ * A fault may leave a lock that keeps out all later runs. Their trials then show nothing, so they are dropped. The trial
+ * of that fault stays only if its last run has waited for the lock. Resolves to why the others cannot show a pass.
  */
-export async function dropIfLocked(runner: Runner): Promise<readonly string[]> {
+export async function dropIfLocked(runner: Runner, hasWaited: boolean): Promise<readonly string[]> {
   const { bookings, trials } = runner;
   const first = trials.findIndex(({ plan }) => plan.kind === "fault");
   if (!bookings.takesAll || first < 0 || (await shareDone(runner, trials.at(-1))) !== 0) return [];
-  trials.splice(first);
-  return [
-    "since a fault, no run handles any item. If a lock expires later, shorten it for the test, and give that as `work.comesBackMs`",
-  ];
+  const shares = await Promise.all(trials.map((trial) => shareDone(runner, trial)));
+  const lastAtWork = Math.max(
+    first,
+    shares.findLastIndex((share) => share > 0),
+  );
+  // A run may have left the lock before its first item.
+  const isNext = (shares[lastAtWork] ?? 0) >= 1 && trials[lastAtWork + 1]?.plan.kind === "fault";
+  const locking = lastAtWork + Number(isNext);
+  const words = trials[locking]?.plan.words;
+  trials.splice(locking + Number(hasWaited));
+  const advice = hasWaited
+    ? "A lock seems to last for longer than `work.comesBackMs`"
+    : "If a lock expires later, shorten it for the test, and give that as `work.comesBackMs`";
+  return [`since ${words}, no run handles any item. ${advice}`];
 }
 
 /** The second of two runs in a row has changed the items again. Then each run is longer than the last. */

@@ -53,7 +53,7 @@ export async function runGroup(
   if (course !== first || !isDone) await playOrders(course, step, false);
   const omitted = [...course.omitted, ...(await playLast(course, step))];
   await course.runner.play(course.plan.twins);
-  const obstacles = tools.stage.target.file.work?.comesBackMs === undefined ? await dropIfLocked(course.runner) : [];
+  const obstacles = await dropIfLocked(course.runner, tools.stage.target.file.work?.comesBackMs !== undefined);
   const group = await recordOf(course.runner, { beganMs, omitted, obstacles, isQuiet: late.isQuiet });
   return step.search?.do === "fuzz" ? { ...group, hasRandomTrials: true } : group;
 }

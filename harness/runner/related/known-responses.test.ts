@@ -38,3 +38,16 @@ test("a redirect and a long page promise nothing", () => {
 test("a server error never means done", () => {
   expect(learned(() => got(500, "")).isAccepted(got(500, ""))).toBe(false);
 });
+
+test("a loser of a race may get the status of a winner", () => {
+  const sentTo = (location: string) => ({ ...got(303, ""), headers: { location } }) as Outcome;
+  const winning = (...wins: Outcome[]) => {
+    const responses = new KnownResponses(smallTarget.contract, operation.parse({ request: { path: "/book" } }));
+    responses.learnWins(wins);
+    return (outcome: Outcome) => responses.isAccepted(outcome);
+  };
+  const bodies = ['{"ok":true,"error":null,"errors":[],"soldOut":true}', '{"ok":false}', '{"error":"full"}'];
+  expect(bodies.map((text) => got(200, text)).map(winning(got(200, '{"ok":true}')))).toEqual([true, false, false]);
+  const pages = ["/bookings/QXZ?new=1", "/shows/7", "/bookings/9?error=full"].map(sentTo);
+  expect(pages.map(winning(sentTo("/bookings/1"), sentTo("/bookings/2")))).toEqual([true, false, false]);
+});

@@ -1,5 +1,6 @@
 /** What the responses to a request without a key mean. Its repeat may be refused, redirected, or given the present state. */
 import { type Contract, matches, type ResponsePattern } from "../../model/target/contract.ts";
+import { SAYS_NO } from "../../model/target/english-words.ts";
 import { readMeaning } from "../../model/target/meaning.ts";
 import type { Outcome, Responded } from "../../model/target/operation.ts";
 import { saysInProgress } from "../../model/target/retry-signal.ts";
@@ -12,6 +13,8 @@ export class KnownResponses {
   readonly #contract: Contract;
   readonly #operation: TargetOperation;
   #done: readonly ResponsePattern[] = [];
+  /** Only in a race: what it got when it came alone. */
+  #wins: readonly Responded[] = [];
 
   constructor(contract: Contract, operation: TargetOperation) {
     this.#contract = contract;
@@ -26,6 +29,11 @@ export class KnownResponses {
     this.#done = [firsts, repeats.filter(meansDone)].flatMap(patternOf);
   }
 
+  /** For a member of a race, from samples in which it came alone. */
+  learnWins(outcomes: readonly Outcome[]): void {
+    this.#wins = outcomes.filter((one): one is Responded => one.kind === "responded" && this.isAccepted(one));
+  }
+
   /** What clean first requests and their repeats got. */
   get done(): readonly ResponsePattern[] {
     return this.#done;
@@ -33,7 +41,7 @@ export class KnownResponses {
 
   /** A redirect is a success, unless `success` names another one. */
   isAccepted(outcome: Outcome): boolean {
-    if (outcome.kind !== "responded") return false;
+    if (outcome.kind !== "responded" || this.#isLoss(outcome)) return false;
     const isRedirected = isRedirect(outcome.status) && !this.#operation.success.some(isRedirect);
     return isRedirected || readMeaning(this.#contract, this.#operation, outcome).success || this.saysDone(outcome);
   }
@@ -52,6 +60,14 @@ export class KnownResponses {
     return pattern !== undefined && !isRedirect(pattern.status) && (hasText(pattern) || isRefusal(outcome));
   }
 
+  /** A loser may get the status of a winner. Its words say no, or it is sent to another page. */
+  #isLoss(outcome: Responded): boolean {
+    const [page, other] = new Set(this.#wins.map(pageOf));
+    if (page === undefined) return false;
+    const isElsewhere = page !== "" && other === undefined && pageOf(outcome) !== page;
+    return isElsewhere || (saysNo(outcome) && !this.#wins.some(saysNo));
+  }
+
   #patternOf(outcome: Outcome): ResponsePattern | undefined {
     if (outcome.kind !== "responded") return undefined;
     return this.#done.find(
@@ -62,6 +78,16 @@ export class KnownResponses {
 
 export function isRedirect(status: number): boolean {
   return status >= 300 && status < 400;
+}
+
+/** The path of a redirect, without its ids. Empty for any other response. */
+function pageOf({ status, headers }: Responded): string {
+  const path = (headers["location"] ?? "").replace(/^\w+:\/\/[^/]*|[?#].*/g, "");
+  return isRedirect(status) ? path.replace(/[^/]*[\dA-Z][^/]*/g, "*") : "";
+}
+
+function saysNo({ headers, body }: Responded): boolean {
+  return SAYS_NO.test(`${headers["location"]} ${body.text}`);
 }
 
 function hasText(pattern: ResponsePattern): boolean {

@@ -1,4 +1,5 @@
 /** Waits for the last work of a group, and records what each of its trials has left behind. */
+import { counted } from "../../core/counted.ts";
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import { ACCEPTED, type RelatedGroup } from "../../model/run/related.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
@@ -60,8 +61,15 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
       (call) =>
         `the stand-in refused ${siteOf(call)}: add \`${routeLine({ ...call, ...(call.made.parameter && { parameter: call.made.parameter }) })}\``,
     );
+  const refusesRepeats = repeat !== undefined && isRefusal(repeat);
+  const doubled = refusesRepeats ? trials.filter(({ successes }) => successes > 1).length : 0;
   const omitted = [
     ...unwatched,
+    ...(doubled > 0
+      ? [
+          `${name} refuses a repeat, but accepted two requests in ${counted(doubled, "trial")}. Whatever it does outside of the watched tables and calls may have happened twice`,
+        ]
+      : []),
     ...played.omitted,
     ...(overwritten.length > 0
       ? [`${overwritten.join(", ")}: all objects of ${name} share the row, so its state was not compared`]
@@ -83,7 +91,7 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
     kind,
     members: members.map((one) => one.name),
     ...(winners !== undefined && { winners }),
-    ...(repeat && isRefusal(repeat) && { refusesRepeats: true }),
+    ...(refusesRepeats && { refusesRepeats: true }),
     ...(isKeyless(kind) && comesBackMs !== undefined && { hasWaited: true }),
     tables,
     isQuiet,

@@ -86,6 +86,16 @@ function unseenIn({ name, kind, members }: Group): readonly string[] {
     : [];
 }
 
+/** What differs between two samples of a response is an id. */
+async function learnWins(runner: ObjectRunner, member: Member): Promise<void> {
+  const outcomes: Outcome[] = [];
+  for (const replica of [0, 1])
+    await runner.playOwn(trialOf("clean", []), async (trial) =>
+      outcomes.push(...(await trial.send([member], () => replica))),
+    );
+  member.responses?.learnWins(outcomes);
+}
+
 /** The first requests fill caches, and make the rows that all objects share. They also show how a secret is read. */
 async function warmUp(runner: ObjectRunner): Promise<Trial> {
   const { target, running } = runner.tools.stage;
@@ -110,6 +120,7 @@ async function warmUp(runner: ObjectRunner): Promise<Trial> {
   const samples = Math.max(running.urls.length, kind === "once" ? 2 : 1);
   for (let replica = 0; replica < samples; replica += 1) await play(replica);
   if (kind === "once") members[0]?.responses?.learn(firsts, repeats);
+  if (kind === "race") for (const member of members) await learnWins(runner, member);
   const [first] = runner.trials;
   if (first === undefined) throw new Error("the target has no URL");
   return first;

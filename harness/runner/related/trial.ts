@@ -32,6 +32,8 @@ export class Trial implements RelatedObject {
   /** It has not reached its situation, so it takes no further steps and is not judged. */
   isMoot = false;
   readonly messages: Message[] = [];
+  /** How many responses had a status below 400. */
+  successes = 0;
   readonly #tools: TrialTools;
   readonly #names: OperationNames;
   readonly #sent: string[] = [];
@@ -104,6 +106,7 @@ export class Trial implements RelatedObject {
       const outcome = landed[index]?.outcome;
       if (outcome !== undefined && isAccepted(member, outcome)) {
         this.#accepted.add(member);
+        if (outcome.kind === "responded" && outcome.status < 400) this.successes += 1;
         if (member.isOpening) this.response = outcome;
       }
       if (this.#accepted.has(member)) this.#refused.delete(member);
