@@ -10,6 +10,7 @@ import { missingLateCalls } from "./evidence/missing-late-calls.ts";
 import { isInLastTry } from "./evidence/tries.ts";
 import type { WorkDoubt } from "./evidence/work-doubt.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
+import { relatedEntriesOf } from "./ledger/related-entries.ts";
 
 const SETTINGS =
   "BullMQ: lockDuration and stalledInterval; pg-boss: expireInSeconds; Celery: visibility_timeout; Kafka: the session timeout";
@@ -65,5 +66,9 @@ export function isOfWork(words: string): boolean {
 }
 
 function inDoubt(history: History, why: WorkDoubt): readonly Entry[] {
-  return ledgerOf(history).filter(({ awaited }) => awaited === why);
+  // An item may wait for the next scheduled run. That is no job, and its group has its own reason.
+  const withoutJobs = relatedEntriesOf(history).flatMap(({ group, use }) =>
+    group.hasBackgroundWork ? [] : use.reference,
+  );
+  return ledgerOf(history).filter(({ awaited, use }) => awaited === why && !withoutJobs.includes(use.reference));
 }

@@ -67,6 +67,13 @@ const CAUSES = {
       "A2: this is committed, although A2 is refused in step 14",
     ],
   ],
+  "refusal-in-body": [
+    [
+      "A refused request took effect",
+      "refuse-before-writing",
+      "B: this is committed, although B is refused in step 23",
+    ],
+  ],
   reminders: [[ITEM_TWICE, "claim-each-item", "A2: the same mail again: step 4 has taken effect"]],
   billing: [
     [ITEM_TWICE, "claim-each-item", "A2: the same charge again: step 16 has taken effect"],
@@ -122,7 +129,43 @@ test("a pass has no row for the harms of keys, and names the checks that it coul
 
 test('an untrue "done" cannot be permitted by ignoring a column', async () => {
   expect((await judged("early-done")).brief).not.toContain("tables.ignore");
-  expect((await judged("unchecked")).brief).toContain("tables.ignore");
+  expect((await judged("faults")).brief).toContain("tables.ignore");
+});
+
+test("an amount that moved twice cannot be permitted by ignoring its table", async () => {
+  for (const name of ["unchecked", "refusal-in-body", "deposit", "many-reads"])
+    expect((await judged(name)).brief).not.toContain("if this is intended");
+});
+
+test("a stale read points at the write that commits with the effect, and not at a counter", async () => {
+  expect((await judged("deposit")).brief).toMatch(
+    /select \* from rentals .*\n.* this reads before the write of step 13 [\s\S]* 13 {2}A2 +update rentals set status/,
+  );
+});
+
+test("no read is marked if several could be the check", async () => {
+  const { brief } = await judged("many-reads");
+  expect(brief).toContain("written a second time");
+  expect(brief).not.toContain("this reads before");
+});
+
+test("the written tables come first among the watched ones", async () => {
+  expect((await judged("many-reads")).brief).toMatch(/^watched the tables oscar_accounts_/m);
+});
+
+test("an open question does not keep a rule from holding, but an early end does", async () => {
+  expect((await judged("deposit")).brief).toMatch(/broken rules +none found: 1 rule held/);
+  expect((await judged("mistyped")).brief).toMatch(/broken rules +not decided: the run ended early/);
+});
+
+test("a command that cannot start is not blamed on the database", async () => {
+  expect((await judged("mistyped")).report.reasons).toEqual([expect.stringContaining("Cannot find module")]);
+});
+
+test("an item that waits for a later run gets no advice about job queues", async () => {
+  const { brief } = await judged("mail-queue");
+  expect(brief).toContain("A later try may succeed");
+  expect(brief).not.toContain("BullMQ");
 });
 
 test.each([

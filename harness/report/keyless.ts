@@ -31,3 +31,7 @@ export type ReportedAction = z.output<typeof reportedAction>;
 export function isKeylessScenario(id: string): boolean {
   return keylessKindOf(id) !== undefined;
 }
+
+export function isKeylessKind(kind: string): boolean {
+  return KEYLESS_KINDS.some((one) => one === kind);
+}

@@ -6,7 +6,7 @@ import { describe } from "../model/target/operation.ts";
 import { faultWords } from "./advice/faults.ts";
 import type { Finding } from "./advice/finding.ts";
 import { curlOf } from "./curl.ts";
-import { actionOf } from "./keyless-symptom.ts";
+import { actionOf, entryOf, movedAmountTwice } from "./keyless-symptom.ts";
 import type { ReportedViolation } from "./report.ts";
 import { reportedInterleaving } from "./reported-interleaving.ts";
 import { shownAttempt } from "./shown-attempt.ts";
@@ -27,6 +27,9 @@ export function reportedViolation(
   const named = history?.attempts.find(({ attempt }) => attempt.id === found.attempts[0]);
   const order = history === undefined ? null : reportedInterleaving(history, found);
   const action = history && actionOf(history, found);
+  const entry = history && action && entryOf(history, found);
+  // To ignore a table would neither make an early "done" true, nor give an amount back.
+  const isNeverIntended = action?.symptom === "done-too-early" || (entry !== undefined && movedAmountTwice(entry));
   const searchedBy = history && searchOf(history);
   return {
     id,
@@ -46,8 +49,7 @@ export function reportedViolation(
     actual: found.actual,
     key: found.key,
     ...(found.harm !== undefined && { harm: found.harm }),
-    // To ignore the missing effect would not make the response true.
-    ...(found.permit !== undefined && action?.symptom !== "done-too-early" && { permit: found.permit }),
+    ...(found.permit !== undefined && !isNeverIntended && { permit: found.permit }),
     ...(found.call !== undefined && { call: found.call }),
     ...(isLead && adviceOf(finding)),
     attempts: [...found.attempts],

@@ -66,12 +66,12 @@ function foundText({ rule, rows, count }: Blame): string {
 }
 
 function originText({ by, count, suspects, others }: Blame, attempts: readonly Recorded[]): string {
-  const [they, have] = count === 1 ? ["It", "has"] : ["They", "have"];
+  const [they, share] = count === 1 ? ["It", "The row shares"] : ["They", "The rows share"];
   if (by === "none")
     return `${they} turned up before the first scenario. The first requests of a run include bursts, and one body under two keys`;
   const more = attempts.length > NAMED_MAX ? ` and ${attempts.length - NAMED_MAX} more` : "";
   const named = `${attempts.slice(0, NAMED_MAX).map(name).join(", ")}${more}`;
-  if (by === "name") return `${they} ${have} a value of ${named}`;
+  if (by === "name") return `${share} an id or a text with the request${attempts.length === 1 ? "" : "s"} ${named}`;
   if (suspects.length === 1 && others.length === 0) return `${they} turned up after ${named}`;
   const beside = others.length === 0 ? "" : `, also of ${others.slice(0, NAMED_MAX).join(", ")}`;
   return `${they} turned up after ${named} and other requests${beside}. No value shows which of them matter`;

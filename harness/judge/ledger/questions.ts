@@ -10,6 +10,7 @@ import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
+import { isKeyless } from "../../model/target/related.ts";
 import { callQuestions } from "./call-questions.ts";
 import { harmsOf } from "./harm.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
@@ -102,9 +103,9 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   if (run?.undecided === undefined) return blindSpots.filter((one) => one === WATCH_LOST);
   const hasQuery = run.books.effects || run.books.totals;
   const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
-  // An interrupted run may have ended before it read its tables, and has that as its reason.
-  const isBlind =
-    history.ending !== "interrupted" && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
+  // A run that ended early may not have read its tables, and has that as its reason.
+  const hasEndedEarly = run.groupKinds?.every(isKeyless) ? history.ending !== "done" : history.ending === "interrupted";
+  const isBlind = !hasEndedEarly && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
   const names = warnings.map(({ name }) => name).join(", ");
   return [
     ...(warnings.length > 0

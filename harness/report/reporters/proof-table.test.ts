@@ -78,3 +78,12 @@ test("a name cannot start a line, end a cell, or open an element", () => {
   expect(markdown).not.toContain("a|b");
   expect(junit).not.toContain("x>]]>");
 });
+
+test("the folded places of an action without a key keep their excuses", () => {
+  const excused = ["a log", "a log", "ignored by the file"].map((excuse, index) =>
+    rowOf(`log_${index}`, { second: "excused", missing: "excused", excuse }),
+  );
+  const rows = [...Array.from({ length: 6 }, (_, index) => rowOf(`table_${index}`)), ...excused];
+  const lines = briefProofLines(proofBlocks(rows, [{ name: "pay", kind: "once" }]), pc.createColors(false));
+  expect(lines.join("\n")).toMatch(/2 more places +a log\nlog_2 +ignored by the file/);
+});

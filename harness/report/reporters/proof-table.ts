@@ -1,6 +1,7 @@
 /** The proof of a run or a load in words: a block for each operation, and a row for each place. */
 
 import { grouped } from "../../core/grouped.ts";
+import { isKeylessKind } from "../keyless.ts";
 import type { ProofRow } from "../proof.ts";
 import type { Report } from "../report.ts";
 import { isJoined } from "../report-parts.ts";
@@ -10,6 +11,8 @@ export interface ProofBlock {
   /** Such as `one pay writes`. */
   readonly heading: string;
   readonly rows: readonly PlaceRow[];
+  /** Only places with the same excuse are counted in one row. */
+  readonly keepsExcuses?: boolean;
 }
 
 export type PlaceRow = Pick<ProofRow, "name" | "amount" | "second" | "missing" | "excuse">;
@@ -28,11 +31,12 @@ const SUBJECTS = { same: "the group", inOrder: "the group", once: "one", schedul
 
 /** Any other name than those of `groups` belongs to an operation. */
 export function proofBlocks(rows: readonly ProofRow[], groups: Groups = []): readonly ProofBlock[] {
-  const headingOf = ({ operation }: ProofRow): string => {
+  return [...grouped(rows, ({ operation }) => operation)].map(([operation, rows]) => {
     const group = groups.find(({ name }) => name === operation);
-    return `${group === undefined ? "one" : SUBJECTS[group.kind ?? "same"]} ${operation} writes`;
-  };
-  return [...grouped(rows, headingOf)].map(([heading, rows]) => ({ heading, rows }));
+    const kind = group?.kind ?? "same";
+    const heading = `${group === undefined ? "one" : SUBJECTS[kind]} ${operation} writes`;
+    return { heading, rows, keepsExcuses: isKeylessKind(kind) };
+  });
 }
 
 /** A run that fails shows its causes instead. */
@@ -76,13 +80,17 @@ export function foldedProof(blocks: readonly ProofBlock[]): readonly ProofBlock[
   const joined = further.length > 1 ? further : [];
   const kept = blocks.filter((block) => !joined.includes(block));
   const namedMax = Math.ceil(NAMED_ROWS_MAX / kept.length);
-  const named = kept.map(({ heading, rows }) => {
+  const named = kept.map(({ heading, rows, keepsExcuses }) => {
     const rest = rows.filter((row) => !isUnproved(row)).slice(namedMax);
-    return { heading, rows: [...rows.filter((row) => !rest.includes(row)), ...countedRows(rest, "more places")] };
+    return {
+      heading,
+      rows: [...rows.filter((row) => !rest.includes(row)), ...countedRows(rest, "more places", keepsExcuses)],
+    };
   });
   if (joined.length === 0) return named;
   const rows = joined.flatMap((block) => block.rows);
-  return [...named, { heading: `${joined.length} others write`, rows: countedRows(rows, "places") }];
+  const keepsExcuses = joined.every((block) => block.keepsExcuses);
+  return [...named, { heading: `${joined.length} others write`, rows: countedRows(rows, "places", keepsExcuses) }];
 }
 
 export function isFolded(blocks: readonly ProofBlock[]): boolean {
@@ -92,8 +100,9 @@ export function isFolded(blocks: readonly ProofBlock[]): boolean {
   });
 }
 
-function countedRows(rows: readonly PlaceRow[], noun: string): readonly PlaceRow[] {
-  return [...grouped(rows, ({ second, missing }) => `${second} ${missing}`).values()].flatMap((alike) => {
+function countedRows(rows: readonly PlaceRow[], noun: string, keepsExcuses = false): readonly PlaceRow[] {
+  const resultsOf = ({ second, missing, excuse }: PlaceRow): string => `${second} ${missing} ${keepsExcuses && excuse}`;
+  return [...grouped(rows, resultsOf).values()].flatMap((alike) => {
     const [first] = alike;
     if (alike.length === 1) return alike;
     const excuse = alike.every((row) => row.excuse === first.excuse) ? first.excuse : "excused in several ways";

@@ -59,11 +59,19 @@ function ruleRows(report: Report): readonly SummaryRow[] {
   return found === undefined ? [] : [{ id: "rules", label: "broken rules", ...ruleWords(report, found, rules.length) }];
 }
 
-function ruleWords(report: Report, { verdict, level, violations }: Report["invariants"][number], count: number): Words {
+function ruleWords(
+  report: Report,
+  { verdict, level, violations, reasons }: Report["invariants"][number],
+  count: number,
+): Words {
   if (verdict === "skip") return { state: "skip", text: "not checked" };
-  if (verdict === "pass" && report.reasons.length === 0)
+  // An open question about a table says nothing about a rule.
+  if (verdict === "pass" && report.ending === "done")
     return { state: "pass", text: `none found: ${counted(count, "rule")} held` };
-  if (verdict !== "fail" || report.verdict === "inconclusive") return { state: "inconclusive", text: "not decided" };
+  if (verdict !== "fail" || report.verdict === "inconclusive") {
+    const why = verdict === "fail" ? "found in an unreliable run" : (reasons[0] ?? "the run ended early");
+    return { state: "inconclusive", text: `not decided: ${why}` };
+  }
   const names = fewNames([...new Set(violations.flatMap(({ rule }) => rule?.name ?? []))]);
   return { state: level === "must" ? stateOf(report, "fail", "invariant", OF_RULES) : "known", text: names };
 }

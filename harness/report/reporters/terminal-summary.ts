@@ -85,8 +85,7 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
   // A scenario or the run itself can be inconclusive while no invariant is.
   const isElsewhere = result === "inconclusive" && count("inconclusive") === 0;
   const undecided = isElsewhere ? "" : `, ${count("inconclusive")} inconclusive`;
-  // Scripts know the plural from the runs of earlier releases.
-  const held = count("pass") === 1 && isKeylessRun(report) ? "1 invariant holds" : `${count("pass")} invariants hold`;
+  const held = count("pass") === 1 ? "1 invariant holds" : `${count("pass")} invariants hold`;
   const counts = `${held}, ${violated} violated${advice}${undecided}, ${count("skip")} skipped`;
   const open = (["inconclusive", "skip"] as const).flatMap((verdict) => {
     const few = report.scenarios.filter((scenario) => scenario.verdict === verdict).length;

@@ -1,5 +1,6 @@
 /** Where a run looked for effects. A pass says nothing about any other place. */
 import type { Report } from "../report.ts";
+import { isKeylessRun } from "../report-parts.ts";
 import { sourcesOf } from "../sources.ts";
 import { fewNames } from "./few-names.ts";
 
@@ -20,7 +21,16 @@ function placesIn(report: Report): readonly string[] {
   if (report.starts !== undefined) return report.books.effects ? ["the effects in the mock API"] : [];
   const groups = report.watched?.groups ?? [];
   const reads = groups.filter(({ hasRead }) => hasRead).map(({ name }) => `the read request of ${name}`);
-  return [...namedPlaces(sourcesOf(report)), ...reads];
+  const sources = sourcesOf(report);
+  const tables = isKeylessRun(report) ? writtenFirst(sources.tables, report) : sources.tables;
+  return [...namedPlaces({ ...sources, tables }), ...reads];
+}
+
+/** A group watches all tables of the database, and the line names only the first. */
+function writtenFirst(tables: readonly string[], { watched }: Report): string[] {
+  const places = (watched?.footprints ?? []).map(({ name }) => `${name}.`);
+  const isWritten = (table: string): boolean => places.some((place) => place.startsWith(`${table}.`));
+  return [...tables.filter(isWritten), ...tables.filter((table) => !isWritten(table))];
 }
 
 export function namedPlaces({ tables, dependencies, queries }: ReturnType<typeof sourcesOf>): readonly string[] {

@@ -5,7 +5,7 @@
 
 import type { Recorded } from "../../model/run/history.ts";
 import { movesMoney } from "../../model/run/outbound.ts";
-import type { TracedCall } from "../../model/run/trace.ts";
+import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
 import type { ReportedAction, Symptom } from "../keyless.ts";
 import { entryOf, hasSucceeded, wasRefused } from "../keyless-symptom.ts";
 import { changedCalls } from "./call-marks.ts";
@@ -96,7 +96,7 @@ function repeatedCall(first: TracedCall, second: TracedCall): readonly Remark[] 
 
 function stepsOfRefusal(found: Case): readonly Remark[] {
   const marks = wrongSteps(found).flatMap(({ step, makers: [maker, ...others] }) => {
-    if (maker === undefined || others.length > 0 || !wasRefused(maker)) return [];
+    if (maker === undefined || others.length > 0 || !wasRefused(found.history, maker)) return [];
     const fate = step.type === "call" ? "takes effect" : "is committed";
     return mark(step, (stepOf) => `this ${fate}, although ${found.labelOf(maker)} is refused in ${stepOf(maker)}`);
   });
@@ -123,8 +123,8 @@ function lastResponse({ victims, violation: { action } }: Case): readonly Remark
 }
 
 /** The next try finds what the failed one has committed. */
-function leftByFailure({ own, victims: [first], labelOf }: Case): readonly Remark[] {
-  if (first === undefined || hasSucceeded(first)) return [];
+function leftByFailure({ history, own, victims: [first], labelOf }: Case): readonly Remark[] {
+  if (first === undefined || hasSucceeded(history, first)) return [];
   const last = own.filter(isStatement).findLast((deed) => isLasting(deed) && isOnlyBy(deed, first));
   return last === undefined
     ? []
@@ -132,7 +132,9 @@ function leftByFailure({ own, victims: [first], labelOf }: Case): readonly Remar
 }
 
 function lastWinner({ victims, history, violation, labelOf }: Case): readonly Remark[] {
-  const winners = victims.filter(hasSucceeded).sort((one, other) => one.completedAt - other.completedAt);
+  const winners = victims
+    .filter((one) => hasSucceeded(history, one))
+    .sort((one, other) => one.completedAt - other.completedAt);
   const last = winners.pop();
   if (last === undefined || winners.length === 0) return [];
   const allowed = entryOf(history, violation)?.group.winners ?? Infinity;
@@ -153,15 +155,43 @@ function wayPastCheck(found: Case, { about }: Remark): readonly Remark[] {
     .filter(isStatement)
     .filter((one) => isOnlyBy(one, request) && one.step.at < effect.step.at)
     .reverse();
-  for (const deed of before) {
-    const { kind, text, reads, at } = deed.step;
-    if (kind === "write" && rowsOf(deed.step) === 0 && rivals.some(({ step }) => step.text === text))
-      return [note(deed.step, (stepOf) => `this changes nothing, but the request goes on to ${stepOf(effect.step)}`)];
-    const write = rivals.find(({ step, end = step }) => end.at > at && step.writes.some((to) => reads.includes(to)));
-    if (kind !== "read" || isLock(deed) || write === undefined) continue;
-    return [note(deed.step, (stepOf) => `this reads before the write of ${stepOf(write.step)} is committed`)];
-  }
-  return [];
+  const wrong = wrongSteps(found);
+  const decidedAt = (wrong.find((one) => isOnlyBy(one, request)) ?? effect).step.at;
+  const missedBy = (read: Deed<TracedStatement>) =>
+    rivals.filter(({ step, end = step }) => end.at > read.step.at && canSee(read.step, step));
+  const checks = before.filter(
+    (one) => one.step.kind === "read" && !isLock(one) && one.step.at < decidedAt && missedBy(one).length > 0,
+  );
+  const isInVain = ({ step }: Deed<TracedStatement>): boolean =>
+    step.kind === "write" && rowsOf(step) === 0 && rivals.some((one) => one.step.text === step.text);
+  const last = before.find((one) => isInVain(one) || checks.includes(one));
+  if (last === undefined) return [];
+  if (isInVain(last))
+    return [note(last.step, (stepOf) => `this changes nothing, but the request goes on to ${stepOf(effect.step)}`)];
+  const write = decidingWrite(missedBy(last), wrong);
+  // Among several reads, the record does not show which one is the check.
+  if (write === undefined || !haveOneText(checks)) return [];
+  return [note(last.step, (stepOf) => `this reads before the write of ${stepOf(write.step)} is committed`)];
+}
+
+/** An update changes the result of a read only if the read has one of its columns. */
+function canSee(read: TracedStatement, { writes, text }: TracedStatement): boolean {
+  if (!writes.some((table) => read.reads.includes(table))) return false;
+  const [, changes = ""] = /^update .*? set (.*?)(?: where |$)/.exec(text) ?? [];
+  const columns = changes.match(/\w+(?=["`]? ?=)/g) ?? [];
+  const words = read.text.split(/\W+/);
+  return columns.length === 0 || /[*…]/.test(read.text) || columns.some((column) => words.includes(column));
+}
+
+/** The write that commits with a wrong effect, or else the only one. */
+function decidingWrite(writes: readonly Deed<TracedStatement>[], wrong: readonly Deed[]): Deed | undefined {
+  const transactions = wrong.filter(isStatement).map(({ step }) => step.transaction);
+  const withEffect = writes.find(({ step }) => transactions.includes(step.transaction));
+  return withEffect ?? (haveOneText(writes) ? writes[0] : undefined);
+}
+
+function haveOneText(statements: readonly Deed<TracedStatement>[]): boolean {
+  return new Set(statements.map(({ step }) => step.text)).size === 1;
 }
 
 function isOnlyBy({ makers }: Deed, request: Recorded): boolean {

@@ -123,7 +123,7 @@ test("on SQLite a rule alone fails a service whose retries overdraw, and passes 
   const verdictOf = (report: Report | undefined) => report?.invariants.find(({ id }) => id === "owner-rules-hold");
   expect([broken.code, verdictOf(passed)?.verdict, passed?.watched?.rules]).toEqual([1, "pass", ["covered"]]);
   expect(verdictOf(failed)?.violations[0]?.message).toMatch(
-    /^the rule covered returned 1 row: \(id: \d+, balance: -\d+, api_key: \[redacted\]\)\. It has a value of retry-after/,
+    /^the rule covered returned 1 row: \(id: \d+, balance: -\d+, api_key: \[redacted\]\)\. The row shares an id or a text with the requests? retry-after/,
   );
   expect([wrong.code, wrong.stderr]).toEqual([
     2,

@@ -38,7 +38,8 @@ export const updateInPlace: Repair = {
           most === 0 && typeof trial.values[site] === "number" && group.measures[site]?.kind !== "count",
       );
     const { entry } = trialsOf(incident);
-    const hasRivals = entry !== undefined && entry.use.attempts.filter(hasSucceeded).length > 1;
+    const hasRivals =
+      entry !== undefined && entry.use.attempts.filter((one) => hasSucceeded(incident.history, one)).length > 1;
     return hasRivals && isSmaller(entry) ? byOverlap("lost")(incident) : null;
   },
 };
@@ -52,7 +53,7 @@ export const sayDoneWhenDone: Repair = {
     "a duplicate got the response of a finished request while the first was in flight, the first then failed, and an effect is missing",
   evidence(incident) {
     const { entry } = trialsOf(incident);
-    if (entry === undefined || symptomOf(entry) !== "done-too-early") return null;
+    if (entry === undefined || symptomOf(incident.history, entry) !== "done-too-early") return null;
     return evidenceOf(incident, "The duplicate got the response of a finished request, and the first then failed.");
   },
 };
@@ -71,7 +72,8 @@ export const commitStateWithEffect: Repair = {
     const isOfTables = wrongMeasures(entry).every(({ source }) => source !== "call");
     // A call cannot be part of the transaction, and a success may hide the error.
     const mayNeedMore =
-      hasSucceeded(first) || Object.values(entry.group.measures).some(({ source }) => source === "call");
+      hasSucceeded(incident.history, first) ||
+      Object.values(entry.group.measures).some(({ source }) => source === "call");
     if (!isOfTables || (entry.harms[0] === "lost" && mayNeedMore)) return null;
     return evidenceOf(incident, `${faultFact(entry)} A part of its work stayed.`);
   },
@@ -87,7 +89,7 @@ export const leaveFailedWorkOpen: Repair = {
     const entry = faultedAlone(incident);
     const [first, ...later] = entry?.use.attempts ?? [];
     if (entry?.harms[0] !== "lost" || first === undefined) return null;
-    const success = hasSucceeded(first) ? " It reported success." : "";
+    const success = hasSucceeded(incident.history, first) ? " It reported success." : "";
     return evidenceOf(
       incident,
       `${faultFact(entry)}${success}${later.length > 0 ? " No later try finished the work." : ""}`,
@@ -120,7 +122,7 @@ export const refuseBeforeWriting: Repair = {
     const { entry, group } = trialsOf(incident);
     if (entry?.harms[0] !== "twice") return null;
     const shown = [...group.filter(isSequence), entry].find(
-      (one) => one.harms.length > 0 && symptomOf(one) === "refusal-took-effect",
+      (one) => one.harms.length > 0 && symptomOf(incident.history, one) === "refusal-took-effect",
     );
     return shown
       ? evidenceOf(incident, `In "${shown.trial.words}", a request was refused and still took effect.`)
@@ -150,7 +152,7 @@ export const checkTheLimit: Repair = {
   requires: "more requests were accepted than `winners` allows, also one after another",
   evidence(incident) {
     const { entry, group } = trialsOf(incident);
-    const hasTooMany = (one: RelatedEntry): boolean => symptomOf(one) === "too-many-winners";
+    const hasTooMany = (one: RelatedEntry): boolean => symptomOf(incident.history, one) === "too-many-winners";
     const sequence = group.find((one) => isSequence(one) && hasTooMany(one));
     if (sequence === undefined || entry === undefined || !hasTooMany(entry)) return null;
     return evidenceOf(incident, `It needs no overlap: "${sequence.trial.words}" shows it.`);
