@@ -46,3 +46,9 @@ test("a failed row with an amount raises a question, because a ledger may add it
   const paid = { ...rows("paid"), "t1.c1": 900 };
   expect(findingsOf(paid, paid, { ...rows("failed, paid"), "t1.c1": 1800 })).toEqual(["t1?"]);
 });
+
+test("after a fault, a larger number in a new row is a second effect only if it has the name of one", () => {
+  const findings = (name: string) => findingsOf({ t1: 1, [name]: 4 }, { t1: 1, [name]: 4 }, { t1: 1, [name]: 8 });
+  expect(findings("t1.priority")).toEqual(["t1.priority?"]);
+  expect(findings("t1.amount")).toEqual(["twice"]);
+});
