@@ -123,13 +123,16 @@ const NOT_SIMULATED = [
   "same-fact-counts-once",
   "any-order-same-state",
   "equal-times-same-state",
+  "once-per-object",
+  "each-item-once",
+  "race-ends-as-sequence",
   "totals-count-once",
   "refusal-is-true",
   "one-downstream-operation",
   "no-blind-reexecution",
   "service-recovers",
-  "owner-rules-hold",
   "unrelated-keys-are-unaffected",
+  "owner-rules-hold",
 ];
 
 /** Reasons why a run of a correct server may be inconclusive. */

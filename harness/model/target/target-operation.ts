@@ -148,6 +148,7 @@ const operationKeys = z.strictObject({
 
 /** The reader of a file gives a command a request, so only the published schema has the choice. */
 export const operation = operationKeys.meta({
+  title: "a map with request",
   required: [],
   oneOf: [{ required: ["request"] }, { required: ["command"] }],
 });
