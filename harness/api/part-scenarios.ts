@@ -1,6 +1,7 @@
 /** Says which scenarios belong to which part of a target file, and which commands leave out its groups. */
 import { Failure } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
+import { KEYLESS_KINDS } from "../model/run/related.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import { groupOutlinesOf, groupsText, isKeyless } from "../model/target/related.ts";
 import type { Target } from "../model/target/target.ts";
@@ -13,7 +14,7 @@ export function scenariosOfPart({ file, isRelated }: Target, all: readonly Scena
   if (isRelated) return all.filter((scenario) => runsGroups(scenario, kinds));
   // Only a receiver has something else to do in the scenario of a group.
   const isMoot = (scenario: Scenario): boolean =>
-    runsGroups(scenario, ["once", "scheduled", "race"]) ||
+    runsGroups(scenario, KEYLESS_KINDS) ||
     (runsGroups(scenario, kinds) && (file.deliveries === undefined || runsGroups(scenario, ["same"])));
   return all.filter((scenario) => !isMoot(scenario));
 }

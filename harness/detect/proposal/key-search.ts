@@ -24,7 +24,7 @@ export function placesFor({ sample, key }: Draft): readonly KeyPlace[] {
   return [key.placement, ...others];
 }
 
-/** The draft with the first place at which a retry is not executed again. The draft itself if there is none. */
+/** Tries each place for the key, and takes the first that stops a retry. If none does, the draft stays as it is. */
 export async function withKeyFound(draft: Draft): Promise<Draft> {
   const [, ...others] = placesFor(draft);
   let failing: Draft | undefined;

@@ -33,8 +33,8 @@ function oneRun(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends
 }
 
 /**
- * `race`: a sequence in which its winners win, without the losers. If there is none, the sequences of all its members show
- * what is wrong. One sequence must fit all counts and sums, but any may have been the last to overwrite a value.
+ * `race`: the clean trials that sent only its winners, and accepted them all. If no clean trial did, it is compared with
+ * those that sent all its members. One order must fit all counts and sums. An overwritten value may come from any order.
  */
 function sequenceOfWinners(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const sequencesOf = (members: readonly string[]): Ends =>
