@@ -1,10 +1,11 @@
 /** All stores. A new one is a folder with a `store.ts`, and an entry here. */
 import { type Database, databasesIn, isMain } from "../environment/store.ts";
+import type { ChangeLog } from "../probes/tables/change-log.ts";
 import { mysql } from "./mysql/store.ts";
 import { postgres } from "./postgres/store.ts";
 import { redis } from "./redis/store.ts";
-import { type FileContext, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
-import type { SqlAccess, Store } from "./store.ts";
+import { type FileContext, pathOf, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
+import type { ChangeLogOptions, SqlAccess, Store } from "./store.ts";
 
 export { sqliteLogs } from "./sqlite/file-logs.ts";
 export { sqliteControls } from "./sqlite/refused-writes.ts";
@@ -27,6 +28,12 @@ export function sqlAt(url: string, context?: FileContext): SqlAccess {
   const sql = storeAt(url)?.sql;
   if (sql === undefined) throw new Error(`expected a ${SQL_SCHEMES} URL`);
   return sql;
+}
+
+/** A text says why the store has no log. */
+export async function changeLogAt(url: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
+  if (!url.startsWith(SQLITE_PREFIX)) return storeAt(url)?.changeLog?.(url, options) ?? "the store has none";
+  return (await import("./sqlite/change-log.ts")).openChangeLog(pathOf(url, { directory: ".", names: {} }), options);
 }
 
 /** The databases that a bench measures. `urls`: those of an environment, by their names in the target file. */

@@ -16,7 +16,9 @@ export interface Store extends StartedStore {
   clientCommand(url: URL): readonly string[];
   /** Does it hold a table or a key, or is another client connected? */
   isInUse(url: string, signal: AbortSignal): Promise<boolean>;
-  /** For a store that can hold the ground truth. */
+  /** Shows a run every committed change, as rows of tables. A text says why this server has no log. */
+  changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
+  /** For a store that a query of the target file can read. */
   readonly sql?: SqlAccess;
   /** Does a commit survive a crash of the machine? A bench refuses a server where it does not. */
   isDurable?(url: string): Promise<boolean>;
@@ -33,8 +35,6 @@ export interface SqlAccess {
   readonly syntax: SqlSyntax;
   /** A statement after which the server ends queries that take longer. Left out if `query` sees to that. */
   readonly timeLimit?: (ms: number) => string;
-  /** Shows a run every change of a row. A text says why this server has no log. */
-  changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
 }
 
 export interface ChangeLogOptions {

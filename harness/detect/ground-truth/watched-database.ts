@@ -7,7 +7,7 @@ import { grouped } from "../../core/grouped.ts";
 import { QueryFailed } from "../../probes/query-failed.ts";
 import type { Row } from "../../probes/reading.ts";
 import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
-import { sqlAt } from "../../stores/list.ts";
+import { changeLogAt, sqlAt } from "../../stores/list.ts";
 import type { SqlSyntax } from "../../stores/sql-syntax.ts";
 import type { ChangeLogOptions } from "../../stores/store.ts";
 import { holds, sqlText, type WrittenRow } from "../../stores/written-row.ts";
@@ -44,8 +44,7 @@ export class WatchedDatabase implements AsyncDisposable {
   static async open(url: string, signal: AbortSignal, ownership?: Ownership): Promise<WatchedDatabase> {
     const database = new WatchedDatabase(url, signal);
     await database.query("select 1");
-    if (ownership)
-      database.#log = (await sqlAt(url).changeLog?.(url, { ...ownership, signal })) ?? "the store has none";
+    if (ownership) database.#log = await changeLogAt(url, { ...ownership, signal });
     return database;
   }
 

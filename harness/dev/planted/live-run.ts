@@ -32,7 +32,7 @@ function hearEvents(): void {
 }
 
 function plantAtPostgres(): void {
-  const { start, sql } = postgres;
+  const { start } = postgres;
   const { open } = PostgresSession;
   /** The URL of each server, by the port of its relay. */
   const servers = new Map<string, string>();
@@ -43,13 +43,13 @@ function plantAtPostgres(): void {
     return { ...server, url: atAddress(server.url, "127.0.0.1", port) };
   };
   PostgresSession.open = (url, options) => open(servers.get(new URL(url).port) ?? url, options);
-  const openLog = sql?.changeLog;
+  const openLog = postgres.changeLog;
   if (openLog === undefined) throw new Error("PostgreSQL has no change stream");
   const changeLog: typeof openLog = (...args) => {
     planter.isSampling = true;
     return openLog(...args);
   };
-  Object.assign(postgres, { sql: { ...sql, changeLog } });
+  Object.assign(postgres, { changeLog });
 }
 
 async function openRelay(url: string): Promise<number> {

@@ -174,9 +174,18 @@ export function choicesFor(
   ];
 }
 
+/** Keys of Redis that have one pattern are one table, such as `redis:balance:*`. So are files: `file:uploads/*.csv`. */
+export const REDIS_TABLE = "redis:";
+export const FILE_TABLE = "file:";
+
+/** Such a name has no schema, and may hold any character. */
+export function isPattern(table: string): boolean {
+  return table.startsWith(REDIS_TABLE) || table.startsWith(FILE_TABLE);
+}
+
 /** Without its schema, as the tables of a query are known. */
 export function baseNameOf(table: string): string {
-  return table.slice(table.lastIndexOf(".") + 1).toLowerCase();
+  return (isPattern(table) ? table : table.slice(table.lastIndexOf(".") + 1)).toLowerCase();
 }
 
 export type Site = Pick<Write, "table" | "column" | "kind">;

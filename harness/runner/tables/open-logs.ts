@@ -41,7 +41,7 @@ export async function openLogs(
       isOwnDatabase: own !== undefined,
       isOwnServer: isOwnServer && own !== undefined,
     };
-    return storeAt(own ?? place)?.sql?.changeLog?.(own ?? place, options) ?? [];
+    return storeAt(own ?? place)?.changeLog?.(own ?? place, options) ?? [];
   });
   const files = await sqliteLogs(places, {
     ...target,

@@ -18,13 +18,13 @@ export const mysql: Store = {
   isInUse: async (...args) => (await import("./in-use.ts")).isInUse(...args),
   dialect: async () => (await import("./dialect.ts")).MysqlDialect,
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
+  changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readMysql(...args),
     // MySQL reads the first comment, and MariaDB the second.
     timeLimit: (ms) =>
       `set /*!50708 max_execution_time = ${ms}, */ /*M! max_statement_time = ${ms / 1000}, */ @idemproof = 1`,
-    changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   },
   costMeter: async (url) => (await import("./costs.ts")).MysqlCostMeter.open(url),
   growth(url, records) {

@@ -18,10 +18,10 @@ export const postgres: Store = {
   isInUse: async (...args) => (await import("./in-use.ts")).isInUse(...args),
   dialect: async () => (await import("./dialect.ts")).PostgresDialect,
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
+  changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readSql(...args),
-    changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   },
   counter: async (url) => (await import("./round-trip-counter.ts")).RoundTripCounter.open(url),
   isDurable: async (url) => (await import("./costs.ts")).isDurable(url),

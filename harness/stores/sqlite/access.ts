@@ -40,6 +40,5 @@ export function sqliteAccess(context: FileContext = { directory: ".", names: {} 
     async query(url, ...args) {
       return (await import("./query.ts")).readSqlite(pathOf(url, context), ...args);
     },
-    changeLog: async (url, options) => (await import("./change-log.ts")).openChangeLog(pathOf(url, context), options),
   };
 }
