@@ -36,7 +36,8 @@ export function faultNotes(load: RunningLoad): readonly string[] {
     impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
     notAtJobs.length > 0 &&
       `its jobs did not get the faults ${notAtJobs.join(", ")}, because the samples showed no such step: \`idemproof run\` also sees statements`,
-    dependencies !== undefined && "a load fails no call that a request or a webhook waits for: `idemproof run` does",
+    dependencies !== undefined &&
+      "a load fails no call that a request or a webhook waits for, and throttles no call: `idemproof run` does",
   ];
   return notes.filter((note) => typeof note === "string");
 }

@@ -30,7 +30,10 @@ export function ownFaults({ contract, hasProcessor }: PlanContext, endpoint: End
   const hasPhases = endpoint.phases.length > 0;
   const hasClient = endpoint.delivery !== "queue";
   // A sequence waits for a final response, which many services never give after the decline of a dependency.
-  const behaviours = CALL_FAULTS.filter((one) => one !== "decline" || endpoint.usualCall === undefined);
+  // The API of `${processor}` has no rate limit.
+  const behaviours = CALL_FAULTS.filter(
+    (one) => one !== (endpoint.usualCall === undefined ? "throttle-before" : "decline"),
+  );
   const calls: Family = behaviours.map((behaviour) => ({ kind: "call", behaviour }));
   const families: Family[] = [
     ...atPhases(endpoint, "fail", "fail", "fail", "slow"),

@@ -11,6 +11,7 @@ const CALL_WORDS: Readonly<Record<ProcessorBehaviour["do"], string>> = {
   truncate: "acts, and its response is cut short",
   "outage-before": "fails for a while, without acting",
   "outage-after": "acts, and then fails for a while",
+  "busy-before": "responds with 503, without acting",
   late: "responds late",
 };
 

@@ -33,6 +33,7 @@ export const CALLS = {
   "stall-before": "neither acts nor responds",
   "stall-after": "acts, and never responds",
   decline: "declines",
+  "throttle-before": "responds with 429, without acting",
 };
 
 export function sequenceWords(

@@ -81,7 +81,7 @@ export function outboundCallOf(
   at: Micros,
   clean: (text: string) => string,
 ): OutboundCall {
-  const { dependency, route, noun, key, result, isGuarded, made, cut, likeness, undeclaredKey } = call;
+  const { dependency, route, noun, key, result, isGuarded, made, cut, throttled, likeness, undeclaredKey } = call;
   return {
     at,
     dependency,
@@ -96,6 +96,7 @@ export function outboundCallOf(
     ...(made.parameter !== undefined && { parameter: clean(made.parameter) }),
     ...(isGuarded && { isGuarded }),
     ...(cut && { cut }),
+    ...(throttled && { throttled }),
     ...(likeness && { likeness }),
     ...(undeclaredKey && { undeclaredKey }),
     ...(tie && { tie: { reference: tie.owner.reference, endpoint: tie.owner.endpoint, by: tie.by } }),

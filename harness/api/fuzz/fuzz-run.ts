@@ -63,10 +63,12 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
   });
 }
 
+const OF_CALLS = ["late-calls-fail", "provider-throttles"];
+
 /** Jobs run one at a time, so their faults have scenarios of their own. They get half of a given budget. */
 async function failJobs(stage: Stage, size: RunSize, progress: Progress): Promise<void> {
   if (!(await WorkLesson.begin([stage])).isExpected) return;
-  const scenarios = (await loadScenarios()).filter(({ id, usesWork }) => usesWork || id === "late-calls-fail");
+  const scenarios = (await loadScenarios()).filter(({ id, usesWork }) => usesWork || OF_CALLS.includes(id));
   await runAll([stage], scenarios, { ...size, takesTurns: true }, progress);
 }
 

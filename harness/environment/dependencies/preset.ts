@@ -45,6 +45,8 @@ export type Problem =
   | "declined"
   | "unavailable"
   | "fatal"
+  | "throttled"
+  | "busy"
   | "mismatch"
   | "in-flight"
   | "long-key"
@@ -77,6 +79,9 @@ export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, messag
   declined: [402, "The call was declined."],
   unavailable: [500, "An internal error occurred."],
   fatal: [500, "An internal error occurred."],
+  // A service may copy these words into a final refusal, so they must not ask its client for a retry.
+  throttled: [429, "Request rate limit exceeded."],
+  busy: [503, "The service is unavailable."],
   mismatch: [422, "The idempotency key was used for another request."],
   "in-flight": [409, "A request with this idempotency key is still in progress."],
   "long-key": [400, "The idempotency key is too long."],

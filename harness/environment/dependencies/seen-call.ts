@@ -41,6 +41,8 @@ export interface SeenCall extends Arrival {
   /** Its place among the calls of the guessed operation to this route, from 1. */
   nth?: number;
   cut?: CallPosition;
+  /** As in `OutboundCall`. */
+  throttled?: number;
   result: OutboundResult;
   /** These are as in `OutboundCall`. `names` has the new ids in its response. */
   made: Partial<Record<"id" | "amount" | "undoes" | "parameter" | "names", string | undefined>>;

@@ -45,6 +45,7 @@ async function readable(message: Buffer, recipients: readonly string[]): Promise
 function errorOf(reaction: Reaction): Error | null {
   const isLost = typeof reaction === "string" || reaction.isTruncated;
   if (!isLost && reaction.status < 400) return null;
-  const responseCode = isLost ? CODES.closing : reaction.status >= 500 ? CODES.tryLater : CODES.refused;
+  const isTemporary = !isLost && (reaction.status >= 500 || reaction.status === 429);
+  const responseCode = isLost ? CODES.closing : isTemporary ? CODES.tryLater : CODES.refused;
   return Object.assign(new Error("Idemproof injected a fault"), { responseCode });
 }

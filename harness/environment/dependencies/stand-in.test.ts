@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Attempt } from "../../model/target/operation.ts";
 import { dependencies } from "../../model/target/target-dependencies.ts";
 import type { Reply } from "../processor/processor-server.ts";
 import { CallFaults } from "./call-faults.ts";
@@ -7,16 +8,16 @@ import { StandIn } from "./stand-in.ts";
 
 const PAYMENT = "amount=500&currency=usd&payment_method=pm_card_visa&confirm=true";
 
-function standInOf(file: unknown) {
+function standInOf(file: unknown, faults = new CallFaults(), log = new CallLog(false, () => false)) {
   const { one } = dependencies.parse({ one: file });
   if (one === undefined) throw new Error("no dependency");
-  const standIn = new StandIn("one", one, new CallLog(false, () => false), new CallFaults());
+  const standIn = new StandIn("one", one, log, faults);
   const send = async (route: string, text = "", key?: string) => {
     const [method = "", path = ""] = route.split(" ");
     const headers = { "content-type": "application/x-www-form-urlencoded", "idempotency-key": key };
     const request = { method, path, query: "", headers, body: Buffer.from(text), left: new AbortController().signal };
     const { call, reaction } = await standIn.serve(request, null);
-    return { result: call.result, body: JSON.parse(String((reaction as Reply).body)) };
+    return { result: call.result, reaction, body: JSON.parse(String((reaction as Reply).body)) };
   };
   return { standIn, send };
 }
@@ -52,4 +53,18 @@ test("the last PUT of a URL is forgotten", async () => {
   expect([await put(), await put()]).toEqual(["executed", "replayed"]);
   standIn.forgetBefore(Infinity);
   expect(await put()).toBe("executed");
+});
+
+test("Stripe refuses a throttled call in its own form, and executes the retry with the same key", async () => {
+  const faults = new CallFaults();
+  const log = new CallLog(true, () => false);
+  const request = { method: "POST", path: "/pay" };
+  const attempt = { operation: "op", reference: "op", endpoint: "pay", key: null, caller: "ann", query: "", request };
+  log.owners.request(attempt as Attempt, null);
+  const { send } = standInOf({ preset: "stripe" }, faults, log);
+  await faults.instruct("op", [{ do: "throttle-before" }], "POST /v1/payment_intents at one");
+  const refused = await send("POST /v1/payment_intents", PAYMENT, "key");
+  expect(refused).toMatchObject({ result: "failed", body: { error: { code: "rate_limit" } } });
+  expect(refused.reaction).toMatchObject({ status: 429, headers: { "retry-after": "1" } });
+  expect((await send("POST /v1/payment_intents", PAYMENT, "key")).result).toBe("executed");
 });

@@ -3,7 +3,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { bodyFields } from "../../model/client/request-fields.ts";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
-import { type DependencyFacts, type OutboundResult, routeLine } from "../../model/run/outbound.ts";
+import {
+  type DependencyFacts,
+  type OutboundResult,
+  PROVIDER_RETRY_AFTER_S,
+  routeLine,
+} from "../../model/run/outbound.ts";
 import type { DependencyFile, KeyPlace } from "../../model/target/target-dependencies.ts";
 import type { StoreProxy } from "../../store-proxy/store-proxy.ts";
 import { KeyStore, type KeyUse } from "../processor/key-store.ts";
@@ -215,6 +220,10 @@ export class StandIn {
         return this.#preset.errorReply("fatal", call.noun);
       case "outage-after":
         return { ...this.#preset.errorReply("fatal", call.noun), status: 504 };
+      case "throttle-before":
+        return this.#throttle(call, "throttled");
+      case "busy-before":
+        return this.#throttle(call, "busy");
       case "stall-before":
       case "stall-after":
         return sleep(STALL_MS, "close");
@@ -227,6 +236,12 @@ export class StandIn {
       case "late":
         return reply;
     }
+  }
+
+  #throttle(call: SeenCall, problem: "throttled" | "busy"): Reply {
+    const reply = this.#preset.errorReply(problem, call.noun);
+    call.throttled = reply.status;
+    return withHeader(reply, "retry-after", String(PROVIDER_RETRY_AFTER_S));
   }
 
   #refuse(call: SeenCall, problem: OutboundResult & ("undeclared" | "mismatch" | "in-flight")): Reply {

@@ -7,6 +7,7 @@ import { errorCodeOf } from "../../model/target/error-code.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { validOperations } from "../evidence/final-refusal.ts";
 import { isConflict, name } from "../evidence/responses.ts";
+import { finalThrottles, throttleViolation } from "../ledger/call-throttles.ts";
 import { type FalseRefusal, falseRefusals } from "../ledger/false-refusals.ts";
 import { foundText } from "../ledger/words.ts";
 
@@ -32,7 +33,12 @@ export const refusalIsTrue = {
         excused: true,
       };
     if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
-    const violations = falseRefusals(history).map((found) => accuse(history, found));
+    const throttles = finalThrottles(history);
+    const others = falseRefusals(history).filter(({ entry }) => !throttles.some(({ use }) => use === entry.use));
+    const violations = [
+      ...throttles.map((found) => throttleViolation(history, found)),
+      ...others.map((found) => accuse(history, found)),
+    ];
     const retried = validOperations(history).filter(({ attempts }) => attempts.length > 1);
     return verdictOf(Math.max(retried.length, violations.length), violations, "no valid request was sent twice");
   },

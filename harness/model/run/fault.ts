@@ -19,6 +19,8 @@ export type ProcessorBehaviour =
    * does the operation's next read there.
    */
   | { readonly do: "outage-before" | "outage-after" }
+  /** Only for dependencies: a 429 or a 503 with `Retry-After`. The call has no effect, and its key stays free. */
+  | { readonly do: "throttle-before" | "busy-before" }
   /** Charges and responds this much later. */
   | { readonly do: "late"; readonly ms: number };
 

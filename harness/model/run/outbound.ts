@@ -28,6 +28,9 @@ export type TiedBy = "name" | "id" | "provider-key" | "flight";
 /** The dependency of the calls to `${processor}`. No target file can give a dependency this name. */
 export const PROCESSOR = "${processor}";
 
+/** The `Retry-After` of an injected refusal. The header has whole seconds, and 0 would ask for no wait. */
+export const PROVIDER_RETRY_AFTER_S = 1;
+
 export interface Route {
   readonly dependency: string;
   /** Without ids, such as `POST /v1/payment_intents/{id}/capture`. */
@@ -59,6 +62,8 @@ export interface OutboundCall extends Route {
   readonly sharedWith?: string;
   /** A fault hit it before its effect, or after it. */
   readonly cut?: CallPosition;
+  /** The fault was a temporary refusal with this status, and with `Retry-After`. */
+  readonly throttled?: number;
   /** Only for a write without a key. Equal for payloads that differ only in ids, numbers, and times. */
   readonly likeness?: string;
   /** The digest of its `Idempotency-Key`, if the target file does not say that the dependency has keys. */

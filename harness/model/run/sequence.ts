@@ -3,7 +3,14 @@ import { z } from "zod";
 
 /** How a request differs from the plain request with its key. */
 export const VARIANTS = ["plain", "other-payload", "other-caller", "invalid"] as const;
-export const CALL_FAULTS = ["fail-before", "fail-after", "stall-before", "stall-after", "decline"] as const;
+export const CALL_FAULTS = [
+  "fail-before",
+  "fail-after",
+  "stall-before",
+  "stall-after",
+  "decline",
+  "throttle-before",
+] as const;
 
 const replica = z.int().min(0);
 const ms = z.int().min(0).max(60_000);

@@ -31,6 +31,7 @@ export const VIOLATION_KINDS = [
   "refused-despite-effect",
   "refused-after-partial-effect",
   "valid-request-refused",
+  "throttled-for-good",
   "new-key-refused",
   "not-refused",
   // Responses.

@@ -22,6 +22,8 @@ const STEPS = {
   providerKey: ({ caller, path, key }) => hashOf(caller, path, key),
   // Mail has no idempotency key, so only the request that executed the operation sends it.
   sendsReceipt: ({ isReplay }) => !isReplay,
+  // A 429 has the type of an invalid request too, but Stripe accepts its retry.
+  isDecided: (status, error) => status === 402 || (status !== 429 && error?.type === "invalid_request_error"),
   // With the SDK: stripe.paymentIntents.create(fields, { idempotencyKey }).
   async callStripe(resource, fields, idempotencyKey) {
     const response = await fetch(`${process.env.STRIPE_API_BASE}/v1/${resource}`, {
@@ -120,8 +122,7 @@ async function execute(client, steps, operation) {
   if (status === 400 && made.error?.type === "idempotency_error")
     return refusal(422, "the key belongs to another request");
   // Anything else may have taken effect. The rollback frees the key, and the retry repeats the call with the same provider key.
-  const isDecided = status === 402 || made.error?.type === "invalid_request_error";
-  if (isDecided) return refusal(402, made.error.message);
+  if (steps.isDecided(status, made.error)) return refusal(402, made.error.message);
   if (status !== 200) throw new Error(`Stripe responded with ${status}`);
   await client.query("insert into ledger (kind, reference, amount) values ($1, $2, $3)", [resource, reference, amount]);
   if (payment !== undefined) return { status: 201, body: JSON.stringify({ refund: made.id, amount, reference }) };

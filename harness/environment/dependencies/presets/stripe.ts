@@ -111,6 +111,10 @@ function errorReply(problem: Problem, noun: string | null, message = PROBLEMS[pr
     case "unmodelled":
     case "undeclared":
       return jsonReply(status, { error: { type: "invalid_request_error", message } });
+    // https://docs.stripe.com/rate-limits
+    case "throttled":
+      return jsonReply(status, { error: { type: "invalid_request_error", code: "rate_limit", message } });
+    case "busy":
     case "unavailable":
       return jsonReply(status, { error: { type: "api_error", message } });
     case "fatal": {

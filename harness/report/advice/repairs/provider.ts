@@ -3,6 +3,7 @@
 import { counted } from "../../../core/counted.ts";
 import { callsOf, chargeCountOf, usualSiteOf } from "../../../judge/evidence/calls-of.ts";
 import { isRejected, name } from "../../../judge/evidence/responses.ts";
+import { finalThrottles } from "../../../judge/ledger/call-throttles.ts";
 import { type OutboundCall, resultWordOf, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { isBefore } from "../attempts.ts";
@@ -118,6 +119,22 @@ export const confirmOnlyCharges: Repair = {
       facts: [callsFact(incident), `${name(success)} reported success, and the provider has charged nothing.`],
       attempts: [first, success],
     };
+  },
+};
+
+export const retryThrottledCall: Repair = {
+  id: "retry-throttled-call",
+  title: "treat a provider’s 429 or 503 as “not yet”, and not as a result",
+  code: "if (status === 429 || status >= 500) throw retryLater(retryAfter);   // store nothing under the key",
+  text: "The provider has not executed the call. Wait for its Retry-After and repeat that one call with the same key, or pass the refusal on and leave the operation open for the retry. Stripe’s 429 has the type invalid_request_error, so check the status before the type.",
+  requires: "a dependency refused a call with Retry-After, and the operation then failed for good",
+  recipe: { with: ["fault"] },
+  evidence({ history, last, witnesses, violation }) {
+    const found = finalThrottles(history).find(({ use }) => use.reference === last.attempt.reference);
+    if (found === undefined || violation.harm === "twice") return null;
+    const refused = `${siteOf(found.call)} responded with ${found.call.throttled}, and did not execute the call.`;
+    const ended = found.how === "job" ? `The job of ${name(last)} failed.` : `The client was left with ${name(last)}.`;
+    return { facts: [refused, ended], attempts: witnesses };
   },
 };
 

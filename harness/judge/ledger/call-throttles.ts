@@ -1,0 +1,104 @@
+/** Finds operations that failed for good, although their provider had only told the service to wait. */
+import type { History, Recorded } from "../../model/run/history.ts";
+import { type Violation, violation } from "../../model/run/invariant.ts";
+import { type OutboundCall, PROVIDER_RETRY_AFTER_S, siteOf } from "../../model/run/outbound.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
+import { excerpt, type Micros } from "../../model/target/operation.ts";
+import { USUAL_CONFLICTS } from "../../model/target/retry-signal.ts";
+import { dependencyCallsOf } from "../evidence/calls-of.ts";
+import { isFinalRefusal, validOperations } from "../evidence/final-refusal.ts";
+import { jobOf } from "../evidence/jobs.ts";
+import { oncePerHistory } from "../evidence/once.ts";
+import type { ReferenceUse } from "../evidence/reference-use.ts";
+import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from "../evidence/responses.ts";
+
+export interface FinalThrottle {
+  /** `refusal`: the client got a final refusal. `stored`: each retry got the same error. `job`: its job gave up at once. */
+  readonly how: "refusal" | "stored" | "job";
+  readonly use: ReferenceUse;
+  readonly call: OutboundCall;
+  readonly witnesses: readonly [RecordedResponse, ...RecordedResponse[]];
+}
+
+export const finalThrottles = oncePerHistory((history): readonly FinalThrottle[] => {
+  if (history.run.isReceiver || !history.outbound?.calls.some(({ throttled }) => throttled)) return [];
+  return validOperations(history).flatMap((use) => {
+    const calls = dependencyCallsOf(history, use.reference);
+    const call = calls.findLast(({ throttled }) => throttled !== undefined);
+    if (call === undefined) return [];
+    const again = calls.find((one) => siteOf(one) === siteOf(call) && one.at > call.at);
+    const first = use.attempts.find(({ invokedAt, completedAt }) => invokedAt <= call.at && call.at <= completedAt);
+    const isRetried = again !== undefined && again.at <= (first?.completedAt ?? Infinity);
+    if (first !== undefined && !isRetried && isFinalRefusal(history, first))
+      return { how: "refusal", use, call, witnesses: [first] };
+    if (again !== undefined) return [];
+    const stored = first && storedAnswer(history, use, first, call);
+    if (stored) return { how: "stored", use, call, witnesses: stored };
+    // A job may give up after several tries, or after a server error.
+    const isOnly = call.throttled === 429 && calls.filter(({ cut }) => cut).length === 1;
+    const failed = use.attempts.filter(hasResponse).find((one) => jobOf(history, one)?.ending === "failed");
+    return failed && isOnly ? { how: "job", use, call, witnesses: [failed] } : [];
+  });
+});
+
+export function throttleViolation(history: History, { how, use, call, witnesses }: FinalThrottle): Violation {
+  const last = witnesses.at(-1) ?? witnesses[0];
+  const ends = {
+    refusal: `${name(last)} told the client that its request is refused for good`,
+    stored: `${name(last)} still got that error after the wait, while new keys succeeded. The service never called again`,
+    job: `the job of ${name(last)} ended as failed. The service never called again`,
+  };
+  return violation(witnesses, {
+    harm: "fails-for-good",
+    kind: "throttled-for-good",
+    message: `${siteOf(call)} responded with ${call.throttled} and Retry-After for ${use.reference}, and ${ends[how]}`,
+    expected: "another try of the call, or a response that tells the client to retry",
+    actual: jobOf(history, last)?.got ?? `${last.outcome.status} ${excerpt(last.outcome.body.text)}`,
+  });
+}
+
+/** The first and the last attempt, if the last one still got the refusal although every wait was over. */
+function storedAnswer(
+  history: History,
+  { attempts }: ReferenceUse,
+  first: Recorded,
+  call: OutboundCall,
+): FinalThrottle["witnesses"] | null {
+  const last = attempts.at(-1);
+  if (last === undefined || last === first || !hasResponse(first) || !hasResponse(last)) return null;
+  const { status } = first.outcome;
+  if (last.outcome.status !== status || !mustNotLast(history, last)) return null;
+  const isOver = last.invokedAt > first.completedAt + waitOf(first);
+  const hasEnded = attempts.some(
+    (one) => isSuccess(history, one) || (isFinal(history.contract, one.outcome) && !hasStatus(one, status)),
+  );
+  return isOver && !hasEnded && isServedBetween(history, call, last) ? [first, last] : null;
+}
+
+function hasStatus(one: Recorded, status: number): boolean {
+  return hasResponse(one) && one.outcome.status === status;
+}
+
+/** A conflict lasts as long as a lease, and a contract may promise to store a server error. */
+function mustNotLast({ contract }: History, last: RecordedResponse): boolean {
+  const { status } = last.outcome;
+  if (isConflict(contract, last)) return false;
+  if (status >= 500) return status === 503 && !contract.stored.failedBeforeEffect.includes("stored");
+  return status === 429 || (status >= 400 && !USUAL_CONFLICTS.includes(status));
+}
+
+/** The provider's wait, or the longer one that the service has asked of its client. A date may be far away. */
+function waitOf({ outcome }: RecordedResponse): Micros {
+  const seconds = Number(outcome.headers["retry-after"] ?? 0);
+  return Math.max(PROVIDER_RETRY_AFTER_S, Number.isNaN(seconds) ? Infinity : seconds) * 1_000_000;
+}
+
+function isServedBetween(history: History, call: OutboundCall, last: Recorded): boolean {
+  return history.operations.some(
+    ({ attempts: [one] }) =>
+      one?.attempt.endpoint === last.attempt.endpoint &&
+      one.invokedAt > call.at &&
+      one.completedAt < last.invokedAt &&
+      isSuccess(history, one),
+  );
+}
