@@ -30,6 +30,7 @@ export async function firstLook<Result>(
       stores: STORES,
       stage: "calm",
       usesLinks: false,
+      endsAtOtherPort: true,
       logs,
       secrets: secretsOf(target.file),
       signal,

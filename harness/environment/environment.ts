@@ -165,6 +165,7 @@ async function startTarget(
     signal: options.signal,
     onStep: options.onStep,
     takesAnyResponse: options.takesAnyResponse ?? false,
+    endsAtOtherPort: options.endsAtOtherPort ?? false,
     ...(stack && { containers: stack }),
   };
   const services = await routedWorkers(stack?.workerNames ?? [], servers, storeProxies.length > 0);

@@ -13,8 +13,6 @@ test.each([
   ["2026/12/26 12:30:28 listen tcp :8080: bind: address already in use", "fixed port 8080"],
   ["Web server failed to start. Port 8080 was already in use.", "fixed port 8080"],
   ["Error: That port is already in use.", "a fixed port"],
-  ["INFO:     Uvicorn running on http://127.0.0.1:8000 (Press CTRL+C to quit)", "fixed port 8000"],
-  ["2026-12-26T12:30:28.123Z INFO Tomcat started on port 8080 (http)", "fixed port 8080"],
   ["sqlalchemy.exc.NoSuchModuleError: Can't load plugin: sqlalchemy.dialects:postgres", "postgresql+psycopg://"],
   ["  File \"sqlalchemy/engine/create.py\"\nModuleNotFoundError: No module named 'psycopg2'", "postgresql+psycopg://"],
   ["java.lang.IllegalArgumentException: URL must start with 'jdbc'", "jdbc:postgresql://"],
@@ -32,8 +30,6 @@ test.each([
 
 test.each([
   "Error: listen EADDRINUSE: address already in use 127.0.0.1:13456",
-  "metrics listening on :9090",
-  "admin listening on :9000\nlistening on :13456",
   "12:30:28 started server process [4711]",
   "Error: connect ECONNREFUSED 127.0.0.1:54321",
   "TypeError: undefined is not a function",

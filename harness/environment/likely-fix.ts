@@ -96,35 +96,36 @@ const RULES: readonly Rule[] = [
   ],
 ];
 
-const LISTENING =
-  /\b(listening|running (on|at)|started (on|at|server)|serving (http )?(on|at)|development server at)\b/i;
-const OTHER_SERVER = /debug|metric|prometheus|grpc|postgres|mysql|redis|amqp/i;
+const OTHER_SERVER = /debugger|pprof|metric|prometheus|grpc/i;
 const PORT = /(?:\bports?\W{1,5}|(?:[a-z\]*]|\.\d{1,3}|::| ):|'[\d.]+', )(\d{2,5})\b(?![:.]\d)/gi;
 
 /** `ports`: those that the command was given. Left out if it need not listen. Null: nothing in the log is known. */
 export function likelyFix(log: string, ports?: readonly string[]): string | null {
-  const port = ports && otherPortIn(log.split("\n").filter(isPortTaken), ports);
+  const port = ports && takenPortIn(log, ports);
   if (port) return portFix(`tried to listen on the fixed port ${port}`);
   for (const [pattern, fix] of RULES) {
     const match = pattern.exec(log);
     if (match !== null) return fix(match.slice(1).find(Boolean) ?? "");
   }
   if (ports === undefined || ports.some((one) => log.includes(one))) return null;
-  const announced = otherPortIn(
-    log.split("\n").filter((line) => LISTENING.test(line) && !OTHER_SERVER.test(line)),
-    ports,
-  );
-  if (announced) return portFix(`listens on the fixed port ${announced}`);
   // Some servers do not say which port was taken.
   return isPortTaken(log) ? portFix("seems to listen on a fixed port") : null;
 }
 
-function otherPortIn(lines: readonly string[], ports: readonly string[]): string | undefined {
+/** The port that a command could not get, unless it is one of `ports`. */
+export function takenPortIn(log: string, ports: readonly string[] = []): string | undefined {
+  const lines = log.split("\n").filter(isPortTaken);
   const named = lines.flatMap((line) => [...line.matchAll(PORT)].map(([, port = ""]) => port));
   return named.findLast((port) => !ports.includes(port));
 }
 
-function portFix(found: string): string {
+/** The log says that this port is for a debugger, metrics, or the like. */
+export function isOfOtherServer(log: string, port: number): boolean {
+  const lines = log.split("\n").filter((line) => line.includes(String(port)));
+  return lines.length > 0 && lines.every((line) => OTHER_SERVER.test(line));
+}
+
+export function portFix(found: string): string {
   return `the service ${found}. Each replica must listen on its own \${port}: pass that in the flag or the variable that the service reads`;
 }
 

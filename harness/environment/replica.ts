@@ -8,11 +8,12 @@ import { excerpt, type HttpRequest, type Outcome } from "../model/target/operati
 import { redacted } from "../model/target/secrets.ts";
 import { withConfigFiles } from "./config-files.ts";
 import { likelyFix } from "./likely-fix.ts";
+import { type OtherPort, otherPortWatch } from "./other-port.ts";
 import { accepts, freePort } from "./port.ts";
 import type { KeptProcess, Reaper } from "./process/reaper.ts";
 import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
 import { namedPorts } from "./start-names.ts";
-import { type Readiness, startOnFreePort, untilReady } from "./start-on-free-port.ts";
+import { isRefused, type Readiness, startOnFreePort, untilReady } from "./start-on-free-port.ts";
 import { type CommandOptions, type Names, targetCommand } from "./target-command.ts";
 
 /** Limit for one request to the ready path. */
@@ -65,6 +66,8 @@ export interface ReplicaOptions extends CommandOptions {
   readonly hasHttp2: boolean;
   /** Any response to the ready path will do. */
   readonly takesAnyResponse?: boolean;
+  /** The start fails as soon as a replica is seen to listen on another port. A run only says so, and waits. */
+  readonly endsAtOtherPort?: boolean;
   /** What `${name}` stands for, beside the ports and the replica's number. */
   readonly names: Names;
   /** Names that stand for something else in one replica. */
@@ -91,11 +94,20 @@ export async function startReplica(reaper: Reaper, options: ReplicaOptions, numb
 function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
   // The port in a container is the service's own choice.
   const ports: string[] | undefined = options.containers ? undefined : [];
-  const fixIn = (log: string): string | null => likelyFix(log, ports);
+  const watch = otherPortWatch(number, options.signal);
+  let started: Replica | undefined;
+  let elsewhere: OtherPort | null = null;
+  const fixIn = (log: string): string | null => elsewhere?.message ?? likelyFix(log, ports);
+  const news = readinessNews(`replica ${number}`, options.onStep, fixIn);
   return startOnFreePort({
     ...readinessOf(options, number),
     fixIn,
-    onProblem: readinessNews(`replica ${number}`, options.onStep, fixIn),
+    onProblem: async (problem, log) => {
+      if (!isRefused(problem)) elsewhere = null;
+      else if (started && ports) elsewhere ??= await watch(started.process, started.names);
+      if (elsewhere !== null && options.endsAtOtherPort) throw elsewhere;
+      await news(problem, log);
+    },
     start: async (port) => {
       const names = await withConfigFiles(reaper, options.start, {
         ...options.names,
@@ -112,6 +124,7 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
       );
       const replica = new StartedReplica(reaper, options, number, names);
       await replica.start();
+      started = replica;
       return replica;
     },
     check: (replica) => replica.check(),

@@ -96,7 +96,7 @@ function problemOf(check: () => Promise<void>): Promise<unknown> {
   );
 }
 
-function isRefused(problem: unknown): boolean {
+export function isRefused(problem: unknown): boolean {
   return messageOf(problem).includes("ECONNREFUSED");
 }
 

@@ -17,7 +17,7 @@ const WAY_ON = /^(the sandbox blocked|the service tried to connect| {2}(Either|O
 export class Output {
   readonly path: string;
   readonly #partial: PartialFile | null;
-  readonly #exists: boolean;
+  #exists: boolean;
 
   private constructor(path: string, partial: PartialFile | null, exists: boolean) {
     this.path = path;
@@ -50,6 +50,7 @@ export class Output {
     try {
       await mkdir(dirname(this.path), { recursive: true });
       await writeFile(this.path, text, { flag: this.#exists ? "w" : "wx" });
+      this.#exists = true;
     } catch (error) {
       const message = `${this.path} cannot be written (${messageOf(error)}): name another file with --output`;
       throw new Failure("usage", message, { cause: error });

@@ -26,7 +26,6 @@ const REASONS = {
   "start/files/sitecustomize.py": "replaces the fixed address of Redis",
   "start/files/mysql-port.cjs": "replaces the usual port of MySQL",
   "start/files/postgres-port.cjs": "replaces the usual port of PostgreSQL",
-  "start/files/port.cjs": "replaces the fixed port",
 };
 
 const ASSUMED = "an empty database for each run, in case the service uses one";

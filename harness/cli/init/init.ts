@@ -18,9 +18,10 @@ import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { type Arguments, argumentsOf } from "./init-arguments.ts";
 import type { InitSource } from "./init-choices.ts";
 import { confirmStart } from "./init-confirmation.ts";
-import { databaseCheck } from "./init-database-check.ts";
+import { type DatabaseCheck, databaseCheck } from "./init-database-check.ts";
 import { initDeliveries } from "./init-deliveries.ts";
 import { Dialog } from "./init-dialog.ts";
+import { withObservation } from "./init-observation.ts";
 import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
 import { Output } from "./init-output.ts";
@@ -104,8 +105,30 @@ async function init(words: Arguments, service: Service | null, session: Session)
   const files = service?.project.files ?? new ProjectFiles(".");
   const isSqlUnlikely = isPostgresAssumed && sqlKindOf(service?.project.stack?.libraries ?? "") === null;
   const check = databaseCheck(given, { options, dialog, directory: files.directory, isSqlUnlikely });
-  if (payloads.length > 0) return initDeliveries(given, payloads, route, { ...session, files, check, isTried });
+  const started = { words, drafted, asked: isAsked ? asked : null, files, check, isTried, isPostgresAssumed };
+  const attempt = (one: Given) =>
+    payloads.length > 0
+      ? initDeliveries(one, payloads, route, { ...session, files, check, isTried })
+      : initRequests(one, { ...started, notes: [...notes, ...(one.notes ?? [])] }, session);
+  return service === null ? attempt(given) : withObservation(given, service, output, attempt);
+}
 
+interface Started {
+  readonly words: Arguments;
+  /** For a draft. */
+  readonly drafted: InitSource;
+  /** The requests that the user gave. Null: `init` has to find some. */
+  readonly asked: InitSource | null;
+  readonly notes: readonly string[];
+  readonly files: ProjectFiles;
+  readonly check: DatabaseCheck;
+  readonly isTried: boolean;
+  readonly isPostgresAssumed: boolean;
+}
+
+async function initRequests(given: Given, started: Started, { options, output, dialog }: Session): Promise<Summary> {
+  const { words, drafted, asked, notes, files, check, isTried, isPostgresAssumed } = started;
+  const isAsked = asked !== null;
   const found = isAsked
     ? asked
     : await foundSource(given, files, words, { options, dialog, check }).catch(async (error: unknown) => {

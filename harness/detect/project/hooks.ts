@@ -2,15 +2,18 @@
 import type { ProjectFiles } from "./project-files.ts";
 import { type Read, readVariables } from "./read-variables.ts";
 
-interface Hook {
-  readonly env: Readonly<Record<string, string>>;
-  readonly files: Readonly<Record<string, string>>;
-}
-
-const NODE_PORT = `const { prototype } = require("node:net").Server, { listen } = prototype, free = Number(process.env.PORT);
-prototype.listen = function (at, ...rest) {
-  return listen.call(this, at == FIXED ? free : at?.port == FIXED ? { ...at, port: free } : at, ...rest);
+/** In these two, the port of the replica replaces FIXED. */
+export const NODE_PORT = `const { prototype } = require("node:net").Server, { listen } = prototype, free = Number(process.env.PORT);
+prototype.listen = function (...all) {
+  if ((all[0]?.port ?? all[0]) != FIXED) return listen.apply(this, all);
+  return listen.call(this, free, "127.0.0.1", ...all.filter((one) => typeof one === "function"));
 };
+`;
+export const PYTHON_PORT = `import os, socket
+free = int(os.environ.get("PORT", 0))
+def bind(self, at, bind=socket.socket.bind):
+    return bind(self, ("127.0.0.1", free) if self.family == socket.AF_INET and at[1] == FIXED else at)
+socket.socket.bind = bind
 `;
 const NODE_REDIS = `const { prototype } = require("node:net").Socket, { connect } = prototype;
 prototype.connect = function (...all) {
@@ -35,15 +38,11 @@ export function hasFixedRedis(files: ProjectFiles, libraries: string): boolean {
   return Boolean(connects) && !readVariables(files).some(isLed);
 }
 
-/** `port`: the fixed one, which becomes that of the replica. `hasRedis`: its connections go to the Redis of the run. */
-export function nodeHook(port: string | undefined, hasRedis: boolean): Hook {
-  const files = {
-    ...(port !== undefined && { "port.cjs": NODE_PORT.replaceAll("FIXED", port) }),
-    ...(hasRedis && { "redis.cjs": NODE_REDIS }),
-  };
-  const options = Object.keys(files).map((name) => `--require \${files}/${name}`);
-  return { files, env: options.length === 0 ? {} : { NODE_OPTIONS: options.join(" ") } };
-}
+/** Leads the connections to a fixed Redis to that of the run. */
+export const NODE_REDIS_HOOK = {
+  files: { "redis.cjs": NODE_REDIS },
+  env: { NODE_OPTIONS: "--require ${files}/redis.cjs" },
+};
 
 /** Leads the connections to the usual port of a store to that of the run. */
 export function nodePortHook(store: string, usual: number): string {

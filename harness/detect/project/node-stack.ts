@@ -2,7 +2,7 @@
 
 import { parseJson } from "../../core/json.ts";
 import { isMap, ranked } from "../sample.ts";
-import { hasFixedRedis, nodeHook } from "./hooks.ts";
+import { hasFixedRedis, NODE_REDIS_HOOK } from "./hooks.ts";
 import { isBuildStep, withoutSecrets } from "./package-scripts.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { schemaScript } from "./sql-files.ts";
@@ -61,8 +61,7 @@ export function nodeStack(files: ProjectFiles): Stack | null {
   const hasPrismaSeed =
     prisma.length > 0 && /\bseed"?: *["']/.test(files.text("package.json") + files.text("prisma.config.ts"));
   const [, provider = ""] = /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(prisma.map(({ text }) => text).join()) ?? [];
-  const [, fixedPort] = fixedPortIn(files)?.match ?? [];
-  const hook = nodeHook(fixedPort, hasFixedRedis(files, packages.join(" ")));
+  const hook = hasFixedRedis(files, packages.join(" ")) ? NODE_REDIS_HOOK : null;
   return {
     title: `${framework ?? "Node.js"}${prisma.length > 0 ? " with Prisma" : ""}`,
     install: chained(
@@ -76,12 +75,12 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     command,
     workers: workersOf(files, scripts, stepsOf),
     env: {
-      ...hook.env,
+      ...hook?.env,
       // Prisma would look for a newer release.
       ...(prisma.length > 0 && { CHECKPOINT_DISABLE: "1" }),
       ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),
     },
-    ...(Object.keys(hook.files).length > 0 && { files: hook.files }),
+    ...(hook && { files: hook.files }),
     libraries:
       provider === ""
         ? JSON.stringify(manifest === undefined ? packagesAbove(files) : packages)
@@ -176,10 +175,4 @@ function workersOf(files: ProjectFiles, scripts: Scripts, stepsOf: (name: string
   const file = entryOf(files, "", ["worker"]);
   // A file that the service loads by itself is no process.
   return file === undefined || files.find(/["'][./\w]*\/worker(\.\w+)?["']/) ? {} : { worker: `node ${file}` };
-}
-
-function fixedPortIn(files: ProjectFiles): ReturnType<ProjectFiles["find"]> {
-  if (files.find(/env\W+((APP|API|SERVER|HTTP)_)?PORT\b|["']PORT["']|^\s*PORT:|\bPORT\b.*\} = process\.env/))
-    return undefined;
-  return files.find(/\.listen\(\s*(?:\{\s*port:\s*)?(\d{2,5})\b/) ?? files.find(/^const port\s*=\s*(\d{2,5})\b/i);
 }

@@ -44,7 +44,6 @@ test("NestJS is built, Prisma migrates, and the installation cannot reach the de
     migrate: "npx prisma migrate deploy",
     command: "exec node dist/main",
     beside: { worker: "exec node dist/worker" },
-    files: { "port.cjs": expect.stringContaining("at == 3000") },
     env: { DATABASE_URL: "${postgres}" },
     usesStripe: true,
   });
@@ -157,7 +156,7 @@ test.each([
 ])("a client that reads only the host of %s connects to the port of the run", async (store, driver, connecting) => {
   const code = "process.env.DB_HOST; app.listen(3000)";
   const found = await proposed({ "package.json": manifest(["express", driver]), "server.js": code });
-  expect(found.env["NODE_OPTIONS"]).toBe(`--require \${files}/port.cjs --require \${files}/${store}-port.cjs`);
+  expect(found.env["NODE_OPTIONS"]).toBe(`--require \${files}/${store}-port.cjs`);
   const hook = String(valueAt(found, `/files/${store}-port.cjs`)).replaceAll(`\${${store}.port}`, "4711");
   const script = `net.Socket.prototype.connect = (...all) => console.log(all.flat()[0].port ?? all[0]); ${hook} ${connecting}`;
   expect(String(execFileSync(process.execPath, ["-p", `{ ${script} } ""`], { env: {} })).trim()).toBe("4711");

@@ -23,6 +23,7 @@ export const WEBHOOK_SECRET = "whsec_aWRlbXByb29mLXRlc3Qtc2VjcmV0";
 const OF_THE_MACHINE = /^(NODE_|NPM_|PYTHON|CI$|HOME$|PATH$|USER$|PWD$|TZ$|DJANGO_SETTINGS|FLASK_APP$)|_PROXY$/;
 const OF_OTHERS = /^(VITE|NEXT_PUBLIC|REACT_APP|PGADMIN|COMPOSE)_|SHADOW/;
 const OF_TESTS = /(^|_)TEST(_|$)/;
+const STAGE = /_(DEV|DEVELOPMENT|LOCAL|PROD|PRODUCTION)$/;
 const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND|BACKEND|EXPRESS|FASTIFY|NEST)_)*";
 /** The key that the service demands of its callers. */
 export const OWN_KEY =
@@ -73,7 +74,7 @@ export function variablesFor(
     if (port !== undefined) return { name, value: port };
     if (RATE_LIMIT.test(upper.name) && /^\d*$/.test(value))
       return { name, value: "1000000", why: "a run sends many requests" };
-    const named = storeValue(upper.name, value, usual, drivers);
+    const named = storeValue(upper.name.replace(STAGE, ""), value, usual, drivers);
     const lacksDriver = named !== undefined && !hasDriver(named, drivers);
     if (lacksDriver && !isInherited) return [];
     // The code reads other variables, but not this one. It still must not keep the developer's address.
@@ -102,7 +103,7 @@ function hasDriver(store: string, { libraries }: Drivers): boolean {
   return !store.includes("${amqp") || libraries === "" || /amqp|pika|rabbit|celery|kombu/i.test(libraries);
 }
 
-function portValue({ name, value }: Known): string | undefined {
+function portValue({ name, value, read }: Known): string | undefined {
   if (new RegExp(`${OWN}PORT$`).test(name)) return value.startsWith(":") ? ":${port}" : "${port}";
   const [, other] =
     /^(?:\w+_)?(GRPC|METRICS|ADMIN|DEBUG|PPROF|MANAGEMENT|WORKER)_(?:SERVER_|HTTP_)?(?:PORT|ADDR|ADDRESS)$/.exec(
@@ -113,6 +114,7 @@ function portValue({ name, value }: Known): string | undefined {
   if (new RegExp(`${OWN}(ADDR|ADDRESS|LISTEN|BIND)$`).test(name) && !value.includes("://"))
     return value === "" || value.includes(":") ? "127.0.0.1:${port}" : "127.0.0.1";
   const isHost = new RegExp(`${OWN}HOST$|ALLOWED_HOSTS$`).test(name);
+  if (name === "HOST" && value === "" && read && read.fallback === undefined) return "127.0.0.1";
   if (!isHost || value === "" || value.includes("://")) return undefined;
   return value.startsWith("[") ? '["127.0.0.1"]' : "127.0.0.1";
 }

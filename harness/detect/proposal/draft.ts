@@ -41,6 +41,7 @@ export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Wr
     ...Object.fromEntries(Object.entries(own).filter(([one]) => USED_KEYS.includes(one))),
     name,
     ...place,
+    ...(given.isInstalled && { start: { ...mapIn(place, ["start"]), install: undefined } }),
     callers: callersOf(given, sample.setup),
     operations: { request: operation },
     contract: { extends: "neutral", ...contract, key: { ...mapIn(contract, ["key"]), ...key } },

@@ -84,6 +84,12 @@ export interface Given {
   readonly workers?: readonly string[];
   /** From the options, a curl command, or a document. */
   readonly caller: Written;
+  /** What the service asked for in a refusal. Every caller sends these. */
+  readonly headers?: Written;
+  /** An earlier start has run `start.install`. */
+  readonly isInstalled?: boolean;
+  /** What the user has to know about `place`. */
+  readonly notes?: readonly string[];
   /** Instead of `caller`: users that `init` has signed up. */
   readonly callers?: Written;
   /** The user's partial target file. */
@@ -93,7 +99,7 @@ export interface Given {
 }
 
 /** The callers of a partial file keep their own credentials. `setup` is added to each. */
-export function callersOf({ caller, own: file, callers }: Given, setup: Written = {}): Written {
+export function callersOf({ caller, own: file, callers, headers }: Given, setup: Written = {}): Written {
   const own = callers === undefined ? file : { callers };
   const listed = Object.keys(mapIn(own, ["callers"]));
   const entries = (listed.length === 0 ? ["caller"] : listed).map((name) => {
@@ -104,7 +110,7 @@ export function callersOf({ caller, own: file, callers }: Given, setup: Written 
       ([header]) => !taken.includes(header) && !(isKnown && isCredentialHeader(header)),
     );
     const maps = Object.entries({
-      headers: { ...Object.fromEntries(added), ...mapIn(mine, ["headers"]) },
+      headers: { ...headers, ...Object.fromEntries(added), ...mapIn(mine, ["headers"]) },
       setup: { ...mapIn(mine, ["setup"]), ...setup, ...mapIn(mine, ["setup"]) },
     }).filter(([, map]) => Object.keys(map).length > 0);
     const { headers: _, ...login } = isKnown ? {} : caller;

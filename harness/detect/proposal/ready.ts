@@ -21,6 +21,8 @@ const PATHS = [
 const HINTS_MAX = 4;
 /** The wait before each round. A service may respond with 503 while it warms up. */
 const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
+/** After these, any response below 500 shows that the service is up. */
+const PATIENT_ROUNDS = 3;
 export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 7);
 
 interface Ready {
@@ -37,23 +39,25 @@ export async function readyRequest(traffic: Traffic, path: string, hints: readon
     ...[...paths].map((one) => ({ method: "GET", path: one })),
     { method: "OPTIONS", path: path.replace(/\?.*/, "").replaceAll(/\$?\{[^}]*\}/g, "1") },
   ];
-  let atRoot = 503;
-  for (const ms of WAITS_MS) {
+  for (const [round, ms] of WAITS_MS.entries()) {
     await sleep(ms, undefined, { signal: traffic.signal });
+    const others: Ready[] = [];
     let isWarming = false;
     for (const request of requests) {
       const outcome = await sendCounted(traffic, { ...request, headers: {}, body: "" });
       const status = outcome.kind === "responded" ? outcome.status : 503;
-      if (status >= 200 && status < 300) return { ready: `${request.method} ${request.path}` };
-      if (request.path === "/") atRoot = status;
+      const ready = `${request.method} ${request.path}`;
+      if (status >= 200 && status < 300) return { ready };
+      if (status < 500) others.push({ ready, readyStatus: status });
       isWarming ||= status === 503;
     }
-    if (isWarming) continue;
-    if (atRoot < 500) return { ready: "GET /", readyStatus: atRoot };
-    break;
+    // A health check may stay red for the lack of a server that the operations do not need.
+    const other = others.find(({ ready }) => ready === "GET /") ?? others[0];
+    if (other !== undefined && (!isWarming || round >= PATIENT_ROUNDS)) return other;
+    if (!isWarming) break;
   }
   throw new Failure(
     "not-ready",
-    "found no 2xx at /health and other usual paths, expected a request that shows when the service is ready: write `ready: GET /path` below `start`, or give --ready",
+    "found only server errors at /health and other usual paths, expected a request that shows when the service is ready: write `ready: GET /path` below `start`, or give --ready",
   );
 }

@@ -28,6 +28,14 @@ export function childrenByParent(): ReadonlyMap<number, readonly number[]> {
   return children;
 }
 
+/** The members of a process group, and all below them. */
+export function treeOf(group: number): readonly number[] {
+  const children = childrenByParent();
+  const tree = new Set(membersOf(group).map(Number));
+  for (const pid of tree) for (const child of children.get(pid) ?? []) tree.add(child);
+  return [...tree];
+}
+
 function membersOf(group: number): readonly string[] {
   return idsIn("/proc").filter((pid) => Number(statOf(pid)[2]) === group);
 }

@@ -19,11 +19,21 @@ export function isThisMachine(host: string): boolean {
 export function tcpListeners({ host, port }: Endpoint): readonly string[] {
   const wanted = { "0.0.0.0": "127.0.0.1", "::": "::1" }[host] ?? host;
   const hosts = [wanted, "::", ...(wanted.includes(":") ? [] : ["0.0.0.0"])];
+  return allListeners().flatMap((at) => (at.port === port && hosts.includes(at.host) ? at.inode : []));
+}
+
+/** The addresses at which these processes listen. */
+export function listenersOf(pids: readonly number[]): readonly Endpoint[] {
+  const own = new Set(pids.flatMap(socketsOf));
+  return allListeners().flatMap(({ inode, ...at }) => (own.has(inode) ? at : []));
+}
+
+function allListeners(): readonly (Endpoint & { readonly inode: string })[] {
   const rows = [...`${textOf("/proc/net/tcp")}${textOf("/proc/net/tcp6")}`.matchAll(TCP_LISTEN)];
-  return rows.flatMap(([, address = "", portHex = "", inode = ""]) => {
-    const at = endpointAt(Buffer.from(address, "hex").swap32(), Number.parseInt(portHex, 16));
-    return at.port === port && hosts.includes(at.host) ? inode : [];
-  });
+  return rows.map(([, address = "", portHex = "", inode = ""]) => ({
+    ...endpointAt(Buffer.from(address, "hex").swap32(), Number.parseInt(portHex, 16)),
+    inode,
+  }));
 }
 
 /** The kernel shows a path as its owner wrote it, so a relative one is known by its last part only. */

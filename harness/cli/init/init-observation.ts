@@ -1,0 +1,138 @@
+/** After a start or a request has failed, tries again with what the service has shown: its port, a variable, or a header. */
+import { readFile } from "node:fs/promises";
+import { Failure } from "../../core/fail.ts";
+import { askedHeaders, askedVariables } from "../../detect/project/asked-for.ts";
+import { dependenciesIn, STRIPE_BY_HOST } from "../../detect/project/dependencies.ts";
+import { portMoves, provenMove } from "../../detect/project/port-moves.ts";
+import { hasStripeKey } from "../../detect/project/variables.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
+import type { Written } from "../../detect/sample.ts";
+import { takenPortIn } from "../../environment/likely-fix.ts";
+import { OtherPort } from "../../environment/other-port.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import type { Output } from "./init-output.ts";
+import type { Service } from "./init-project.ts";
+import { blockNotes } from "./init-sandbox.ts";
+
+interface Change {
+  readonly title: string;
+  readonly given: Given;
+}
+
+/** What a failure shows. Two failures with one `subject` have the same cause. */
+interface Lead {
+  readonly subject: string;
+  readonly changes: readonly Change[];
+  /** Whether a failure with another subject is the fault of the change. */
+  readonly isUnsolved?: (failure: Failure) => boolean;
+}
+
+/** Each is a start of the service. */
+const TRIES_MAX = 12;
+const PORT = "port";
+
+/** `attempt` leaves a draft when it fails. A change stays only if it has removed the failure that suggested it. */
+export async function withObservation<Result>(
+  first: Given,
+  service: Service,
+  output: Output,
+  attempt: (given: Given) => Promise<Result>,
+): Promise<Result> {
+  let given = first;
+  let open: { failure: Failure; draft: string; base: Given; lead: Lead; left: Change[] } | undefined;
+  for (let tries = 1; ; tries += 1) {
+    const failure = await attempt(given).then(
+      (result) => ({ result }),
+      (error: unknown) => (error instanceof Failure ? error : Promise.reject(error)),
+    );
+    if (!(failure instanceof Failure)) return failure.result;
+    const lead = leadOf(failure, given, service);
+    if (open === undefined || (lead?.subject !== open.lead.subject && !open.lead.isUnsolved?.(failure))) {
+      if (lead === null) throw failure;
+      const draft = await readFile(output.path, "utf8").catch(() => "");
+      open = { failure, draft, base: given, lead, left: [...lead.changes] };
+    }
+    const proven = provenMove(mapIn(open.base.place, ["start"]), otherPortOf(failure) ?? "");
+    const next = proven ? changed(open.base, proven.title, proven.start, "moves the port") : open.left.shift();
+    if (next === undefined || tries === TRIES_MAX) {
+      if (open.draft !== "") await output.save(open.draft);
+      throw open.failure;
+    }
+    process.stderr.write(
+      `${open.lead.subject === PORT ? "the service does not listen on its ${port}" : "that failed"}, so init tries ${next.title}\n`,
+    );
+    given = { ...next.given, isInstalled: true };
+  }
+}
+
+function leadOf(failure: Failure, given: Given, { project, title }: Service): Lead | null {
+  const start = mapIn(given.place, ["start"]);
+  const [, cause = failure] = causesOf(failure);
+  const text = cause.message.replace(/\nlikely fix: .*/, "");
+  if ("compose" in start || text.startsWith("start.install")) return null;
+  const port = otherPortOf(failure) ?? (cause.service?.replica === 0 ? takenPortIn(text) : undefined);
+  if (port !== undefined) {
+    const moves = portMoves(start, port, project.files);
+    const changes = moves.map((one) => changed(given, one.title, one.start, "moves the port"));
+    // A command may end at an argument that it does not know.
+    return { subject: PORT, changes, isUnsolved: (next) => causesOf(next).some((one) => one.service?.replica === 0) };
+  }
+  const [, status, refusal = ""] = /\bgot ([45]\d\d) (.*), expected a 2xx/.exec(text) ?? [];
+  const headers = status?.startsWith("4") ? askedHeaders(refusal) : [];
+  const [header] = headers[0] ?? [];
+  // The user's own value must not be replaced.
+  if (header !== undefined && !JSON.stringify([given.caller, given.own]).toLowerCase().includes(`"${header}"`)) {
+    const withValue = (value: string) => ({ ...given, headers: { ...given.headers, [header]: value } });
+    const changes = headers.map(([, value]) => ({ title: `the header ${header}`, given: withValue(value) }));
+    return {
+      subject: header,
+      changes,
+      isUnsolved: ({ message }) =>
+        /\bgot 40[13]\b/.test(message) && !askedHeaders(message.replace(/, expected.*/s, ""))[0],
+    };
+  }
+  if (status === undefined ? cause.service === undefined : !status.startsWith("5")) return null;
+  const env = mapIn(start, ["env"]);
+  const log = status === undefined ? text.replace(/.*\n/, "") : text.replace(/, expected a 2xx.*/, "");
+  const variables = askedVariables(log, Object.keys(env), project);
+  if (variables.length > 0) {
+    const names = variables.map(({ name }) => name).join(", ");
+    const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
+    const change = changed(given, names, { ...start, env: { ...env, ...more } }, "the service asked for it");
+    return { subject: names, changes: [hasStripeKey(variables) ? withStripe(change) : change] };
+  }
+  // A migration that `init` has guessed may be out of use, because the service creates its tables by itself.
+  const { migrate, prepare, ...rest } = start;
+  const isGuess =
+    title !== undefined && valueIn(given.own, ["start", "migrate"]) === undefined && prepare === undefined;
+  const isAlone = isGuess && !String(migrate).includes("${scratch}") && blockNotes(given).length === 0;
+  if (!text.startsWith("start.migrate") || !isAlone) return null;
+  const note = `\`${migrate}\` failed, so the file has no start.migrate. Check that the service creates the same tables`;
+  const without = { ...given, place: { ...given.place, start: rest }, notes: [...(given.notes ?? []), note] };
+  return { subject: "migrate", changes: [{ title: "without the migration", given: without }] };
+}
+
+function causesOf(error: unknown): readonly Failure[] {
+  return error instanceof Failure ? [error, ...causesOf(error.cause)] : [];
+}
+
+function otherPortOf(failure: Failure): string | undefined {
+  return causesOf(failure).find((one) => one instanceof OtherPort)?.written;
+}
+
+function changed(given: Given, title: string, start: Written, why: string): Change {
+  const before = mapIn(given.place, ["start"]);
+  const reasons = ["env", "files"].flatMap((part) =>
+    Object.entries(mapIn(start, [part]))
+      .filter(([name, value]) => value !== valueIn(before, [part, name]))
+      .map(([name]) => [`start/${part}/${name}`, why]),
+  );
+  const dependencies = { ...dependenciesIn(start), ...mapIn(given.place, ["dependencies"]) };
+  const place = { ...given.place, start, ...(Object.keys(dependencies).length > 0 && { dependencies }) };
+  return { title, given: { ...given, place, reasons: { ...given.reasons, ...Object.fromEntries(reasons) } } };
+}
+
+function withStripe({ title, given }: Change): Change {
+  const dependencies = { stripe: STRIPE_BY_HOST, ...mapIn(given.place, ["dependencies"]) };
+  return { title, given: { ...given, place: { ...given.place, dependencies } } };
+}

@@ -1,0 +1,51 @@
+/** The variables and headers that a service says it lacks, in its log or in a refusal, and values to try for them. */
+import { valuesFor } from "../field-values.ts";
+import { isCredentialHeader, isKeyHeader } from "../key-place.ts";
+import { madeUpValue, TEST_SECRET } from "./env-values.ts";
+import type { Project } from "./project.ts";
+import { readVariables } from "./read-variables.ts";
+import { sqlKindOf } from "./stack.ts";
+import { type Variable, variablesFor } from "./variables.ts";
+
+const COMPLAINT =
+  /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|placeholder|\bset the\b/i;
+const NAME = /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[a-z]\w+(?=\n\s*Field required)/gm;
+const ERROR_CODE = /^ERR_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
+const NUMBER = /(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|ROUNDS|_IN)$/;
+const HEADER =
+  /\bx-[a-z][\w-]*|\b[a-z]+(?:-[a-z]+)+(?=\W* header)|(?<=header\W+)[a-z]+(?:-[a-z]+)+|\bauthorization\b/gi;
+
+/** `log`: its last lines. `known`: the variables that are set. */
+export function askedVariables(log: string, known: readonly string[], { files, stack }: Project): readonly Variable[] {
+  const lines = log.split("\n").filter((line) => !/^\s*(at |File ")/.test(line));
+  // A validator may put the name on a line of its own.
+  const isNear = (index: number) => lines.slice(Math.max(0, index - 3), index + 4).some((one) => COMPLAINT.test(one));
+  const text = lines.filter((_, index) => isNear(index)).join("\n");
+  const named = (text.match(NAME) ?? []).map((one) => one.toUpperCase()).filter((one) => !ERROR_CODE.test(one));
+  // A library names its own setting, such as `dialect`, and not the variable from which the code takes it.
+  const words = lines
+    .filter((line) => COMPLAINT.test(line))
+    .flatMap((line) => line.toUpperCase().match(/[A-Z]{4,}/g) ?? []);
+  const meant = readVariables(files)
+    .filter(({ name, fallback }) => fallback === undefined && words.includes(name.replace(/.*_/, "")))
+    .map(({ name }) => name);
+  const drivers = stack ?? { libraries: "" };
+  const [certain = [], likely = []] = [named, meant].map((all) => all.filter((name) => !known.includes(name)));
+  return [...new Set(certain.length > 0 ? certain : likely)].map((name) => {
+    const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);
+    const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
+    return { name, value: usual?.value ?? kind ?? (NUMBER.test(name) ? "3600" : madeUpValue(name, "")) };
+  });
+}
+
+/** The first header that a refusal names, with each value to try. A secret is the one that `init` gives to variables. */
+export function askedHeaders(refusal: string): readonly (readonly [name: string, value: string])[] {
+  const name = refusal
+    .match(HEADER)
+    ?.find((one) => !isKeyHeader(one) && !/^content-|signature/i.test(one))
+    ?.toLowerCase();
+  if (name === undefined) return [];
+  if (isCredentialHeader(name)) return [[name, name === "authorization" ? `Bearer ${TEST_SECRET}` : TEST_SECRET]];
+  const values = ["string", "uuid"].map((about) => String(valuesFor(name, about)[0]));
+  return values.map((value) => [name, value]);
+}
