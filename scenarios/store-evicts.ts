@@ -2,7 +2,7 @@
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/plan/need.ts";
-import { storeFaultSteps } from "../harness/plan/store-fault.ts";
+import { needsEffectsElsewhere, storeFaultSteps } from "../harness/plan/store-fault.ts";
 
 const scenario: Scenario = {
   id: "store-evicts",
@@ -18,6 +18,7 @@ const scenario: Scenario = {
       "the target uses no ${redis} that Idemproof started and may configure, so no keys can be evicted",
       "no-redis",
     ),
+    needsEffectsElsewhere,
   ],
 
   plan(context) {

@@ -2,7 +2,7 @@
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/plan/need.ts";
-import { failoverSteps } from "../harness/plan/store-fault.ts";
+import { failoverSteps, needsEffectsElsewhere } from "../harness/plan/store-fault.ts";
 
 const scenario: Scenario = {
   id: "store-fails-over",
@@ -23,6 +23,7 @@ const scenario: Scenario = {
       "a failover needs a ${redis} that Idemproof starts with redis-server 7 or newer, or valkey-server, on PATH",
       "no-failover",
     ),
+    needsEffectsElsewhere,
   ],
 
   plan(context) {

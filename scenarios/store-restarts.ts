@@ -2,7 +2,7 @@
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/plan/need.ts";
-import { storeFaultSteps } from "../harness/plan/store-fault.ts";
+import { needsEffectsElsewhere, storeFaultSteps } from "../harness/plan/store-fault.ts";
 
 const scenario: Scenario = {
   id: "store-restarts",
@@ -17,6 +17,7 @@ const scenario: Scenario = {
       "the target uses no ${redis} or ${mysql} that Idemproof started, so none can be restarted",
       "no-store",
     ),
+    needsEffectsElsewhere,
   ],
 
   plan(context) {

@@ -129,6 +129,7 @@ async function record(
     ...(statements && { holdsDuplicates: statements.holdsDuplicates }),
     repeatsReference,
     withoutWrites: found.withoutWrites,
+    isRedisDatabase: found.isRedisDatabase,
   };
   const repeats = new Repeats(stages, { ...options, size });
   for (let work = () => (options.play ?? runAll)(stages, scenarios, size, options.progress); ; ) {

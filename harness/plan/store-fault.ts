@@ -2,7 +2,14 @@
 import type { FaultStep } from "../model/run/fault.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { numbered, slowly, started } from "./attempts.ts";
+import { need } from "./need.ts";
 import { slowEndpoint } from "./slow-endpoint.ts";
+
+export const needsEffectsElsewhere = need(
+  "an effect outside Redis",
+  ({ isRedisDatabase }) => !isRedisDatabase,
+  "Redis holds all effects, so it must lose no key: give it persistence and `maxmemory-policy noeviction`",
+);
 
 export function storeFaultSteps(context: PlanContext, fault: FaultStep): readonly Step[] {
   const { completed, running, begin } = operationsOf(context);

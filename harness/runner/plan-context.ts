@@ -42,6 +42,8 @@ export interface RunSize extends LoadLimits {
   readonly holdsDuplicates?: boolean;
   /** The operations that were seen to write nothing to the database. */
   readonly withoutWrites?: readonly string[] | undefined;
+  /** Redis was seen to hold all effects. */
+  readonly isRedisDatabase?: boolean | undefined;
 }
 
 /** What plans ask of a running target. A dry run describes these parts without starting them. */
@@ -89,6 +91,7 @@ export function planContextOf(
     canRestartStore: running.controls.store !== undefined,
     canEvict: running.controls.store?.evict !== undefined,
     canFailOver: running.controls.store?.fallBehind !== undefined,
+    isRedisDatabase: size.isRedisDatabase ?? false,
     hasProcessor: running.controls.instruct !== undefined,
     hasDependencies: file.dependencies !== undefined,
     // A message from a queue does not pass the link from Idemproof to a replica.

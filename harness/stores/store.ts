@@ -44,6 +44,8 @@ export interface ChangeLogOptions {
   readonly isOwnServer: boolean;
   /** For a load: the log keeps nothing that grows with the changes, in memory or in the database. */
   readonly isEndless?: boolean;
+  /** For a store without tables: words of requests that a key may have in its name (`requestWords`). */
+  readonly values?: readonly string[];
 }
 
 export interface StoreGrowth {

@@ -1,6 +1,6 @@
 /** Rules for the ground truth: effects and key records, read from a database or over HTTP. */
 import { kindOf } from "../core/placeholder.ts";
-import { SQL_STORES } from "../stores/list.ts";
+import { STORES } from "../stores/list.ts";
 import { usesCompose } from "./compose-rules.ts";
 import { isMap, type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
@@ -41,7 +41,7 @@ function environmentDatabase(file: Json): readonly Mistake[] {
     return [valueIn(file, path)]
       .flat()
       .filter((name): name is string => typeof name === "string" && !given.has(name))
-      .filter((name) => SQL_STORES.some(({ id }) => id === kindOf(name)))
+      .filter((name) => STORES.some(({ id }) => id === kindOf(name)))
       .map((name) => ({ path, problem: problemOf(name) }));
   });
 }

@@ -2,7 +2,7 @@
  * Decides whether missing work after a response is lost, be it a write or a call. A job that a fault has met may come back
  * after a lease or a retry delay of any length, so only the target file can say when it is too late.
  */
-import { natureOf } from "../../model/run/fault-nature.ts";
+import { natureOf, STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { isWorkFault } from "../../model/run/work.ts";
@@ -23,7 +23,6 @@ export interface MissingWork {
 
 /** These only delay a step, so no job fails or loses its worker. */
 const DELAYS = ["slow-commit", "slow-worker"];
-const STORE_LOSSES = ["store-evicts", "store-restarts", "store-fails-over"];
 
 /** Null: it is lost. */
 export function doubtAbout(history: History, { attempts, isOvertaken }: MissingWork): WorkDoubt | null {

@@ -2,6 +2,7 @@
  * Weaker evidence that a write is an effect, and its name. A target file without `tables.undecided: inconclusive` cannot
  * fail on a question, so there these guesses turn the likeliest questions into failures. They never remove a question.
  */
+import { isInRedis } from "../../model/run/writes.ts";
 import { areTogether, type Measure } from "./measures.ts";
 import { senseOfColumn, senseOfTable } from "./usual-names.ts";
 
@@ -38,13 +39,17 @@ export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boo
   return hasSubstance && isWithMain && (!traits.has("key") || sense === "effect");
 }
 
-function mayBeGuessed({ table, column, kind, unit, traits, isUneven, isRepeatedUnprovoked }: Guessed): boolean {
+function mayBeGuessed(measure: Guessed): boolean {
+  const { table, column, kind, unit, traits, isUneven, isRepeatedUnprovoked } = measure;
+  // Most keys of Redis are no effects, so only the name of a quantity counts there.
+  if (isInRedis(measure) && (kind !== "sum" || measure.isTemporary || !isQuantity(measure))) return false;
   if (unit === null || isUneven || isRepeatedUnprovoked || traits.has("untied") || traits.has("request")) return false;
   if (["keys", "log", "housekeeping"].includes(senseOfTable(table)) || traits.has("key-columns")) return false;
   return kind !== "sum" || senseOfColumn(column ?? "") !== "bookkeeping";
 }
 
 /** A counter of requests grows by one. */
-function isQuantity({ column = "", unit }: Measure): boolean {
+function isQuantity({ table, column = "", unit }: Measure): boolean {
+  if (isInRedis({ table })) return senseOfColumn(`${table}_${column}`.replace(/\W+/g, "_")) === "quantity";
   return senseOfColumn(column) === "quantity" || Math.abs(unit ?? 1) !== 1;
 }

@@ -1,6 +1,7 @@
 /** What one clean operation writes to each table and column. The samples show it. */
 import { CLEAN_SAMPLES_MIN, SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import {
+  isInRedis,
   isListed,
   isRepeatedByRetries,
   nameOfWrite,
@@ -9,6 +10,7 @@ import {
   type Site,
   type TableRules,
   type Trait,
+  type Write,
   writeOf,
 } from "../../model/run/writes.ts";
 import { type RowStates, rowStatesOf } from "./row-states.ts";
@@ -21,6 +23,8 @@ export interface Measure extends Site, RowStates, Standard {
   readonly samples: number;
   /** Its rows are deleted later, as those of an outbox are. Then inserts count. */
   readonly isTransient: boolean;
+  /** Its rows expire. */
+  readonly isTemporary: boolean;
   readonly traits: ReadonlySet<Trait>;
   /** How work after the response left the rows of all samples: the fewest updates, and the states. Null: it did not. */
   readonly finish: { readonly updates: number; readonly states: ReadonlySet<string> } | null;
@@ -63,11 +67,17 @@ export function measuresOf(
     recall(site, () => measureOf(site, samples, uses, rules && answerFor(site, rules))),
   );
   // The rows that an operation inserts stand for what else happens to rows of that table.
-  return measures.filter((one) => one.kind === "sum" || !isOfOwnRows(one, measures));
+  return measures.filter((one) => one.kind === "sum" || !(isOfOwnRows(one, measures) || beginsSum(one, measures)));
+}
+
+/** Redis creates a key with its first write, so the first addition to a number is an insert too. */
+function beginsSum(rows: Measure, all: readonly Measure[]): boolean {
+  const hasSum = all.some(({ kind, table, isOptional }) => kind === "sum" && table === rows.table && !isOptional);
+  return isInRedis(rows) && rows.kind === "rows" && rows.isOptional && hasSum;
 }
 
 function measureOf(
-  { table, column, kind }: Site,
+  { table, column, kind, isTemporary }: Site & Pick<Write, "isTemporary">,
   samples: readonly Sample[],
   uses: readonly WrittenUse[],
   answer: CleanWrites["answer"] = null,
@@ -99,6 +109,7 @@ function measureOf(
     name: nameOfWrite(site),
     samples: seen.length + repeated.length,
     isTransient,
+    isTemporary: isTemporary ?? shown.some((one) => one.isTemporary),
     traits,
     isPerAttempt,
     finish: finishOf(once),

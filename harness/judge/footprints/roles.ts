@@ -2,7 +2,7 @@
  * Decides what each write of a footprint is. A request log and a usage row that is billed with every retry look alike, so
  * only evidence or the target file decides. Without either, the write is `unclear`, and a deviation raises a question.
  */
-import { baseNameOf, isListed, type TableRules } from "../../model/run/writes.ts";
+import { baseNameOf, isInRedis, isListed, type TableRules } from "../../model/run/writes.ts";
 import { isLikelyEffect, isLikelyMain, isLikelyOrder } from "./guesses.ts";
 import { areTogether, isOfOwnRows, type Measure } from "./measures.ts";
 import { senseOfColumn } from "./usual-names.ts";
@@ -101,7 +101,7 @@ function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules, m
     if (isLog(rows)) return "log";
     if (isKeyRecord(rows) && !(mayGuess && isLikelyOrder(rows))) return "key record";
   }
-  if (!isCounted && (measure.isOverwritten || isLog(measure))) return "log";
+  if (!isCounted && (measure.isOverwritten || isLog(measure) || isCache(measure))) return "log";
   if (measure.isBackground && !(isCounted && measure.isBehind)) return "background";
   const isStray = measure.isOptional && !measure.isOfRequests && !measure.isPerAttempt && !measure.isExceeded;
   return isStray && !isCounted ? "background" : null;
@@ -121,6 +121,17 @@ function isLog(measure: Facts): boolean {
   return traits.has("request") && (isPerAttempt || !(traits.has("with-key") || traits.has("marker")));
 }
 
+/** What expires is a cache, a lock, or a rate limit. Only a steady count of operations or amounts may be a quota. */
+function isCache({ isTemporary, kind, traits, isPerAttempt, isOptional, isUneven, unit }: Measure): boolean {
+  const isSteady = !isPerAttempt && !isOptional && !isUneven && unit !== null;
+  return isTemporary && !(kind === "sum" && (isSteady || traits.has("amount")));
+}
+
+/** In Redis, a row that goes away is a job, and a number that expires may be a copy. */
+function isPassing(measure: Measure): boolean {
+  return measure.isTemporary || (isInRedis(measure) && measure.isTransient);
+}
+
 /** It holds the key or the response, and no value of the operation in a column of its own. */
 function isKeyRecord(measure: Measure): boolean {
   const { traits, kind, isPerAttempt } = measure;
@@ -129,6 +140,7 @@ function isKeyRecord(measure: Measure): boolean {
 
 function canBeMain(measure: Facts, all: readonly Facts[], hasKeyRecord: boolean): boolean {
   const { traits, kind, isPerAttempt } = measure;
+  if (isPassing(measure)) return false;
   // Either the service has no idempotency at all, or this is its log. A write that retries do not repeat shows idempotency.
   if (isPerAttempt)
     return isEffect(
@@ -137,7 +149,7 @@ function canBeMain(measure: Facts, all: readonly Facts[], hasKeyRecord: boolean)
     );
   if (kind !== "rows") return traits.has("amount") || traits.has("with-key") || traits.has("marker");
   // A row that names the operation only within a text may be a key record with an unknown hash.
-  if (hasKeyRecord && traits.has("named")) return true;
+  if (hasKeyRecord && traits.has("named") && !isInRedis(measure)) return true;
   return (["in-response", "marker", "amount", "with-key"] as const).some((trait) => traits.has(trait));
 }
 
@@ -151,6 +163,7 @@ function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean
   };
   const first = (one: Facts) => [
     isQueried(one),
+    !isInRedis(one),
     isResult(one),
     !one.traits.has("late"),
     !one.isPerAttempt,
@@ -177,7 +190,9 @@ function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean
 /** The response names it, or it follows the amount. A row may be a copy of the request, unless it is committed with the main write. */
 function isEffect(measure: Facts, main: Measure | undefined): boolean {
   const { traits, kind, isPerAttempt } = measure;
-  if (measure.isOptional) return false;
+  if (measure.isOptional || isPassing(measure)) return false;
+  // A key of Redis may be a copy of a row in the database.
+  if (kind !== "sum" && isInRedis(measure) && main !== undefined && !isInRedis(main)) return false;
   // A job library adds a row or a count for each try. Neither follows the amount.
   if (traits.has("late")) return traits.has("amount") && !isPerAttempt && !measure.isTransient && !traits.has("key");
   // A service may note a time in a transaction of its own, and accept that a crash loses it.

@@ -106,7 +106,8 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
   const isRare = isOptional && !isPerAttempt;
   if (!part.isCounted && (isRare ? role === "unclear" : part.isUneven && (role === "unclear" || role === "effect")))
     return ask(["lost"], `equal requests do not all write the same to ${name}`);
-  const mayBeEffect = role === "unclear" || (role === "key record" && part.kind === "rows" && part.traits.has("named"));
+  const mayHoldEffect = role === "key record" || (role === "log" && part.isTemporary && !isPerAttempt);
+  const mayBeEffect = role === "unclear" || (mayHoldEffect && part.kind === "rows" && part.traits.has("named"));
   return isBlind && mayBeEffect && !isOptional
     ? ask(["twice", "lost"], `each operation writes ${name}, and nothing shows that this is its effect`)
     : null;

@@ -1,7 +1,7 @@
 /** Counts the executions of one operation at each place of its footprint. */
 
 import type { Tally } from "../../model/run/tally.ts";
-import { baseNameOf, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
+import { baseNameOf, isInRedis, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
 import { possibleExecutions, provedExecutions, settledAmountOf } from "./executions.ts";
 import { unfinishedAt } from "./late-writes.ts";
 import { areTogether, isOfOwnRows } from "./measures.ts";
@@ -26,6 +26,8 @@ type Range = Pick<Tally, "least" | "most">;
 export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], context: Context): readonly Tally[] {
   const [footprint] = footprints;
   if (footprint === undefined) return [];
+  if (use.hasLostRedis && footprint.main !== undefined && isInRedis(footprint.main))
+    return [{ ...siteOf(footprint.main, true), least: 0, most: Infinity, isProof: true }];
   if (!use.isPlain) return context.effects === null ? ofOtherPayloads(use, footprints) : [];
   const tallies = footprint.parts.flatMap((part): readonly Tally[] => {
     const isMain = part === footprint.main && context.effects === null;
@@ -34,11 +36,13 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       part.role === "key record" &&
       part.kind === "rows" &&
       !part.isPerAttempt &&
+      !part.isTemporary &&
       !context.rules.records.includes(baseNameOf(part.table));
     // A rare write has its question already, unless retries or faults add to it.
     const isRare = part.isOptional && !part.isPerAttempt && !part.isExceeded;
     const isJudged = part.role === "effect" || (part.role === "unclear" && !isRare) || (isKeyRecord && use.allowed > 0);
     if (!isMain && !(isJudged && use.isComparable)) return [];
+    if (use.hasLostRedis && isInRedis(part)) return [];
     const counted = executionsAt(part, use);
     const found = isMain ? counted : besideMain(counted, part, use, footprint, context);
     const range = mayLackWrite(use, part, footprint) ? { ...found, most: Infinity } : found;

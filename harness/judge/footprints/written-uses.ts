@@ -1,5 +1,6 @@
 /** The operations of a scenario, each with its writes and with whether it can be compared with the samples. */
 
+import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import { requestShape } from "../../model/run/footprint.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { movesMoney } from "../../model/run/outbound.ts";
@@ -27,6 +28,8 @@ export interface WrittenUse extends ReferenceUse {
   readonly isDisturbed: boolean;
   /** A dependency failed or declined, so its job may rightly have given up. */
   readonly mayHaveFailed: boolean;
+  /** Redis may have lost its keys meanwhile. A write that comes again then only replaces the lost one. */
+  readonly hasLostRedis: boolean;
   /** It has no key, and may have been stopped at a call that cannot commit with its writes. */
   readonly mayBeCutAtCall: boolean;
   /** For each execution that was acknowledged: from the first attempt to the acknowledgement. */
@@ -59,6 +62,7 @@ export function writtenUses(
     (history.outbound?.footprints[endpoint] ?? []).some(
       (site) => site.isAwaited && (!movesMoney(site) || history.run.dependencies?.[site.dependency]?.atMostOnce),
     );
+  const losses = [...history.faults, ...history.otherFaults].filter(({ fault }) => STORE_LOSSES.includes(fault));
   return referenceUses(history).map((use) => {
     const { reference, operations, attempts, requests } = use;
     const kinds = operations.flatMap((operation) => operation.kinds);
@@ -80,6 +84,7 @@ export function writtenUses(
       mayHaveFailed: history.faults.some(
         (fault) => fault.fault === "processor" && operations.some(({ operation }) => operation === fault.operation),
       ),
+      hasLostRedis: losses.some((loss) => loss.until >= from && attempts.some((one) => one.completedAt >= loss.from)),
       mayBeCutAtCall: endpoints.some(hasPlainCall) && attempts.some(hasFailed),
       due: (acknowledgementsByReference(history).get(reference)?.witnesses ?? []).map((one) => ({
         from,

@@ -38,8 +38,8 @@ export function tablePlaces(recorded: RunHistory, memory: Memory): readonly Plac
 }
 
 /** One plain operation with a key of its own, which was acknowledged. */
-function isOrdinary({ isComparable, hasOwnKey, due, allowed }: WrittenUse): boolean {
-  return isComparable && hasOwnKey && due.length === 1 && allowed === 1;
+function isOrdinary({ isComparable, hasOwnKey, hasLostRedis, due, allowed }: WrittenUse): boolean {
+  return isComparable && hasOwnKey && !hasLostRedis && due.length === 1 && allowed === 1;
 }
 
 /** A query stands for its tables, and a table that is no effect for its columns. A rare write has its question. */
@@ -75,13 +75,13 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
   };
 }
 
-function excusesOf({ role, table, isOptional, unit }: Part, { records }: TableRules): Place["excuses"] {
+function excusesOf({ role, table, isOptional, isTemporary, unit }: Part, { records }: TableRules): Place["excuses"] {
   const always = (why: string): Record<Defect, string> => ({ second: why, missing: why, "wrong-amount": why });
   switch (role) {
     case "ignored":
       return always("ignored by the file");
     case "log":
-      return always("a log of requests");
+      return always(isTemporary ? "it expires, as a cache does" : "a log of requests");
     case "background":
       return always("it also changes without requests");
     case "key record":

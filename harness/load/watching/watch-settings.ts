@@ -55,7 +55,11 @@ export function watchSettingsOf(
   const { tables, effects, totals } = file;
   return {
     tables: {
-      target: { file: { tables, effects, totals }, directory: target.directory },
+      target: {
+        file: { tables, effects, totals, operations: target.file.operations, callers: target.file.callers },
+        directory: target.directory,
+        ...(target.rows && { rows: target.rows }),
+      },
       running: { databases, names, unknownStores, broker: broker && {} },
       isOwnServer: backends.database?.kind !== "url",
       rules: rulesOf(file),

@@ -119,3 +119,6 @@ export function connectionsOf(cut: FaultWindow, replica: number): number {
   if (cut.fault === "lost-holder") return cut.replica === replica ? 1 : 0;
   return cut.link === null || cut.replica === null || cut.replica === replica ? UNCOUNTED_CONNECTIONS : 0;
 }
+
+/** After these faults, a store may lack what it had acknowledged. */
+export const STORE_LOSSES: readonly string[] = ["store-evicts", "store-restarts", "store-fails-over"];

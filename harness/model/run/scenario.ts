@@ -110,6 +110,8 @@ export interface PlanContext extends LoadLimits {
   readonly canEvict: boolean;
   /** That store can have a replica, which takes over. */
   readonly canFailOver: boolean;
+  /** That store is Redis, and it holds all effects too. */
+  readonly isRedisDatabase?: boolean;
   /** The target uses the environment's processor. */
   readonly hasProcessor: boolean;
   /** The target file names dependencies, whether or not the first requests called one. */

@@ -21,6 +21,8 @@ export interface Write {
   readonly amount?: number;
   /** How many later transactions updated the inserted rows. Left out: none, or an older release. */
   readonly updates?: number;
+  /** Its rows expire, as keys of Redis with a TTL do. */
+  readonly isTemporary?: true;
   /** How many of the rows ended in each state, by a hash of the values on which the samples agree. Only for `rows` and `state`. */
   readonly states?: Readonly<Record<string, number>>;
 }
@@ -177,6 +179,10 @@ export function choicesFor(
 /** Keys of Redis that have one pattern are one table, such as `redis:balance:*`. So are files: `file:uploads/*.csv`. */
 export const REDIS_TABLE = "redis:";
 export const FILE_TABLE = "file:";
+
+export function isInRedis({ table }: Pick<Write, "table">): boolean {
+  return table.startsWith(REDIS_TABLE);
+}
 
 /** Such a name has no schema, and may hold any character. */
 export function isPattern(table: string): boolean {

@@ -35,8 +35,8 @@ const states = {
 
 const tableNames = z.array(z.string().min(1)).optional();
 
-/** `on` is the schema of the databases that a query can run on. */
-export function groundTruthOn(on: z.ZodType<string | string[], string | string[]>) {
+/** `on` is the schema of the databases that a query can run on, and `watched` that of the stores that can be watched. */
+export function groundTruthOn(on: z.ZodType<string | string[], string | string[]>, watched = on) {
   const sql = z.strictObject({
     sql: z.string().describe("The query that returns the rows"),
     on,
@@ -63,7 +63,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .describe(
             "What a write does to the run if the evidence does not show whether it is an effect. `inconclusive`: the run exits with 3, also if it watched no effect. Default: `warn`, which keeps the exit code",
           ),
-        on: on
+        on: watched
           .optional()
           .describe(
             "The databases to watch. Default: those that Idemproof starts, the SQLite files in ${scratch}, and those of `effects` and `totals`",
@@ -72,7 +72,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
       })
       .optional()
       .describe(
-        "On PostgreSQL, MySQL, and SQLite, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. This corrects what it learns",
+        "On PostgreSQL, MySQL, SQLite, and Redis, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. This corrects what it learns",
       ),
     totals: z
       .union([sql, http, program])

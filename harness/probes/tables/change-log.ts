@@ -41,6 +41,8 @@ export interface TableShape {
   readonly primaryKey: readonly string[];
   /** For each column that refers to another table, the name of that table. */
   readonly references: Readonly<Record<string, string>>;
+  /** The service gives its rows an expiry, as it does for a cache, a lock, or a rate limit. A log may learn this late. */
+  readonly isTemporary?: true;
 }
 
 /** With the prefix of a logical message, the name of its table. No catalogue has that table. */

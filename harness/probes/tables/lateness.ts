@@ -33,7 +33,7 @@ export function latenessOf(samples: readonly SeenSample[], lives: Lives, timers:
     const [cause = ""] = changes.flatMap(({ isLate, change }) => (isLate ? [] : kindOfWork(change)));
     return changes.flatMap(({ isLate, change, commit }) => {
       const kind = kindOfWork(change);
-      if (change.kind === "update" && timers.has(kind)) return [];
+      if (change.table.isTemporary || (change.kind === "update" && timers.has(kind))) return [];
       const same = isLate ? grouped(lives.get(change)?.changes ?? [], kindOfWork).get(kind) : undefined;
       return same !== undefined && same.length <= LATE_UPDATES_MAX ? { ms: commit.atMs - from, kind, cause } : [];
     });

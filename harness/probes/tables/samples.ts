@@ -50,9 +50,11 @@ export function samplesOf(
       const own = sample.changes.filter((change) => one.changes.includes(change));
       const other = writeOf(one, varied?.writes ?? []);
       const fewest = Math.min(...plain.map(({ writes: theirs }) => writeOf(one, theirs)?.commits ?? 0));
+      const isLasting = !one.write.isTemporary || one.kind === "sum";
       const found: Readonly<Partial<Record<Trait, boolean>>> = {
-        late: followsResponse(own, fewest),
-        "late-update": sample.changes.some((change) => change.isLate && one.later?.includes(change)),
+        // Many services fill a cache after the response. That is no job.
+        late: isLasting && followsResponse(own, fewest),
+        "late-update": isLasting && sample.changes.some((change) => change.isLate && one.later?.includes(change)),
         followed: sample.ids !== undefined && (one.later?.length ?? 0) > 0,
         untied: own.every(({ isUntied }) => isUntied),
         stamp: one.write.kind === "state" && own.every((change) => isStamped(change, one.write.column)),

@@ -13,11 +13,12 @@ export function strayKindsIn(untied: readonly OwnedChange[], samples: readonly S
   const ofRequests = new Set(sampled.flatMap(({ change, isLate }) => (isLate ? [] : kindOfWork(change))));
   const isInEachWindow = (kind: string): boolean =>
     samples.every((one) => one.kind !== "once" || one.changes.some(({ change }) => kindOfWork(change) === kind));
-  // A heartbeat replaces a time. An effect adds a row, or adds to a number.
+  // A heartbeat replaces a time, or a key that expires. An effect adds a row, or adds to a number.
   const adding = untied.filter(
     ({ change, commit }) =>
-      change.kind === "insert" ||
-      (change.kind === "update" && differencesOf(change, commit.atMs).some(({ step }) => step !== null)),
+      !change.table.isTemporary &&
+      (change.kind === "insert" ||
+        (change.kind === "update" && differencesOf(change, commit.atMs).some(({ step }) => step !== null))),
   );
   const frequent = [...grouped(adding, ({ change }) => kindOfWork(change))].filter(
     ([, all]) => all.length >= STRAY_CHANGES_MIN,

@@ -51,12 +51,13 @@ export function summedWrites(owned: readonly OwnedChange[], known: Knowledge): S
     const updates = all
       .filter(({ change }) => change.kind === "update" && own.has(known.lives.get(change)))
       .filter(({ change, commit }) => !inserting.has(commit) && !known.isByTimer(change));
-    return [
+    const found = [
       ...insertedRows(table, inserts, updates, known),
       ...deletedRows(table, ofOthers),
       ...sums(table, all, known),
       ...changedStates(table, ofOthers, known),
     ];
+    return table.isTemporary ? found.map((one) => ({ ...one, write: { ...one.write, isTemporary: true } })) : found;
   });
 }
 

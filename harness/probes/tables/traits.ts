@@ -1,10 +1,10 @@
 /** Reads from the rows of a sample what helps to tell an effect from a key record or a log. */
 import { isDeepStrictEqual } from "node:util";
-import type { Trait } from "../../model/run/writes.ts";
+import { REDIS_TABLE, type Trait } from "../../model/run/writes.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";
 import type { Attempt, Responded } from "../../model/target/operation.ts";
 import { cellsOf, documentOf } from "./cell-values.ts";
-import type { OwnedChange, RowChange } from "./change-log.ts";
+import type { OwnedChange, RowChange, TableShape } from "./change-log.ts";
 import { idsIn, type OperationNames } from "./operation-names.ts";
 
 export interface SentSample {
@@ -55,7 +55,10 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChan
     key: isKeyRow(change),
     "with-key": !commit.isMerged && commit.changes.some(isKeyRow),
     "key-columns": Object.keys(table.columns).some((column) => KEY_COLUMN.test(column)),
-    "in-response": !hasKey(id) && !id.includes(reference) && isInResponse(id, sample.response, hasMarker),
+    "in-response":
+      !hasKey(id) &&
+      !id.includes(reference) &&
+      idsOf(id, table).some((one) => isInResponse(one, sample.response, hasMarker)),
     request: describesRequest(
       [...cellsOf(after ?? {}).values()].filter((text) => !isScopedKey(text ?? "")),
       sample.attempt,
@@ -64,6 +67,11 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChan
     quantity: cells.some(isQuantity),
   };
   return Object.entries(found).flatMap(([trait, isThere]) => (isThere ? [trait as Trait] : []));
+}
+
+/** A key of Redis has its id beside other words, as in `order:42`. */
+function idsOf(id: string, { name }: TableShape): readonly string[] {
+  return name.startsWith(REDIS_TABLE) ? [...idsIn(id), ...id.split(/[: ]/)] : [id];
 }
 
 function isResponse(text: string, { body }: Responded): boolean {

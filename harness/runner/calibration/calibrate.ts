@@ -35,6 +35,7 @@ import { learnStatements, type StatementLesson } from "./learn-statements.ts";
 import { teachCalls, teachSetups, teachStatements } from "./lessons.ts";
 import { measureSpeed, warmUpReplicas } from "./measure-speed.ts";
 import { checkPlainRequests, type Found } from "./readiness.ts";
+import { hasOnlyRedisEffects } from "./redis-effects.ts";
 import { learnRefusedRepeats } from "./refused-repeats.ts";
 import { sizingOf } from "./sizing.ts";
 import { webhookNotes } from "./webhook-notes.ts";
@@ -71,9 +72,11 @@ export interface Calibration extends Found, AsyncDisposable {
   readonly statements?: StatementLesson;
   /** The operations that were seen to write nothing to the database. */
   readonly withoutWrites?: readonly string[];
+  /** Redis holds all effects. */
+  readonly isRedisDatabase?: boolean;
 }
 
-type Fitted = Pick<Calibration, "stages" | "fit" | "statements" | "withoutWrites">;
+type Fitted = Pick<Calibration, "stages" | "fit" | "statements" | "withoutWrites" | "isRedisDatabase">;
 
 export interface Fit extends FittedLoad {
   readonly speed: Speed;
@@ -200,7 +203,8 @@ async function fitTo(first: Stage, run: PlannedRun, found: Found, join: () => Pr
   const statements = isNeeded ? await learnStatements(stages, withTakeovers) : null;
   teachStatements(stages, statements);
   const withoutWrites = await learnWithoutWrites(first, statements);
-  return { stages, withoutWrites, ...(fit && { fit }), ...(statements && { statements }) };
+  const isRedisDatabase = await hasOnlyRedisEffects(first);
+  return { stages, withoutWrites, isRedisDatabase, ...(fit && { fit }), ...(statements && { statements }) };
 }
 
 async function fitOf(stage: Stage, { size, fitsExcept }: PlannedRun, { bestMs }: Found): Promise<Fit | null> {

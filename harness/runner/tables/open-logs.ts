@@ -1,9 +1,10 @@
 /** Opens a change log for each database of an environment, and names the stores that have none. */
 import { settleAll } from "../../core/settle-all.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
-import type { TargetFile } from "../../model/target/target.ts";
+import type { Target, TargetFile } from "../../model/target/target.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { sqliteLogs, storeAt } from "../../stores/list.ts";
+import { requestWords } from "../../stores/request-words.ts";
 
 export interface Logs {
   /** Empty if one database has no log: an operation may write to any, so the others would show effects as lost. */
@@ -16,7 +17,9 @@ export interface Logs {
 
 /** A `Stage` is one. Apart from its signal, it can go to another thread. */
 export interface Watched {
-  readonly target: { readonly file: Pick<TargetFile, "tables" | "effects" | "totals">; readonly directory: string };
+  readonly target: Pick<Target, "directory" | "rows"> & {
+    readonly file: Pick<TargetFile, "tables" | "effects" | "totals" | "operations" | "callers">;
+  };
   readonly running: Pick<RunningTarget, "databases" | "names" | "unknownStores"> & { readonly broker: object | null };
   readonly signal: AbortSignal;
 }
@@ -33,16 +36,24 @@ export async function openLogs(
   if (tables?.watch === false)
     return { logs: [], missing: [], omitted: () => ["no table is watched, because tables.watch is false"] };
   const places = placesOf(target.file, Object.keys(running.databases));
-  const onServers = places.flatMap((place) => {
+  const values = requestWords(target);
+  const open = (place: string): readonly Promise<ChangeLog | string>[] => {
     const own = running.databases[place];
     const options = {
       signal,
       isEndless,
+      values,
       isOwnDatabase: own !== undefined,
       isOwnServer: isOwnServer && own !== undefined,
     };
-    return storeAt(own ?? place)?.changeLog?.(own ?? place, options) ?? [];
-  });
+    const log = storeAt(own ?? place)?.changeLog?.(own ?? place, options);
+    return log === undefined ? [] : [log];
+  };
+  const hasSql = (place: string): boolean => storeAt(running.databases[place] ?? place)?.sql !== undefined;
+  const [onServers, inOthers] = [
+    places.filter(hasSql).flatMap(open),
+    places.filter((one) => !hasSql(one)).flatMap(open),
+  ];
   const files = await sqliteLogs(places, {
     ...target,
     names: running.names,
@@ -56,14 +67,18 @@ export async function openLogs(
     return log;
   };
   const needed = [...onServers.map(keep), ...files.named.map(keep)];
-  const all = await settleAll([...needed, ...files.found.map(keep)]);
-  // A file that the target file does not name may be a cache. It must not stop the watching of other databases.
+  const all = await settleAll([...needed, ...[...inOthers, ...files.found].map(keep)]);
+  // Redis, or a file that the target file does not name, may be a cache. It must not stop the watching of other databases.
   const missing = all.slice(0, needed.length).filter((one) => typeof one === "string");
   const logs = missing.length === 0 ? all.filter((one) => typeof one !== "string") : [];
   const instead = effects === undefined ? "or name the effects with `effects`" : "`effects` was used instead";
   const reasons = all
     .filter((one) => typeof one === "string")
-    .map((reason) => (logs.length > 0 ? reason : `no table was watched, because ${reason}; ${instead}`));
+    .map((reason) =>
+      logs.length > 0 || reason.startsWith("writes to")
+        ? reason
+        : `no table was watched, because ${reason}; ${instead}`,
+    );
   const others = otherStores(stage, places);
   return { logs, missing, omitted: () => [...reasons, ...logs.flatMap((log) => log.omitted), ...others] };
 }
@@ -80,7 +95,7 @@ function placesOf(
 function otherStores({ running }: Watched, watched: readonly string[]): readonly string[] {
   const started = Object.entries(running.databases).flatMap(([name, url]) => {
     const store = storeAt(url);
-    if (store?.sql === undefined) return `writes to ${store?.title ?? name} are not watched`;
+    if (store?.changeLog === undefined) return `writes to ${store?.title ?? name} are not watched`;
     return watched.includes(name) ? [] : `the database ${name} is not watched, because tables.on does not name it`;
   });
   return [

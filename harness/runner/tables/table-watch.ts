@@ -5,6 +5,8 @@ import { untilQuiet } from "../../environment/until-quiet.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import {
   baseNameOf,
+  isListed,
+  isPattern,
   isRepeatedByRetries,
   LOST_STREAM,
   type Span,
@@ -13,7 +15,7 @@ import {
   type Trait,
 } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import type { Commit } from "../../probes/tables/change-log.ts";
+import type { Commit, RowChange } from "../../probes/tables/change-log.ts";
 import { tableOfWork } from "../../probes/tables/lateness.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
@@ -121,7 +123,7 @@ export class TableWatch {
       const has = (trait: Trait): boolean => write.traits.includes(trait);
       const isOnce = !has("late") && !isRepeatedByRetries(write, samples);
       const isResult = has("in-response") || (isOnce && !has("key") && (has("marker") || has("amount")));
-      return isResult && !has("request") ? baseNameOf(write.table) : [];
+      return isResult && !has("request") && !isPattern(write.table) ? baseNameOf(write.table) : [];
     });
   }
 
@@ -160,10 +162,15 @@ export class TableWatch {
     return { ...tied, quiet: true };
   }
 
-  /** For a group, which books them itself: all commits of each database. */
+  /** For a group, which books them itself: the commits of each database, without the rows that expire. */
   async commits(): Promise<readonly (readonly Commit[])[]> {
     await this.#inTurn(() => this.#use((probe) => probe.collect()));
-    return this.#parts.probe?.databases.map(({ commits }) => commits) ?? [];
+    const { probe, rules } = this.#parts;
+    const isKept = ({ table }: RowChange): boolean =>
+      !table.isTemporary || isListed(rules.count, { table: table.name });
+    const lasting = (commit: Commit): Commit =>
+      commit.changes.every(isKept) ? commit : { ...commit, changes: commit.changes.filter(isKept) };
+    return probe?.databases.map(({ commits }) => commits.map(lasting)) ?? [];
   }
 
   /** Where the log of each database stands. */

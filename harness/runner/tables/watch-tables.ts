@@ -4,7 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
-import { isListed } from "../../model/run/writes.ts";
+import { isListed, isPattern } from "../../model/run/writes.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { speaksOfWork } from "../../model/target/target-work.ts";
@@ -94,7 +94,9 @@ function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcom
 function checkCounted({ name: target, tables }: TargetFile, logs: readonly ChangeLog[]): void {
   const shapes = logs.flatMap((log) => log.tables());
   const exists = (name: string): boolean =>
+    // No catalogue knows these before their first write.
     name.startsWith(MESSAGE_TABLE) ||
+    isPattern(name) ||
     shapes.some(({ name: table, columns }) =>
       // The catalogue does not have the places within a JSON column.
       Object.keys(columns).some((column) => isListed([name, name.replace(/\/.*/, "")], { table, column })),

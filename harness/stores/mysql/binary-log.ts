@@ -1,23 +1,13 @@
-/**
- * The changes of a MySQL or MariaDB database, from the row-based binary log. Its own times have only seconds. So a
- * commit lies between the last question for the end of the log that did not find it, and its arrival in the stream.
- */
+/** The changes of a MySQL or MariaDB database, from the row-based binary log. Its own times have only seconds. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
+import { LogMarks } from "../log-marks.ts";
 import { BinlogStream, type LoggedCommit, type LogPlace, positionOf } from "./binlog-stream.ts";
 import type { LastingSession } from "./lasting-session.ts";
 import { type StoredTable, storedTables, valuesOf } from "./table-shapes.ts";
 
-/** For commits while no request begins or ends. */
-const MARK_EVERY_MS = 100;
 const ARRIVAL_MS = 30_000;
 const ARRIVAL_PAUSE_MS = 5;
-
-/** Whatever has a higher position was committed after this time. */
-interface Mark {
-  readonly position: bigint;
-  readonly askedMs: number;
-}
 
 export class BinaryLog implements ChangeLog {
   readonly #session: LastingSession;
@@ -27,11 +17,7 @@ export class BinaryLog implements ChangeLog {
   #tables: ReadonlyMap<string, StoredTable> = new Map();
   /** Tables of the log that the database no longer has. */
   readonly #gone = new Set<string>();
-  /** In order, from the last one before the next commit. */
-  readonly #marks: Mark[] = [];
-  #waitingMarks = 0;
-  /** Undefined: the log is not open. */
-  #timer: NodeJS.Timeout | undefined;
+  readonly #marks = new LogMarks();
 
   /** `endQuery` shows the end of the log. */
   constructor(session: LastingSession, endQuery: string, signal: AbortSignal) {
@@ -46,7 +32,7 @@ export class BinaryLog implements ChangeLog {
     const from = await this.#end();
     this.#stream = new BinlogStream(url, database, from);
     await this.#untilArrived(positionOf(from), 0);
-    this.#timer = setInterval(() => this.mark(), MARK_EVERY_MS).unref();
+    this.#marks.start(() => this.#end());
   }
 
   get omitted(): readonly string[] {
@@ -62,13 +48,7 @@ export class BinaryLog implements ChangeLog {
   }
 
   mark(): void {
-    // One question is under way, and the next one will be asked after this moment.
-    if (this.#waitingMarks >= 2 || this.#timer === undefined) return;
-    this.#waitingMarks += 1;
-    // A fault may have stopped the server. The bounds are then wider.
-    void this.#end()
-      .catch(() => undefined)
-      .then(() => this.#waitingMarks--);
+    this.#marks.mark();
   }
 
   async *read(): AsyncIterable<readonly Commit[]> {
@@ -76,9 +56,7 @@ export class BinaryLog implements ChangeLog {
     if (this.#stream?.failure) throw this.#stream.failure;
     const logged = this.#stream?.takeCommits() ?? [];
     await this.#learnTables(logged);
-    let passed = 0;
     const commits = logged.map(({ position, arrivedMs, rows }): Commit => {
-      while ((this.#marks[passed + 1]?.position ?? position) < position) passed += 1;
       const changes = rows.flatMap(({ table: name, before, after }): RowChange[] => {
         const table = this.#tables.get(name);
         if (table === undefined) return [];
@@ -86,9 +64,8 @@ export class BinaryLog implements ChangeLog {
         const values = { before: before && valuesOf(before, table), after: after && valuesOf(after, table) };
         return [{ table: table.shape, kind, ...values }];
       });
-      return { position, fromMs: this.#marks[passed]?.askedMs ?? 0, atMs: arrivedMs, changes };
+      return { position, fromMs: this.#marks.fromMsOf(position), atMs: arrivedMs, changes };
     });
-    this.#marks.splice(0, passed);
     yield commits.filter(({ changes }) => changes.length > 0);
   }
 
@@ -98,10 +75,8 @@ export class BinaryLog implements ChangeLog {
       const [row] = (await session.query(this.#endQuery)).rows;
       if (row === undefined) throw new Error("the binary log is switched off");
       const place = { filename: String(row["File"]), position: Number(row["Position"]) };
-      const [position, last = 0n] = [positionOf(place), this.#marks.at(-1)?.position];
-      if (position < last) throw new Error("the binary log was reset");
-      if (position === last) this.#marks.pop();
-      this.#marks.push({ position, askedMs });
+      if (positionOf(place) < this.#marks.last) throw new Error("the binary log was reset");
+      this.#marks.note(positionOf(place), askedMs);
       return place;
     });
   }
@@ -128,8 +103,7 @@ export class BinaryLog implements ChangeLog {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#marks[Symbol.dispose]();
     this.#stream?.[Symbol.dispose]();
     await this.#session[Symbol.asyncDispose]();
   }

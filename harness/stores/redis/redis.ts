@@ -79,9 +79,10 @@ async function installedServer(): Promise<InstalledServer | null> {
   return null;
 }
 
-/** Nothing is written to a disk. */
+/** Nothing is written to a disk, and a replica need not wait for others. */
 function settingsFor(port: number): readonly string[] {
-  return ["--port", String(port), "--save", "", "--appendonly", "no"];
+  const replication = ["--repl-diskless-sync", "yes", "--repl-diskless-sync-delay", "0"];
+  return ["--port", String(port), "--save", "", "--appendonly", "no", ...replication];
 }
 
 function commonOptions(logs: string, { secrets }: ServerOptions) {

@@ -23,8 +23,6 @@ const BETWEEN_TRIES_MS = 5;
  * The cure is the failover.
  */
 export async function fallBehind({ port, primary, start, readyMs, signal }: ReplicaOptions): Promise<Cure> {
-  // Otherwise the primary waits five seconds for further replicas.
-  await ask(urlAt(port), ["CONFIG SET repl-diskless-sync yes", "CONFIG SET repl-diskless-sync-delay 0"]);
   const settings = ["--repl-diskless-load", "swapdb", "--replicaof", `127.0.0.1 ${port}`];
   const replica = await startOnFreePort({
     name: "the replica of Redis",

@@ -14,6 +14,7 @@ export const redis: Store = {
   clientCommand: ({ href }) => ["redis-cli", "-u", href],
   isInUse: async (url) => (await import("./in-use.ts")).isInUse(url),
   dialect: async () => (await import("./dialect.ts")).RedisDialect,
+  changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   commandCounter: async (url) => (await import("./costs.ts")).RedisCounter.open(url),
   growth(url, records) {
     if (records !== undefined) return null;

@@ -1,0 +1,62 @@
+/**
+ * Bounds the times of commits in a log that has no exact times. A commit lies between the last question for the end of
+ * the log that did not find it, and its arrival.
+ */
+
+/** For commits while no request begins or ends. */
+const MARK_EVERY_MS = 100;
+
+/** Whatever has a higher position was committed after this time. */
+interface Mark {
+  readonly position: bigint;
+  readonly askedMs: number;
+}
+
+export class LogMarks implements Disposable {
+  /** In order, from the last one before the next commit. */
+  readonly #marks: Mark[] = [];
+  #passed = 0;
+  #waiting = 0;
+  /** Null: the log is not open. */
+  #ask: (() => Promise<unknown>) | null = null;
+  #timer: NodeJS.Timeout | undefined;
+
+  /** `ask` asks for the end of the log, and calls `note`. */
+  start(ask: () => Promise<unknown>): void {
+    this.#ask = ask;
+    this.#timer = setInterval(() => this.mark(), MARK_EVERY_MS).unref();
+  }
+
+  /** The highest position that was noted. */
+  get last(): bigint {
+    return this.#marks.at(-1)?.position ?? 0n;
+  }
+
+  mark(): void {
+    // One question is under way, and the next one will be asked after this moment.
+    if (this.#waiting >= 2 || this.#ask === null) return;
+    this.#waiting += 1;
+    // A fault may have stopped the server. The bounds are then wider.
+    void this.#ask()
+      .catch(() => undefined)
+      .then(() => this.#waiting--);
+  }
+
+  note(position: bigint, askedMs: number): void {
+    this.#marks.splice(0, this.#passed);
+    this.#passed = 0;
+    if (position === this.last) this.#marks.pop();
+    this.#marks.push({ position, askedMs });
+  }
+
+  /** The earliest time of the commit that ends at this position. Ask in the order of the log. */
+  fromMsOf(position: bigint): number {
+    while ((this.#marks[this.#passed + 1]?.position ?? position) < position) this.#passed += 1;
+    return this.#marks[this.#passed]?.askedMs ?? 0;
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+    this.#ask = null;
+  }
+}

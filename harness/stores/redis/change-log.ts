@@ -1,0 +1,200 @@
+/**
+ * The changes of a Redis server, from its replication stream. After a restart or a failover the log begins again with the
+ * keys that are left. What was lost, and what was written in the first moments, is not a change.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../core/fail.ts";
+import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
+import { LogMarks } from "../log-marks.ts";
+import type { ChangeLogOptions } from "../store.ts";
+import { RedisConnection } from "./connection.ts";
+import { firstKeys } from "./first-keys.ts";
+import { Keyspace } from "./keyspace.ts";
+import { Replication, type Words } from "./replication.ts";
+import { apply } from "./writes.ts";
+
+/** For a server that a fault has stopped. A server of your own waits five seconds for further replicas. */
+const PATIENCE_MS = 30_000;
+const PAUSE_MS = 5;
+/** A load remembers so many rows, so that its memory stays flat. */
+const ENDLESS_ROWS_MAX = 20_000;
+
+/** One history of the server. */
+interface Following {
+  readonly stream: Replication;
+  readonly connection: RedisConnection;
+  /** The keys were read at this offset. */
+  readonly first: number;
+  /** The position of offset 0. */
+  readonly base: bigint;
+}
+
+export async function openChangeLog(url: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
+  if (options.isOwnDatabase && url === process.env["IDEMPROOF_REDIS_URL"])
+    return "writes to Redis are not watched, because all environments share the server of IDEMPROOF_REDIS_URL";
+  const log = new RedisLog(url, options);
+  try {
+    await log.start();
+    return log;
+  } catch (error) {
+    await log[Symbol.asyncDispose]();
+    options.signal.throwIfAborted();
+    return `writes to Redis are not watched, because it cannot be followed as a replica: ${messageOf(error)}`;
+  }
+}
+
+class RedisLog implements ChangeLog {
+  readonly #url: string;
+  readonly #ended = new AbortController();
+  readonly #signal: AbortSignal;
+  /** Null: the server belongs to the run, so all its databases are watched. */
+  readonly #database: number | null;
+  readonly #keys: Keyspace;
+  readonly #marks = new LogMarks();
+  readonly #unknown = new Set<string>();
+  #following: Following | null = null;
+  #commits: Commit[] = [];
+  #reached = 0n;
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(url: string, { signal, isOwnDatabase, isEndless, values = [] }: ChangeLogOptions) {
+    this.#url = url;
+    this.#signal = AbortSignal.any([signal, this.#ended.signal]);
+    this.#database = isOwnDatabase ? null : Number(new URL(url).pathname.slice(1));
+    this.#keys = new Keyspace(values, isEndless ? ENDLESS_ROWS_MAX : Infinity);
+  }
+
+  async start(): Promise<void> {
+    await this.#end();
+    this.#marks.start(() => this.#end());
+  }
+
+  get omitted(): readonly string[] {
+    const names = [...this.#unknown].sort().join(", ");
+    return names === "" ? [] : [`what these commands write to Redis is not counted: ${names}`];
+  }
+
+  tables() {
+    return this.#keys.tables();
+  }
+
+  mark(): void {
+    this.#marks.mark();
+  }
+
+  position(): Promise<bigint> {
+    return this.#patiently(() => this.#end());
+  }
+
+  async *read(): AsyncIterable<readonly Commit[]> {
+    await this.#patiently(async () => {
+      const position = await this.#end();
+      const following = this.#following;
+      if (following === null) throw new Error("Redis ended the replication");
+      await this.#until(following.stream, () => following.base + BigInt(following.stream.reached) >= position);
+    });
+    this.#collect();
+    yield this.#commits.splice(0);
+  }
+
+  /** Asks where the log ends. It follows the server first, if it does not yet. */
+  #end(): Promise<bigint> {
+    const asked = this.#turn.then(async () => {
+      const { stream, connection } = this.#following ?? {};
+      if (stream?.failure !== null || !connection?.isOpen) this.#leave();
+      this.#following ??= await this.#follow();
+      const askedMs = Date.now();
+      const [, offset] = /^:(\d+)/m.exec(String(await this.#following.connection.ask("ROLE"))) ?? [];
+      const position = this.#following.base + BigInt(offset ?? 0);
+      this.#marks.note(position, askedMs);
+      return position;
+    });
+    this.#turn = asked.catch(() => undefined);
+    return asked;
+  }
+
+  async #follow(): Promise<Following> {
+    this.#signal.throwIfAborted();
+    if (this.#database === null) await withoutDelay(this.#url);
+    const stream = await Replication.open(this.#url);
+    let connection: RedisConnection | undefined;
+    try {
+      await this.#until(stream, () => stream.id !== "");
+      connection = await RedisConnection.open(this.#url);
+      const { info, commands } = await firstKeys(connection, this.#database);
+      if (!info.includes(stream.id)) throw new Error("it was replaced meanwhile");
+      this.#keys.clear();
+      for (const command of commands) this.#apply(command, Date.now());
+      this.#keys.takeChanges();
+      const first = Number(/master_repl_offset:(\d+)/.exec(info)?.[1]);
+      // Beyond all earlier positions.
+      return { stream, connection, first, base: this.#reached + this.#marks.last + 1n };
+    } catch (error) {
+      stream[Symbol.dispose]();
+      connection?.[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  #collect(): void {
+    if (this.#following === null) return;
+    const { stream, first, base } = this.#following;
+    for (const { offset, arrivedMs, commands } of stream.take()) {
+      // The keys that were read have the earlier writes. The stream names the database only when it changes.
+      for (const words of commands) if (offset > first || isSelect(words)) this.#apply(words, arrivedMs);
+      const changes = this.#keys.takeChanges();
+      this.#reached = base + BigInt(offset);
+      const fromMs = this.#marks.fromMsOf(this.#reached);
+      if (changes.length > 0) this.#commits.push({ position: this.#reached, fromMs, atMs: arrivedMs, changes });
+    }
+  }
+
+  #apply(words: Words, atMs: number): void {
+    if (isSelect(words)) this.#keys.database = Number(words[1]);
+    else if (this.#database !== null && this.#keys.database !== this.#database) return;
+    else if (!apply(this.#keys, words, atMs)) this.#unknown.add(words[0]?.toUpperCase() ?? "");
+  }
+
+  #leave(): void {
+    this.#collect();
+    this.#following?.stream[Symbol.dispose]();
+    this.#following?.connection[Symbol.dispose]();
+    this.#following = null;
+  }
+
+  async #until(stream: Replication, holds: () => boolean): Promise<void> {
+    const end = performance.now() + PATIENCE_MS;
+    while (!holds()) {
+      if (stream.failure !== null) throw stream.failure;
+      if (performance.now() > end) throw new Error(`the replication stream did not arrive within ${PATIENCE_MS} ms`);
+      await sleep(PAUSE_MS, undefined, { signal: this.#signal });
+    }
+  }
+
+  async #patiently<Value>(work: () => Promise<Value>): Promise<Value> {
+    for (const end = performance.now() + PATIENCE_MS; ; await sleep(PAUSE_MS, undefined, { signal: this.#signal })) {
+      try {
+        return await work();
+      } catch (error) {
+        if (performance.now() > end) throw error;
+      }
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#marks[Symbol.dispose]();
+    this.#ended.abort();
+    await this.#turn;
+    this.#leave();
+  }
+}
+
+/** A server of a compose file would wait for further replicas. One that refuses the setting only starts later. */
+async function withoutDelay(url: string): Promise<void> {
+  using connection = await RedisConnection.open(url);
+  await connection.ask("CONFIG", "SET", "repl-diskless-sync-delay", "0").catch(() => undefined);
+}
+
+function isSelect([name]: Words): boolean {
+  return name?.toLowerCase() === "select";
+}

@@ -1,0 +1,66 @@
+/** Finds the pattern of a key: `balance:42` and `balance:43` are two rows of `balance:*`. */
+
+const UUID_OR_HASH = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,}/i;
+/** What a programmer writes into a key. Anything else is data, and must not reach a history. */
+const WORDS = /^[a-z_./{} -]{0,32}$/i;
+/** A random id without a digit has more capitals than a name in camel case. */
+const CAPITALS_MAX = 3;
+/** A shorter word beside ids, such as `seq` or `total`, is no id. */
+const ID_LENGTH_MIN = 6;
+/** Beyond this, keys are known by their first part alone. */
+const PATTERNS_MAX = 1_000;
+
+export class KeyPatterns {
+  /** With the type of their keys. */
+  readonly #known = new Set<string>();
+  readonly #values: ReadonlySet<string>;
+
+  /** `values`: words that requests carry, such as the name of a caller. They are data too. */
+  constructor(values: readonly string[]) {
+    this.#values = new Set(values.map((value) => value.toLowerCase()));
+  }
+
+  patternOf(key: string, type: string): string {
+    const [first = "", ...rest] = key.split(":");
+    const parts = [this.#firstPart(first), ...rest.map((part) => (this.isData(part) ? "*" : part))];
+    const isKnown = (pattern: string): boolean => this.#known.has(`${type} ${pattern}`);
+    const own = joined(parts);
+    if (isKnown(own)) return own;
+    // A short random id has no digit now and then.
+    const likeOthers = parts.flatMap((part, index) =>
+      index > 0 && part.length >= ID_LENGTH_MIN ? joined(parts.with(index, "*")) : [],
+    );
+    const sibling = likeOthers.find(isKnown);
+    if (sibling !== undefined) return sibling;
+    if (this.#known.size >= PATTERNS_MAX) return rest.length > 0 ? joined([parts[0] ?? "", "*"]) : "*";
+    this.#known.add(`${type} ${own}`);
+    return own;
+  }
+
+  isData(part: string): boolean {
+    return !isWords(part) || this.#values.has(part.toLowerCase());
+  }
+
+  /** Without a colon, the name and the id share one part, as in `balance_42`. */
+  #firstPart(part: string): string {
+    const [name = "", word = ""] = /^[a-z]+[-_./](.*)/i.exec(part) ?? [];
+    if (isWords(part) && !this.#values.has(word.toLowerCase())) return part;
+    const beforeId = part.slice(0, Math.max(0, part.search(UUID_OR_HASH)));
+    const isNamed = /[-_./]$/.test(beforeId) && isWords(beforeId);
+    if (isNamed) return `${beforeId}*`;
+    return part.search(UUID_OR_HASH) === 0 ? "*" : `${name.slice(0, name.length - word.length)}*`;
+  }
+}
+
+function isWords(part: string): boolean {
+  const capitals = part.replace(/[^A-Z]/g, "").length;
+  return WORDS.test(part) && (capitals <= CAPITALS_MAX || !/[a-z]/.test(part));
+}
+
+/** An id may hold colons, as an IPv6 address does. */
+function joined(parts: readonly string[]): string {
+  return parts
+    .join(":")
+    .replace(/\*(:+\*)+/g, "*")
+    .replace(/::+\*/g, ":*");
+}

@@ -1,0 +1,170 @@
+/**
+ * What the keys of a Redis server hold, as rows. A string is one row, and so is a hash with its named fields. Each member
+ * of a collection is a row of its own, and so is a field whose name is data.
+ */
+import { REDIS_TABLE } from "../../model/run/writes.ts";
+import type { RowChange, TableShape, Values } from "../../probes/tables/change-log.ts";
+import { KeyPatterns } from "./key-patterns.ts";
+import { queueKeyOf } from "./queue-keys.ts";
+
+export type KeyType = "number" | "string" | "hash" | "list" | "set" | "zset" | "stream";
+
+export interface Entry {
+  readonly key: string;
+  readonly type: KeyType;
+  /** Null: its changes are left out. */
+  readonly table: Table | null;
+  /** It holds jobs of a queue. A job is a row that is inserted and deleted at once, whatever a worker does to it. */
+  readonly hasJobs: boolean;
+  /** By member. The row of the key itself has the member `OWN`. */
+  readonly rows: Map<string, Values>;
+  /** The members of a list, from left to right. */
+  readonly order: string[];
+  expiresAt: string | null;
+}
+
+interface Table extends TableShape {
+  readonly columns: Record<string, TableShape["columns"][string]>;
+  isTemporary?: true;
+}
+
+export const OWN = "";
+/** A hash may have fields with these names. */
+const RESERVED = ["key", "expires_at"];
+
+export class Keyspace {
+  readonly patterns: KeyPatterns;
+  /** The number of the database to which commands go. */
+  database = 0;
+  /** From the least recently written to the most. By database and key. */
+  readonly #entries = new Map<string, Entry>();
+  readonly #tables = new Map<string, Table>();
+  readonly #rowsMax: number;
+  #rows = 0;
+  #items = 0;
+  #changes: RowChange[] = [];
+
+  /** Beyond `rowsMax` rows, the keys that were not written for longest are forgotten. They then count as new. */
+  constructor(values: readonly string[], rowsMax: number) {
+    this.patterns = new KeyPatterns(values);
+    this.#rowsMax = rowsMax;
+  }
+
+  tables(): readonly TableShape[] {
+    return [...this.#tables.values()];
+  }
+
+  takeChanges(): readonly RowChange[] {
+    const changes = this.#changes;
+    this.#changes = [];
+    for (const [name, entry] of this.#entries) {
+      if (this.#rows + this.#entries.size <= 2 * this.#rowsMax) break;
+      this.#rows -= entry.rows.size;
+      this.#entries.delete(name);
+    }
+    return changes;
+  }
+
+  find(key: string): Entry | undefined {
+    return this.#entries.get(`${this.database} ${key}`);
+  }
+
+  /** Creates it if it is new. */
+  open(key: string, type: KeyType): Entry {
+    const entry = this.find(key) ?? this.#newEntry(key, type);
+    this.#entries.delete(`${this.database} ${key}`);
+    this.#entries.set(`${this.database} ${key}`, entry);
+    return entry;
+  }
+
+  /** A name for a new item of a list. Items can be equal. */
+  newMember(): string {
+    this.#items += 1;
+    return String(this.#items);
+  }
+
+  /** Sets these columns of a row, and keeps its others. */
+  write(entry: Entry, member: string, values: Values): void {
+    const before = entry.rows.get(member) ?? null;
+    const names = member === OWN ? { key: entry.key, expires_at: entry.expiresAt } : { key: `${entry.key} ${member}` };
+    const after = { ...before, ...values, ...names };
+    if (before !== null && Object.entries(after).every(([column, text]) => before[column] === text)) return;
+    entry.rows.set(member, after);
+    if (before === null) this.#rows += 1;
+    if (entry.rows.size > this.#rowsMax) this.forget(entry, [...entry.rows.keys()].slice(0, this.#rowsMax / 2));
+    const { table } = entry;
+    if (table === null) return;
+    for (const [column, text] of Object.entries(values)) table.columns[column] ??= isNumber(text) ? "number" : "other";
+    if (before === null) this.#changes.push({ table, kind: "insert", before, after });
+    else if (!entry.hasJobs) this.#changes.push({ table, kind: "update", before, after });
+    if (before === null && entry.hasJobs) this.#changes.push({ table, kind: "delete", before: after, after: null });
+  }
+
+  remove(entry: Entry, members: readonly string[]): void {
+    const table = entry.hasJobs ? null : entry.table;
+    for (const member of members) {
+      const before = entry.rows.get(member);
+      if (before !== undefined && table !== null) this.#changes.push({ table, kind: "delete", before, after: null });
+    }
+    this.forget(entry, members);
+  }
+
+  /** Without a change. A collection that is cut to a size or an age takes no write back. */
+  forget(entry: Entry, members: readonly string[]): void {
+    for (const member of members) if (entry.rows.delete(member)) this.#rows -= 1;
+    if (entry.order.length > entry.rows.size) {
+      const left = entry.order.splice(0).filter((member) => entry.rows.has(member));
+      for (const member of left) entry.order.push(member);
+    }
+    if (entry.rows.size === 0) this.#entries.delete(`${this.database} ${entry.key}`);
+  }
+
+  delete(key: string): void {
+    const entry = this.find(key);
+    if (entry !== undefined) this.remove(entry, [...entry.rows.keys()]);
+  }
+
+  /** `atMs` null: it never expires. The row of the key shows it with the next write. */
+  expire(entry: Entry, atMs: number | null): void {
+    entry.expiresAt = atMs === null ? null : new Date(Math.min(atMs, TIME_MS_MAX)).toISOString();
+    if (atMs !== null && entry.table !== null && !entry.hasJobs) entry.table.isTemporary = true;
+  }
+
+  /** The keys of the current database. */
+  keys(): readonly string[] {
+    return [...this.#entries].flatMap(([name, { key }]) => (name === `${this.database} ${key}` ? key : []));
+  }
+
+  /** Without a change. */
+  clear(): void {
+    this.#entries.clear();
+    this.#rows = 0;
+  }
+
+  #newEntry(key: string, type: KeyType): Entry {
+    const ofQueue = queueKeyOf(key, type);
+    // The id of a job may be any word.
+    const usual = ofQueue === "job" && type === "hash" ? key.replace(/(?<=^[^:]*:[^:]*:).*/s, "1") : key;
+    const table = ofQueue === "bookkeeping" ? null : this.#tableOf(this.patterns.patternOf(usual, type));
+    return { key, type, table, hasJobs: ofQueue === "job", rows: new Map(), order: [], expiresAt: null };
+  }
+
+  #tableOf(pattern: string): Table {
+    const name = `${REDIS_TABLE}${pattern}`;
+    const columns = { key: "other", expires_at: "time" } as const;
+    const table = this.#tables.get(name) ?? { name, columns, primaryKey: ["key"], references: {} };
+    this.#tables.set(name, table);
+    return table;
+  }
+}
+
+/** The end of the year 9999. */
+const TIME_MS_MAX = 253_402_300_799_000;
+
+export function columnOf(field: string): string {
+  return RESERVED.includes(field) ? `_${field}` : field;
+}
+
+export function isNumber(text: string | null): boolean {
+  return text !== null && /^-?\d+(\.\d+)?$/.test(text);
+}

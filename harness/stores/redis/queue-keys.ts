@@ -1,0 +1,25 @@
+/**
+ * Job queues keep many keys for each job. One of them shows that a job was added. The others follow from it, or from
+ * the workers' timers, and would raise a question each.
+ */
+
+/** `job`: a new row there is a new job. */
+type QueueKey = "job" | "bookkeeping";
+
+const BULL_OWN = new RegExp(
+  ":(id|meta|meta-paused|wait|paused|active|completed|failed|delayed|delay|priority|prioritized|pc|marker|events|stalled|" +
+    "stalled-check|limiter|repeat|waiting-children|lock|logs|dependencies|processed)$|:(metrics|de|repeat):",
+);
+/** Celery and Kombu, Sidekiq, and RQ. Their jobs are the items of a list. */
+const OTHERS_OWN = new RegExp(
+  "(^|[:_])(_kombu\\.binding\\.|unacked(_index|_mutex)?$|celery-task(set)?-meta-|chord-unlock-)|\\.celery\\.pidbox|" +
+    "^(stat:(processed|failed)|queues$|processes$|j\\||h\\|)|^rq:(?!queue:)",
+);
+const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
+
+/** Null: no known queue has this key. */
+export function queueKeyOf(key: string, type: string): QueueKey | null {
+  if (/^\{?bull(mq)?\}?:/.test(key)) return type === "hash" && !BULL_OWN.test(key) ? "job" : "bookkeeping";
+  if (OTHERS_OWN.test(key)) return "bookkeeping";
+  return type === "list" && JOB_LIST.test(key) ? "job" : null;
+}

@@ -1,0 +1,136 @@
+/**
+ * Follows a Redis server as a replica does (Redis documentation, "Replication"). The stream has only the commands that
+ * changed something. A script appears as its writes, between MULTI and EXEC.
+ */
+import type { Socket } from "node:net";
+import { encoded, RedisConnection } from "./connection.ts";
+import { RespReader, wordsOf } from "./resp.ts";
+
+export type Words = readonly string[];
+
+export interface Transaction {
+  /** The offset of its end. */
+  readonly offset: number;
+  readonly arrivedMs: number;
+  readonly commands: readonly Words[];
+}
+
+/** Redis drops a replica that is silent for a minute, and sends the stream only after an acknowledgement. */
+const ACKNOWLEDGE_MS = 1_000;
+const FIRST_ACKNOWLEDGE_MS = 10;
+/** The reply to PSYNC, and the start of the copy of all keys. Empty lines keep the connection alive meanwhile. */
+const HEAD = /^\n*\+FULLRESYNC (\w+) (\d+)\r\n\n*\$(?:EOF:(.{40})|(\d+))\r\n/s;
+const REFUSAL = /^\n*-(.*)\r\n/;
+
+export class Replication implements Disposable {
+  /** The history of the server. A restart or a failover begins another. Empty: the stream has not begun. */
+  id = "";
+  /** Everything up to this offset has arrived. */
+  reached = 0;
+  failure: Error | null = null;
+  readonly #socket: Socket;
+  readonly #commands = new RespReader();
+  #transactions: Transaction[] = [];
+  /** The commands since MULTI. */
+  #open: Words[] | null = null;
+  /** Reads what comes before the stream, and returns the bytes after it. Null: the stream has begun. */
+  #skip: ((bytes: Buffer) => Buffer | null) | null;
+  #isFlowing = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  private constructor(socket: Socket) {
+    this.#socket = socket;
+    this.#skip = this.#headReader();
+    socket.on("data", (bytes: Buffer) => this.#receive(bytes));
+    socket.on("error", (error) => this.#fail(error));
+    socket.on("close", () => this.#fail(new Error("Redis ended the replication")));
+    socket.write(encoded(["PSYNC", "?", "-1"]));
+  }
+
+  static async open(url: string): Promise<Replication> {
+    const connection = await RedisConnection.open(url);
+    try {
+      // So that the server need not write the copy to its disk.
+      await connection.ask("REPLCONF", "capa", "eof");
+    } catch (error) {
+      connection[Symbol.dispose]();
+      throw error;
+    }
+    return new Replication(connection.handOver());
+  }
+
+  /** Those that have arrived since the last call. */
+  take(): readonly Transaction[] {
+    const taken = this.#transactions;
+    this.#transactions = [];
+    return taken;
+  }
+
+  #receive(bytes: Buffer): void {
+    const rest = this.#skip === null ? bytes : this.#skip(bytes);
+    if (rest === null) return;
+    if (this.#skip !== null) this.#acknowledge();
+    this.#skip = null;
+    const arrivedMs = Date.now();
+    for (const command of this.#commands.read(rest)) {
+      this.#isFlowing = true;
+      this.reached += command.length;
+      const words = wordsOf(command);
+      const name = words[0]?.toLowerCase();
+      if (name === "multi") this.#open = [];
+      else if (name !== "exec" && this.#open !== null) this.#open.push(words);
+      else {
+        this.#transactions.push({ offset: this.reached, arrivedMs, commands: this.#open ?? [words] });
+        this.#open = null;
+      }
+    }
+  }
+
+  #headReader(): (bytes: Buffer) => Buffer | null {
+    let text = "";
+    return (bytes) => {
+      text += bytes.toString("latin1");
+      const [, refusal] = REFUSAL.exec(text) ?? [];
+      if (refusal !== undefined) this.#socket.destroy(new Error(refusal));
+      const [head, id = "", offset, end, length] = HEAD.exec(text) ?? [];
+      if (head === undefined) return null;
+      [this.id, this.reached] = [id, Number(offset)];
+      this.#skip = end === undefined ? skipperOfLength(Number(length)) : skipperUntil(end);
+      return this.#skip(Buffer.from(text.slice(head.length), "latin1"));
+    };
+  }
+
+  /** Older servers ignore an acknowledgement that comes before they have noticed the end of the copy. */
+  #acknowledge(tries = 0): void {
+    this.#socket.write(encoded(["REPLCONF", "ACK", String(this.reached)]));
+    const pauseMs = this.#isFlowing ? ACKNOWLEDGE_MS : Math.min(ACKNOWLEDGE_MS, FIRST_ACKNOWLEDGE_MS * 1.5 ** tries);
+    this.#timer = setTimeout(() => this.#acknowledge(tries + 1), pauseMs).unref();
+  }
+
+  #fail(error: Error): void {
+    this.failure ??= error;
+    clearTimeout(this.#timer);
+  }
+
+  [Symbol.dispose](): void {
+    this.#socket.destroy();
+  }
+}
+
+function skipperOfLength(length: number): (bytes: Buffer) => Buffer | null {
+  let left = length;
+  return (bytes) => {
+    left -= bytes.length;
+    return left > 0 ? null : bytes.subarray(bytes.length + left);
+  };
+}
+
+function skipperUntil(end: string): (bytes: Buffer) => Buffer | null {
+  let tail: Buffer = Buffer.alloc(0);
+  return (bytes) => {
+    const all = Buffer.concat([tail, bytes]);
+    const at = all.indexOf(end, 0, "latin1");
+    tail = all.subarray(-end.length);
+    return at < 0 ? null : all.subarray(at + end.length);
+  };
+}
