@@ -1,5 +1,5 @@
 # One load from four pods against one service. run.sh starts this Job and merges its results.
-# See docs/guides/shards.md.
+# See docs/reference/shards.md.
 apiVersion: batch/v1
 kind: Job
 metadata:

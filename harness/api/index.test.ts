@@ -10,7 +10,7 @@ const FAILED = join(FIXTURES, "9567da2", "known", "history.ndjson");
 const circular: Record<string, unknown> = {};
 circular["start"] = circular;
 
-test("the API exports only what docs/guides/api.md promises", () => {
+test("the API exports only what docs/reference/api.md promises", () => {
   expect(Object.keys(api).sort()).toEqual([
     "IdemproofError",
     "check",

@@ -1,4 +1,4 @@
-/** The public API: `import { run } from "idemproof"`. Every export is a promise to users; docs/guides/api.md describes them. */
+/** The public API: `import { run } from "idemproof"`. Every export is a promise to users; docs/reference/api.md describes them. */
 import { call } from "./call/call.ts";
 import { checkedFolders, checkedPath, checkedTarget } from "./call/checked-arguments.ts";
 import { checkedLoadOptions } from "./call/checked-load-options.ts";

@@ -13,7 +13,7 @@ export function clientsPage(): string {
   const links = { contract: "the id of a profile, or [a contract](contracts.md)", operation: "a map like `key`" };
   return [
     "# Reference for clients",
-    "[The guide to clients](../guides/clients.md) has examples, and says how a client is judged.",
+    "[The guide to clients](../guides/clients.md) has an example. [Clients](clients.md) says how a client is judged.",
     "## The keys of a client file",
     new KeyTables(links).of(formOf(clientSchema)),
     "## Scenarios",

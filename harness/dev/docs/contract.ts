@@ -6,7 +6,7 @@ import { type Form, formOf } from "../../target-file/form.ts";
 import { allowedBy, code, sentence, text } from "./markdown.ts";
 
 const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm or a server error fails a run. A response is a
-status, or a status with [an error code](../guides/promises.md#error-codes-and-final-refusals).`;
+status, or a status with [an error code](promises.md#error-codes-and-final-refusals).`;
 
 export function contractPage(): string {
   const { properties = {} } = formOf(contractSchema);

@@ -35,7 +35,7 @@ const hmacSchema = z.strictObject({
 
 type Hmac = z.output<typeof hmacSchema>;
 
-/** docs/guides/webhooks.md names the verifier against which each was checked. */
+/** docs/reference/tested.md names the verifier against which each was checked. */
 export const SCHEMES = {
   "standard-webhooks": {
     header: "webhook-signature",
