@@ -54,7 +54,6 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   "harness/api/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
   "harness/cli/action.integration": [['repository "ann/tool"', 'repository ""']],
-  "harness/cli/keyless-guide.long": ["the double click of the guide"],
   "harness/cli/crash.integration": [
     ["an uncaught error exits with 5", "an unhandled rejection exits with 5"],
     ["an uncaught error in a call", "a full heap in a call"],
@@ -138,6 +137,11 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["names orders-of-equal-requests", "names fault-before-commit", "names store-evicts", "names client-network"],
   ],
   "harness/cli/without-failpoints.long": [["a commit that failed is found", "a record completed outside"]],
+  "harness/dev/docs/guides.long": [
+    ["api", "clients", "interleavings", "promises", "sandbox", "setup", "starting", "webhooks"].map(guide),
+    ["ci", "dependencies", "effects", "faults", "keyless", "load", "stripe"].map(guide),
+    ...["bench", "jobs", "shards"].map(guide),
+  ],
   "harness/environment/killed.long": [
     ['behind: "starting PostgreSQL"', 'behind: "starting the replicas"', 'behind: "[1/1]"'],
     ["by SIGINT during a run", "by SIGTERM during a run", "attempts wait for it", "after the second signal"],
@@ -157,3 +161,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ],
   ],
 };
+
+function guide(name: string): string {
+  return `the commands of guides/${name}.md`;
+}

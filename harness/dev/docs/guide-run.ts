@@ -1,0 +1,54 @@
+/** Does the task of a guide as its reader would: in one shell, in a new project that has Idemproof installed. */
+import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePort } from "../../environment/port.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import { startPostgres } from "../../stores/postgres/postgres.ts";
+import { PROJECT, runProcess } from "../testing/command.ts";
+import { type Guide, stepsOf } from "./guide.ts";
+
+const END_OF_STEP = "-- end of a step --";
+/** A guide that starts a server names this port. The run takes a free one. */
+const PORT = /(?<=PORT=|127\.0\.0\.1:)3000\b/g;
+/** This `npx` never asks a registry. The trap ends the servers that a guide has left running. */
+const PRELUDE = `exec 2>&1
+npx() { node "node_modules/.bin/$@"; }
+trap 'kill $(jobs -p) 2>/dev/null' EXIT`;
+/** The defaults of a user. The test suite sets others. */
+const ENV = {
+  IDEMPROOF_VERBOSE: "0",
+  IDEMPROOF_NO_MINIMISE: "",
+  NO_COLOR: "1",
+  GITHUB_ACTIONS: "",
+  GITHUB_STEP_SUMMARY: "",
+};
+const INSTALLED = {
+  idemproof: ".",
+  pg: "node_modules/pg",
+  vitest: "node_modules/vitest",
+  ".bin/idemproof": "dist/harness/cli/main.js",
+  ".bin/vitest": "node_modules/vitest/vitest.mjs",
+};
+
+/** Returns the output of each `bash` block. A guide that names `DATABASE_URL` as the reader's own gets a database. */
+export async function runGuide(guide: Guide): Promise<readonly string[]> {
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-guide-"));
+  try {
+    await using reaper = new Reaper();
+    const port = String(await freePort());
+    await mkdir(join(directory, "node_modules", ".bin"), { recursive: true });
+    for (const [name, path] of Object.entries(INSTALLED))
+      await symlink(join(PROJECT, path), join(directory, "node_modules", name));
+    for (const { savedAs, text } of guide.blocks)
+      if (savedAs) await writeFile(join(directory, savedAs), text.replace(PORT, port));
+    const options = { secrets: [], signal: new AbortController().signal, showsChanges: true };
+    const database = guide.page.includes("export DATABASE_URL=") && (await startPostgres(reaper, directory, options));
+    const steps = stepsOf(guide).map(({ text }) => `${text.replace(PORT, port)}echo "${END_OF_STEP}"`);
+    const env = { ...ENV, ...(database && { DATABASE_URL: database.url }) };
+    const { stdout } = await runProcess("bash", ["-c", [PRELUDE, ...steps].join("\n")], { directory, env });
+    return stdout.split(`${END_OF_STEP}\n`);
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,41 @@
+/** Compares the lines that a guide shows with the output of a run. Numbers, ids, and spacing may differ. */
+
+/** A shown line that ends with this is the beginning of a longer one. */
+const CUT = " …";
+
+/** The lines of `shown` that the output lacks. */
+export function missingLines(shown: string, output: string): readonly string[] {
+  const lines = output.split("\n");
+  return shown.split("\n").filter((line) => line !== "" && !lines.some((one) => matches(line, one)));
+}
+
+/** Replaces each line that the output lacks by the line of the output that shares the most words with it. */
+export function refreshed(shown: string, output: string): string {
+  const missing = missingLines(shown, output);
+  const refresh = (line: string): string => {
+    const [nearest = ""] = output.split("\n").toSorted((one, other) => likeness(line, other) - likeness(line, one));
+    if (!line.endsWith(CUT)) return nearest;
+    const words = line.slice(0, -CUT.length).trim().split(/\s+/).length;
+    return `${new RegExp(`^(\\s*\\S+){0,${words}}`).exec(nearest)?.[0]}${CUT}`;
+  };
+  return shown.replace(/^.+$/gm, (line) => (missing.includes(line) ? refresh(line) : line));
+}
+
+function matches(shown: string, line: string): boolean {
+  if (shown.endsWith(CUT)) return masked(line).startsWith(masked(shown.slice(0, -CUT.length)));
+  return masked(line) === masked(shown);
+}
+
+/** A word with a digit is a number or an id. The unit of a time depends on its size. */
+function masked(line: string): string {
+  return line
+    .replace(/\S*\d\S*( (µs|ms|s|min)\b)?/g, "#")
+    .replace(/\s+/g, " ")
+    .trim();
+}
+
+/** The share of the words of both lines that each of them has. */
+function likeness(one: string, other: string): number {
+  const [first, second] = [new Set(masked(one).split(" ")), new Set(masked(other).split(" "))];
+  return [...first].filter((word) => second.has(word)).length / new Set([...first, ...second]).size;
+}
