@@ -29,12 +29,14 @@ const REQUEST = { path: "/orders", body: { amount: 1999, reference: "${operation
 const ENV = { PORT: "${port}", DATABASE_URL: "${postgres}" };
 
 test.each(examples)("example $number of $path has no mistakes", async ({ yaml }) => {
-  const keys = parse(yaml.replaceAll(/\$\{env:\w+\}/g, "a-secret")) as Keys;
+  const withUrl = yaml.replace("${env:DATABASE_URL}", "postgres://127.0.0.1/orders");
+  const keys = parse(withUrl.replaceAll(/\$\{env:\w+\}/g, "a-secret")) as Keys;
   const isClient = "command" in keys;
   const directory = await temporaryFiles({
     "file.yaml": stringify(isClient ? keys : completed(keys)),
     "app.template": "",
     "compose.yaml": "",
+    "customers.csv": "token,amount\na-token,1999\n",
     "package-lock.json": "",
     "migrations/1.sql": "",
   });
@@ -43,6 +45,7 @@ test.each(examples)("example $number of $path has no mistakes", async ({ yaml })
 
 /** Adds what a part of a target file leaves out. */
 function completed(part: Keys): Keys {
+  if ("urls" in part) return part;
   const { start = {}, operations = {}, dependencies = {} } = part as Record<string, Keys | undefined>;
   const stands = Object.keys(dependencies).map((name) => [name, `\${dependency.${name}}`]);
   const env = { ...ENV, ...Object.fromEntries(stands), ...(start["env"] as Keys) };
