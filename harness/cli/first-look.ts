@@ -18,7 +18,7 @@ import { progressOn } from "./output/progress.ts";
 export async function firstLook<Result>(
   target: Target,
   options: Pick<EnvironmentOptions, "database" | "toxiproxy" | "takesAnyResponse" | "showsChanges" | "beforeData">,
-  look: (running: RunningTarget, signal: AbortSignal) => Promise<Result>,
+  look: (running: RunningTarget, signal: AbortSignal, progress: ReturnType<typeof progressOn>) => Promise<Result>,
 ): Promise<Result> {
   const progress = progressOn(process.stderr);
   const signal = interruption();
@@ -37,7 +37,7 @@ export async function firstLook<Result>(
       onStep: progress.step,
     });
     progress.step("checking how the service treats keys");
-    return await look(environment.target, signal).catch(async (error: unknown) => {
+    return await look(environment.target, signal, progress).catch(async (error: unknown) => {
       signal.throwIfAborted();
       const ended = error instanceof Failure ? environment.target.ended() : null;
       if (ended === null && target.file.start && error instanceof Failure && /\bgot 5\d\d\b/.test(error.message)) {

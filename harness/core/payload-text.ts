@@ -2,12 +2,17 @@
  * Changes JSON as text. If a body were parsed and written again, 9007199254740993 would become another number, and 1.0
  * another spelling.
  */
-import { applyEdits, type JSONPath, modify, type Node, parseTree } from "jsonc-parser";
+import { applyEdits, type JSONPath, modify, type Node, parseTree, stripComments } from "jsonc-parser";
 import { parseJson, stepsOf } from "./json.ts";
 
 /** The text with another value at a JSON pointer. Everything else stays as it is written. */
 export function withValue(text: string, pointer: string, value: unknown): string {
   return applyEdits(text, modify(text, pathOf(parseJson(text), pointer), value, {}));
+}
+
+/** Without the comments that some editors allow in JSON. */
+export function withoutComments(text: string): string {
+  return stripComments(text);
 }
 
 /** `/lines/0/price` as the names and, for lists, the numbers of a path. */

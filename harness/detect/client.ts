@@ -210,7 +210,7 @@ export class Client {
     const success = status >= 200 && status < 300 ? [status] : this.operation.success;
     const rules = { success, invalidStatus: [], refused: this.operation.refused ?? [] };
     const isSuccess = meaningOf(this.target.contract, rules, answer).success;
-    const text = isSuccess ? "" : shortened(oneLine(reasonIn(body.text)));
+    const text = isSuccess ? "" : shownReason(body.text);
     return {
       operation,
       key: attempt.key ?? "",
@@ -236,7 +236,9 @@ export class Client {
   }
 }
 
-function shortened(text: string): string {
+/** The sentence of a refusal, in one short line. */
+export function shownReason(body: string): string {
+  const text = oneLine(reasonIn(body));
   return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
 }
 

@@ -31,6 +31,8 @@ export interface Candidate {
   readonly isKeyAssumed?: boolean;
   /** The user chose it, so it stays in the file. */
   readonly isNamed?: boolean;
+  /** Its steps were seen to work as they are, in a replay of recorded traffic. */
+  readonly isReplayed?: boolean;
   /** The operation as the user's partial target file has it. */
   readonly own?: Written;
   /** The likeliest first. */

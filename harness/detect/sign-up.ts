@@ -1,5 +1,6 @@
 /** A service that `init` starts has no users. If anybody may sign up, `init` does so, and proposes the same for each run. */
 import { shellWord } from "../core/shell-word.ts";
+import type { HttpRequest } from "../model/target/operation.ts";
 import { type AccountRequest, loginRequest, signUpRequest } from "./openapi/accounts.ts";
 import type { Write } from "./openapi/operations.ts";
 import { leavesIn, nameAt, ranked, type Written } from "./sample.ts";
@@ -14,7 +15,7 @@ export interface SignedUp {
 /** The second one lets a run check that callers do not share keys. */
 const USERS = ["alice", "bob"];
 /** It meets the usual rules for passwords. */
-const PASSWORD = "Idemproof-test-1!";
+export const TEST_PASSWORD = "Idemproof-test-1!";
 const TOKEN = /^(access_?token|token|jwt|access|auth_?token|id_?token)$/i;
 
 /** Null: the service has no such operations, or refuses them. */
@@ -22,7 +23,7 @@ export async function signedUp(traffic: Traffic, writes: readonly Write[]): Prom
   const commands: string[] = [];
   const callers: Record<string, Written> = {};
   for (const user of USERS) {
-    const account = { user, email: `${user}@example.com`, password: PASSWORD };
+    const account = { user, email: `${user}@example.com`, password: TEST_PASSWORD };
     const signUp = signUpRequest(writes, account);
     if (signUp === undefined || (await send(traffic, signUp)) === null) return null;
     // Many services want the e-mail address as the name.
@@ -30,12 +31,16 @@ export async function signedUp(traffic: Traffic, writes: readonly Write[]): Prom
     const login = await workingLogin(traffic, logins);
     if (login === null) return null;
     const { type, text } = contentOf(signUp);
-    commands.push(
-      `curl -fsS http://127.0.0.1:\${port}${shellWord(signUp.path)} -H 'content-type: ${type}' -d ${shellWord(text)}`,
-    );
+    commands.push(signUpCommand({ path: signUp.path, headers: { "content-type": type }, body: text }));
     callers[user] = { login };
   }
   return { seed: commands.join(" &&\n"), callers };
+}
+
+/** A POST as a line of `start.seed`. */
+export function signUpCommand({ path, headers, body }: Omit<HttpRequest, "method">): string {
+  const options = Object.entries(headers).flatMap(([name, value]) => ["-H", shellWord(`${name}: ${value}`)]);
+  return `curl -fsS http://127.0.0.1:\${port}${shellWord(path)} ${options.join(" ")} -d ${shellWord(body)}`;
 }
 
 async function workingLogin(traffic: Traffic, requests: readonly AccountRequest[]): Promise<Written | null> {

@@ -3,7 +3,9 @@ import { readFile } from "node:fs/promises";
 import { isCurl } from "../../detect/curl/words.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { isDraft, isUneditedDraft } from "../../detect/proposal/target-text.ts";
+import { isTrafficFile } from "../../detect/traffic/traffic-file.ts";
 import { isPayload } from "../../detect/webhook-payload.ts";
+import { type GivenTraffic, givenTraffic } from "./init-given-traffic.ts";
 import type { InitOptions } from "./init-options.ts";
 import { type PartialFile, partialAt, requestNamesIn } from "./init-partial.ts";
 
@@ -11,6 +13,8 @@ export interface Arguments {
   readonly partial: PartialFile | null;
   /** The paths of their files. */
   readonly payloads: readonly string[];
+  /** Null: the user gave no recorded traffic, and no `--record`. */
+  readonly traffic: GivenTraffic | null;
   /** A document, a URL, or a curl command. */
   readonly words: readonly string[];
   readonly isDocument: boolean;
@@ -24,10 +28,11 @@ const DOCUMENT_URL = /\.(json|ya?ml)(\?|$)|api-docs|openapi|swagger|[-/]json$|\/
 export async function argumentsOf(all: readonly string[], options: InitOptions): Promise<Arguments> {
   const curlAt = all.findIndex(isCurl);
   const paths = curlAt < 0 ? all : all.slice(0, curlAt);
+  const recorded = paths.filter(isTrafficFile);
   const saved = paths.filter((path) => isPayload(new ProjectFiles(path.startsWith("/") ? "/" : ".").text(path)));
   const payloads = [...saved, ...(options.webhook ?? [])];
   const { partial, words } = await partialIn(
-    all.filter((word) => !saved.includes(word)),
+    all.filter((word) => !saved.includes(word) && !recorded.includes(word)),
     options,
   );
   const [first = "", second] = words;
@@ -39,6 +44,7 @@ export async function argumentsOf(all: readonly string[], options: InitOptions):
   return {
     partial,
     payloads,
+    traffic: givenTraffic(recorded, [...words, ...payloads], partial, options),
     words,
     isDocument,
     namesRequest: words.length + payloads.length > 0 || options.request !== undefined || hasOperations,

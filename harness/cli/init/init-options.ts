@@ -1,5 +1,5 @@
 /** The options of `init`, and what they say about the service and its database. */
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { Failure } from "../../core/fail.ts";
 import { type Backend, EMBEDDED } from "../../environment/backend.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
@@ -21,6 +21,10 @@ export interface InitOptions {
   readonly envFile?: readonly string[];
   readonly dependency?: readonly string[];
   readonly webhook?: readonly string[];
+  readonly record?: boolean;
+  readonly recordCommand?: string;
+  readonly recordPort?: string;
+  readonly recordedHost?: string;
   readonly ci?: boolean;
   readonly ready?: string;
   readonly env?: readonly string[];
@@ -45,6 +49,17 @@ export function addInitOptions(command: Command): Command {
     .option("--key-header <name>", "the header that carries the key (default: Idempotency-Key)")
     .option("--key-field <pointer>", "the field of the body that carries the key, such as /request_id")
     .option("--webhook <file>", "the saved JSON payload of a webhook; --request names its route (repeatable)", collect)
+    .option("--record", "start the service behind a proxy, and learn from the requests that you send until Enter")
+    .addOption(
+      new Option(
+        "--record-command <command>",
+        "record what this command sends to $IDEMPROOF_URL, and end with it",
+      ).implies({ record: true }),
+    )
+    .addOption(
+      new Option("--record-port <port>", "the port of that proxy (default: a free one)").implies({ record: true }),
+    )
+    .option("--recorded-host <host>", "the host of your service in a file with traffic (default: the likeliest)")
     .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set (default: from the project)")
     .option("--compose <file>", "start the service and its stores from this compose file (repeatable)", collect)
     .option("--service <name>", "with --compose: the service to test (default: the one that looks like an API)")
@@ -89,6 +104,9 @@ export function checkInitOptions(options: InitOptions): void {
     throw new Failure("usage", `found both --compose and --${rival}, expected one of them`);
   if (options.compose === undefined && options.service !== undefined)
     throw new Failure("usage", "found --service without --compose, expected --compose too");
+  const { recordPort = "0" } = options;
+  if (!/^\d{1,5}$/.test(recordPort) || Number(recordPort) > 65_535)
+    throw new Failure("usage", `--record-port: found ${recordPort}, expected a port such as 3000`);
   if (options.keyHeader !== undefined && options.keyField !== undefined)
     throw new Failure("usage", "found both --key-header and --key-field, expected one of them");
 }

@@ -62,10 +62,14 @@ export async function initSource(
 export async function foundSource(
   given: Given,
   files: ProjectFiles,
-  { partial }: Arguments,
+  { partial, traffic }: Arguments,
   { options, dialog, check }: { options: InitOptions; dialog: Dialog; check: DatabaseCheck },
 ): Promise<InitSource> {
   const { choices, known } = await contextOf(partial, options, "start" in given.place);
+  if (traffic !== null) {
+    const { trafficSource } = await import("./init-traffic.ts");
+    return trafficSource(given, traffic, { options, choices, files, check, own: known.own });
+  }
   const [{ fromDocument }, { discovered }] = await Promise.all([
     import("./init-document.ts"),
     import("./init-discovery.ts"),

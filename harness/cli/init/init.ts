@@ -41,7 +41,7 @@ export function initCommand(): Command {
   return addInitOptions(
     new Command("init").argument(
       "[source...]",
-      "default: the project in this folder. Or an OpenAPI document, a URL, a webhook payload, or -- and a whole curl command. A partial target file may stand before it, or alone",
+      "default: the project in this folder. Or an OpenAPI document, a HAR file, a Postman collection with its environment, an .http file, a URL, a webhook payload, or -- and a whole curl command. A partial target file may stand before it, or alone",
     ),
   ).action(async (words: readonly string[], options: InitOptions) => {
     checkInitOptions(options);
@@ -49,7 +49,7 @@ export function initCommand(): Command {
     const output = await Output.at(options.output, given.partial);
     using dialog = new Dialog(options.yes ?? false);
     // Without a terminal and without --yes, a request alone still gives a file that was not tried.
-    const maySearch = !given.namesService && (!given.namesRequest || dialog.mayAllow);
+    const maySearch = !given.namesService && (!given.namesRequest || given.traffic !== null || dialog.mayAllow);
     const service = await serviceOf(options, given.partial, output.path, maySearch);
     const found = await init(given, service, { options, output, dialog });
     const isDone = found.file !== null && found.operations.length > 0;
@@ -70,7 +70,8 @@ interface Session {
 
 async function init(words: Arguments, service: Service | null, session: Session): Promise<Summary> {
   const { options, output, dialog } = session;
-  const { partial, payloads, namesRequest } = words;
+  const { partial, payloads, traffic } = words;
+  const namesRequest = words.namesRequest && traffic === null;
   const isAsked =
     namesRequest && payloads.length === 0 && !(service !== null && needsSetup(words, options, service.project.files));
   const asked = isAsked ? await initSource(words, options, service !== null, dialog) : NO_SOURCE;
@@ -81,7 +82,8 @@ async function init(words: Arguments, service: Service | null, session: Session)
     ...place
   } = placeOf(options, partial, service, origin, output.path) ?? {};
   const isTried = "place" in place;
-  if (!isTried && !namesRequest) throw new Failure("usage", NO_PROJECT);
+  if (!isTried && !namesRequest)
+    throw new Failure("usage", traffic ? NO_PROJECT.replace(" or --url <url>", "") : NO_PROJECT);
   if (!isTried && options.database !== undefined)
     throw new Failure("usage", "found --database without --url or --start, expected one of them too");
   const given: Given = {

@@ -17,7 +17,7 @@ type Move = (value: string, name: string, place: string) => string;
 
 /** A plain `token` or `key` in a body is usually data, such as a card token. */
 const SECRET_FIELD = /passw(or)?d|secret|(api|access|auth|private)[_-]?(key|token)/i;
-const SECRET_PARAMETER = /^(key|token|auth|sig|signature|jwt)$/i;
+export const SECRET_PARAMETER = /^(key|token|auth|sig|signature|jwt)$/i;
 
 /** `keyHeader`: the header of the idempotency key, if the user named it. */
 export function withoutCredentials(
@@ -45,7 +45,7 @@ export function withoutCredentials(
   return { sample: { ...sample, path, headers: Object.fromEntries(headers), body: inBody(sample.body, move) }, moved };
 }
 
-function isSecretField(name: string): boolean {
+export function isSecretField(name: string): boolean {
   return SECRET_FIELD.test(name) && !isKeyField(name);
 }
 
@@ -74,7 +74,7 @@ function inBody(body: string, move: Move): string {
 }
 
 /** The user's shell may have filled in a variable. The target file then uses the name of that variable. */
-function variableFor(value: string, name: string, env: Environment): string {
+export function variableFor(value: string, name: string, env: Environment): string {
   const known = Object.keys(env).find((one) => env[one] === value && /^\w+$/.test(one) && isCredentialHeader(one));
   const usual = `IDEMPROOF_AUTH_${name.toUpperCase().replaceAll(/\W/g, "_")}`;
   let free = usual;

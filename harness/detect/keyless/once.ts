@@ -67,8 +67,8 @@ async function accepted(explored: Explored, candidate: Candidate): Promise<Draft
   }
 }
 
-function samplesOf({ samples, own, keyless }: Candidate): readonly Sample[] {
-  if (own?.["setup"] !== undefined) return samples.filter(objectOf);
+function samplesOf({ samples, own, keyless, isReplayed }: Candidate): readonly Sample[] {
+  if (isReplayed || own?.["setup"] !== undefined) return samples.filter(objectOf);
   const bare = keyless?.ignoresBody ? samples.map(({ isForm: _, ...sample }) => ({ ...sample, body: "" })) : [];
   return distinct(
     [...bare, ...samples]

@@ -63,9 +63,10 @@ export function keepCookie(name: string, value: string): void {
 }
 
 /** Does a request of an operation send this value of a `setup` as a credential? */
-export function isCredential({ operations, related }: TargetFile, name: string): boolean {
+export function isCredential({ callers, operations, related }: TargetFile, name: string): boolean {
   return Object.values(operations)
     .flatMap((operation) => [operation, ...Object.values(operation.setup ?? {})])
+    .concat(Object.values(callers).flatMap(({ setup = {} }) => Object.values(setup)))
     .concat(requestsOfGroups(related))
     .flatMap(({ request }) => Object.entries(request.headers ?? {}))
     .some(

@@ -10,9 +10,11 @@ export const setupRequest = z.strictObject({
   form: jsonObject.optional().describe("The body as the fields of a form, instead of `body`"),
 });
 
+const stepName = text(/^[A-Za-z_][\w-]*$/, "a name such as account");
+
 export const setup = z
   .record(
-    text(/^[A-Za-z_][\w-]*$/, "a name such as account"),
+    stepName,
     z.strictObject({
       request: setupRequest.describe("The request that makes it"),
       value: field
@@ -23,6 +25,18 @@ export const setup = z
         .min(1)
         .optional()
         .describe("The response header with the value. Without `value`, `location` gives the last part of its path"),
+      more: z
+        .record(
+          stepName,
+          z.strictObject({
+            value: field.optional().describe("As `value` of the step"),
+            header: z.string().min(1).optional().describe("As `header` of the step"),
+          }),
+        )
+        .optional()
+        .describe(
+          "Further values of the same response, each under its name, such as `{ wallet: { value: /wallet/id } }`",
+        ),
       follow: z
         .boolean()
         .optional()
@@ -34,7 +48,10 @@ export const setup = z
 export type SetupRequest = z.output<typeof setupRequest>;
 export type Setup = z.output<typeof setup>;
 
-/** The steps that give a value, in their order. */
+/** The names of the values that the steps give, in their order. */
 export function valueNamesOf(steps: Setup = {}): readonly string[] {
-  return Object.entries(steps).flatMap(([name, { value, header }]) => ((value ?? header) === undefined ? [] : name));
+  return Object.entries(steps).flatMap(([name, { value, header, more = {} }]) => [
+    ...((value ?? header) === undefined ? [] : [name]),
+    ...Object.keys(more),
+  ]);
 }

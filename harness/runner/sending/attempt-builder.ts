@@ -129,7 +129,8 @@ export class AttemptBuilder {
       key,
       phases: this.#phases.get(plan.operation) ?? [],
       hasBody: text !== "",
-      values: (operation.setup ?? delivery) && values,
+      values:
+        (operation.setup ?? delivery ?? (operation.request.headers && file.callers[plan.caller]?.setup)) && values,
     });
     const json = key !== null && "body" in placement ? withKeyInBody(text, placement.body, key) : text;
     const written = operation.request.form === undefined ? (one: string) => one : formText;

@@ -47,9 +47,13 @@ export async function runSteps(steps: Setup, options: StepOptions): Promise<Valu
     const send = follow ? following(once, (sent) => options.senderFor(sent) ?? sendOnce) : once;
     const response = await ask(place, written, { ...options, accepts: isDone }, options.andThen?.(send, jar) ?? send);
     for (const cookie of cookiesIn(response.headers)) jar.set(...cookie);
-    if (header !== undefined) values[name] = headerValue(response, header.toLowerCase(), value, place);
-    else if (value !== undefined) values[name] = bodyValue(response, value, place);
-    if (name in values && isCredential(options.target.file, name)) keepToken(String(values[name]));
+    for (const [own, source] of Object.entries({ [name]: { value, header }, ...step.more })) {
+      const at = own === name ? place : `${place}.more.${own}`;
+      if (source.header !== undefined)
+        values[own] = headerValue(response, source.header.toLowerCase(), source.value, at);
+      else if (source.value !== undefined) values[own] = bodyValue(response, source.value, at);
+      if (own in values && isCredential(options.target.file, own)) keepToken(String(values[own]));
+    }
   }
   return values;
 }

@@ -1,0 +1,36 @@
+/** The recorded traffic among the arguments of `init`. It is read before anything starts, so that a bad file fails at once. */
+import { Failure } from "../../core/fail.ts";
+import type { Recorded, Recording } from "../../detect/traffic/recorded.ts";
+import { readTraffic } from "../../detect/traffic/traffic-file.ts";
+import type { InitOptions } from "./init-options.ts";
+import type { PartialFile } from "./init-partial.ts";
+
+export interface GivenTraffic {
+  readonly saved: Recording;
+  /** What `--record` has recorded. The user does that once, however often `init` starts the service. */
+  live?: readonly Recorded[];
+}
+
+/** `others`: the other arguments that name a request. */
+export function givenTraffic(
+  paths: readonly string[],
+  others: readonly string[],
+  partial: PartialFile | null,
+  options: InitOptions,
+): GivenTraffic | null {
+  const source = paths[0] ?? (options.record ? "--record" : undefined);
+  if (paths.length === 0 && options.recordedHost !== undefined)
+    throw new Failure(
+      "usage",
+      "found --recorded-host alone, expected a HAR file, a Postman collection, or an .http file too",
+    );
+  if (source === undefined) return null;
+  if ((options.url ?? partial?.value["urls"]) !== undefined)
+    throw new Failure(
+      "usage",
+      `found ${source} and the URL of a running service, expected a service that init starts, because recorded requests really take effect: run init in its folder, or add --start '<command>'`,
+    );
+  if (others.length > 0 || options.body !== undefined)
+    throw new Failure("usage", `found ${source} and another source of requests, expected one of them`);
+  return { saved: paths.length === 0 ? { requests: [] } : readTraffic(paths) };
+}

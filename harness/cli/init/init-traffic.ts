@@ -1,0 +1,130 @@
+/** The operations of `init` from real traffic: a HAR file, a Postman collection, an `.http` file, or `--record`. */
+import { counted } from "../../core/counted.ts";
+import { Failure } from "../../core/fail.ts";
+import { oneLine } from "../../detect/client.ts";
+import { USUAL_PLACE } from "../../detect/key-place.ts";
+import type { ProjectFiles } from "../../detect/project/project-files.ts";
+import { hasLimits } from "../../detect/project/seed.ts";
+import { ANY_REQUEST, draftTarget } from "../../detect/proposal/draft.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
+import type { Candidate } from "../../detect/sample.ts";
+import { type Learned, learnTraffic } from "../../detect/traffic/learn.ts";
+import { ownRequests } from "../../detect/traffic/own-requests.ts";
+import { isWrite, lineOf } from "../../detect/traffic/routes.ts";
+import { Secrets } from "../../detect/traffic/secrets.ts";
+import { signUpsIn } from "../../detect/traffic/sign-ups.ts";
+import { TIMEOUT_MS, trafficTo } from "../../detect/traffic.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { secretsOf } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import { CallerSessions } from "../../runner/sending/caller-sessions.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { firstLook } from "../first-look.ts";
+import type { InitChoices, InitSource } from "./init-choices.ts";
+import type { DatabaseCheck } from "./init-database-check.ts";
+import { servedDocument } from "./init-download.ts";
+import type { GivenTraffic } from "./init-given-traffic.ts";
+import { databaseOf, type InitOptions } from "./init-options.ts";
+import { record } from "./init-record.ts";
+import { withStart } from "./init-trial.ts";
+
+interface Session {
+  readonly options: InitOptions;
+  readonly choices: InitChoices;
+  readonly files: ProjectFiles;
+  readonly check: DatabaseCheck;
+  /** The operations of a partial file. They come first. */
+  readonly own: readonly Candidate[];
+}
+
+/** The replay has a start of its own, because it needs a fresh database. */
+export async function trafficSource(given: Given, traffic: GivenTraffic, session: Session): Promise<InitSource> {
+  const { options, choices, files, check } = session;
+  const ready = valueIn(given.place, ["start", "ready"]);
+  const alone = withStart({ ...given, caller: { headers: choices.headers } }, { replicas: 1, ready: ready ?? "GET /" });
+  const targetOf = (one: Given): Target => draftTarget(one, ANY_REQUEST, { placement: USUAL_PLACE });
+  const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
+  if (options.record)
+    traffic.live ??= await firstLook(targetOf(alone), environment, ({ urls: [url] }, signal, progress) => {
+      progress.end();
+      return record(url as URL, options, signal);
+    });
+  const { saved, live = [] } = traffic;
+  const own = ownRequests([...saved.requests, ...live], (path) => isInCode(path, files), options.recordedHost);
+  if (!own.requests.some(({ request }) => isWrite(request)))
+    throw new Failure(
+      "usage",
+      "found only requests that read, expected one that writes, such as POST /orders: record one",
+    );
+  if (own.others > 0)
+    process.stderr.write(
+      `${oneLine(`took the requests to ${own.host}, and left out ${counted(own.others, "request")} to other hosts`)}. --recorded-host names another\n`,
+    );
+  const recording = { ...saved, requests: own.requests };
+  const secrets = new Secrets(recording);
+  const target = targetOf(options.record ? withStart(alone, { install: undefined }) : alone);
+  const learned = await firstLook(target, environment, async ({ urls }, signal, progress) => {
+    progress.step("replaying the recorded requests");
+    return learnTraffic(trafficTo(urls, signal), recording, secrets, {
+      headers: await callerHeadersOf(target, urls[0], signal),
+      key: choices.key,
+      requests: choices.requests,
+      maySeed: valueIn(given.own, ["start", "seed"]) === undefined,
+      hasLimits: hasLimits(files),
+      signUps: async () => signUpsIn(files, (await servedDocument(urls[0] as URL, [], {}, signal))?.root),
+    });
+  });
+  const added = learned.candidates.filter((one) => !session.own.some(({ samples }) => lineOf(samples[0]) === one.line));
+  return sourceOf({ ...learned, candidates: [...session.own, ...added] }, choices);
+}
+
+/** Routes are often put together from parts, so the last word of the path is enough. */
+function isInCode(path: string, files: ProjectFiles): boolean {
+  const word = path.split("/").findLast((one) => /^[a-z][a-z_-]{2,}$/i.test(one));
+  return word !== undefined && files.find(new RegExp(`["'\`](/?[\\w:{}<>/-]*/)?${word}/?["'\`]`)) !== undefined;
+}
+
+/** Those of `--header`, and of the first caller of a partial file, after its login. */
+async function callerHeadersOf(target: Target, url: URL | undefined, signal: AbortSignal): Promise<Headers> {
+  const sessions = new CallerSessions({
+    target,
+    url,
+    secrets: secretsOf(target.file),
+    timeoutMs: TIMEOUT_MS.most,
+    signal,
+  });
+  await sessions.open();
+  const headers = Object.entries(sessions.headersOf(Object.keys(target.file.callers)[0] ?? ""));
+  return Object.fromEntries(headers.map(([name, value]) => [name.toLowerCase(), value]));
+}
+
+function sourceOf({ candidates, caller, unfinished, needless, variables }: Learned, choices: InitChoices): InitSource {
+  const written = { ...caller?.written, headers: { ...mapIn(caller?.written, ["headers"]), ...choices.headers } };
+  const [first] = unfinished;
+  const none =
+    first !== undefined
+      ? oneLine(`no recorded request worked. ${first.line}: ${first.reason}`)
+      : choices.requests.length > 0
+        ? "--request: found no such request in the traffic, expected one that was recorded and takes a key"
+        : "found no recorded request that could need a key, expected a POST or a PATCH beside the login: record one";
+  return {
+    candidates,
+    caller: written,
+    origin: null,
+    ...(caller?.seed && { users: { seed: caller.seed.command, callers: { caller: {} } } }),
+    unfinished: unfinished.map(({ name, line, samples, reason }) => ({
+      name,
+      line,
+      sample: samples[0],
+      lines: {},
+      whyOff: reason,
+    })),
+    notes: [
+      ...variables.map(({ name, place }) => `the file holds no credentials: set ${name} to ${place} before a run`),
+      ...(needless.length === 0
+        ? []
+        : [`these need no key, because they are idempotent or only read: ${needless.join(", ")}`]),
+    ],
+    ...(candidates.length === 0 && { problem: none }),
+  };
+}

@@ -1,0 +1,75 @@
+/** Reads an `.http` file, in the forms of VS Code's REST Client and of JetBrains' HTTP Client. */
+import { basic, type Pairs, type Recorded, type Recording, recorded, type Source } from "./recorded.ts";
+import { capturesIn, namesSetBy, pointerOf } from "./scripts.ts";
+import { asJson, filled, secretsAmong, type Variables } from "./variables.ts";
+
+/** The text of a file that a request includes. Null: it cannot be read, or lies outside the project. */
+export type Include = (path: string) => string | null;
+
+const REQUEST_LINE =
+  /^(?:(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)\s+(\S.*?)|((?:https?:\/\/|\{\{)\S+))(?:\s+HTTP\/.*)?$/i;
+const COMMENT = /^\s*(#|\/\/)/;
+const DEFINITION = /^@([\w.-]+)\s*=\s*(.*?)\s*$/gm;
+const SCRIPT = /^([<>])\s*\{%(.*?)%\}/gms;
+/** Such as `{{login.response.body.$.token}}`. */
+const REFERENCE = /\{\{\s*(([\w-]+)\.response\.(body|headers)\.([^{}\s]+))\s*\}\}/g;
+/** Where JetBrains saves a response, or finds a script. */
+const AFTER_THE_BODY = /^(>>?!?|<>) /;
+
+export function httpRecording(whole: string, environment: Variables, include: Include): Recording {
+  const text = whole.replaceAll(/\r\n?/g, "\n");
+  const definitionsIn = (part: string): Variables =>
+    Object.fromEntries([...part.matchAll(DEFINITION)].map(([, name = "", value = ""]) => [name, value]));
+  const after = [...text.matchAll(SCRIPT)].filter(([, side]) => side === ">");
+  const live = new Set(after.flatMap(([script]) => namesSetBy(script)));
+  const defaults = { ...environment, ...definitionsIn(text) };
+  let variables = defaults;
+  const requests = text.split(/^\s*###.*$/m).flatMap((block) => {
+    // A name that is defined twice has its latest value.
+    variables = { ...variables, ...definitionsIn(block) };
+    const request = requestIn(block, (part) => filled(part, variables, live), include);
+    if (request === null) return [];
+    const name = /^\s*(?:#|\/\/)\s*@name[\s=]+([\w-]+)/m.exec(block)?.[1];
+    return { ...request, captures: { ...capturesIn(block), ...referencesTo(name, text) } };
+  });
+  return { requests, defaults, secrets: secretsAmong(defaults) };
+}
+
+function requestIn(block: string, fill: (text: string) => string, include: Include): Recorded | null {
+  const lines = block.replaceAll(SCRIPT, "").split("\n");
+  const start = lines.findIndex((line) => REQUEST_LINE.test(line.trim()));
+  if (start < 0) return null;
+  const [, method = "GET", target, bare = ""] = REQUEST_LINE.exec(lines[start]?.trim() ?? "") ?? [];
+  const rest = lines.slice(start + 1).filter((line) => !COMMENT.test(line) && !AFTER_THE_BODY.test(line));
+  // Editors also accept a JSON body without an empty line before it.
+  const end = [...rest, ""].findIndex((line) => /^\s*($|[[{](?!\{))/.test(line));
+  const head = rest.slice(0, end).map((line) => fill(line.trim()));
+  const continued = head.filter((line) => /^[?&/]/.test(line)).map((line) => line.replace(/\s+HTTP\/.*/, ""));
+  const headers: Pairs = head.flatMap((line) => {
+    const [, name, value = ""] = /^([\w.-]+)\s*:\s*(.*)/.exec(line) ?? [];
+    return name === undefined ? [] : [[name, withBasic(value)] as const];
+  });
+  const url = fill(target ?? bare) + continued.join("");
+  const host = url.startsWith("/") ? (headers.find(([name]) => /^host$/i.test(name))?.[1] ?? "") : "";
+  const written = rest.slice(end).join("\n").replaceAll(DEFINITION, "").trim();
+  const [, file] = /^<@?\w* +(.+)$/.exec(written) ?? [];
+  const body = file === undefined ? written : include(file);
+  const problem = body === null ? `its body is in ${file}, which is no text file in the project` : undefined;
+  return recorded({ method, url: host + url, headers, body: asJson(fill(body ?? "")), problem });
+}
+
+/** Both tools encode `Basic user password` and `Basic user:password` by themselves. */
+function withBasic(value: string): string {
+  const [, user, password] = /^Basic +([^\s:]+)[ :](.+)$/i.exec(value) ?? [];
+  return user === undefined ? value : basic(`${user}:${password}`);
+}
+
+function referencesTo(request: string | undefined, text: string): Readonly<Record<string, Source>> {
+  const own = [...text.matchAll(REFERENCE)].filter(([, , name]) => name === request);
+  return Object.fromEntries(
+    own.map(([, variable, , part, path = ""]) => [
+      variable,
+      part === "headers" ? { header: path.toLowerCase() } : { value: pointerOf(path.replace(/^\$/, "")) },
+    ]),
+  );
+}

@@ -1,0 +1,136 @@
+/** Finds the earlier response that a value of a request comes from: by a script, by the value, or by its name. */
+import { isLasting } from "../openapi/setup-plan.ts";
+import { operationName, ranked } from "../sample.ts";
+import type { Offer } from "./offers.ts";
+import { valueIn } from "./offers.ts";
+import type { Source } from "./recorded.ts";
+import { isAboutAccount, isWrite, nameOf } from "./routes.ts";
+import { type Slot, slotsOf } from "./slots.ts";
+import type { Link, Step } from "./step.ts";
+
+interface Offered {
+  readonly step: Step;
+  readonly offer: Offer;
+}
+
+const ID_WORD = /^(ids?|uuid|guid|pk|number|no|ref|reference|code|slug|token|key)$/;
+/** Such a name does not say what kind of thing it holds. */
+const ROLE = /^(from|to|source|target|destination|sender|recipient|receiver|payer|payee|owner|debit|credit|parent)$/;
+const WRAPPER = /^(data|result|item|payload|response|body|content)$/;
+const TOKEN = /token|jwt|^access$|api.?key|^authorization$|^session/i;
+/** A shorter value may be equal to another by chance. */
+const UNIQUE_CHARACTERS_MIN = 8;
+
+/** The latest response from which a script takes this variable. */
+export function linkByScript(variable: string, steps: readonly Step[]): Link | undefined {
+  const step = steps.findLast(({ recorded, reply }) => {
+    const source = recorded.captures?.[variable];
+    return source !== undefined && valueIn(reply, source) !== null;
+  });
+  return step && linkTo(step, step.recorded.captures?.[variable] ?? {});
+}
+
+/** The response that first had this value. A file without responses is compared with those of the replay. */
+export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefined {
+  const { value } = slot;
+  const isUnique = value.length >= UNIQUE_CHARACTERS_MIN && /\d|^\S{20}/.test(value) && !/^\d{4}-\d\d-|\s/.test(value);
+  const all = steps.flatMap((step) => {
+    const isEcho = slotsOf(step.recorded.request).some(
+      (one) => one.value === value && (isUnique || !/^\d+$/.test(value)),
+    );
+    const offers = isEcho ? [] : step.recordedOffers.filter((offer) => offer.value === value);
+    return offers.map((offer) => ({ step, offer })).filter(isLive);
+  });
+  const fitting = all.filter((one) => isUnique || (isId(one.offer.name) && fitOf(slot, one) !== null));
+  const [best] = ranked(
+    fitting,
+    (one) => (isUnique ? 0 : 2 * (fitOf(slot, one) ?? 0)) + Number(!isWrite(one.step.request)),
+  );
+  return best && linkTo(best.step, best.offer.source);
+}
+
+/** The ids of the replay that fit the name of the slot, the likeliest first. */
+export function linksByName(slot: Slot, steps: readonly Step[]): readonly Link[] {
+  const all = steps.flatMap((step) => {
+    const sent = new Set(step.links.map(({ step: from, source }) => valueIn(from.reply, source)));
+    const own = step.offers.filter(({ name, value }) => isId(name) && !TOKEN.test(name) && !/\//.test(value));
+    // An id that the request had is not made by it.
+    const made = own.filter(({ name, value }) => !sent.has(value) || name === "id");
+    return made.map((offer) => ({ step, offer })).filter((one) => fitOf(slot, one) !== null);
+  });
+  const best = ranked(all, (one) => 2 * (fitOf(slot, one) ?? 0) + Number(!isWrite(one.step.request)));
+  const distinct = best.filter(
+    ({ offer }, index) => best.findIndex((one) => one.offer.value === offer.value) === index,
+  );
+  return distinct.map(({ step, offer }) => linkTo(step, offer.source));
+}
+
+/** What the responses of the replay offer as a credential, the latest first. */
+export function tokenLinks(steps: readonly Step[]): readonly Link[] {
+  const own = steps.filter(({ recorded }) => !recorded.isSpare);
+  return ranked(own.toReversed(), ({ request }) => Number(!isAboutAccount(request))).flatMap((step) =>
+    step.offers
+      .filter(({ name, value }) => TOKEN.test(name) && value.length >= UNIQUE_CHARACTERS_MIN)
+      .filter(({ name, source }) => !/refresh|[cx]srf|expir/i.test(name) && source.header !== "set-cookie")
+      .map(({ source }) => linkTo(step, source)),
+  );
+}
+
+/** One link for each place of a response, so that links can be compared. Its name is `${name}` in requests. */
+export function linkTo(step: Step, source: Source): Link {
+  const id = JSON.stringify([source.header, source.value]);
+  const known = step.given.get(id);
+  if (known !== undefined) return known;
+  const offer = step.offers.find((one) => one.source.header === source.header && one.source.value === source.value);
+  const words = wordsOf(offer?.name ?? source.header ?? "value");
+  const name = (
+    words.every((word) => ID_WORD.test(word)) && !TOKEN.test(words.join("")) ? [...nounsOf(step, ""), ...words] : words
+  ).join("_");
+  const link = { step, source, name: step.names.unique(name) };
+  step.given.set(id, link);
+  return link;
+}
+
+function isLive({ step, offer }: Offered): boolean {
+  return valueIn(step.reply, offer.source) !== null;
+}
+
+export function isId(name: string): boolean {
+  return ID_WORD.test(wordsOf(name).at(-1) ?? "");
+}
+
+/** Lower is better. Null: the slot does not take such an id. */
+function fitOf({ kind, name }: Slot, { step, offer }: Offered): number | null {
+  const words = wordsOf(name);
+  const nouns = words.filter((word) => !ID_WORD.test(word));
+  const theirs = nounsOf(step, offer.name);
+  const kindOf = (all: readonly string[]): string => all.findLast((word) => ID_WORD.test(word)) ?? "id";
+  const isOtherKind =
+    kindOf(words).replace(/ids|[gu]uid/, "id") !== kindOf(wordsOf(offer.name)).replace(/[gu]uid/, "id");
+  const penalty = Number(isOtherKind);
+  const isReference = kind === "path" || isId(name);
+  if (theirs.includes(nouns.at(-1) ?? "")) return penalty;
+  if (isReference && nouns.some((word) => theirs.includes(word))) return 2 + penalty;
+  const isVague = nouns.every((word) => ROLE.test(word)) || (isReference && nouns.some((word) => ROLE.test(word)));
+  if (isVague || (isReference && nouns.some(isLasting) && theirs.some(isLasting)))
+    return (theirs.some(isLasting) ? 4 : 6) + penalty + Number(theirs.includes("user"));
+  // An action such as `/pay/7` does not name what it acts on.
+  return kind === "path" && isWrite(step.request) ? 8 + penalty : null;
+}
+
+/** What kind of thing a value names: by its own name, or else by the request. */
+function nounsOf({ request }: Step, name: string): readonly string[] {
+  const own = wordsOf(name).filter((word) => !ID_WORD.test(word) && !WRAPPER.test(word));
+  if (own.length > 0) return own;
+  if (isAboutAccount(request) || nameOf(request) === "me") return ["user"];
+  const path = request.path.replace(/\/(create|new|add|open)\/?(\?.*)?$/, "");
+  return wordsOf(nameOf({ ...request, path })).filter((word) => word !== "create");
+}
+
+/** In the singular. */
+function wordsOf(name: string): readonly string[] {
+  const words = operationName(`x ${name.replaceAll(/[/?]/g, " ")}`)
+    .split("-")
+    .slice(1);
+  return words.map((word) => word.replace(/ies$/, "y").replace(/(?<=..[^su])s$/, "")).filter((word) => /\D/.test(word));
+}

@@ -1,0 +1,68 @@
+/** Makes a candidate of a recorded request: finds its key, and the field that must be new in each operation. */
+import { randomUUID } from "node:crypto";
+import { givenCandidate, withoutKey } from "../given-request.ts";
+import { isKeyHeader, type KeyPlace } from "../key-place.ts";
+import { type Candidate, leavesIn, type Sample } from "../sample.ts";
+import { isId } from "./links.ts";
+import type { Player } from "./player.ts";
+import { isRepeatable, type Role } from "./roles.ts";
+import { lineOf, nameOf } from "./routes.ts";
+import { slotName, withSlots } from "./slots.ts";
+import type { Step } from "./step.ts";
+import { marksOf, withTexts } from "./unique-values.ts";
+
+/** `recorded`: the request as it was recorded, which names the operation. `place`: what the user says. */
+export function candidateOf(recorded: Sample, sample: Sample, place: KeyPlace | null): Candidate {
+  // Only the headers and the fields matter here, and the body may be any text.
+  const plain = { ...sample, headers: { "content-type": "application/json", ...sample.headers } };
+  const { key: found, isKeyAssumed } = givenCandidate(
+    { ...plain, body: sample.body.startsWith("{") ? sample.body : "" },
+    place,
+  );
+  const key = "header" in found && place === null ? { ...found, header: capitalized(found.header) } : found;
+  const keyHeader = "header" in key ? key.header.toLowerCase() : "";
+  const headers = Object.entries(sample.headers).filter(([name]) => name !== keyHeader && !isKeyHeader(name));
+  return {
+    line: lineOf(recorded),
+    name: nameOf(recorded),
+    key,
+    isKeyAssumed: isKeyAssumed ?? false,
+    isGuess: isKeyAssumed ?? false,
+    isReplayed: true,
+    samples: [withoutKey(withOneKey({ ...sample, headers: Object.fromEntries(headers) }, key), key)],
+    success: 201,
+  };
+}
+
+/** An id that the client chooses, and that the service accepts once, may be the key. Other such values get the marker. */
+export async function withNewValues(candidate: Candidate, step: Step, role: Role, player: Player): Promise<Candidate> {
+  const [sample] = candidate.samples;
+  const [field, second] = leavesIn(sample.body).filter(({ value }) => role.unique.includes(String(value)));
+  if (field === undefined) return candidate;
+  if (candidate.isKeyAssumed && second === undefined && isId(slotName(field.pointer))) {
+    const key = { body: field.pointer };
+    if (await isRepeatable(step, marksOf(role.unique, "${key}"), player))
+      return { ...candidate, key, samples: [withoutKey(sample, key)] };
+  }
+  const marked = withTexts(sample, marksOf(role.unique, "${operation}"));
+  return { ...candidate, samples: [marked, sample] };
+}
+
+/** A lack of funds would refuse a duplicate, and so hide it. A run also sends hundreds of requests. */
+export function withSmallAmounts(candidate: Candidate): Candidate {
+  const [sample] = candidate.samples;
+  const small = withSlots(sample, ({ kind, name, value }) =>
+    kind === "field" && /amount|quantity/i.test(name) && Number(value) > 1 ? "1" : undefined,
+  );
+  return small.body === sample.body ? candidate : { ...candidate, samples: [small, ...candidate.samples] };
+}
+
+/** A request may have its key in a header and in a field. The field then gets the marker, which a retry repeats too. */
+function withOneKey(sample: Sample, key: KeyPlace): Sample {
+  const text = "header" in key ? "${operation}" : randomUUID();
+  return { ...sample, body: sample.body.replaceAll("${key}", () => text) };
+}
+
+function capitalized(header: string): string {
+  return header.replaceAll(/\b[a-z]/g, (letter) => letter.toUpperCase());
+}

@@ -1,0 +1,97 @@
+/**
+ * Finds out, by sending them again, which steps can run anew for each operation. The others run once for the caller: a
+ * login, a registration, or the only wallet that a user can have.
+ */
+import { isLasting } from "../openapi/setup-plan.ts";
+import type { Sample } from "../sample.ts";
+import { offersIn } from "./offers.ts";
+import { hasWorked, type Player } from "./player.ts";
+import { isAboutAccount, isLogin, isWrite, nameOf } from "./routes.ts";
+import { isSecretSlot } from "./secrets.ts";
+import { slotsOf } from "./slots.ts";
+import type { Linked, Step } from "./step.ts";
+import { marksOf, type Texts, uniqueValuesOf, variantsOf, withTexts } from "./unique-values.ts";
+
+export interface Role {
+  /** The values that the service accepts only once. Later requests may name the thing by them. */
+  readonly unique: readonly string[];
+  /** What makes them new in a `setup` of an operation. */
+  readonly marks: Texts;
+  readonly isShared: boolean;
+}
+
+export type Roles = ReadonlyMap<Step, Role>;
+
+const SINGLE_TRIES_MAX = 5;
+const NO_MARKS: Texts = new Map();
+
+export async function rolesOf(steps: readonly Step[], player: Player): Promise<Roles> {
+  const roles = new Map<Step, Role>();
+  const credentials = steps.flatMap(credentialSteps);
+  for (const step of steps) {
+    const hasOwnParent = parentsOf(step, roles).some((one) => !roles.get(one)?.isShared);
+    const role = await roleOf(step, steps.slice(steps.indexOf(step) + 1), hasOwnParent, player);
+    roles.set(step, { ...role, isShared: role.isShared || credentials.includes(step) });
+  }
+  for (const step of steps.toReversed())
+    for (const parent of roles.get(step)?.isShared ? parentsOf(step, roles) : [])
+      roles.set(parent, { unique: roles.get(parent)?.unique ?? [], marks: NO_MARKS, isShared: true });
+  return roles;
+}
+
+/** The earlier steps that give it a value, or make what it names. */
+export function parentsOf(step: Linked, roles: Roles): readonly Step[] {
+  const values = valuesOf(step.request);
+  const all = [...roles.keys()];
+  const earlier = all.slice(0, [...all, step].indexOf(step));
+  const makers = values.flatMap((value) => earlier.find((one) => roles.get(one)?.unique.includes(value)) ?? []);
+  return [...step.links.map((link) => link.step), ...makers];
+}
+
+/** Does the service take it as a new request, with these texts? */
+export async function isRepeatable(step: Step, texts: Texts, player: Player): Promise<boolean> {
+  const reply = await player.send({ request: withTexts(step.request, texts), links: step.links });
+  const sent = step.links.flatMap((link) => link.step.offers.map(({ value }) => value));
+  const made = step.offers.find(({ name, value }) => /^((data|result) )?id$/.test(name) && !sent.includes(value));
+  const isOld = offersIn(reply).some(({ name, value }) => name === made?.name && value === made.value);
+  return hasWorked(step.request, reply) && !isOld;
+}
+
+async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean, player: Player): Promise<Role> {
+  const { request } = step;
+  if (isAboutAccount(request))
+    return { unique: isLogin(request) ? [] : uniqueValuesOf(request), marks: NO_MARKS, isShared: true };
+  const plain = { unique: [], marks: NO_MARKS, isShared: !hasOwnParent };
+  if (!isWrite(request)) return plain;
+  if (await isRepeatable(step, NO_MARKS, player)) return { ...plain, isShared: false };
+  const unique = await uniqueIn(step, player);
+  if (unique.length === 0) return plain;
+  const isNamedLater = later.some(
+    (one) => nameOf(one.request) !== nameOf(request) && valuesOf(one.request).some((value) => unique.includes(value)),
+  );
+  const marks = marksOf(unique, isNamedLater ? "${operation}" : "${key}");
+  const staysOne = isNamedLater && isLasting(nameOf(request).replace(/s$/, ""));
+  const isOwn = !staysOne && (await isRepeatable(step, marks, player));
+  return isOwn ? { unique, marks, isShared: false } : { unique, marks: NO_MARKS, isShared: true };
+}
+
+async function uniqueIn(step: Step, player: Player): Promise<readonly string[]> {
+  const all = uniqueValuesOf(step.request);
+  const singles = all.slice(0, SINGLE_TRIES_MAX).map((one) => [one]);
+  for (const values of all.length > 1 ? [...singles, all] : singles)
+    if (await isRepeatable(step, variantsOf(values), player)) return values;
+  return [];
+}
+
+/** The steps whose values identify the caller of this request. */
+function credentialSteps({ request, links }: Step): readonly Step[] {
+  const texts = slotsOf(request).filter((slot) => slot.kind === "header" && isSecretSlot(slot));
+  return links.filter(({ name }) => texts.some(({ value }) => value.includes(`\${${name}}`))).map(({ step }) => step);
+}
+
+/** With the user of a `Basic` header. */
+function valuesOf(request: Sample): readonly string[] {
+  return slotsOf(request).map(({ value }) =>
+    /^basic /i.test(value) ? Buffer.from(value.slice(6), "base64").toString().replace(/:.*/s, "") : value,
+  );
+}

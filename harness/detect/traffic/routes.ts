@@ -1,0 +1,55 @@
+/** What a recorded request is for, by its method, its path, and its fields. */
+import { parseJson } from "../../core/json.ts";
+import { leavesIn, nameAt, operationName, type Sample } from "../sample.ts";
+import { textAt } from "./har.ts";
+
+export const PASSWORD_FIELD = /passw|passphrase|^(pwd|pass)$/i;
+const LOGIN = /(log-?in|sign[-_]?in|token|sessions?|auth(enticate)?|jwt\/create)\/?$/i;
+/** These would end a session, or change a password that later requests need. */
+const ENDS_A_SESSION = /log[-_]?out|sign[-_]?out|passw|refresh/i;
+
+export function isWrite(request: Sample): boolean {
+  return request.method !== "GET" && !/^\s*(query\b|\{)/.test(queryOf(request));
+}
+
+/** It signs a user up, or logs one in. */
+export function isAboutAccount(request: Sample): boolean {
+  const hasPassword = leavesIn(request.body).some(({ pointer }) => PASSWORD_FIELD.test(nameAt(pointer)));
+  return request.method === "POST" && (hasPassword || isLogin(request));
+}
+
+export function isLogin(request: Sample): boolean {
+  return (
+    request.method === "POST" &&
+    LOGIN.test(mutationOf(request) ?? pathOf(request)) &&
+    !/checkout|pay/i.test(request.path)
+  );
+}
+
+export function endsSession(request: Sample): boolean {
+  return ENDS_A_SESSION.test(pathOf(request)) && !isLogin(request);
+}
+
+/** Such as `POST /wallets/{id}/deposits`. Requests with one line are one operation. */
+export function lineOf(request: Sample): string {
+  const segments = pathOf(request).split("/");
+  const path = segments.map((one) => (/[{@]|^(?!v\d+$|\D+\d$).*\d/.test(one) ? "{id}" : one)).join("/");
+  return [request.method, path, mutationOf(request)].filter(Boolean).join(" ");
+}
+
+export function nameOf(request: Sample): string {
+  return operationName(mutationOf(request) ?? lineOf(request).replace(/^\w+ /, ""));
+}
+
+export function pathOf({ path }: Pick<Sample, "path">): string {
+  return path.replace(/\?.*/, "");
+}
+
+function mutationOf(request: Sample): string | undefined {
+  return /^\s*mutation\b[^{]*\{\s*(\w+)/.exec(queryOf(request))?.[1];
+}
+
+/** Empty: it is no request of GraphQL. */
+function queryOf({ body }: Sample): string {
+  return textAt(parseJson(body), "/query");
+}

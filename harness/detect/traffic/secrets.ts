@@ -1,0 +1,107 @@
+/**
+ * Keeps the secrets of recorded traffic out of the file. Each gets a value of our own first. Only one that the service
+ * insists on becomes `${env:NAME}`.
+ */
+import { keepSecret, SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
+import { isSecretField, type Moved, SECRET_PARAMETER, variableFor } from "../curl/credentials.ts";
+import { isCredentialHeader } from "../key-place.ts";
+import { TEST_SECRET } from "../project/env-values.ts";
+import { TEST_PASSWORD } from "../sign-up.ts";
+import { offersIn } from "./offers.ts";
+import { basic, type Recording } from "./recorded.ts";
+import { PASSWORD_FIELD } from "./routes.ts";
+import { type Slot, slotsOf } from "./slots.ts";
+
+const PRIVATE_FIELD =
+  /(refresh|session|id|bearer|csrf|xsrf|authenticity|reset|middleware)[_-]?token|^_?csrf|^jwt$|credential|(^|[_-])(pin|otp|cv[cv]2?)([_-]?code)?$|card[_-]?number/i;
+/** Signed tokens, and the keys of well-known providers. */
+const SECRET_SHAPE = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|\b(?:[sr]k_(?:live|test)|whsec|gh[pos]|xox[bp])[_-][\w-]{8,}/g;
+/** A shorter text, or a plain word, is also a part of other values. */
+const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;
+const TEST_CARD = "4242424242424242";
+const OURS = [TEST_SECRET, TEST_PASSWORD, TEST_CARD];
+
+export class Secrets {
+  /** Those that are secret wherever they stand, the longest first. */
+  readonly #distinct: readonly string[];
+  readonly #moved = new Map<string, Moved>();
+  /** The service has refused our own value for these, and accepted the recorded one. */
+  readonly #needed = new Set<string>();
+
+  constructor({ requests, secrets = [] }: Recording) {
+    const found = requests.flatMap(({ request, cookies, reply }) => [
+      ...slotsOf(request).flatMap((slot) => (isSecretSlot(slot) ? slot.value : [])),
+      ...(JSON.stringify(request).match(SECRET_SHAPE) ?? []),
+      ...[...cookies].flatMap(([name, value]) => (/sess|sid|auth|token|jwt/i.test(name) ? value : [])),
+      ...(reply === undefined ? [] : offersIn(reply))
+        .filter(({ name }) => /token$|jwt/i.test(name) || isSecretSlot({ kind: "field", name, value: "" }))
+        .map(({ value }) => value),
+    ]);
+    const distinct = [...new Set([...secrets, ...found])].filter((one) => DISTINCT.test(one) && !OURS.includes(one));
+    this.#distinct = distinct.sort((one, other) => other.length - one.length);
+    keepSecret(this.#distinct);
+  }
+
+  /** The value of the slot without a secret. Undefined: it has none. `asRecorded`: variables instead of our own values. */
+  hidden(slot: Slot, asRecorded = false): string | undefined {
+    return isSecretSlot(slot) ? this.#standIn(slot, asRecorded) : this.hiddenInside(slot, asRecorded);
+  }
+
+  /** The same for secrets that are only a part of the value. */
+  hiddenInside(slot: Slot, asRecorded = false): string | undefined {
+    const standIn = (value: string): string => this.#standIn({ ...slot, value }, asRecorded);
+    const inside = this.#distinct.filter((one) => slot.value.includes(one));
+    return inside.length === 0
+      ? undefined
+      : inside.reduce((text, one) => text.replaceAll(one, () => standIn(one)), slot.value);
+  }
+
+  #standIn(slot: Slot, asRecorded: boolean): string {
+    return (asRecorded || this.#needed.has(slot.value)) && isUsable(slot.value) ? this.variable(slot) : ownValue(slot);
+  }
+
+  /** `${env:NAME}`, and the variable is set for the rest of `init`. */
+  variable({ kind, name, value }: Slot): string {
+    const isToken = name === "authorization" && !/^basic /i.test(value);
+    const moved = this.#moved.get(value) ?? {
+      name: variableFor(value, isToken ? "token" : name, process.env),
+      value,
+      place: isToken ? "the token in the header authorization" : `the ${kind === "header" ? kind : "value of"} ${name}`,
+    };
+    this.#moved.set(value, moved);
+    process.env[moved.name] = value.replaceAll("$${", "${");
+    return `\${env:${moved.name}}`;
+  }
+
+  /** Call it for a request that has worked. */
+  settle(request: unknown): void {
+    for (const { value } of this.movedIn(request)) this.#needed.add(value);
+    keepSecret([...this.#needed]);
+  }
+
+  /** The variables that a part of the file uses. */
+  movedIn(written: unknown): readonly Moved[] {
+    const text = JSON.stringify(written);
+    return [...this.#moved.values()].filter(({ name }) => text.includes(`\${env:${name}}`));
+  }
+}
+
+export function isSecretSlot({ kind, name }: Slot): boolean {
+  if (kind === "header") return isCredentialHeader(name);
+  const snake = name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, "_");
+  const isField = isSecretField(name) || PASSWORD_FIELD.test(name) || PRIVATE_FIELD.test(snake);
+  return kind !== "path" && (isField || (kind === "query" && SECRET_PARAMETER.test(name)));
+}
+
+function isUsable(value: string): boolean {
+  return value.length >= SECRET_CHARACTERS_MIN && !value.includes("{{") && !OURS.includes(value);
+}
+
+/** `init` gives the service's own secrets the value `TEST_SECRET`, so that may be its API key. */
+function ownValue({ name, value }: Slot): string {
+  if (/^basic /i.test(value))
+    return basic(`${Buffer.from(value.slice(6), "base64").toString().split(":")[0]}:${TEST_PASSWORD}`);
+  if (/^[\d -]{13,}$/.test(value)) return TEST_CARD;
+  if (/^\d+$/.test(value)) return "739182645028".slice(0, value.length);
+  return PASSWORD_FIELD.test(name) ? TEST_PASSWORD : TEST_SECRET;
+}

@@ -1,0 +1,64 @@
+/** Fills in the `{{name}}` of Postman and of `.http` files. A name that only a response can fill stays as it is. */
+import { randomInt, randomUUID } from "node:crypto";
+import { parseJson } from "../../core/json.ts";
+import { withoutComments } from "../../core/payload-text.ts";
+import { isSecretName } from "../../model/target/secrets.ts";
+
+export type Variables = Readonly<Record<string, string>>;
+
+export const VARIABLE = /\{\{([^{}]+)\}\}/g;
+/** Variables may name each other, also in a circle. */
+const DEPTH_MAX = 5;
+const TEXT_CHARACTERS_MAX = 1_000_000;
+
+/** `live`: the names that scripts set. */
+export function filled(text: string, variables: Variables, live: ReadonlySet<string>, depth = 0): string {
+  let room = TEXT_CHARACTERS_MAX;
+  return text.replaceAll(VARIABLE, (_, written: string) => {
+    const name = written.trim();
+    const own = Object.hasOwn(variables, name) && !live.has(name) ? variables[name] : undefined;
+    if (!own || depth === DEPTH_MAX || room < 0) return dynamicValue(name) ?? `{{${name.replaceAll(/\s+/g, "_")}}}`;
+    const value = filled(own, variables, live, depth + 1);
+    room -= value.length;
+    return value;
+  });
+}
+
+/** Both tools allow comments in JSON, and a variable without quotes. */
+export function asJson(body: string): string {
+  if (!/^\s*([[{]|\/[/*])/.test(body) || parseJson(body) !== undefined) return body;
+  const quoted = withoutComments(body).replaceAll(/"(?:[^"\\]|\\.)*"|\{\{[^{}"]+\}\}|,(?=\s*[\]}])/g, (part) =>
+    part === "," ? "" : part.startsWith('"') ? part : `"${part}"`,
+  );
+  return parseJson(quoted) === undefined ? body : quoted;
+}
+
+export function secretsAmong(variables: Variables): readonly string[] {
+  return Object.entries(variables).flatMap(([name, value]) =>
+    isSecretName(name, false) && !/idempot/i.test(name) ? value : [],
+  );
+}
+
+/** Undefined: it is no dynamic variable, or one that reads the user's machine, such as `$processEnv`. */
+function dynamicValue(expression: string): string | undefined {
+  const [, name, rest = ""] = /^\$([\w.]+)(.*)/.exec(expression) ?? [];
+  if (name === undefined) return undefined;
+  const [from = 1, to = 1000] = rest.match(/\d{1,9}/g)?.map(Number) ?? [];
+  const word = `test${randomInt(100_000, 1_000_000)}`;
+  const kinds: readonly (readonly [RegExp, () => string | number])[] = [
+    [/[gu]uid/i, randomUUID],
+    [/^timestamp$/, () => Math.floor(Date.now() / 1000)],
+    [/timestamp|date/i, () => new Date().toISOString()],
+    [/int(eger)?$|price|float|amount/i, () => randomInt(from, Math.max(to, from + 1))],
+    [/email/i, () => `${word}@example.com`],
+    [/phone/i, () => `555-${randomInt(200, 1000)}-${randomInt(1000, 10_000)}`],
+    [/url$/i, () => `https://example.com/${word}`],
+    [/boolean/i, () => "true"],
+    [/currencycode/i, () => "USD"],
+    [/countrycode/i, () => "US"],
+    [/^random/, () => word],
+  ];
+  return kinds
+    .find(([pattern]) => pattern.test(name))?.[1]()
+    .toString();
+}

@@ -1,0 +1,100 @@
+/** The source of a small service with a registration, a login, and a chain, for the tests of recorded traffic. */
+
+/** `store`: code that defines `insert(table, row)`, `find(table, where)`, `once(key, body, work)`, and `ready`. */
+function serviceWith(store: string): string {
+  return `${store}
+const { randomBytes } = require("node:crypto");
+const routes = new Map();
+const app = { post: (path, handler) => routes.set("POST " + path, handler), get: (path, handler) => routes.set("GET " + path, handler) };
+const owns = async (req, id) => (await find("wallets", { owner: req.user })).some((one) => one.id === Number(id));
+app.post("/register", async (req) => {
+  const { email, password } = req.body;
+  if (!email || !password) return [400, { error: "email and password are required" }];
+  if ((await find("users", { email })).length > 0) return [409, { error: "taken" }];
+  return [201, { id: await insert("users", { email, password }) }];
+});
+app.post("/login", async (req) => {
+  const { email, password } = req.body;
+  const [user] = await find("users", { email, password });
+  if (!user) return [401, { error: "wrong password" }];
+  const token = randomBytes(16).toString("hex");
+  await insert("sessions", { token, owner: user.id });
+  if (process.env.COOKIES) return [200, { user: { id: user.id } }, { "set-cookie": "sid=" + token + "; HttpOnly" }];
+  return [200, { data: { accessToken: token }, user: { id: user.id } }];
+});
+app.post("/wallets", async (req) => [201, { id: await insert("wallets", { owner: req.user }) }]);
+app.post("/wallets/:id/deposits", async (req) => {
+  if (!(await owns(req, req.id))) return [404, { error: "no such wallet" }];
+  return [201, { id: await insert("entries", { wallet: Number(req.id), amount: Number(req.body.amount), note: "" }) }];
+});
+app.post("/transfers", async (req) => {
+  const { from, to, amount, note } = req.body;
+  const key = req.headers["idempotency-key"];
+  if (!key) return [400, { error: "the header Idempotency-Key is required" }];
+  if (from === to || !(await owns(req, from)) || !(await owns(req, to))) return [404, { error: "no such wallet" }];
+  if (!(amount > 0)) return [400, { error: "amount must be positive" }];
+  return once(req.user + " " + key, JSON.stringify(req.body), async (insert, find) => {
+    if ((await find("entries", { wallet: from })).reduce((sum, one) => sum + one.amount, 0) < amount) return [402, { error: "insufficient funds" }];
+    await insert("entries", { wallet: from, amount: -amount, note });
+    return [201, { id: await insert("entries", { wallet: to, amount, note }) }];
+  });
+});
+app.post("/exports", async (req) => [307, {}, { location: req.body.to }]);
+const server = require("node:http").createServer(async (request, response) => {
+  const text = await require("node:stream/consumers").text(request);
+  const token = process.env.COOKIES ? /sid=(\\w+)/.exec(request.headers.cookie)?.[1] : request.headers.authorization?.slice(7);
+  const handler = routes.get(request.method + " " + request.url.replace(/\\d+/, ":id"));
+  const answer = async () => {
+    if (!handler) return [request.url === "/" ? 200 : 404];
+    const [session] = await find("sessions", { token: token ?? "" });
+    if (!session && !/register|login/.test(request.url)) return [401, { error: "log in first" }];
+    const body = text.startsWith("{") ? JSON.parse(text) : Object.fromEntries(new URLSearchParams(text));
+    return handler({ id: /\\d+/.exec(request.url)?.[0], headers: request.headers, user: session?.owner, body });
+  };
+  const [status, result = {}, headers = {}] = await answer().catch((error) => [error instanceof SyntaxError ? 400 : 503]);
+  response.writeHead(status, { "content-type": "application/json", ...headers }).end(JSON.stringify(result));
+});
+ready.then(() => server.listen(process.env.PORT, "127.0.0.1", () => console.log(server.address().port)));`;
+}
+
+/** It starts in a moment. `SEEDED` is `email:password` of a user that exists from the start. */
+export const WALLETS_IN_MEMORY = serviceWith(`
+const [email, password] = (process.env.SEEDED ?? "").split(":");
+const tables = { users: email ? [{ id: 1, email, password }] : [], sessions: [], wallets: [], entries: [] };
+const insert = async (table, row) => tables[table].push({ id: tables[table].length + 1, ...row });
+const find = async (table, where) => tables[table].filter((row) => Object.entries(where).every(([name, value]) => row[name] === value));
+const keys = new Map();
+const once = (key, body, work) => keys.get(key) ?? keys.set(key, work(insert, find)).get(key);
+const ready = Promise.resolve();`);
+
+/** `pg`: the path of that package. */
+export function walletsInPostgres(pg: string): string {
+  return serviceWith(`
+const pool = new (require(${JSON.stringify(pg)}).Pool)({ connectionString: process.env.DATABASE_URL });
+pool.on("error", () => {}).on("connect", (db) => db.on("error", () => {}));
+const insertIn = (db) => async (table, row) => (await db.query("insert into " + table + " (" + Object.keys(row) + ") values (" + Object.keys(row).map((_, at) => "$" + (at + 1)) + ") returning id", Object.values(row))).rows[0].id;
+const findIn = (db) => async (table, where) => (await db.query("select * from " + table + " where " + Object.keys(where).map((name, at) => name + " = $" + (at + 1)).join(" and "), Object.values(where))).rows;
+const [insert, find] = [insertIn(pool), findIn(pool)];
+const once = async (key, body, work) => {
+  const db = await pool.connect();
+  try {
+    await db.query("begin");
+    await db.query("select pg_advisory_xact_lock(hashtext($1))", [key]);
+    const [known] = await findIn(db)("idempotency_keys", { key });
+    const result = !known ? await work(insertIn(db), findIn(db)) : known.body === body ? JSON.parse(known.response) : [422, { error: "another payload" }];
+    if (!known) await insertIn(db)("idempotency_keys", { key, body, response: JSON.stringify(result) });
+    await db.query("commit");
+    db.release();
+    return result;
+  } catch (error) {
+    db.release(error);
+    throw error;
+  }
+};
+const ready = pool.query(\`select pg_advisory_xact_lock(1);
+  create table if not exists users (id serial primary key, email text unique, password text);
+  create table if not exists sessions (id serial primary key, token text, owner int);
+  create table if not exists wallets (id serial primary key, owner int);
+  create table if not exists entries (id serial primary key, wallet int, amount int, note text);
+  create table if not exists idempotency_keys (id serial primary key, key text unique, body text, response text)\`);`);
+}
