@@ -55,6 +55,10 @@ const RULES: readonly Rule[] = [
       'the MySQL driver of Go takes no URL. Write "${mysql.user}:${mysql.password}@tcp(${mysql.host}:${mysql.port})/${mysql.database}"',
   ],
   [
+    /Access denied for user \\?'(?:root|idemproof)\\?'/,
+    () => "give the service both ${mysql.user} and ${mysql.password}. The user root has no password",
+  ],
+  [
     /SSL is not enabled on the server|server does not support SSL/,
     () => `the test database has no TLS. Switch it off in the service, or write "postgres://${PARTS}?sslmode=disable"`,
   ],

@@ -32,7 +32,7 @@ async function run(...statements: readonly string[]): Promise<void> {
 }
 
 async function opened(user = "root"): Promise<ChangeLog> {
-  const url = server.url.replace("root@", `${user}@`);
+  const url = user === "root" ? server.url : server.url.replace(/\/\/.*@/, `//${user}@`);
   const log = await openChangeLog(url, { signal, isOwnDatabase: false, isOwnServer: false });
   if (typeof log === "string") throw new Error(log);
   return log;

@@ -6,6 +6,7 @@ import { ClusterTemplate } from "../../environment/cluster-template.ts";
 import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../environment/process/reaper.ts";
 import { outputOf } from "../../environment/program.ts";
 import type { ServerOptions } from "../../environment/server.ts";
+import { CHARACTER_SET } from "./included.ts";
 import { BINARY_LOG } from "./log-settings.ts";
 
 /** Debian puts servers into the `sbin` beside a `bin`, which is not on the PATH of ordinary users. */
@@ -18,6 +19,7 @@ function foldersToSearch(): readonly string[] {
 const LOG_SIZE = "8M";
 const SETTINGS = [
   "--bind-address=127.0.0.1",
+  CHARACTER_SET,
   // With 0, a killed server loses commits that it had acknowledged.
   "--innodb-flush-log-at-trx-commit=2",
   "--innodb-buffer-pool-size=32M",
@@ -88,7 +90,8 @@ export async function installedServer(
   settings.push(...(showsChanges ? BINARY_LOG : ["--skip-log-bin"]));
   return {
     data,
-    madeFrom,
+    // A table keeps the character set with which its migration made it.
+    madeFrom: [...madeFrom, CHARACTER_SET],
     run: (port) => run(`${folder}${flavour.file}`, ["--no-defaults", ...settings, `--port=${port}`]),
   };
 }

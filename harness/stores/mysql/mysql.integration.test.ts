@@ -35,6 +35,11 @@ test("a server of this machine is started with an empty database, and ends with 
   const { url, ended } = await startMysql(own, folder, OPTIONS);
   expect(await rowsOf(url, "select database() as name")).toEqual([{ name: "idemproof" }]);
   expect(await rowsOf(url, "show tables")).toEqual([]);
+  expect(new URL(url).password).not.toBe("");
+  expect(await rowsOf(url.replace(/\/\/.*@/, "//root@"), "select 1 as one")).toEqual([{ one: 1 }]);
+  await rowsOf(url, "create table names (name text)");
+  await rowsOf(url, "insert into names values ('Łukasz 😀')");
+  expect(await rowsOf(url, "select name from names")).toEqual([{ name: "Łukasz 😀" }]);
   expect(ended()).toBe(null);
   await own[Symbol.asyncDispose]();
   expect(await accepts(Number(new URL(url).port))).toBe(false);

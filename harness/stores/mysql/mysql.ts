@@ -10,6 +10,7 @@ import type { RunningServer, ServerOptions } from "../../environment/server.ts";
 import { folderSnapshots } from "../../environment/snapshots.ts";
 import { startOnFreePort } from "../../environment/start-on-free-port.ts";
 import { databaseOnServer } from "./existing-server.ts";
+import { CHARACTER_SET, DATABASE, SERVICE_LOGIN } from "./included.ts";
 import { installedServer } from "./installed.ts";
 import { BINARY_LOG } from "./log-settings.ts";
 import { MysqlSession } from "./session.ts";
@@ -18,7 +19,6 @@ import { MysqlSession } from "./session.ts";
 const READY_MS = 60_000;
 const IMAGE = "mariadb:11";
 const VARIABLE = "IDEMPROOF_MYSQL_URL";
-const DATABASE = "idemproof";
 
 /** `logs` is the folder for the server's log. */
 export async function startMysql(reaper: Reaper, logs: string, options: ServerOptions): Promise<RunningServer> {
@@ -45,7 +45,7 @@ export async function startMysql(reaper: Reaper, logs: string, options: ServerOp
   const snapshots =
     installed && folderSnapshots(reaper, { ...installed, log, whileStopped: (work) => whileStopped("SIGTERM", work) });
   return {
-    url: `mysql://root@127.0.0.1:${port}/${DATABASE}`,
+    url: urlAt(port),
     ended,
     store: { restart },
     ...(snapshots && { snapshots }),
@@ -75,6 +75,7 @@ async function startContainer(
   const args = ["--publish", `127.0.0.1:${port}:3306`, "--env", "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD=1", IMAGE];
   const command = await dockerRun(reaper, { server: "mysql", env, logs }, [
     ...args,
+    CHARACTER_SET,
     ...(showsChanges ? BINARY_LOG : []),
   ]);
   return reaper.start({ ...command, env, directory: "/", log, secrets, stopSignal: "SIGTERM" });
@@ -83,4 +84,13 @@ async function startContainer(
 async function createDatabase(port: number, signal: AbortSignal): Promise<void> {
   await using session = await MysqlSession.open(`mysql://root@127.0.0.1:${port}`, { signal });
   await session.query(`create database if not exists ${DATABASE}`);
+  const { user, password } = SERVICE_LOGIN;
+  await session.query(`create user if not exists ${user}@'%' identified by '${password}'`);
+  await session.query(`grant all on *.* to ${user}@'%' with grant option`);
+  // After each start, MySQL 8 accepts a password without TLS only once the user has had one full login.
+  await (await MysqlSession.open(urlAt(port), { signal }))[Symbol.asyncDispose]();
+}
+
+function urlAt(port: number): string {
+  return `mysql://${SERVICE_LOGIN.user}:${SERVICE_LOGIN.password}@127.0.0.1:${port}/${DATABASE}`;
 }

@@ -1,5 +1,6 @@
 import type { Store } from "../store.ts";
 import { tcpEndpoint } from "../tcp-endpoint.ts";
+import { DATABASE, SERVICE_LOGIN } from "./included.ts";
 import { syntax } from "./syntax.ts";
 
 const PORT = 3306;
@@ -13,7 +14,9 @@ export const mysql: Store = {
   compose: async () => (await import("./compose.ts")).mysqlService,
   endpointOf: (url) => tcpEndpoint(url, PORT),
   clientCommand({ hostname, port, username, pathname }) {
-    return ["mysql", "--host", hostname, "--port", port || String(PORT), "--user", username, pathname.slice(1)];
+    // The command has no password, and `root` needs none on a server that Idemproof started.
+    const user = username === SERVICE_LOGIN.user && pathname === `/${DATABASE}` ? "root" : username;
+    return ["mysql", "--host", hostname, "--port", port || String(PORT), "--user", user, pathname.slice(1)];
   },
   isInUse: async (...args) => (await import("./in-use.ts")).isInUse(...args),
   dialect: async () => (await import("./dialect.ts")).MysqlDialect,
