@@ -55,7 +55,7 @@ export async function startCounted(
 ): Promise<CountedReplicas | null> {
   const database = databases.filter(isMain).find(({ store }) => store.counter);
   if (database?.store.counter === undefined || backend?.kind === "url") return null;
-  const counter = await database.store.counter(database.url);
+  const counter = await database.store.counter(database.url, database.tls);
   const counted = { ...shared, namesOfReplica: () => ({ [database.name]: counter.url }) };
   const [keyed] = await startAgain(reaper, { ...start, replicas: 1 }, counted, "counted");
   const [plain] =

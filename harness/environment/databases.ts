@@ -28,7 +28,7 @@ export async function startDatabases(
     const logs = name.includes(".") ? join(options.logs, name) : options.logs;
     await mkdir(logs, { recursive: true });
     const server = await store.start(reaper, logs, options);
-    return { name, store, server, url: server.url };
+    return { name, store, server, url: server.url, tls: server.tls };
   });
   return settleAll(starting);
 }

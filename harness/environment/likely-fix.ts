@@ -60,7 +60,13 @@ const RULES: readonly Rule[] = [
   ],
   [
     /SSL is not enabled on the server|server does not support SSL/,
-    () => `the test database has no TLS. Switch it off in the service, or write "postgres://${PARTS}?sslmode=disable"`,
+    () =>
+      `only the included PostgreSQL has TLS. Switch it off in the service, or write "postgres://${PARTS}?sslmode=disable"`,
+  ],
+  [
+    /unable to verify the first certificate|root certificate file \S+ does not exist|(?:pq|postgres).*x509: certificate signed by unknown/,
+    () =>
+      "if this is the test database: its certificate is from a test authority. Add PGSSLMODE: verify-full to start.env, and the service gets that authority in PGSSLROOTCERT and NODE_EXTRA_CA_CERTS. Code that names its own authority must not verify here",
   ],
   [
     /extension \\?"([\w-]+)\\?" is not available|could not open extension control file \S*\/([\w-]+)\.control/,

@@ -1,4 +1,5 @@
 /** What Idemproof starts beside a target, such as a database: what its start needs, and what it is once it runs. */
+import type { SecureContext } from "node:tls";
 import type { DatabaseControls, StoreControls } from "../model/run/controls.ts";
 import type { Snapshots } from "./snapshots.ts";
 
@@ -15,6 +16,8 @@ export interface RunningServer {
   readonly url: string;
   /** For a server that takes any password. Many applications refuse an empty one. */
   readonly password?: string;
+  /** For a server that accepts TLS with a certificate of ours. */
+  readonly tls?: ServerTls;
   /** Left out where the data cannot be cloned. */
   readonly snapshots?: Snapshots;
   /** Says how the server ended, or null while it runs. Always null for a server that Idemproof did not start. */
@@ -23,4 +26,10 @@ export interface RunningServer {
   readonly controls?: DatabaseControls;
   /** Only for a server that Idemproof started. */
   readonly store?: StoreControls;
+}
+
+export interface ServerTls {
+  readonly authorityFile: string;
+  /** With it, a proxy ends TLS in place of the server, and so can read the statements. */
+  readonly context: () => SecureContext;
 }

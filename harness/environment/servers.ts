@@ -5,6 +5,7 @@ import type { TargetFile } from "../model/target/target.ts";
 import { Broker } from "./broker/broker.ts";
 import { SharedRabbitmq } from "./broker/shared-rabbitmq.ts";
 import type { Stack } from "./compose/stack.ts";
+import { DATABASE_AUTHORITY } from "./database-tls.ts";
 import { type StartedDatabase, startDatabases, urlsOf } from "./databases.ts";
 import { CallFaults } from "./dependencies/call-faults.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
@@ -116,7 +117,9 @@ export function namesOf({ databases, processor, dependencies, failpoints, broker
   const passwords = databases.flatMap(({ name, server }) =>
     server.password ? [[`${name}.password`, server.password]] : [],
   );
+  const authority = databases.find(({ tls }) => tls)?.tls?.authorityFile;
   return {
+    ...(authority && { [DATABASE_AUTHORITY]: authority }),
     ...Object.fromEntries(passwords),
     ...urlsOf(databases),
     ...Object.fromEntries(others),

@@ -33,11 +33,16 @@ export async function proxiedRoute(
 ): Promise<{ readonly proxy: StoreProxy | null; readonly names: Names }> {
   const proxy = new StoreProxy();
   const names: Record<string, string> = {};
-  for (const { name, store, url: direct } of databases) {
+  for (const { name, store, url: direct, tls } of databases) {
     const url = route[name] ?? direct;
     const { address, isReadable } = store.endpointOf(url);
     if (!isReadable) continue;
-    const port = await proxy.addListener({ name, upstream: address, dialect: await store.dialect() });
+    const port = await proxy.addListener({
+      name,
+      upstream: address,
+      dialect: await store.dialect(),
+      tls: tls?.context,
+    });
     names[name] = atAddress(url, "127.0.0.1", port);
   }
   return { proxy: Object.keys(names).length === 0 ? null : proxy, names };

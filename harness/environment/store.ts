@@ -7,7 +7,7 @@ import type { Catalogue } from "../store-proxy/catalogue.ts";
 import type { DialectClass } from "../store-proxy/dialect.ts";
 import type { ComposeStore } from "./compose/compose-store.ts";
 import type { Reaper } from "./process/reaper.ts";
-import type { RunningServer } from "./server.ts";
+import type { RunningServer, ServerTls } from "./server.ts";
 import type { ServerOptions } from "./server-options.ts";
 
 export interface StartedStore {
@@ -26,7 +26,7 @@ export interface StartedStore {
   /** Without it, a statement that takes long counts as blocked. */
   lockMonitor?(url: string, signal: AbortSignal): Promise<LockMonitor>;
   /** Starts a relay that counts round trips for a bench. */
-  counter?(url: string): Promise<CountingRelay>;
+  counter?(url: string, tls?: ServerTls): Promise<CountingRelay>;
 }
 
 /** The faults that a server supports if Idemproof starts it. A dry run plans with these. */
@@ -39,7 +39,7 @@ export interface StoreFaults {
 
 export interface StoreEndpoint {
   readonly address: Address;
-  /** The store proxy can read the traffic. It cannot with TLS. */
+  /** The store proxy can read the traffic. It cannot with TLS to a server of the user. */
   readonly isReadable: boolean;
   /** The client refuses the same server at another address, such as that of a link. */
   readonly checksCertificate: boolean;
@@ -66,6 +66,7 @@ export interface Database<Store extends StartedStore = StartedStore> {
   readonly name: string;
   readonly url: string;
   readonly store: Store;
+  readonly tls?: ServerTls | undefined;
 }
 
 export function storeNamed<Store extends StartedStore>(stores: readonly Store[], name: string): Store | undefined {

@@ -2,6 +2,7 @@
 
 import { filledIn, isReplicaName, namesIn } from "../core/placeholder.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import { withDatabaseTls } from "./database-tls.ts";
 import { withProxy } from "./dependencies/proxy-settings.ts";
 import { ownEnvironment } from "./process/reaper.ts";
 import type { StartCommand } from "./process/reaper-messages.ts";
@@ -28,7 +29,7 @@ export function targetCommand(
   const plain: StartCommand = {
     file: "/bin/sh",
     args: ["-c", filledIn(command, names)],
-    env: withProxy(ownEnvironment(), environmentOf(start, names), names),
+    env: withDatabaseTls(withProxy(ownEnvironment(), environmentOf(start, names), names), command, names),
     directory,
     log,
     secrets,

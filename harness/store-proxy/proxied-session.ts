@@ -3,6 +3,7 @@
  * statement until it is released, and keeps the response until it is delivered.
  */
 import type { Socket } from "node:net";
+import type { SecureContext } from "node:tls";
 import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
 import type { HeldSession, SentStatement, SessionEvents, Step, StepResult } from "./held-session.ts";
 import { COMMIT, isEnd, lockedBy } from "./statement.ts";
@@ -14,6 +15,8 @@ export interface ProxiedStore {
   readonly name: string;
   readonly upstream: Upstream;
   readonly dialect: DialectClass;
+  /** With it, the proxy ends the TLS of a client that asks for it. */
+  readonly tls?: (() => SecureContext) | undefined;
 }
 
 const SPLIT_COMMIT = { statement: COMMIT, identity: "commit", isSplitCommit: true };
@@ -38,10 +41,11 @@ export class ProxiedSession implements HeldSession {
   #isWorker = false;
   #isEnded = false;
 
-  constructor(client: Socket, { name, upstream, dialect: StoreDialect }: ProxiedStore, events: SessionEvents) {
+  constructor(client: Socket, { name, upstream, dialect: StoreDialect, tls }: ProxiedStore, events: SessionEvents) {
     this.database = name;
     this.#events = events;
     this.#wire = new Wire(client, upstream, {
+      tls,
       clientSent: (bytes) => this.#read(() => this.#clientSent(bytes)),
       storeSent: (bytes) => this.#read(() => this.#storeSent(bytes)),
       ended: (byStore) => this.cut(byStore),

@@ -2,11 +2,14 @@
  * A connection of a replica, the connection to the store that belongs to it, and the responses kept back between them.
  */
 import { connect, type Socket } from "node:net";
+import { type SecureContext, TLSSocket } from "node:tls";
 
 /** `path`: a socket file. */
 export type Upstream = { readonly host: string; readonly port: number } | { readonly path: string };
 
-interface WireEvents {
+interface WireOptions {
+  /** Left out: the client cannot have TLS. */
+  readonly tls?: (() => SecureContext) | undefined;
   readonly clientSent: (bytes: Buffer) => void;
   readonly storeSent: (bytes: Buffer) => void;
   /**
@@ -17,21 +20,24 @@ interface WireEvents {
 }
 
 export class Wire {
-  readonly #client: Socket;
+  #client: Socket;
   readonly #store: Socket;
+  readonly #options: WireOptions;
   /** Null: responses pass at once. */
   #kept: Buffer[] | null = null;
 
-  constructor(client: Socket, upstream: Upstream, { clientSent, storeSent, ended }: WireEvents) {
+  constructor(client: Socket, upstream: Upstream, options: WireOptions) {
+    const { clientSent, storeSent, ended } = options;
+    this.#options = options;
     const store = connect({ ...upstream, noDelay: true });
     this.#client = client.on("data", clientSent);
     this.#store = store.on("data", (bytes) => {
       // A response has several messages. Each write of its own would wake the replica.
-      client.cork();
+      this.#client.cork();
       try {
         storeSent(bytes);
       } finally {
-        client.uncork();
+        this.#client.uncork();
       }
     });
     let byStore = false;
@@ -45,6 +51,18 @@ export class Wire {
 
   get isKeeping(): boolean {
     return this.#kept !== null;
+  }
+
+  get canBeginTls(): boolean {
+    return this.#options.tls !== undefined && !(this.#client instanceof TLSSocket);
+  }
+
+  /** From now on the client's side is encrypted. The store's side stays plain. */
+  beginTls(): void {
+    const { tls, clientSent, ended } = this.#options;
+    const plain = this.#client.off("data", clientSent);
+    this.#client = new TLSSocket(plain, { isServer: true, secureContext: tls?.() }).on("data", clientSent);
+    for (const event of ["error", "end"]) this.#client.on(event, () => ended(false));
   }
 
   toStore(bytes: Buffer): void {

@@ -11,6 +11,7 @@ const VALID_DAYS = 30;
 /** All three are PEM. The certificate also names these hosts. */
 export async function testCertificates(
   hosts: readonly string[] = [],
+  validDays = VALID_DAYS,
 ): Promise<{ authority: string; cert: string; key: string }> {
   const newKeys = () => webcrypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);
   const [authorityKeys, serverKeys] = await Promise.all([newKeys(), newKeys()]);
@@ -23,7 +24,7 @@ export async function testCertificates(
       signingKey: authorityKeys.privateKey,
       signingAlgorithm: ALGORITHM,
       notBefore: new Date(Date.now() - DAY_MS),
-      notAfter: new Date(Date.now() + VALID_DAYS * DAY_MS),
+      notAfter: new Date(Date.now() + validDays * DAY_MS),
       // Python 3.13 refuses a certificate without these identifiers.
       extensions: [
         await x509.SubjectKeyIdentifierExtension.create(publicKey),

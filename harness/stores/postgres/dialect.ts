@@ -9,14 +9,13 @@ import { COMMIT, isEnd, lockedBy, NOTHING, type Statement } from "../../store-pr
 import type { Wire } from "../../store-proxy/wire.ts";
 import { type Batch, batchOf } from "./batch.ts";
 import { CHANGE_PROBE, hasOnlyLocked, mayBeUnchanged, ProbeResponse } from "./change-probe.ts";
+import { answerEncryption } from "./encryption.ts";
 import { bytesOf, type Group, GroupReader, SYNC, withoutCommit } from "./group.ts";
 import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
 import { PassedResponses } from "./passed-responses.ts";
 import { type Expectation, PostgresResponse } from "./response.ts";
 import { DATA_STATEMENTS } from "./statements.ts";
 
-const SSL_REQUEST = 80_877_103;
-const GSS_REQUEST = 80_877_104;
 const CANCEL_REQUEST = 80_877_102;
 
 /** Clients of a database do not repeat a transaction by themselves after this error. */
@@ -95,11 +94,8 @@ export class PostgresDialect implements Dialect {
   }
 
   #startup(one: Message): void {
+    if (answerEncryption(one.bytes, this.#wire)) return;
     const code = new BodyReader(one).int32();
-    if (code === SSL_REQUEST || code === GSS_REQUEST) {
-      this.#wire.toClient(Buffer.from("N"));
-      return;
-    }
     this.usesSnapshots = SNAPSHOT_LEVELS.test(one.bytes.toString("latin1"));
     if (code !== CANCEL_REQUEST) this.#fromClient.beginTyped();
     this.#wire.toStore(one.bytes);

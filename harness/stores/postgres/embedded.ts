@@ -15,6 +15,7 @@ import { restartable } from "../../environment/restartable.ts";
 import { folderSnapshots } from "../../environment/snapshots.ts";
 import { startOnFreePort } from "../../environment/start-on-free-port.ts";
 import { postgresBinaries, postgresOwner } from "./binaries.ts";
+import { CERTIFICATE_FILES, tlsOf, writeCertificate } from "./certificate.ts";
 import type { PostgresOptions, PostgresServer } from "./postgres-server.ts";
 import { PostgresSession } from "./session.ts";
 import { argumentsFor, type Settings } from "./settings.ts";
@@ -23,12 +24,13 @@ const READY_MS = 20_000;
 
 interface Cluster extends Omit<ClusterMaker, "initialise"> {
   readonly log: string;
+  readonly owner: Owner | undefined;
   run(file: "initdb" | "postgres", args: readonly string[]): Promise<KeptProcess>;
 }
 
 const INITDB = ["--auth=trust", "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync"];
 /** No Unix socket: the length of its path is limited, and a temporary directory can exceed the limit. */
-const EMBEDDED_SETTINGS = { listen_addresses: "127.0.0.1", unix_socket_directories: "" };
+const EMBEDDED_SETTINGS = { listen_addresses: "127.0.0.1", unix_socket_directories: "", ssl: "on" };
 
 export async function embeddedPostgres(
   settings: Settings,
@@ -55,7 +57,7 @@ export async function embeddedPostgres(
   // SIGINT is the fast shutdown: it ends the sessions and writes a checkpoint.
   const snapshots = folderSnapshots(reaper, { ...cluster, whileStopped: (work) => whileStopped("SIGINT", work) });
   const url = `postgres://postgres@127.0.0.1:${port}/idemproof`;
-  return { url, password: "unused", mayBeKilled: true, ended, snapshots };
+  return { url, password: "unused", tls: tlsOf(cluster.data), mayBeKilled: true, ended, snapshots };
 }
 
 async function prepareCluster(reaper: Reaper, logs: string, secrets: readonly string[]): Promise<Cluster> {
@@ -80,17 +82,18 @@ async function prepareCluster(reaper: Reaper, logs: string, secrets: readonly st
     reaper,
     data: join(directory, "data"),
     // `initdb` writes the time zone of the machine into the settings.
-    madeFrom: [version, INITDB, owner, Intl.DateTimeFormat().resolvedOptions().timeZone],
+    madeFrom: [version, INITDB, owner, Intl.DateTimeFormat().resolvedOptions().timeZone, CERTIFICATE_FILES],
+    owner,
     log,
     run: (file, args) => start(join(native, "bin", file), args, owner),
     tar: (args) => start("tar", args),
   };
 }
 
-async function initialise({ run, data, log }: Cluster, signal: AbortSignal): Promise<void> {
+async function initialise({ run, data, log, owner }: Cluster, signal: AbortSignal): Promise<void> {
   const initdb = await run("initdb", [`--pgdata=${data}`, ...INITDB]);
   const { code } = await unlessAborted(signal, initdb.exited);
-  if (code === 0) return;
+  if (code === 0) return writeCertificate(data, owner);
   throw new Failure("not-ready", `PostgreSQL could not be initialised; its last lines:\n${await lastLines(log)}`);
 }
 

@@ -4,27 +4,27 @@
  * ends each round trip (PostgreSQL documentation, "Frontend/Backend Protocol", message formats).
  */
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import type { ServerTls } from "../../environment/server.ts";
+import { type Upstream, Wire } from "../../store-proxy/wire.ts";
+import { answerEncryption } from "./encryption.ts";
 import { MessageReader } from "./messages.ts";
 
 const READY_FOR_QUERY = "Z";
-/** A client may first ask for TLS or for GSSAPI encryption. */
-const ENCRYPTION_REQUESTS = [80_877_103, 80_877_104];
-const ENCRYPTION_REQUEST_BYTES = 8;
 
 export class RoundTripCounter implements AsyncDisposable {
   readonly #server: Server;
-  readonly #sockets = new Set<Socket>();
+  readonly #wires = new Set<Wire>();
   readonly #target: URL;
   #count = 0;
 
-  private constructor(target: URL) {
+  private constructor(target: URL, tls: ServerTls | undefined) {
     this.#target = target;
-    this.#server = createServer({ noDelay: true }, (client) => this.#relay(client));
+    this.#server = createServer({ noDelay: true }, (client) => this.#relay(client, tls));
   }
 
-  static async open(url: string): Promise<RoundTripCounter> {
-    const counter = new RoundTripCounter(new URL(url));
+  static async open(url: string, tls?: ServerTls): Promise<RoundTripCounter> {
+    const counter = new RoundTripCounter(new URL(url), tls);
     // An open counter does not keep the process alive.
     counter.#server.listen(0, "127.0.0.1").unref();
     await once(counter.#server, "listening");
@@ -44,43 +44,31 @@ export class RoundTripCounter implements AsyncDisposable {
     return this.#count;
   }
 
-  #relay(client: Socket): void {
-    const database = connect({
-      host: this.#target.hostname,
-      port: Number(this.#target.port || 5432),
-      noDelay: true,
-    });
+  #relay(client: Socket, tls: ServerTls | undefined): void {
+    const upstream: Upstream = { host: this.#target.hostname, port: Number(this.#target.port || 5432) };
     const messages = new MessageReader(true);
     let isBegun = false;
-    client.on("data", (bytes: Buffer) => {
-      if (!isBegun && isEncryptionRequest(bytes)) return void client.write("N");
-      isBegun = true;
-      database.write(bytes);
+    const wire: Wire = new Wire(client, upstream, {
+      tls: tls?.context,
+      clientSent: (bytes) => {
+        isBegun ||= !answerEncryption(bytes, wire);
+        if (isBegun) wire.toStore(bytes);
+      },
+      storeSent: (bytes) => {
+        for (const { type } of messages.read(bytes)) if (type === READY_FOR_QUERY) this.#count += 1;
+        wire.toClient(bytes);
+      },
+      ended: () => {
+        this.#wires.delete(wire);
+        wire.cut();
+      },
     });
-    database.on("data", (bytes: Buffer) => {
-      for (const { type } of messages.read(bytes)) if (type === READY_FOR_QUERY) this.#count += 1;
-      client.write(bytes);
-    });
-    for (const [one, other] of [
-      [client, database],
-      [database, client],
-    ] as const) {
-      this.#sockets.add(one);
-      one.on("error", () => other.destroy());
-      one.once("close", () => {
-        this.#sockets.delete(one);
-        other.destroy();
-      });
-    }
+    this.#wires.add(wire);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const socket of this.#sockets) socket.destroy();
+    for (const wire of this.#wires) wire.cut();
     this.#server.close();
     await once(this.#server, "close");
   }
-}
-
-function isEncryptionRequest(bytes: Buffer): boolean {
-  return bytes.length === ENCRYPTION_REQUEST_BYTES && ENCRYPTION_REQUESTS.includes(bytes.readUInt32BE(4));
 }

@@ -1,0 +1,35 @@
+/**
+ * The certificate of the included PostgreSQL. It lies in the data folder, under the names that the server expects, so
+ * it is made once and then cached with the result of `initdb`.
+ */
+import { readFileSync } from "node:fs";
+import { chown, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { createSecureContext, type SecureContext } from "node:tls";
+import type { Owner } from "../../environment/process/reaper-messages.ts";
+import type { ServerTls } from "../../environment/server.ts";
+
+export const CERTIFICATE_FILES = { authority: "root.crt", cert: "server.crt", key: "server.key" } as const;
+/** The cache has no expiry. */
+const VALID_DAYS = 3650;
+
+export async function writeCertificate(data: string, owner: Owner | undefined): Promise<void> {
+  // Loading its library takes a noticeable time.
+  const { testCertificates } = await import("../../environment/processor/test-authority.ts");
+  const made = await testCertificates([], VALID_DAYS);
+  for (const part of ["authority", "cert", "key"] as const) {
+    const file = join(data, CERTIFICATE_FILES[part]);
+    await writeFile(file, made[part], { mode: 0o600 });
+    if (owner) await chown(file, owner.uid, owner.gid);
+  }
+}
+
+/** The files are read at the first use, because the snapshot of a migration may replace them until then. */
+export function tlsOf(data: string): ServerTls {
+  const read = (part: "cert" | "key"): Buffer => readFileSync(join(data, CERTIFICATE_FILES[part]));
+  let context: SecureContext | undefined;
+  return {
+    authorityFile: join(data, CERTIFICATE_FILES.authority),
+    context: () => (context ??= createSecureContext({ cert: read("cert"), key: read("key") })),
+  };
+}
