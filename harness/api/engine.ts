@@ -19,6 +19,7 @@ import type { Target } from "../model/target/target.ts";
 import { Journal } from "../recording/journal.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
 import { calibrate } from "../runner/calibration/calibrate.ts";
+import { endClients } from "../runner/claims/last-retries.ts";
 import { type End, endingOf, watchLosses } from "../runner/ending.ts";
 import { type Environments, openEnvironments, proxiesOf } from "../runner/environments.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
@@ -183,7 +184,7 @@ async function endBackground(stages: Stages, { signal, progress }: RunOptions): 
   const count = stages.reduce((sum, { background }) => sum + background.count, 0);
   const leftMs = Math.max(...stages.map(({ background }) => background.leftMs));
   if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients keep retrying`, leftMs);
-  await Promise.all(stages.map(({ background }) => background.end(signal.aborted)));
+  await Promise.all(stages.map((stage) => endClients(stage, signal.aborted)));
 }
 
 /** The stages of a run share its id and its clock. */

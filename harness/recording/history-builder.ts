@@ -112,6 +112,9 @@ export class HistoryBuilder {
       case "recovery":
         this.#draft(event.scenario).recoveries.push(event.check);
         return;
+      case "claim":
+        this.#draft(event.scenario).blockedKeys.set(event.key.operation, event.key);
+        return;
       case "busy":
         this.#busy = [...this.#busy, ...event.spans];
         return;

@@ -1,5 +1,6 @@
 /** One scenario while its events are read, and the history that is made of them. */
 
+import type { BlockedKey } from "../model/run/blocked-key.ts";
 import type { Event, GroundTruthReading, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
 import type { Explored, History, InterleavingStep, RunInterleaving, ScenarioFacts } from "../model/run/history.ts";
 import { olderSkipKind } from "../model/run/older-files.ts";
@@ -24,6 +25,7 @@ export class ScenarioDraft {
   /** By name. A repeat replaces them. */
   readonly related = new Map<string, RelatedGroup>();
   readonly resent = new Set<string>();
+  readonly blockedKeys = new Map<string, BlockedKey>();
   readonly recoveries: RecoveryCheck[] = [];
   readonly #interleavings: RunInterleaving[] = [];
   #explored: Explored[] = [];
@@ -167,6 +169,7 @@ export class ScenarioDraft {
       explored: this.#explored,
       ...(this.related.size > 0 && { related: [...this.related.values()] }),
       ...(this.resent.size > 0 && { resent: this.resent }),
+      ...(this.blockedKeys.size > 0 && { blockedKeys: this.blockedKeys }),
       faults: this.faults.windows,
       ...around,
       recoveries: this.recoveries,

@@ -1,6 +1,7 @@
 /** Makes the finished report from a judgement. */
 
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
+import { agedClaimNotes, endingClaimsText } from "../judge/evidence/claim-words.ts";
 import type { Finding, Judgement } from "../judge/judge.ts";
 import { goneRowNotes } from "../judge/owner-rule-reasons.ts";
 import { together } from "../judge/reconciliation.ts";
@@ -22,12 +23,19 @@ import { withTraces } from "./trace/with-traces.ts";
 export function reportOf(judgement: Judgement): Report {
   const report = withTraces(withoutSummary(judgement), judgement.history);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
+  const endingClaims = endingClaimsText(judgement.history.scenarios);
   const blindSpot = judgement.history.watchedTables?.blindSpots[0];
   const { weakEvidence, watched } = report;
   return {
     ...report,
     ...(weakEvidence && { weakEvidence: withFewQuestions(weakEvidence, watched) }),
-    summary: summaryOf(report, { found: foundIn(judgement), abandoned, blindSpot, proof: judgement.proof }),
+    summary: summaryOf(report, {
+      found: foundIn(judgement),
+      abandoned,
+      endingClaims,
+      blindSpot,
+      proof: judgement.proof,
+    }),
   };
 }
 
@@ -75,6 +83,7 @@ function withoutSummary(judgement: Judgement): Report {
       ...(run?.shard ? [shardNote(run.shard)] : []),
       ...(run?.notes ?? []),
       ...history.notes,
+      ...agedClaimNotes(history.scenarios),
       ...goneRowNotes(judgement.scenarios),
       ...history.damage,
       ...new Set(judgement.scenarios.flatMap(({ notes }) => notes)),

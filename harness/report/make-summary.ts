@@ -17,6 +17,8 @@ export interface Seen {
   })[];
   /** The note about a key that was still in progress when its client stopped. */
   readonly abandoned?: string | undefined;
+  /** Keys whose claims end in time, but later than the run. */
+  readonly endingClaims?: string | null;
   /** Why an effect could not be counted. */
   readonly blindSpot?: string | undefined;
   /** Left out if the run planted no defects, as after a failure. */
@@ -93,6 +95,8 @@ function withoutHarm(harm: Harm, report: Report, seen: Seen): Finding {
   const clean = cleanResult(LOOKED_FOR_BY[harm], report, seen);
   if (harm === "twice" || harm === "lost")
     return clean.state === "held" ? ifProved(harm, ofEffects(harm, report, seen), seen) : clean;
+  if (harm === "stuck" && clean.state === "held" && seen.endingClaims)
+    return { state: "partial", reason: `apart from ${seen.endingClaims}; the run did not wait for that` };
   if (
     clean.state !== "inconclusive" &&
     harm === "wrong-answer" &&

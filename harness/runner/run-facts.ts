@@ -87,6 +87,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
       : file.deliveries && !target.deliveryContract && receiverFactsOf(file)),
     ...(file.limits && { limits: file.limits }),
     ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),
+    ...(file.contract.leaseMs === "never" && { hasNoLease: true as const }),
     ...(file.work?.comesBackMs !== undefined && { comesBackMs: file.work.comesBackMs }),
     ...(file.tables?.undecided === "inconclusive" && { undecided: file.tables.undecided }),
     completedStates: file.records?.completed ?? [],

@@ -1,6 +1,8 @@
 /** Runs one trial of a recipe, until its last client has stopped. */
+
 import type { Step } from "../model/run/scenario.ts";
 import { recipeScenario } from "../plan/recipe-scenario.ts";
+import { endClients } from "./claims/last-retries.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage } from "./stage.ts";
 
@@ -8,6 +10,6 @@ export async function runRecipe(stage: Stage, id: string, steps: readonly Step[]
   try {
     await play(stage, recipeScenario({ steps, isFaulty: stage.name !== "calm" }, id), steps);
   } finally {
-    await stage.background.end(false);
+    await endClients(stage, false);
   }
 }

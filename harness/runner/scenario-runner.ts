@@ -17,7 +17,7 @@ import { runGroups } from "./related/run-groups.ts";
 import { recordRulesAfter } from "./rules/record-rules.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./sending/attempt-builder.ts";
 import { conditionAtStore, type Landed } from "./sending/message-record.ts";
-import { askUntilFinal, type RetryingClient } from "./sending/retrying-client.ts";
+import type { RetryingClient } from "./sending/retrying-client.ts";
 import { Sender } from "./sending/sender.ts";
 import type { Again, Stage } from "./stage.ts";
 import { runFlows } from "./stripe/run-flows.ts";
@@ -322,10 +322,11 @@ class Runner {
       signal,
       send: async () => {
         const built = build();
-        return built === null ? null : ((await this.#sender.send([built], "none"))[0] ?? null);
+        const [tried] = built === null ? [] : await this.#sender.send([built], "none");
+        return built === null || tried === undefined ? null : { ...tried, attempt: built.attempt };
       },
     };
-    if (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) return askUntilFinal(client);
+    if (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) return background.ask(operation, client);
     return background.waitFor(operation, client);
   }
 

@@ -165,6 +165,13 @@ test.each(Object.entries(OF_JOBS))(
   },
 );
 
+test("the file of claim-lasts-a-day differs from that of the correct target only in its name and settings", async () => {
+  const correct = (await readTarget(join(TARGETS, "stores", "expiring-claims"))).file;
+  const { EXPIRES_MS: _, LEASE_MS: __, ...env } = startOf(correct).env;
+  const { file } = await readTarget(join(TARGETS, "zoo", "claim-lasts-a-day"));
+  expect(file).toEqual({ ...correct, name: "claim-lasts-a-day", start: { ...startOf(correct), env } });
+});
+
 /** They are copies of the box office. */
 const isKeyless = ({ file }: (typeof zooFiles)[number]): boolean => file.related !== undefined;
 
@@ -201,6 +208,7 @@ test.each(
       !hasDependencies(one) &&
       !(one.id in OF_STORES) &&
       !(one.id in OF_JOBS) &&
+      one.id !== "claim-lasts-a-day" &&
       !FOR_FUZZ.includes(one.id),
   ),
 )(

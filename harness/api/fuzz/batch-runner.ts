@@ -1,4 +1,5 @@
 /** Runs one batch after another in an environment that stays up, and judges each one at once. */
+
 import { devNull } from "node:os";
 import { withFootprints } from "../../judge/footprints/footprints.ts";
 import { invariants } from "../../judge/invariants/list.ts";
@@ -11,6 +12,7 @@ import type { Harm } from "../../model/target/harm.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
 import type { HistoryBuilder } from "../../recording/history-builder.ts";
 import { Journal } from "../../recording/journal.ts";
+import { endClients } from "../../runner/claims/last-retries.ts";
 import { readGroundTruth } from "../../runner/last-reading.ts";
 import { watchMachine } from "../../runner/machine-watch.ts";
 import type { RunSize } from "../../runner/plan-context.ts";
@@ -48,7 +50,7 @@ export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilde
     const endMachineWatch = watchMachine({ ...stage, journal });
     try {
       await runAll([stage], [batchScenario(id, batch)], size, SILENT);
-      await stage.background.end(stage.signal.aborted);
+      await endClients(stage, stage.signal.aborted);
     } finally {
       endMachineWatch();
     }

@@ -3,8 +3,10 @@
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { assumedLeaseMs, hasLongLease, isFinal, isToldToWait } from "../../model/run/retry-policy.ts";
+import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { PATIENCE_MS } from "../../model/run/tolerances.ts";
-import { name } from "./responses.ts";
+import { outlooksIn } from "./blocked-keys.ts";
+import { isSuccess, name } from "./responses.ts";
 
 export function abandonedNotes(history: History): readonly string[] {
   const { contract, scenario, run } = history;
@@ -16,20 +18,27 @@ export function abandonedNotes(history: History): readonly string[] {
   const waited = Math.max(...abandoned.map(({ tries }) => waitedFor(tries)));
   if (waited >= (isLong ? assumedLeaseMs(contract) : (run.patienceMs ?? PATIENCE_MS)) * 1000) return [];
   const why = isLong ? "The lease is longer than that" : "The target file does not say how long that may take";
+  const ofLoad = isUnderLoad(scenario) && !isLong ? ". Only `run` and `fuzz` read the expiry of a claim" : "";
   return [
     `${scenario.id}: ${counted(abandoned.length, "key")} had no final response when the clients stopped after up ` +
       `to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not ` +
-      `decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}`,
+      `decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}${ofLoad}`,
   ];
 }
 
-/** The retries of each operation that got no final response. */
-export function abandonedIn({ contract, operations, endlessKeys }: History) {
-  return operations.flatMap(({ attempts }) => {
+/** The retries of each operation that got no final response, and about which the run knows no more. */
+export function abandonedIn(history: History) {
+  const { contract, operations, endlessKeys } = history;
+  return operations.flatMap(({ operation, attempts }) => {
+    const fate = outlooksIn(history).get(operation)?.fate;
+    // An open one becomes a question, unless the owner has answered it.
+    if (fate !== undefined && (fate !== "open" || !history.run.hasNoLease)) return [];
     if (attempts.some(({ attempt: { key } }) => key !== null && endlessKeys.has(key))) return [];
     const tries = attempts.filter(({ attempt }) => attempt.persistent);
     const last = tries.at(-1);
-    return last === undefined || tries.some(({ outcome }) => isFinal(contract, outcome)) ? [] : [{ tries, last }];
+    if (last === undefined || tries.some(({ outcome }) => isFinal(contract, outcome))) return [];
+    // A client also stops when its first request succeeds in the end.
+    return attempts.some((one) => one.completedAt > last.invokedAt && isSuccess(history, one)) ? [] : [{ tries, last }];
   });
 }
 

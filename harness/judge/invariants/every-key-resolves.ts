@@ -1,5 +1,6 @@
 /** No key is stuck: a client that obeys Retry-After gets a final response within lease plus margin. */
 
+import { blockedText, spanText } from "../../core/span-text.ts";
 import { faultName } from "../../model/run/fault-name.ts";
 import { natureOf } from "../../model/run/fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../model/run/history.ts";
@@ -12,9 +13,12 @@ import {
   violation,
 } from "../../model/run/invariant.ts";
 import { isFinal, isThrottled, isToldToWait, resolvesWithinMs, wasItsOwnTurn } from "../../model/run/retry-policy.ts";
-import { OWN_TURNS_MAX, PATIENCE_MS } from "../../model/run/tolerances.ts";
+import { CLAIM_MS_MAX, OWN_TURNS_MAX, PATIENCE_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { describe, type Micros, sameBody } from "../../model/target/operation.ts";
+import { type Outlook, outlooksIn } from "../evidence/blocked-keys.ts";
+import { claimText } from "../evidence/claim-words.ts";
+import { isUnpromisedError } from "../evidence/errors.ts";
 import { explanationOf } from "../evidence/explanation.ts";
 import { type FaultReach, faultReach } from "../evidence/fault-reach.ts";
 import { jobOf } from "../evidence/jobs.ts";
@@ -56,8 +60,16 @@ export const everyKeyResolves = {
         violations.push(neverExpires(history, tries, last));
         continue;
       }
+      const outlook = outlooksIn(history).get(operation.operation);
+      if (outlook !== undefined && outlook.fate !== "open") {
+        checked += 1;
+        if (outlook.fate !== "ends") violations.push(staysBlocked(history, outlook));
+        continue;
+      }
       const first = firstWaiting(contract, tries);
-      const waited = first === null ? 0 : waitedFor(contract, faults, first, last);
+      // The last retries of a run come at any time after the client's own.
+      const own = tries.findLast(({ invokedAt }) => invokedAt <= (outlook?.gaveUpAt ?? Infinity)) ?? last;
+      const waited = first === null ? 0 : waitedFor(contract, faults, first, outlook === undefined ? last : own);
       const limitMs = limitOf(history, last);
       if (waited < limitMs * 1000) continue;
       if (explanationOf(history, last, ["slow-machine", "busy-machine"]) !== null) {
@@ -219,14 +231,35 @@ function neverExpires(history: History, tries: readonly Recorded[], last: Record
   });
 }
 
+/** The claim or the errors prove it, so it does not matter how long the client retried. */
+function staysBlocked(history: History, outlook: Outlook): Violation {
+  const { first, last, fate, claim } = outlook;
+  const lastsMs = claim?.expiry?.lastsMs;
+  const isError = fate === "fails" || isUnpromisedError(history, last);
+  const found =
+    fate === "fails"
+      ? "every retry gets a server error, while requests with new keys succeed"
+      : `the key is ${blockedText(lastsMs)}`;
+  return violation([first, last], {
+    harm: isError ? "fails-for-good" : "stuck",
+    kind: fate === "fails" ? "endless-errors" : "claim-outlasts-client",
+    ...(fate === "blocked" && lastsMs !== undefined && { durationMs: lastsMs }),
+    message: `${name(last)}: ${found}${reasonOf(history, last)}; ${claimText(outlook)}`,
+    expected: `a final response within ${spanText(CLAIM_MS_MAX)}`,
+    actual: fate === "fails" ? describe(last.outcome) : `${blockedText(lastsMs)}: ${describe(last.outcome)}`,
+  });
+}
+
 function accuse(history: History, first: Recorded, last: Recorded, waited: Micros, limitMs: number): Violation {
+  const key = history.blockedKeys?.get(last.attempt.operation);
+  const claim = key?.claim === undefined ? "" : `; ${claimText(key)}`;
   return violation([first, last], {
     harm: isServerError(last) ? "fails-for-good" : "stuck",
     kind: "no-final-response",
     durationMs: limitMs,
     message:
       `${name(last)}: after ${seconds(waited)} of retries since ${first.attempt.id}, the key still has no final ` +
-      `response${reasonOf(history, last)}`,
+      `response${reasonOf(history, last)}${claim}`,
     expected: `a final response within ${limitMs} ms`,
     actual: describe(last.outcome),
   });

@@ -12,6 +12,7 @@ import { choicesFor } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { callQuestions } from "./call-questions.ts";
+import { claimQuestions } from "./claim-questions.ts";
 import { harmsOf } from "./harm.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
 
@@ -113,6 +114,9 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
       : []),
     // No line of the target file answers a question about the processor.
     ...callQuestions(history).flatMap(({ name, message }) => (name.endsWith(PROCESSOR) ? [] : message)),
+    ...claimQuestions(history).map(
+      () => "Idemproof cannot tell whether blocked keys become free: answer the question with one of its lines",
+    ),
     ...blindSpots,
     ...(isBlind
       ? ["the run watched no effect: let Idemproof start the database, name it in `tables.on`, or add `effects`"]

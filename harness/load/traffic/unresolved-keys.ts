@@ -63,7 +63,7 @@ export class UnresolvedKeys {
     if (!hasSucceeded) this.abandonedAt = Math.min(this.abandonedAt, begunAt);
   }
 
-  #retryOne(operation: Operation, transport: Transport, signal: AbortSignal): Promise<void> {
+  #retryOne(operation: Operation, transport: Transport, signal: AbortSignal): Promise<unknown> {
     const { target, now } = this.#parts.stage;
     const { file } = target;
     const contract = contractOf(target, operation.mixed.name);

@@ -9,6 +9,7 @@ import type { Job, Pending } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { GroupKind } from "../target/related.ts";
 import type { Account } from "./account.ts";
+import type { BlockedKey } from "./blocked-key.ts";
 import type { InterleavingStart, Side } from "./interleaving.ts";
 import type { Block } from "./lock-wait.ts";
 import type { Minimised } from "./minimised.ts";
@@ -75,6 +76,8 @@ export interface RunFacts {
   readonly limits?: readonly Limit[];
   /** How long a key may stay in progress if no lease is documented. Left out if the target file does not say it. */
   readonly patienceMs?: number;
+  /** `contract.leaseMs: never`. */
+  readonly hasNoLease?: true;
   /** `work.comesBackMs`. The last reading came at least this long after the last fault. */
   readonly comesBackMs?: number;
   /** `tables.undecided`. Left out if an open question leaves the verdict as it is. */
@@ -314,6 +317,7 @@ export type Event =
       readonly faultId: string;
       readonly block: Block;
     }
+  | { readonly type: "claim"; readonly at: Micros; readonly scenario: string; readonly key: BlockedKey }
   | { readonly type: "calls"; readonly at: Micros; readonly stage: StageName; readonly outbound: Outbound }
   | { readonly type: "trace"; readonly at: Micros; readonly scenario: string; readonly trace: Trace }
   | { readonly type: "recovery"; readonly at: Micros; readonly scenario: string; readonly check: RecoveryCheck }

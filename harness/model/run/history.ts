@@ -6,6 +6,7 @@
 import type { Contract } from "../target/contract.ts";
 import type { Job } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
+import type { BlockedKey } from "./blocked-key.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
 import type { Footprints, WatchedTables } from "./footprint.ts";
 import type { Block } from "./lock-wait.ts";
@@ -165,6 +166,8 @@ export interface History {
   readonly related?: readonly RelatedGroup[];
   /** In a load: the markers of the operations with a follow-up that failed and was sent again. */
   readonly resent?: ReadonlySet<string>;
+  /** By operation: the keys whose clients gave up. Left out if there are none, in a load, and by older releases. */
+  readonly blockedKeys?: ReadonlyMap<string, BlockedKey>;
   readonly faults: readonly FaultWindow[];
   /** Faults of the other scenarios in the same environment. Their consequences may last for a while. */
   readonly otherFaults: readonly FaultWindow[];

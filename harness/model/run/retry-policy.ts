@@ -3,11 +3,18 @@
  * the wait. The runner follows these rules, and the judge checks the target against them.
  */
 
-import { type Contract, matchesAny, matchesPromise } from "../target/contract.ts";
+import { type Contract, isStillProcessing, matchesAny, matchesPromise } from "../target/contract.ts";
 import type { Micros, Outcome } from "../target/operation.ts";
 import { saysInProgress, USUAL_CONFLICTS } from "../target/retry-signal.ts";
 import type { Recorded } from "./history.ts";
-import { LOOK_UP_MS, RESOLVE_MARGIN_MS, RETRY_AFTER_MAX_MS, RETRY_MS } from "./tolerances.ts";
+import {
+  CLAIM_MS_MAX,
+  LEASE_MARGIN_MS,
+  LOOK_UP_MS,
+  RESOLVE_MARGIN_MS,
+  RETRY_AFTER_MAX_MS,
+  RETRY_MS,
+} from "./tolerances.ts";
 
 /** `Retry-After` as RFC 9110 section 10.2.3 gives it: seconds, or a date. */
 export function retryAfterMs(outcome: Outcome): number {
@@ -28,6 +35,11 @@ function timeOf(date: string): number {
  */
 export function resolvesWithinMs(leaseMs: number, slowMs: number | null): number {
   return Math.max(leaseMs, slowMs ?? 0) + RESOLVE_MARGIN_MS;
+}
+
+/** Does a claim that lasts this long end while its client still retries? */
+export function endsInTime(lastsMs: number): boolean {
+  return lastsMs <= CLAIM_MS_MAX + LEASE_MARGIN_MS;
 }
 
 /** A scenario does not wait for a longer lease. */
@@ -84,6 +96,7 @@ export function isRetryInTime({ retentionMs }: Contract, begunAt: Micros, now: M
 export function isToldToWait(contract: Contract, outcome: Outcome): boolean {
   const { inFlight, replay, mismatch } = contract;
   if (outcome.kind !== "responded") return false;
+  if (isStillProcessing(contract, outcome)) return true;
   if (inFlight.answers !== "undocumented") return matchesPromise(contract, inFlight.answers, outcome);
   // Some publishers use such a status for a replay or a mismatch.
   if (outcome.status < 400 || outcome.status >= 500 || matchesAny(replay.statuses, outcome)) return false;

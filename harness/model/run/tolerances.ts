@@ -103,6 +103,10 @@ export const RETRY_MS = 100;
 export const RETRY_AFTER_MAX_MS = 5_000;
 /** A client retries for this long if no lease is documented and the target file has no `patienceMs`. */
 export const PATIENCE_MS = 30_000;
+/** A claim that lasts longer blocks its key: no client retries for so long. `contract.leaseMs` or `patienceMs` replaces it. */
+export const CLAIM_MS_MAX = 600_000;
+/** A key fails permanently only after this many server errors in a row, while a new key succeeded. */
+export const FAILED_TRIES_MIN = 4;
 /** A client starts its wait again this often if its own request used up a whole lease. */
 export const OWN_TURNS_MAX = 3;
 /** `Retry-After` may exceed the lease by this much, because it is rounded up to seconds. */

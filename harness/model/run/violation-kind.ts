@@ -57,6 +57,8 @@ export const VIOLATION_KINDS = [
   "endless-job",
   "endless-throttling",
   "record-never-expires",
+  "claim-outlasts-client",
+  "endless-errors",
   "key-outlasts-lease",
   "lock-outlasts-lease",
   "blocked-message",

@@ -188,6 +188,8 @@ export const contractSchema = z.strictObject({
   source: z.string(),
   asOf: z.string(),
   ...promises,
+  /** No promise: the run has seen that a duplicate in flight gets this response, with the status of a success. */
+  stillProcessing: response.optional(),
 });
 
 export type Contract = z.output<typeof contractSchema>;
@@ -205,6 +207,12 @@ export type Storage = z.output<typeof storage>;
 export const contractOverridesSchema = z.strictObject({
   extends: z.string().optional().describe("The profile that it starts from (`idemproof list contracts`)"),
   ...z.strictObject(promises).partial().shape,
+  leaseMs: z
+    .union([...milliseconds.options, z.literal("never")])
+    .optional()
+    .describe(
+      `${promises.leaseMs.description}. \`never\`: nothing frees it but the expiry of its claim, if that has one`,
+    ),
   key: partOf(key),
   scope: partOf(scope),
   replay: partOf(replay),
@@ -234,6 +242,8 @@ export function extendContract(profile: Contract, overrides: ContractOverrides):
     const inherited = merged[name];
     merged[name] = isGroup(value) && isGroup(inherited) ? { ...inherited, ...value } : value;
   }
+  // It promises nothing. The run keeps it as the owner's answer.
+  if (rest.leaseMs === "never") merged["leaseMs"] = "undocumented";
   return contractSchema.parse(merged);
 }
 
@@ -250,6 +260,10 @@ export function headersJudged({ replay: { headers, marker } }: Contract): readon
 /** Some publishers take no more characters than a UUID has without its dashes. */
 export function fittedKey(uuid: string, { key: { maxLength } }: Contract): string {
   return maxLength === "undocumented" || uuid.length <= maxLength ? uuid : uuid.replaceAll("-", "").slice(0, maxLength);
+}
+
+export function isStillProcessing({ stillProcessing }: Contract, outcome: Responded): boolean {
+  return stillProcessing !== undefined && matches(stillProcessing, outcome);
 }
 
 export function matchesAny(patterns: Statuses, outcome: Responded): boolean {

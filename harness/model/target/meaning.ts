@@ -6,6 +6,7 @@
 import { parseJson } from "../../core/json.ts";
 import {
   type Contract,
+  isStillProcessing,
   matchesAny,
   matchesByCode,
   matchesPromise,
@@ -65,7 +66,11 @@ export function readMeaning(contract: Contract, rules: ResponseRules, response: 
   const isRefusedByBody = refusesByBody(rules, response) && !matchesByCode(contract.replay.statuses, response);
   const isPromised = conflict || mismatch;
   return {
-    success: hasStatusOfSuccess && !isRefusedByBody && !namesByBody(contract, response),
+    success:
+      hasStatusOfSuccess &&
+      !isRefusedByBody &&
+      !namesByBody(contract, response) &&
+      !isStillProcessing(contract, response),
     conflict,
     mismatch,
     refused: matchesAny(rules.invalidStatus, response) || (isRefusedByBody && !isPromised),

@@ -145,7 +145,7 @@ export const targetSchema = z
       .max(600_000)
       .optional()
       .describe(
-        "How long a key may stay in progress after its holder was lost, if no lease is documented. A key that outlives this fails the run",
+        "How long a key may stay in progress after its holder was lost, if no lease is documented. A key that outlives this fails the run. Default: a claim may last for 10 minutes",
       ),
     ...groundTruthKeys,
   })

@@ -11,6 +11,18 @@ export interface ChangeLog extends AsyncDisposable {
   mark?(): void;
   /** The commits since the last call, in order and in batches. After an error the log has a gap. */
   read(): AsyncIterable<readonly Commit[]>;
+  /** For a store whose rows can differ from their last change, as by a new TTL. As of the last reading. Null: it is gone. */
+  present?(row: StoredRow): Values | null;
+  /** Left out unless the database ends with the run. The log shows this change like any other. */
+  readonly rewrite?: RowRewrite | undefined;
+}
+
+/** Gives these cells of a row other values. */
+export type RowRewrite = (row: StoredRow, cells: Readonly<Record<string, string>>) => Promise<void>;
+
+export interface StoredRow {
+  readonly table: TableShape;
+  readonly values: Values;
 }
 
 export interface Commit {

@@ -1,5 +1,6 @@
 /** The summary in words: one row for each harm, one if a promise is broken, and one for the owner's rules. Every format prints these rows. */
 
+import { blockedText } from "../../core/span-text.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import type { Report } from "../report.ts";
 import { isKeylessRun } from "../report-parts.ts";
@@ -100,7 +101,7 @@ function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: Su
   const { known, watched, failsOnLimits } = report;
   // A broken promise may be listed only as a part of another cause, so the row names it.
   const promises = brokenPromises(report, scenarios);
-  const which = id === "promises" && promises.length > 0 ? `: ${fewNames(promises)}` : "";
+  const which = id === "promises" && promises.length > 0 ? `: ${fewNames(promises)}` : blockedFor(id, report);
   const found = `found in ${counted(scenarios.length, "scenario")}${state === "broken" ? which : ""}`;
   switch (state) {
     case "held":
@@ -123,6 +124,14 @@ function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: Su
       return isKnown ? { state: "known", text: `${found}; known` } : { state: "fail", text: found };
     }
   }
+}
+
+/** How long the claim of a key blocks it, if the run has read that. */
+function blockedFor(id: keyof Summary, { invariants }: Report): string {
+  const blocked = invariants
+    .flatMap(({ violations }) => violations)
+    .find(({ kind, harm }) => kind === "claim-outlasts-client" && harm === id);
+  return blocked === undefined ? "" : `: ${blockedText(blocked.durationMs)}`;
 }
 
 /** A run with a failure plants no defects. It can still pass, if the failure is known. */

@@ -1,5 +1,6 @@
 /** What is wrong, in the order in which people should read it: harm, then broken promises, then recommendations. */
 
+import { blockedText } from "../../core/span-text.ts";
 import { HARMS, type Harm } from "../../model/target/harm.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { isJoined } from "../report-parts.ts";
@@ -62,7 +63,8 @@ function causesOf(report: Report): ToldCause[] {
 }
 
 /** A queue has no client, and a message gets no response. */
-function harmText(harm: Harm, { witnesses, kind }: ReportedViolation): string {
+function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation): string {
+  if (kind === "claim-outlasts-client") return `a key is ${blockedText(durationMs)}`;
   if (harm === "stuck" && kind === "blocked-message") return "other messages wait behind one that always fails";
   if (kind === "wrong-final-state") return "the object ends in an old or wrong state";
   const isMessage = witnesses.some(({ request }) => request.startsWith("PUBLISH "));

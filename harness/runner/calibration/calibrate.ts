@@ -13,12 +13,14 @@
  * No two phases overlap, so a sample never has a request of another phase in flight beside it. The other environments may
  * start during the first five. The speed is measured when they are up, because their start would make the run smaller.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Backends } from "../../environment/backend.ts";
 import type { Sizing, Speed } from "../../model/run/load.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
+import { patternsText } from "../../model/target/contract.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { RunSize } from "../plan-context.ts";
 import type { Stages } from "../running-order.ts";
@@ -126,7 +128,7 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
       ? changed(fitted.stages, ({ target }) => ({ target: { ...target, contract: repeats.contract } }))
       : fitted.stages;
     const notes = [...found.notes, ...(repeats?.notes ?? [])];
-    const learned = await withKeylessRepeats({ ...found, ...fitted, stages, notes });
+    const learned = await withKeylessRepeats(withStillProcessing({ ...found, ...fitted, stages, notes }));
     teachCalls(fitted.stages, await learnCallsAgain(first));
     await settleAll(fitted.stages.map(async ({ state }) => state.tables?.drain()));
     return { ...learned, [Symbol.asyncDispose]: close };
@@ -134,6 +136,16 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
     await close();
     throw error;
   }
+}
+
+function withStillProcessing(found: Found & Fitted): Found & Fitted {
+  const { stillProcessing } = found.statements ?? {};
+  if (stillProcessing === undefined) return found;
+  const stages = changed(found.stages, ({ target }) => ({
+    target: { ...target, contract: { ...target.contract, stillProcessing } },
+  }));
+  const note = `only a duplicate in flight gets ${patternsText([stillProcessing])}. That response counts as "still processing", and not as a success. For \`load\`, name it in \`contract.inFlight.answers\``;
+  return { ...found, stages, notes: [...found.notes, note] };
 }
 
 async function withKeylessRepeats(found: Found & Fitted): Promise<Found & Fitted> {

@@ -19,7 +19,9 @@ import { stretchedMs } from "../../model/run/load.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import { assumedLeaseMs, isFinal, isToldToWait } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { matches, type ResponsePattern } from "../../model/target/contract.ts";
 import type { Outcome } from "../../model/target/operation.ts";
+import { redactedOutcome } from "../../model/target/secrets.ts";
 import type { TargetOperation } from "../../model/target/target.ts";
 import {
   type Moments,
@@ -36,6 +38,7 @@ import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
 import { firstCallerOf } from "./plain-request.ts";
 import { leavesEffectOpen, plainWritesOf } from "./plain-writes.ts";
+import { stillProcessingIn } from "./still-processing.ts";
 
 const SCENARIO = "statements";
 const REPLICA = 0;
@@ -59,6 +62,8 @@ export interface StatementLesson {
   readonly slowMs: number;
   /** A duplicate of a request in flight gets no conflict response. */
   readonly holdsDuplicates: boolean;
+  /** It gets this response, which has the status of a success. */
+  readonly stillProcessing?: ResponsePattern;
 }
 
 export interface OperationStatements {
@@ -89,7 +94,10 @@ export async function learnStatements(
     .filter(([, operation]) => needsStatements(operation))
     .map(([endpoint, { failpoints }]) => new Lesson(first, statements, endpoint, failpoints === undefined));
   for (const lesson of lessons) await lesson.learnUses();
-  const toldMs = await lessons.find((lesson) => lesson.canBeHeld)?.toldToWaitMs();
+  const duplicate = await lessons.find((lesson) => lesson.canBeHeld)?.duplicateInFlight();
+  const stillProcessing = duplicate && stillProcessingOf(first, duplicate.outcome, lessons);
+  const isTold = duplicate && (stillProcessing || isToldToWait(first.target.contract, duplicate.outcome));
+  const toldMs = isTold ? duplicate.ms : duplicate === undefined ? undefined : null;
   const leastMs = Math.min(SLOW_MS, documentedLeaseMs(first) / 4);
   if (withTakeovers) await learnTakeovers(first, lessons);
   if (lessons.some(({ hasHung }) => hasHung)) await sleep(UNDOING_MS, undefined, { signal: first.signal });
@@ -99,7 +107,22 @@ export async function learnStatements(
     byEndpoint: new Map(lessons.flatMap((lesson) => lesson.entries)),
     slowMs: Math.round(Math.max(leastMs, TOLD_SHARE * (toldMs ?? 0))),
     holdsDuplicates: toldMs === null,
+    ...(stillProcessing && { stillProcessing }),
   };
+}
+
+/** The sender of a message takes any such status for a success, and so does the client of a job. */
+function stillProcessingOf({ target, secrets }: Stage, duplicate: Outcome, lessons: readonly Lesson[]) {
+  const { contract, file } = target;
+  const operations = Object.values(file.operations);
+  if (contract.inFlight.answers !== "undocumented" || file.deliveries !== undefined) return null;
+  if (lessons.length < operations.length || operations.some(({ pending }) => pending !== undefined)) return null;
+  const found = stillProcessingIn(
+    duplicate,
+    lessons.flatMap(({ finished }) => finished),
+  );
+  const shown = redactedOutcome(duplicate, secrets, file.redact);
+  return found !== null && shown.kind === "responded" && matches(found, shown) ? found : null;
 }
 
 function documentedLeaseMs({ target: { contract } }: Stage): number {
@@ -133,6 +156,8 @@ class Lesson {
   #uses: Pick<OperationStatements, "habits" | "writes" | "isCommitLate"> | null = null;
   /** A request was held and then refused. */
   hasHung = false;
+  /** The responses to its plain requests, and to a replay. */
+  readonly finished: Outcome[] = [];
 
   constructor(stage: Stage, statements: StatementFailpoints, endpoint: string, isBare: boolean) {
     this.#stage = stage;
@@ -193,20 +218,20 @@ class Lesson {
     return this.#isBare && this.#statements.workPhaseOf(this.#endpoint) !== null;
   }
 
-  /** How long a duplicate of a request in flight takes to get a conflict response. Null: it gets none. */
-  async toldToWaitMs(): Promise<number | null> {
+  /** What a duplicate of a request in flight gets, and after how long. Null: none was sent. */
+  async duplicateInFlight(): Promise<{ readonly outcome: Outcome; readonly ms: number } | null> {
     const { contract } = this.#stage.target;
     const { answers } = contract.inFlight;
     const phase = this.#statements.workPhaseOf(this.#endpoint);
     if (phase === null || (answers !== "undocumented" && answers.length === 0)) return null;
     const limitMs = Math.min(stretchedMs(TOLD_MS_MAX, this.#stage.timeoutMs), documentedLeaseMs(this.#stage) / 2);
-    let toldMs: number | null = null;
+    let duplicate = null;
     await this.#hang("slow", phase, async () => {
       const from = performance.now();
       const outcome = await this.#request("slow", limitMs);
-      if (isToldToWait(contract, outcome)) toldMs = performance.now() - from;
+      duplicate = { outcome, ms: performance.now() - from };
     });
-    return toldMs;
+    return duplicate;
   }
 
   loseHolder(): Promise<void> {
@@ -247,7 +272,7 @@ class Lesson {
 
   async #send(operation: string): Promise<readonly Sighting[]> {
     await this.#builder.prepare([this.#planOf(operation)]);
-    return this.#watch(operation, () => this.#request(operation));
+    return this.#watch(operation, async () => this.finished.push(await this.#request(operation)));
   }
 
   #watch(operation: string, work: () => Promise<unknown>): Promise<readonly Sighting[]> {

@@ -9,9 +9,11 @@ import { stretchedMs } from "../../model/run/load.ts";
 import { isFinal, resolvesWithinMs, retryAfterMs, wasItsOwnTurn } from "../../model/run/retry-policy.ts";
 import { OWN_TURNS_MAX, PATIENCE_MS, RETRY_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import type { Micros, Outcome } from "../../model/target/operation.ts";
+import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 
 export interface Tried {
+  /** Left out in a load. */
+  readonly attempt?: Attempt;
   readonly outcome: Outcome;
   readonly completedAt: Micros;
   /** Its token was refused and the login gave no better one, as during an outage. The client retries. */
@@ -34,8 +36,16 @@ export interface RetryingClient {
   readonly send: () => Promise<Tried | null>;
 }
 
-/** Resolves when the client has a final response or gives up. */
-export async function askUntilFinal(client: RetryingClient): Promise<void> {
+/** A client without a final response, and its last attempt. */
+export interface GivenUp {
+  readonly client: RetryingClient;
+  readonly attempt: Attempt;
+  readonly beganAt: Micros;
+  readonly retriedAt: Micros;
+}
+
+/** Resolves when the client has a final response or is stopped, or else to the attempt after which it gave up. */
+export async function askUntilFinal(client: RetryingClient): Promise<(Tried & { invokedAt: Micros }) | null> {
   const { contract, slowMs, now, signal, send } = client;
   const retryMs =
     contract.leaseMs === "undocumented"
@@ -49,15 +59,16 @@ export async function askUntilFinal(client: RetryingClient): Promise<void> {
     const invokedAt = now();
     const isLast = invokedAt > giveUpAt;
     const tried = await send();
-    if (tried === null || signal.aborted || (isFinal(contract, tried.outcome) && !tried.lacksToken)) return;
+    if (tried === null || signal.aborted || (isFinal(contract, tried.outcome) && !tried.lacksToken)) return null;
     if (giveUpAt === Infinity) giveUpAt = now() + retryMicros;
     if (wasItsOwnTurn(contract, { ...tried, invokedAt }) && ownTurns < OWN_TURNS_MAX) {
       ownTurns += 1;
       giveUpAt = Infinity;
-    } else if (isLast) return;
+    } else if (isLast) return { ...tried, invokedAt };
     const pauseMs = Math.min(client.pauseMs?.() ?? 0, (giveUpAt - now()) / 1000 + RETRY_MS);
     await sleep(Math.max(retryAfterMs(tried.outcome), pauseMs), undefined, { signal }).catch(() => undefined);
   }
+  return null;
 }
 
 /** How long a scenario waits for a key whose lease is long or not documented. */
@@ -73,6 +84,7 @@ const PAUSE_SHARE = 1 / 3;
 export class BackgroundClients {
   /** By operation. */
   readonly #asking = new Map<string, Promise<void>>();
+  readonly #givenUp = new Map<string, GivenUp>();
   readonly #stop = new AbortController();
   #limitMs = LIMIT_MS.usual;
   #firstResponseMs = SCENARIO_WAITS_MS;
@@ -87,6 +99,14 @@ export class BackgroundClients {
     this.#firstResponseMs = stretchedMs(SCENARIO_WAITS_MS, timeoutMs);
   }
 
+  /** Waits until the client is done. `changes` apply only to this wait. */
+  async ask(operation: string, client: RetryingClient, changes: Partial<RetryingClient> = {}): Promise<void> {
+    const beganAt = client.now();
+    const last = await askUntilFinal({ ...client, ...changes });
+    if (last?.attempt === undefined) this.#givenUp.delete(operation);
+    else this.#givenUp.set(operation, { client, attempt: last.attempt, beganAt, retriedAt: last.invokedAt });
+  }
+
   /** Waits for the client for a moment. If it has no final response by then, it continues in the background. */
   async waitFor(operation: string, client: RetryingClient): Promise<void> {
     if (this.#asking.has(operation)) return;
@@ -95,8 +115,7 @@ export class BackgroundClients {
     const elapsedMs = (): number => (client.now() - from) / 1000;
     let firstRetryMs: number | undefined;
     const limitMs = Math.max(this.#limitMs, client.patienceMs ?? 0);
-    const asking = askUntilFinal({
-      ...client,
+    const asking = this.ask(operation, client, {
       signal,
       limitMs,
       pauseMs: () => (elapsedMs() < SCENARIO_WAITS_MS ? 0 : elapsedMs() * PAUSE_SHARE),
@@ -132,10 +151,13 @@ export class BackgroundClients {
     return this.#endsAt - performance.now();
   }
 
-  /** Waits until all of them are done, or stops them at once. */
-  async end(isAtOnce: boolean): Promise<void> {
+  /** Waits until all of them are done, or stops them at once. Resolves to those that gave up since the last call. */
+  async end(isAtOnce: boolean): Promise<readonly GivenUp[]> {
     if (isAtOnce) this.#stop.abort();
     await Promise.all(this.#asking.values());
+    const givenUp = [...this.#givenUp.values()];
+    this.#givenUp.clear();
+    return givenUp;
   }
 }
 

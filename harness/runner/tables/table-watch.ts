@@ -14,8 +14,10 @@ import {
   type TableRules,
   type Trait,
 } from "../../model/run/writes.ts";
+import type { Attempt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Commit, RowChange } from "../../probes/tables/change-log.ts";
+import { type ClaimRow, claimRowsOf } from "../../probes/tables/claim-rows.ts";
 import { tableOfWork } from "../../probes/tables/lateness.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
@@ -52,6 +54,8 @@ export class TableWatch {
   #busy: readonly string[] | null = null;
   #strayWork: StrayWork | null = null;
   #turn: Promise<unknown> = Promise.resolve();
+  /** It has not begun, so all who ask meanwhile can share it. */
+  #nextCollection: Promise<unknown> | null = null;
   /** A load has taken over. */
   isOver = false;
 
@@ -171,6 +175,16 @@ export class TableWatch {
     const lasting = (commit: Commit): Commit =>
       commit.changes.every(isKept) ? commit : { ...commit, changes: commit.changes.filter(isKept) };
     return probe?.databases.map(({ commits }) => commits.map(lasting)) ?? [];
+  }
+
+  /** The rows that hold the key of this attempt now, or held it at that time of `Date.now()`. */
+  async claimRows(attempt: Attempt, untilMs?: number): Promise<readonly ClaimRow[]> {
+    this.#nextCollection ??= this.#inTurn(() => {
+      this.#nextCollection = null;
+      return this.#use((probe) => probe.collect());
+    });
+    await this.#nextCollection;
+    return (await this.#use(async ({ databases }) => claimRowsOf(databases, attempt, untilMs))) ?? [];
   }
 
   /** Where the log of each database stands. */

@@ -1,10 +1,12 @@
 /** The changes of a MySQL or MariaDB database during a run: from its binary log, or else by comparing its tables. */
+
 import { messageOf } from "../../core/fail.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { ComparedLog, type TableRows } from "../compared-log.ts";
 import type { ChangeLogOptions } from "../store.ts";
 import { BinaryLog } from "./binary-log.ts";
 import { LastingSession } from "./lasting-session.ts";
+import { rewriteAt } from "./rewrite.ts";
 import type { MysqlSession } from "./session.ts";
 import { storedTables, valuesOf } from "./table-shapes.ts";
 
@@ -19,17 +21,21 @@ const NEEDED: Readonly<Record<string, string>> = {
 const SETTINGS = `show global variables where variable_name in ('version', '${Object.keys(NEEDED).join("', '")}')`;
 
 /** A text says why this user can read neither. */
-export async function openChangeLog(url: string, { signal }: ChangeLogOptions): Promise<ChangeLog | string> {
+export async function openChangeLog(
+  url: string,
+  { signal, isOwnDatabase }: ChangeLogOptions,
+): Promise<ChangeLog | string> {
   const session = new LastingSession(url, signal);
   try {
     const database = await session.use(databaseOf);
-    return await openBinaryLog(url, database, session, signal).catch((error: unknown) =>
+    const log = await openBinaryLog(url, database, session, signal).catch((error: unknown) =>
       ComparedLog.open({
         reason: `MySQL gave no binary log (${messageOf(error)})`,
         read: (limit, skipped) => session.use((one) => allRows(one, limit, skipped)),
         [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
       }),
     );
+    return isOwnDatabase ? Object.assign(log, { rewrite: rewriteAt(url, signal) }) : log;
   } catch (error) {
     await session[Symbol.asyncDispose]();
     signal.throwIfAborted();

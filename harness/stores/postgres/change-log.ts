@@ -3,6 +3,7 @@
  * is permanent, so that it survives a crash. On any other server it is temporary: the server drops it with the session,
  * however Idemproof ends.
  */
+
 import { randomBytes } from "node:crypto";
 import { messageOf } from "../../core/fail.ts";
 import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
@@ -12,6 +13,7 @@ import type { Cell } from "../written-row.ts";
 import { type DecodedChange, decodedChange } from "./decoded-change.ts";
 import { isLoneMessage, LogicalMessages } from "./logical-messages.ts";
 import { presentRows, WITHOUT_EVENT_TRIGGERS, withFullIdentity } from "./old-rows.ts";
+import { rewriteAt } from "./rewrite.ts";
 import { columnOf, RowMemory } from "./row-memory.ts";
 import { DatabaseError, PostgresSession, statementLimit } from "./session.ts";
 import { BATCH_LINES, slotLines } from "./slot-lines.ts";
@@ -84,6 +86,10 @@ class SlotLog implements ChangeLog {
     this.#tables = await storedTables(session);
     if (isOwnDatabase) this.#tables = await withFullIdentity(session, this.#tables);
     for await (const [table, cells] of presentRows(session, this.#tables)) this.#memory.remember(table, cells);
+  }
+
+  get rewrite() {
+    return this.#options.isOwnDatabase ? rewriteAt(this.#url, this.#options.signal) : undefined;
   }
 
   tables() {

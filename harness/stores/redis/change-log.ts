@@ -2,15 +2,17 @@
  * The changes of a Redis server, from its replication stream. After a restart or a failover the log begins again with the
  * keys that are left. What was lost, and what was written in the first moments, is not a change.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
-import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
+import type { ChangeLog, Commit, RowRewrite, StoredRow, Values } from "../../probes/tables/change-log.ts";
 import { LogMarks } from "../log-marks.ts";
 import type { ChangeLogOptions } from "../store.ts";
 import { RedisConnection } from "./connection.ts";
 import { firstKeys } from "./first-keys.ts";
 import { Keyspace } from "./keyspace.ts";
 import { Replication, type Words } from "./replication.ts";
+import { rewriteKey } from "./rewrite.ts";
 import { apply } from "./writes.ts";
 
 /** For a server that a fault has stopped. A server of your own waits five seconds for further replicas. */
@@ -76,6 +78,16 @@ class RedisLog implements ChangeLog {
 
   tables() {
     return this.#keys.tables();
+  }
+
+  present({ values }: StoredRow): Values | null {
+    const { entry } = this.#keys.locate(values["key"] ?? "") ?? {};
+    return entry === undefined ? null : { ...values, expires_at: entry.expiresAt };
+  }
+
+  get rewrite(): RowRewrite | undefined {
+    if (this.#database !== null) return undefined;
+    return (row, cells) => rewriteKey(this.#url, this.#keys.locate(row.values["key"] ?? "")?.database ?? 0, row, cells);
   }
 
   mark(): void {

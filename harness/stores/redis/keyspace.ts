@@ -69,6 +69,13 @@ export class Keyspace {
     return this.#entries.get(`${this.database} ${key}`);
   }
 
+  /** In any database. */
+  locate(key: string): { readonly database: number; readonly entry: Entry } | undefined {
+    for (const [name, entry] of this.#entries)
+      if (entry.key === key) return { database: Number.parseInt(name, 10), entry };
+    return undefined;
+  }
+
   /** Creates it if it is new. */
   open(key: string, type: KeyType): Entry {
     const entry = this.find(key) ?? this.#newEntry(key, type);

@@ -2,8 +2,10 @@
  * The changes of a SQLite file that ends with the run. Triggers copy each changed row into a table, in the service's own
  * transaction. They cannot see where a transaction ends, so each change counts as a commit at the time of its statement.
  */
+
 import { unskewedMs } from "../../environment/skewed-clock.ts";
-import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
+import type { ChangeLog, Commit, RowRewrite } from "../../probes/tables/change-log.ts";
+import { updateStatement } from "../update-statement.ts";
 import type { TextRow } from "./file-process.ts";
 import { KnownRows } from "./known-rows.ts";
 import { quoted, rowText, type StoredTable, storedTables, TABLES, VIRTUAL_TABLES, valuesOf } from "./table-shapes.ts";
@@ -77,6 +79,9 @@ class TriggerLog implements ChangeLog {
     this.#tables = tables;
     this.#known = tables.map((table) => new KnownRows(table, isEndless));
   }
+
+  readonly rewrite: RowRewrite = (row, cells) =>
+    this.#file.write([updateStatement(row, cells, { table: `watched.${quoted(row.table.name)}`, name: quoted })]);
 
   tables() {
     return this.#tables.map(({ shape }) => shape);

@@ -1,4 +1,5 @@
 /** Repairs for a key whose retries never succeed. */
+import { claimText } from "../../../judge/evidence/claim-words.ts";
 import {
   isConflict,
   isMarkedReplay,
@@ -45,6 +46,34 @@ export const expireClaims: Repair = {
     const isOverdue = contract.leaseMs !== "undocumented" && last.invokedAt - fault.firedAt > contract.leaseMs * 1_000;
     if (!isOverdue && violation.harm === undefined) return null;
     return { facts: [`${name(first)} was hit by ${faultWords(fault)}.`, waitFact(incident)], attempts: [first, last] };
+  },
+};
+
+export const shortenClaims: Repair = {
+  id: "shorten-claims",
+  title: "give a claim a short lease, apart from the retention of the response",
+  code: "claim: expires in 30 s, renewed while the request runs; response: expires in 24 h",
+  text: "A request that died or failed may not free its key. Let a retry take the claim over when its lease has ended, and make sure that the retry does not repeat an effect that is already there.",
+  requires: "retries were told to wait, and the claim of their key ends only after clients have given up, or never",
+  explains: [expireClaims],
+  evidence(incident) {
+    const { first, last, history, violation } = incident;
+    const key = history.blockedKeys?.get(last.attempt.operation);
+    if (key === undefined || violation.kind !== "claim-outlasts-client") return null;
+    return { facts: [waitFact(incident), `After ${name(first)}, ${claimText(key)}.`], attempts: [first, last] };
+  },
+};
+
+export const resumeAfterErrors: Repair = {
+  id: "resume-after-errors",
+  title: "let a retry finish what a failed request left behind",
+  code: "found the key without a response: continue the work, or start it again",
+  text: "The service works for new keys. So each retry fails because of something that the first request left: a stored error, an unfinished record, or a row that it inserts again.",
+  requires: "every retry of one key got a server error, while new keys were served",
+  evidence({ first, last, violation }) {
+    if (violation.kind !== "endless-errors") return null;
+    const fact = `${name(last)} still failed ${apart(first, last)} after the first request, while new keys were served.`;
+    return { facts: [fact], attempts: [first, last] };
   },
 };
 

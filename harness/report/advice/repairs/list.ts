@@ -3,7 +3,14 @@
 import type { InvariantId } from "../../../model/run/invariant.ts";
 import type { Repair } from "../repair.ts";
 import { endIdleSessions, recoverFromLostConnections } from "./availability.ts";
-import { doNotReplayFailures, endClaimOnError, expireClaims, retryAfterThrottling } from "./blocked-keys.ts";
+import {
+  doNotReplayFailures,
+  endClaimOnError,
+  expireClaims,
+  resumeAfterErrors,
+  retryAfterThrottling,
+  shortenClaims,
+} from "./blocked-keys.ts";
 import { keyPerOperation, noCallOnReplay, recordBeforeCall, recordEachCall, sameProviderPayload } from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { expectEarlyEvents } from "./early-events.ts";
@@ -162,7 +169,15 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "original-survives-rejection": [refusalKeepsRecord],
   "error-policy-is-kept": [endClaimOnError, doNotReplayFailures],
   "once-completed-always-completed": REFUSED,
-  "every-key-resolves": [retryThrottledCall, endIdleSessions, retryAfterThrottling, doNotReplayFailures, ...BLOCKED],
+  "every-key-resolves": [
+    retryThrottledCall,
+    endIdleSessions,
+    retryAfterThrottling,
+    doNotReplayFailures,
+    resumeAfterErrors,
+    shortenClaims,
+    ...BLOCKED,
+  ],
   "single-takeover": [],
   "zombie-is-fenced": [],
   "duplicates-cause-no-server-error": [doNotReplayFailures, handleDuplicateCollision],

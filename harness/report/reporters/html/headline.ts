@@ -1,5 +1,6 @@
 /** The first thing that a reader sees. A headline says what was observed, and never why it happened. */
 
+import { blockedText } from "../../../core/span-text.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { changedFields } from "../../request-difference.ts";
 import type { InvariantId, Story } from "../../story.ts";
@@ -101,10 +102,11 @@ function duplicated(_: ReportedViolation, { thing, effectCount, requests, otherT
   return `One ${thing} ${otherTable === undefined ? `was ${madeOf(thing)}` : "took effect"} ${oftenOf(effectCount)}`;
 }
 
-function unresolved({ kind }: ReportedViolation, { thing, requests }: Story): string {
+function unresolved({ kind, durationMs }: ReportedViolation, { thing, requests }: Story): string {
   if (kind === "endless-job") return "An accepted job did not end in time";
   if (kind === "lock-outlasts-lease" || kind === "key-outlasts-lease")
     return "A frozen request blocked others for longer than the lease";
+  if (kind === "claim-outlasts-client") return `The retries of one ${thing} are ${blockedText(durationMs)}`;
   const status = requests.at(-1)?.answer.status;
   return `The retries of one ${thing} got no final response${status ? `: the last one got ${status}` : ""}`;
 }

@@ -1,4 +1,5 @@
 /** What was promised and what was found, each in a few words. The evidence below has the whole responses. */
+import { blockedText } from "../../../core/span-text.ts";
 import type { ReportedViolation } from "../../report.ts";
 import type { Story } from "../../story.ts";
 import { isCut } from "./headline.ts";
@@ -66,6 +67,7 @@ function special(
 
 /** The figures of a violation in the words of the reader. Null: it has none. */
 function fromFigures({ kind, count, durationMs, expected }: ReportedViolation, thing: string): PromisedFound | null {
+  if (kind === "claim-outlasts-client") return { promised: expected, found: blockedText(durationMs) };
   if (durationMs !== undefined && kind !== "no-final-response")
     return { promised: expected, found: `still locked after ${timeText(durationMs)}` };
   if (count === undefined) return null;

@@ -1,0 +1,17 @@
+const UNITS = [
+  ["d", 86_400_000, 2],
+  ["h", 3_600_000, 1],
+  ["min", 60_000, 2],
+  ["s", 1_000, 1],
+] as const;
+
+/** A duration as people set it: `30 s`, `90 s`, `5 min`, `24 h`, `7 d`. */
+export function spanText(ms: number): string {
+  const [unit, size] = UNITS.find(([, one, least]) => ms >= 0.99 * least * one) ?? ["ms", 1];
+  return `${Number((ms / size).toFixed(unit === "h" ? 1 : 0))} ${unit}`;
+}
+
+/** For a key. `lastsMs`: how long its claim lasts, if that has an expiry. */
+export function blockedText(lastsMs: number | undefined): string {
+  return `blocked for ${lastsMs === undefined ? "ever" : spanText(lastsMs)}`;
+}

@@ -1,0 +1,83 @@
+/** Finds the rows that hold a key, and the times that the service wrote into them. */
+import { grouped } from "../../core/grouped.ts";
+import { FILE_TABLE } from "../../model/run/writes.ts";
+import { namesOfKey } from "../../model/target/key-forms.ts";
+import type { Attempt } from "../../model/target/operation.ts";
+import { type ChangeLog, type Commit, identityOf, type StoredRow, type Values } from "./change-log.ts";
+import { timesIn, type WrittenTime, withEarlierTimes } from "./written-times.ts";
+
+export interface ClaimRow extends StoredRow {
+  readonly log: ChangeLog;
+  /** When it last changed, by `Date.now()`. */
+  readonly writtenMs: number;
+  readonly times: readonly ClaimTime[];
+}
+
+interface ClaimTime extends WrittenTime {
+  readonly column: string;
+  /** When the service wrote this time, by `Date.now()`. */
+  readonly writtenMs: number;
+}
+
+interface Database {
+  readonly log: ChangeLog;
+  readonly commits: readonly Commit[];
+}
+
+/** Rows that were inserted with the key, as they are now or were at `untilMs`. A table with several of them is a log of the attempts. */
+export function claimRowsOf(databases: readonly Database[], attempt: Attempt, untilMs = Infinity): readonly ClaimRow[] {
+  if (!attempt.key) return [];
+  const names = namesOfKey(attempt.key);
+  const holdsKey = (values: Values): boolean => {
+    const text = Object.values(values).join(" ").toLowerCase();
+    return names.some((name) => text.includes(name));
+  };
+  const sent = JSON.stringify(attempt.request);
+  return databases.flatMap(({ log, commits }) => {
+    const rows = new Map<string, ClaimRow>();
+    for (const { atMs, changes } of commits) {
+      if (atMs > untilMs) break;
+      for (const { table, kind, before, after } of changes) {
+        if (table.name.startsWith(FILE_TABLE)) continue;
+        const identity = identityOf(table, before ?? after ?? {});
+        const known = rows.get(identity);
+        rows.delete(identity);
+        if (after === null || (known === undefined && (kind !== "insert" || !holdsKey(after)))) continue;
+        const row = { table, values: { ...known?.values, ...after } };
+        rows.set(identityOf(table, after), { ...row, log, writtenMs: atMs, times: timesOf(row, atMs, known) });
+      }
+    }
+    const present = [...rows.values()].flatMap((row) => {
+      const values = log.present === undefined || untilMs < Infinity ? row.values : log.present(row);
+      if (values === null) return [];
+      // A time that the client sent says nothing about the claim, and must stay as it is.
+      const times = timesOf({ ...row, values }, row.writtenMs, row).filter(({ text }) => !sent.includes(text));
+      return { ...row, values, times };
+    });
+    const byTable = grouped(present, ({ table }) => table.name);
+    return [...byTable.values()].flatMap((same) => (same.length === 1 ? same : []));
+  });
+}
+
+/** Makes the row look older, as if that time had passed. It rejects if the store refuses that. */
+export async function age({ log, table, values, times }: ClaimRow, ms: number): Promise<void> {
+  const cells = [...grouped(times, ({ column }) => column)].map(
+    ([column, own]) => [column, withEarlierTimes(values[column] ?? "", own, Math.ceil(ms / 1000))] as const,
+  );
+  if (cells.length > 0) await log.rewrite?.({ table, values }, Object.fromEntries(cells));
+}
+
+function timesOf({ table, values }: StoredRow, writtenMs: number, earlier?: ClaimRow): readonly ClaimTime[] {
+  return Object.entries(values).flatMap(([column, cell]) =>
+    table.primaryKey.includes(column)
+      ? []
+      : timesIn(cell ?? "", writtenMs).map(
+          (time) =>
+            earlier?.times.find((one) => one.column === column && one.text === time.text) ?? {
+              ...time,
+              column,
+              writtenMs,
+            },
+        ),
+  );
+}

@@ -1,0 +1,36 @@
+/**
+ * Learns a response that has the status of a success and means "still processing". A duplicate gets it while the first
+ * request is held before its effect, and no finished request or replay gets it. The words in it do not matter.
+ */
+import { parseJson } from "../../core/json.ts";
+import { matches, type ResponsePattern } from "../../model/target/contract.ts";
+import type { Outcome, Responded } from "../../model/target/operation.ts";
+
+/** A value with a digit may be an id or a time. */
+const STATE = /^\D{1,80}$/;
+const DEPTH_MAX = 3;
+
+/** `finished`: first responses and replays, of all operations. Null: nothing tells the duplicate's response from them. */
+export function stillProcessingIn(duplicate: Outcome, finished: readonly Outcome[]): ResponsePattern | null {
+  if (!isOk(duplicate) || finished.length === 0 || !finished.every(isOk)) return null;
+  const { status, body } = duplicate;
+  const fields = fieldsIn(parseJson(body.text), "", DEPTH_MAX).filter(({ value }) => STATE.test(value));
+  // A field that differs under any status is the better evidence.
+  const isOwn = (pattern: ResponsePattern): boolean => !finished.some((one) => matches(pattern, { ...one, status }));
+  const text = STATE.test(body.text) && !/[^\w\s.,:!]/.test(body.text) ? [{ pointer: "^(.*)$", value: body.text }] : [];
+  const byBody = [...fields, ...text].map((field) => ({ status, ...field })).find(isOwn);
+  return byBody ?? (finished.some((one) => one.status === status) ? null : { status });
+}
+
+function isOk(outcome: Outcome): outcome is Responded {
+  return outcome.kind === "responded" && outcome.status >= 200 && outcome.status < 300;
+}
+
+function fieldsIn(value: unknown, pointer: string, depth: number): readonly { pointer: string; value: string }[] {
+  if (typeof value === "string" || typeof value === "boolean")
+    return pointer ? [{ pointer, value: String(value) }] : [];
+  if (typeof value !== "object" || value === null || depth === 0) return [];
+  return Object.entries(value).flatMap(([key, inner]) =>
+    /^[\w-]+$/.test(key) ? fieldsIn(inner, `${pointer}/${key}`, depth - 1) : [],
+  );
+}

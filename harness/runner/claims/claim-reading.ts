@@ -1,0 +1,78 @@
+/** Reads from the watched stores when the claim of a key ends, and lets time pass for it. */
+
+import type { Claim } from "../../model/run/blocked-key.ts";
+import { REDIS_TABLE } from "../../model/run/writes.ts";
+import type { Attempt, Micros } from "../../model/target/operation.ts";
+import { age, type ClaimRow } from "../../probes/tables/claim-rows.ts";
+import type { GivenUp } from "../sending/retrying-client.ts";
+import type { Stage } from "../stage.ts";
+
+/** A time that is less far ahead of its write is the time of that write, perhaps rounded up. */
+const STAMP_MS = 1_000;
+
+export async function rowsOf({ state }: Stage, attempt: Attempt): Promise<readonly ClaimRow[]> {
+  return (await state.tables?.claimRows(attempt)) ?? [];
+}
+
+/**
+ * The rows as they were at the last retry, if a later fault may have freed the key: Redis may have lost it, and so may a
+ * store that is not watched. Otherwise null.
+ */
+export async function lostRowsOf(
+  stage: Stage,
+  { attempt, retriedAt }: GivenUp,
+  present: readonly ClaimRow[],
+): Promise<readonly ClaimRow[] | null> {
+  const agoMs = (stage.now() - retriedAt) / 1000;
+  if ((stage.state.healedAt ?? -Infinity) < performance.now() - agoMs) return null;
+  const earlier = (await stage.state.tables?.claimRows(attempt, Date.now() - agoMs)) ?? [];
+  const isLost = ({ table: { name } }: ClaimRow): boolean =>
+    name.startsWith(REDIS_TABLE) && !present.some(({ table }) => table.name === name);
+  return earlier.length === 0 || earlier.some(isLost) ? earlier : null;
+}
+
+/** Null: no watched row holds the key. `retriedAt`: when its last retry began. */
+export function claimIn(rows: readonly ClaimRow[], retriedAt: Micros, { now }: Pick<Stage, "now">): Claim | null {
+  const startMs = Date.now() - now() / 1000;
+  const times = rows.flatMap(({ table, times: own }) =>
+    own.map(({ ms, writtenMs }) => ({
+      table: table.name,
+      lastsMs: Math.round(ms - writtenMs),
+      at: Math.round((ms - startMs) * 1000),
+    })),
+  );
+  // A retry may stamp the row with its own time.
+  const ahead = times.filter(({ at, lastsMs }) => at > retriedAt && lastsMs > STAMP_MS);
+  const [next] = ahead.sort((one, other) => one.at - other.at);
+  const table = next?.table ?? rows[0]?.table.name;
+  if (table === undefined) return null;
+  return {
+    table,
+    ...(next && { expiry: { lastsMs: next.lastsMs, at: next.at } }),
+    hasStart: ahead.length < times.length,
+  };
+}
+
+/** Moves the times in the rows back. False: there are none, or a row kept one, as it does with a trigger that sets it. */
+export async function ageClaim(
+  stage: Stage,
+  attempt: Attempt,
+  rows: readonly ClaimRow[],
+  ms: number,
+): Promise<boolean> {
+  const timed = rows.map(withoutTtl).filter(({ times }) => times.length > 0);
+  if (timed.length === 0 || timed.some(({ log }) => log.rewrite === undefined)) return false;
+  // The next reading shows a row that refused the change.
+  for (const row of timed) await age(row, ms).catch(() => undefined);
+  const after = (await rowsOf(stage, attempt)).map(withoutTtl);
+  return timed.every((row) => {
+    const same = after.find(({ log, table }) => log === row.log && table.name === row.table.name);
+    return same === undefined || same.times.every((time, index) => time.ms < (row.times[index]?.ms ?? 0) - ms / 2);
+  });
+}
+
+/** Redis itself keeps to a TTL, so there is nothing to try. */
+function withoutTtl(row: ClaimRow): ClaimRow {
+  if (!row.table.name.startsWith(REDIS_TABLE)) return row;
+  return { ...row, times: row.times.filter(({ column }) => column !== "expires_at") };
+}

@@ -1,0 +1,78 @@
+/**
+ * Finds out what becomes of the keys whose clients gave up. It waits for a claim that ends soon. Any other claim gets older
+ * by the longest time that a client waits, because a lease in the code shows in no row. Then the client retries once more.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { settleAll } from "../../core/settle-all.ts";
+import type { Claim } from "../../model/run/blocked-key.ts";
+import { endsInTime } from "../../model/run/retry-policy.ts";
+import { CLAIM_MS_MAX, RESOLVE_MARGIN_MS, RETRY_MS } from "../../model/run/tolerances.ts";
+import { askUntilFinal, type GivenUp } from "../sending/retrying-client.ts";
+import type { Stage } from "../stage.ts";
+import { ageClaim, claimIn, lostRowsOf, rowsOf } from "./claim-reading.ts";
+
+/** How long the end of a run waits for an expiry. */
+const WAIT_MS_MAX = { usual: 60_000, quick: 4_000 };
+/** The last retries of many keys come together, so each client pauses for this long. */
+const PAUSE_MS = 500;
+
+type InTurn = (work: () => Promise<boolean>) => Promise<boolean>;
+
+/** Waits until all clients of the environment are done, or stops them at once. Call it before the last reading. */
+export async function endClients(stage: Stage, isAtOnce: boolean): Promise<void> {
+  const givenUp = await stage.background.end(isAtOnce);
+  if (isAtOnce) return;
+  // Each change of a claim takes a connection, so they take turns.
+  let turn: Promise<unknown> = Promise.resolve();
+  const inTurn: InTurn = (work) => {
+    const done = turn.then(work);
+    turn = done.catch(() => undefined);
+    return done;
+  };
+  await settleAll(givenUp.map((one) => follow(stage, one, inTurn)));
+}
+
+async function follow(stage: Stage, givenUp: GivenUp, inTurn: InTurn): Promise<void> {
+  const { client, attempt, retriedAt: gaveUpAt } = givenUp;
+  const patienceMs = patienceOf(givenUp);
+  const { now, journal, background } = stage;
+  const { signal } = client;
+  let retriedAt = gaveUpAt;
+  const resolves = async (limitMs: number): Promise<boolean> => {
+    const last = await askUntilFinal({ ...client, limitMs, pauseMs: () => PAUSE_MS });
+    retriedAt = last?.invokedAt ?? retriedAt;
+    return last === null;
+  };
+  const record = (claim: Claim | null, agedMs?: number): void => {
+    if (signal.aborted) return;
+    const { scenario, operation } = attempt;
+    const key = { operation, gaveUpAt, ...(claim && { claim }), ...(agedMs !== undefined && { agedMs }) };
+    journal.record({ type: "claim", at: now(), scenario, key });
+  };
+  let rows = await rowsOf(stage, attempt);
+  const lost = await lostRowsOf(stage, givenUp, rows);
+  let claim = claimIn(lost ?? rows, retriedAt, stage);
+  const isDue = claim?.expiry !== undefined && endsInTime(claim.expiry.lastsMs);
+  if (patienceMs === null || (lost !== null && !isDue)) return record(claim);
+  const waitsUntil = now() + WAIT_MS_MAX[background.isQuick ? "quick" : "usual"] * 1000;
+  while (claim?.expiry !== undefined && endsInTime(claim.expiry.lastsMs)) {
+    if (claim.expiry.at > waitsUntil) return record(claim);
+    const leftMs = Math.max(0, (claim.expiry.at - now()) / 1000 + RETRY_MS);
+    await sleep(leftMs, undefined, { signal }).catch(() => undefined);
+    if (await resolves(RESOLVE_MARGIN_MS)) return;
+    rows = await rowsOf(stage, attempt);
+    claim = claimIn(rows, retriedAt, stage);
+  }
+  const isAged = await inTurn(async () => !signal.aborted && ageClaim(stage, attempt, rows, patienceMs));
+  // A job of the service may have to free the key first.
+  await resolves(isAged ? RESOLVE_MARGIN_MS : 0);
+  record(claim, isAged ? patienceMs : undefined);
+}
+
+/** By when the key must be free. Null: the client's own wait has decided that, or a retry may come after the retention. */
+function patienceOf({ client: { contract, patienceMs }, beganAt, retriedAt }: GivenUp): number | null {
+  const { leaseMs, retentionMs } = contract;
+  const ms = leaseMs === "undocumented" ? CLAIM_MS_MAX : leaseMs;
+  const hasWaited = leaseMs === "undocumented" ? patienceMs !== undefined : retriedAt - beganAt >= leaseMs * 1000;
+  return hasWaited || (retentionMs !== "undocumented" && retentionMs < CLAIM_MS_MAX + ms) ? null : ms;
+}

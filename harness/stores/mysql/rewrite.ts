@@ -1,0 +1,18 @@
+/** Changes cells of one row of the run's own database. */
+import type { RowRewrite } from "../../probes/tables/change-log.ts";
+import { updateStatement } from "../update-statement.ts";
+import { MysqlSession } from "./session.ts";
+
+/** A row that stays locked for longer keeps its values. */
+const LOCK_MS = 2_000;
+
+const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
+
+export function rewriteAt(url: string, signal: AbortSignal): RowRewrite {
+  return async (row, cells) => {
+    await using session = await MysqlSession.open(url, { statementMs: LOCK_MS, signal });
+    // The log shows a `timestamp` in UTC.
+    await session.query("set time_zone = '+00:00', sql_mode = 'NO_BACKSLASH_ESCAPES'");
+    await session.query(updateStatement(row, cells, { table: quoted(row.table.name), name: quoted }));
+  };
+}

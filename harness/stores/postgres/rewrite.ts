@@ -1,0 +1,17 @@
+/** Changes cells of one row of the run's own database. */
+import type { RowRewrite } from "../../probes/tables/change-log.ts";
+import { updateStatement } from "../update-statement.ts";
+import { PostgresSession, statementLimit } from "./session.ts";
+
+/** A row that stays locked for longer keeps its values. */
+const LOCK_MS = 2_000;
+
+const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+export function rewriteAt(url: string, signal: AbortSignal): RowRewrite {
+  return async (row, cells) => {
+    const table = row.table.name.split(".").map(quoted).join(".");
+    await using session = await PostgresSession.open(url, { statementMs: LOCK_MS, signal });
+    await session.query(`${statementLimit(LOCK_MS)}; ${updateStatement(row, cells, { table, name: quoted })}`);
+  };
+}

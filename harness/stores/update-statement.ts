@@ -1,0 +1,22 @@
+/** The statement that gives some cells of one row other values. Every SQL store converts a text to the type of its column. */
+import type { StoredRow } from "../probes/tables/change-log.ts";
+import { sqlText } from "./written-row.ts";
+
+interface Spelling {
+  /** As SQL needs it. */
+  readonly table: string;
+  name(column: string): string;
+}
+
+export function updateStatement(
+  { table, values }: StoredRow,
+  cells: Readonly<Record<string, string>>,
+  { table: name, name: quoted }: Spelling,
+): string {
+  const equal = ([column, value]: readonly [string, string | null]): string[] =>
+    value === null ? [] : [`${quoted(column)} = ${sqlText(value)}`];
+  const isKey = (column: string): boolean =>
+    table.primaryKey.length > 0 ? table.primaryKey.includes(column) : table.columns[column] === "other";
+  const where = Object.entries(values).filter(([column]) => isKey(column));
+  return `update ${name} set ${Object.entries(cells).flatMap(equal).join(", ")} where ${where.flatMap(equal).join(" and ")}`;
+}
