@@ -4,7 +4,7 @@
  */
 
 import { mkdir } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { filledIn } from "../core/placeholder.ts";
 import { settleAll } from "../core/settle-all.ts";
 import type { SqliteControls } from "../model/run/controls.ts";
@@ -21,6 +21,7 @@ import { endInWords } from "./exit-in-words.ts";
 import type { Links } from "./links.ts";
 import { warnOfLiveKeys } from "./live-keys.ts";
 import { LockWaits } from "./lock-waits.ts";
+import { otherServersOf } from "./other-servers.ts";
 import { checkEnvironment } from "./platform.ts";
 import { Preparation } from "./preparation.ts";
 import { SCRATCH_PREFIX, servePauses, socketOf } from "./process/pause-socket.ts";
@@ -200,6 +201,14 @@ async function startTarget(
   const sqlite = sqliteFile && (await options.sqliteControls?.(filledIn(sqliteFile.path, names), sqliteFile.isGuess));
   return {
     ...given,
+    ...(stack === null && {
+      folder: {
+        path: shared.directory,
+        logs: options.stage === "calm" ? options.logs : dirname(options.logs),
+        readyMs: Date.now(),
+      },
+      otherServers: await otherServersOf(start, replicas[0].process.pid),
+    }),
     names: withUrlParts(names),
     urls: replicas.map(({ url }) => url),
     http2Urls: replicas.flatMap(({ http2Url }) => (http2Url === null ? [] : [http2Url])),

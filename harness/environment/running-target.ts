@@ -16,6 +16,15 @@ import type { Supervision } from "./process/supervision.ts";
 import type { StatementFailpoints } from "./statement-failpoints.ts";
 import type { Workers } from "./work/workers.ts";
 
+/** The folder in which the processes of a service run. All environments of a run have the same. */
+export interface ServiceFolder {
+  readonly path: string;
+  /** The folder for the logs of all environments. */
+  readonly logs: string;
+  /** When the service was ready for its first request, by `Date.now()`. */
+  readonly readyMs: number;
+}
+
 export interface RunningTarget {
   readonly urls: readonly URL[];
   readonly http2Urls: readonly URL[];
@@ -31,6 +40,10 @@ export interface RunningTarget {
   readonly databases: Readonly<Record<string, string>>;
   /** The services of a compose stack that look like stores of other kinds, such as MongoDB. */
   readonly unknownStores?: readonly string[];
+  /** The same for a service outside of a stack, each with its sign: `MongoDB (MONGO_URL)`. */
+  readonly otherServers?: readonly string[];
+  /** Left out if Idemproof did not start the target, or started it in containers. */
+  readonly folder?: ServiceFolder | undefined;
   /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
   readonly names: Readonly<Record<string, string>>;
   /** Connects to the environment's databases, to ask which session blocks which. */

@@ -4,7 +4,7 @@ import { counted } from "./reporters/counted.ts";
 import { countText } from "./reporters/load-words.ts";
 import { isQuestion, questionLines } from "./reporters/questions.ts";
 import { remarkText, unjudgedRemarks } from "./reporters/remarks.ts";
-import { namedPlaces } from "./reporters/watched-text.ts";
+import { namedPlaces, tablesAndFiles } from "./reporters/watched-text.ts";
 
 export type Watched = NonNullable<LoadReport["watched"]>;
 export type Warning = NonNullable<LoadReport["weakEvidence"]>[number];
@@ -38,9 +38,15 @@ export function joinedWarnings(all: readonly Warning[]): Warning[] {
 }
 
 /** For a headline. Such as `2 tables`, `stripe`, `the effects query`. */
-export function placesOf({ tables, dependencies, queries }: Watched): readonly string[] {
+export function placesOf({ tables: all, dependencies, queries }: Watched): readonly string[] {
+  const [tables, files] = tablesAndFiles(all);
   const named = counted(tables.length, "table");
-  return [...(tables.length > 0 ? [named] : []), ...dependencies, ...queries.map((name) => `the ${name} query`)];
+  return [
+    ...(tables.length > 0 ? [named] : []),
+    ...(files.length > 0 ? ["files"] : []),
+    ...dependencies,
+    ...queries.map((name) => `the ${name} query`),
+  ];
 }
 
 /** The lines below the headline. A report of an earlier release has none. */

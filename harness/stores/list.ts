@@ -7,6 +7,7 @@ import { redis } from "./redis/store.ts";
 import { type FileContext, pathOf, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
 import type { ChangeLogOptions, SqlAccess, Store } from "./store.ts";
 
+export { openFileLog } from "./files/open-log.ts";
 export { sqliteLogs } from "./sqlite/file-logs.ts";
 export { sqliteControls } from "./sqlite/refused-writes.ts";
 

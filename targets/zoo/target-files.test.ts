@@ -29,6 +29,7 @@ const WITHOUT_FAULTS: readonly string[] = [
   "original-headers-lost",
   "process-local-store",
   "rate-limit-stored",
+  "receipt-appended-again",
   "rejection-overwrites-record",
   "scope-by-token",
   "scope-without-caller",
@@ -61,6 +62,10 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
         { ...operation, large: { headers: { "lab-answer-bytes": "16384" } } },
       ]),
     ),
+  }),
+  "receipt-appended-again": (file) => ({
+    ...file,
+    start: { ...startOf(file), env: { ...startOf(file).env, RECEIPTS: "${scratch}/receipts" } },
   }),
   // Its ledger is correct, so only a total shows the defect.
   "total-per-delivery": (file) => ({

@@ -56,7 +56,7 @@ export function socketsOfRun(): ReadonlySet<string> {
   return new Set((children.get(process.ppid) ?? []).filter(isReaper).flatMap(below).flatMap(socketsOf));
 }
 
-function socketsOf(pid: number): readonly string[] {
+export function socketsOf(pid: number): readonly string[] {
   return idsIn(`/proc/${pid}/fd`).flatMap((descriptor) => {
     const link = orElse(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`), "");
     return /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? [];

@@ -44,7 +44,9 @@ export function factsOf(
       // A load ties a row before all responses have come, so only a marker is sure to tie it.
       if (evidence.isOfLoad)
         return [id, isTied && same.every(([, one]) => one.traits.has("marker")) ? null : new Map()];
-      if (!evidence.hasWindows || isTied) return [id, null];
+      // A change that names no operation may be that of another environment.
+      const isShared = same.some(([, { traits }]) => traits.has("shared-folder"));
+      if (!evidence.hasWindows || isTied || isShared) return [id, null];
       const [[, site]] = same;
       const book = (): Bookings | null => booked(new Map(same), evidence.environments, evidence.isCounted(site));
       return [id, evidence.memory.bookingsOf(site, book)];

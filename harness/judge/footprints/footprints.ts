@@ -14,6 +14,7 @@ import {
 } from "../../model/run/writes.ts";
 import { extended } from "../extended.ts";
 import { factsOf } from "./facts.ts";
+import { samplesIn } from "./files.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount, withoutDoubledUnit } from "./measures.ts";
 import { Memory } from "./memory.ts";
@@ -37,7 +38,7 @@ export interface Learned {
 export function learnedFrom(history: RunHistory, memory = new Memory()): Learned | null {
   const readings = [...(history.tables?.values() ?? [])];
   if (readings[0] === undefined || history.run?.isRelated) return null;
-  const samples = readings.flatMap((reading) => reading.samples);
+  const samples = samplesIn(readings);
   const uses = usesByScenario(history, samples, memory);
   return { uses, footprints: footprintsOf(history, uses, samples, readings[0], memory), rules: readings[0].rules };
 }

@@ -1,4 +1,5 @@
 /** What one clean operation writes to each table and column. The samples show it. */
+
 import { CLEAN_SAMPLES_MIN, SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import {
   isInRedis,
@@ -13,6 +14,7 @@ import {
   type Write,
   writeOf,
 } from "../../model/run/writes.ts";
+import { isStrayFile } from "./files.ts";
 import { type RowStates, rowStatesOf } from "./row-states.ts";
 import { amountOf, type CleanWrites, type Standard, standardOf } from "./standard.ts";
 import { isControl, type WrittenUse } from "./written-uses.ts";
@@ -63,9 +65,9 @@ export function measuresOf(
 ): Measure[] {
   const written = [...samples.filter(({ kind }) => kind !== "other"), ...uses.filter((use) => use.isComparable)];
   const sites = new Map([...written.flatMap(({ writes }) => writes), ...others].map((one) => [idOf(one), one]));
-  const measures = [...sites.values()].map((site) =>
-    recall(site, () => measureOf(site, samples, uses, rules && answerFor(site, rules))),
-  );
+  const measures = [...sites.values()]
+    .filter((site) => !isStrayFile(site, samples))
+    .map((site) => recall(site, () => measureOf(site, samples, uses, rules && answerFor(site, rules))));
   // The rows that an operation inserts stand for what else happens to rows of that table.
   return measures.filter((one) => one.kind === "sum" || !(isOfOwnRows(one, measures) || beginsSum(one, measures)));
 }

@@ -1,6 +1,6 @@
 /** Finds a write that is there, but larger or smaller than that of an equal request. */
 import type { Tally } from "../../model/run/tally.ts";
-import { lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
+import { lineFor, rowWordsOf, type TableRules, writeOf } from "../../model/run/writes.ts";
 import { isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
@@ -13,7 +13,7 @@ import { isControl, type WrittenUse } from "./written-uses.ts";
  */
 export function otherAmountAt(part: Part, use: WrittenUse, footprint: Footprint, rules: TableRules): readonly Tally[] {
   const difference = isSimple(part, use, footprint) ? differenceAt(part, use) : null;
-  if (difference === null) return [];
+  if (difference === null || part.traits.has("shared-file")) return [];
   const { what, expected, found, isWhole } = difference;
   const share = found / expected;
   return [
@@ -48,6 +48,7 @@ function isSimple(part: Part, use: WrittenUse, { main, parts }: Footprint): bool
 function differenceAt(part: Part, use: WrittenUse) {
   const { name, kind, unit, copied } = part;
   const write = writeOf(part, use.writes);
+  const [, rows] = rowWordsOf(part.table);
   const booking = part.bookings?.get(use);
   // A window adds up the transactions that name no operation.
   const isPartOfIt = part.bookings !== null && (write?.commits ?? 0) < part.commits;
@@ -57,7 +58,7 @@ function differenceAt(part: Part, use: WrittenUse) {
     const amount = write?.amount;
     if (copied === null || amount === undefined || write?.commits !== part.commits || isNear(amount, copied))
       return null;
-    return { what: `the amount in the rows of ${name}`, expected: copied, found: amount, isWhole: false };
+    return { what: `the amount in the ${rows} of ${name}`, expected: copied, found: amount, isWhole: false };
   }
   const isMultiple = found / unit > 1 && isNear(Math.round(found / unit), found / unit);
   if (kind === "sum")
@@ -68,7 +69,7 @@ function differenceAt(part: Part, use: WrittenUse) {
   const areCopies = isMultiple && !hasUnusual && copied !== null && isNear(write?.amount ?? 0, (copied * found) / unit);
   const isWhole = kind === "rows" && (found < unit || areCopies);
   return {
-    what: `the number of rows ${kind === "rows" ? "in" : "changed in"} ${name}`,
+    what: `the number of ${rows} ${kind === "rows" ? "in" : "changed in"} ${name}`,
     expected: unit,
     found,
     isWhole,

@@ -3,7 +3,7 @@ import type { Question } from "../../model/run/footprint.ts";
 import { dependencyLine, safeLine } from "../../model/run/outbound.ts";
 import { measureName, type RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { choicesFor, lineFor } from "../../model/run/writes.ts";
+import { choicesFor, lineFor, rowWordsOf } from "../../model/run/writes.ts";
 import { waitsForLaterRun } from "./keyless-differences.ts";
 import type { Difference } from "./related-difference.ts";
 import type { GroupEvidence } from "./related-evidence.ts";
@@ -152,7 +152,7 @@ function amountsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTria
     if (typeof value === "number") return `${value}${measure.has("hours") ? " hours from now" : ""}`;
     return value === undefined ? "empty" : isHashed(value) ? `a text with the hash ${value}` : `"${value}"`;
   };
-  const things = source === "call" ? "calls to" : source === "read" ? "items in" : "rows in";
+  const things = source === "call" ? "calls to" : source === "read" ? "items in" : `${rowWordsOf(place)[1]} in`;
   const count = `the number of ${source === "response" ? place : `${things} ${place}`}`;
   const value = measure.has("shared")
     ? `the number of repeated values in ${measureName(evidence.siteOf(measure))}`

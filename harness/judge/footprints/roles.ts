@@ -2,7 +2,8 @@
  * Decides what each write of a footprint is. A request log and a usage row that is billed with every retry look alike, so
  * only evidence or the target file decides. Without either, the write is `unclear`, and a deviation raises a question.
  */
-import { baseNameOf, isInRedis, isListed, type TableRules } from "../../model/run/writes.ts";
+import { baseNameOf, isFile, isInRedis, isListed, type TableRules } from "../../model/run/writes.ts";
+import { isNamedAsSideFile } from "./files.ts";
 import { isLikelyEffect, isLikelyMain, isLikelyOrder } from "./guesses.ts";
 import { areTogether, isOfOwnRows, type Measure } from "./measures.ts";
 import { senseOfColumn } from "./usual-names.ts";
@@ -56,7 +57,7 @@ export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: 
   const candidates = left.filter((one) => !one.isOptional && !isOfOwnRows(one, all));
   const hasKeyRecord = [...excluded.values()].includes("key record");
   const proved = candidates.filter(
-    (one) => isCounted(one) || isQueried(one) || canBeMain(one, candidates, hasKeyRecord),
+    (one) => isCounted(one) || isQueried(one) || (!isNamedAsSideFile(one) && canBeMain(one, candidates, hasKeyRecord)),
   );
   const main = mainOf(
     proved.length > 0 || !mayGuess ? proved : candidates.filter((one) => isLikelyMain(one, left)),
@@ -67,7 +68,9 @@ export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: 
     if (exclusion) return exclusion;
     if (isCounted(one)) return "effect";
     if (isQueried(one)) return "query";
-    return (one === main && proved.length > 0) || isEffect(one, main) ? "effect" : "unclear";
+    return (one === main && proved.length > 0) || (!isNamedAsSideFile(one) && isEffect(one, main))
+      ? "effect"
+      : "unclear";
   };
   const parts = all.map((one): Part => {
     const role = roleOf(one);
@@ -108,7 +111,9 @@ function exclusionOf(measure: Facts, all: readonly Facts[], rules: TableRules, m
 }
 
 /** The response names the row. A log may give its id to a response too, but it holds no values of the operation. */
-function isResult({ traits, isPerAttempt }: Measure): boolean {
+function isResult(measure: Measure): boolean {
+  const { traits, isPerAttempt } = measure;
+  if (isNamedAsSideFile(measure)) return false;
   const hasContent = traits.has("marker") || traits.has("amount");
   return traits.has("in-response") && (!isPerAttempt || (hasContent && !traits.has("request")));
 }
@@ -118,7 +123,10 @@ function isLog(measure: Facts): boolean {
   const { traits, kind, isPerAttempt, isByOthers } = measure;
   if (isResult(measure) || (kind === "sum" && traits.has("amount"))) return false;
   if (isByOthers && (isPerAttempt || measure.isOptional)) return true;
-  return traits.has("request") && (isPerAttempt || !(traits.has("with-key") || traits.has("marker")));
+  return (
+    traits.has("request") &&
+    (isPerAttempt || isFile(measure.table) || !(traits.has("with-key") || traits.has("marker")))
+  );
 }
 
 /** What expires is a cache, a lock, or a rate limit. Only a steady count of operations or amounts may be a quota. */
@@ -163,6 +171,7 @@ function mainOf(candidates: readonly Facts[], isQueried: (one: Facts) => boolean
   };
   const first = (one: Facts) => [
     isQueried(one),
+    !isFile(one.table),
     !isInRedis(one),
     isResult(one),
     !one.traits.has("late"),

@@ -5,6 +5,7 @@ import type { WrittenUse } from "./written-uses.ts";
 /** As in a run, an operation without a key that is stopped at a call may leave out what has no amount. */
 export function mayLackWrite(use: WrittenUse, part: Part, footprint: Footprint): boolean {
   const hasAmount = part.kind === "sum" || (part.kind === "rows" && part.traits.has("quantity"));
+  if (part.traits.has("shared-file")) return true;
   return (use.mayBeCutAtCall && !hasAmount) || rowMayLack(use, part, footprint);
 }
 

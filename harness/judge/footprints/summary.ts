@@ -1,8 +1,17 @@
 /** Says for the report which tables a run judged, which it could not judge, and what the samples alone leave open. */
+
 import { counted } from "../../core/counted.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import { type Question, WATCH_LOST, type WatchedTables } from "../../model/run/footprint.ts";
-import { choicesFor, isListed, LOST_STREAM, type TableReading, type TableRules } from "../../model/run/writes.ts";
+import {
+  choicesFor,
+  isListed,
+  LOST_STREAM,
+  rowWordsOf,
+  type TableReading,
+  type TableRules,
+} from "../../model/run/writes.ts";
+import { sharingOf, unnoticedLosses, unwrittenFiles } from "./files.ts";
 import type { Footprint, Part } from "./roles.ts";
 
 const JUDGED = ["effect", "unclear", "query"];
@@ -29,10 +38,19 @@ export function summaryOf(
       const isRestless = all.some(({ part }) => isListed([name], part) && part.isRestless);
       const why = isRestless
         ? "the work after the responses still wrote to it at the end of the run"
-        : "something else writes to it too";
+        : (all.flatMap(({ part }) => (isListed([name], part) && sharingOf(part)) || [])[0] ??
+          "something else writes to it too");
       const what = judged.some((part) => isListed([name], part)) ? "checked only for duplicates" : "not checked";
       return `tables.count: ${name} was ${what}, because ${why}`;
     });
+  const unwritten = hasStream
+    ? unwrittenFiles(
+        rules,
+        all.map(({ part }) => part),
+      )
+    : [];
+  const isUnchanged = (name: string): boolean => footprints.get(name)?.parts.every(isAside) ?? false;
+  const elsewhere = unseen.flatMap(({ name, isBlind }) => (isBlind && isUnchanged(name) ? name : []));
   const noEffect = (some: typeof unseen) => (some.length === 0 ? [] : [noEffectOf(some.map(({ name }) => name))]);
   // A stream that is lost early leaves no samples.
   const isLost = readings.some(
@@ -41,8 +59,20 @@ export function summaryOf(
   return {
     // A run that can only ask has watched nothing that could fail it.
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
-    omitted: [...new Set(readings.flatMap(({ omitted }) => omitted)), ...unjudged, ...noEffect(unseen)],
-    blindSpots: [...unjudged, ...noEffect(unseen.filter(({ isBlind }) => isBlind)), ...(isLost ? [WATCH_LOST] : [])],
+    omitted: [
+      ...new Set(readings.flatMap(({ omitted }) => omitted)),
+      ...unjudged,
+      ...unwritten,
+      ...unnoticedLosses(judged),
+      ...noEffect(unseen),
+      ...(elsewhere.length === 0 ? [] : [elsewhereOf(elsewhere)]),
+    ],
+    blindSpots: [
+      ...unjudged,
+      ...unwritten,
+      ...noEffect(unseen.filter(({ isBlind }) => isBlind)),
+      ...(isLost ? [WATCH_LOST] : []),
+    ],
     footprints: all.map(({ operation, part }) => ({ operation, name: part.name, role: part.role, seen: seenOf(part) })),
     warnings: [...footprints].flatMap(([operation, footprint]) => {
       // A guess rests on a name, so it must not remove the question.
@@ -61,22 +91,33 @@ function noEffectOf(endpoints: readonly string[]): string {
   return `no table shows an effect of ${endpoints.join(", ")}: check that the service writes to the watched database. If it does, send \${operation} in a field that is stored, or name the table in tables.count`;
 }
 
+function isAside({ role }: Part): boolean {
+  return role === "log" || role === "background";
+}
+
+function elsewhereOf(endpoints: readonly string[]): string {
+  return `${endpoints.join(", ")} succeeded and changed no watched data: the service keeps that in its own memory, or in a store that is not watched`;
+}
+
 function seenOf(part: Part): string {
   if (part.role === "background") return "changes that requests do not explain";
   if (part.isOptional) return part.isPerAttempt ? "a change for each retry" : "a change for some operations";
   return `${amountInWords(part)} for each ${part.isPerAttempt ? "attempt" : "operation"}`;
 }
 
-export function amountInWords({ kind, unit, commits }: Part): string {
+export function amountInWords({ table, kind, unit, commits }: Part): string {
   if (unit === null) return counted(commits, "change");
   if (kind === "sum") return unit > 0 ? `+${unit}` : String(unit);
-  return counted(unit, { rows: "row", deleted: "deleted row", state: "changed row" }[kind]);
+  const [one, several] = rowWordsOf(table);
+  const how = { rows: "", deleted: "deleted ", state: "changed " }[kind];
+  return counted(unit, `${how}${one}`, `${how}${several}`);
 }
 
 /** `isBlind`: nothing shows an effect of the operation. */
 function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: TableRules): Question | null {
   const { name, isPerAttempt, isOptional } = part;
   const role = part.isGuessed ? "unclear" : part.role;
+  const sharing = sharingOf(part);
   const ask = (harms: Question["harms"], message: string): Question => ({
     name,
     harms,
@@ -94,7 +135,9 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
   ) {
     return ask(
       ["twice", "lost"],
-      `each request changes ${name}, and so does something else, so its changes could not be counted`,
+      sharing === null
+        ? `each request changes ${name}, and so does something else, so its changes could not be counted`
+        : `each request changes ${name}, but its changes could not be counted, because they name no operation and ${sharing}`,
     );
   }
   if (role === "background" && part.isRestless && !part.isCounted) {

@@ -1,7 +1,15 @@
 /** Counts the executions of one operation at each place of its footprint. */
 
 import type { Tally } from "../../model/run/tally.ts";
-import { baseNameOf, isInRedis, lineFor, type TableRules, writeOf } from "../../model/run/writes.ts";
+import {
+  baseNameOf,
+  isFile,
+  isInRedis,
+  lineFor,
+  rowWordsOf,
+  type TableRules,
+  writeOf,
+} from "../../model/run/writes.ts";
 import { possibleExecutions, provedExecutions, settledAmountOf } from "./executions.ts";
 import { unfinishedAt } from "./late-writes.ts";
 import { areTogether, isOfOwnRows } from "./measures.ts";
@@ -58,7 +66,9 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       (!isMain && mayCountTries) ||
       (!isMain && isMissing && mayRightlyLack(part, use, footprint));
     // What a job writes about every sample, it must write about this operation. A cursor moves once for a whole batch.
-    const isAboutIt = part.kind === "rows" || (part.kind !== "sum" && part.traits.has("named"));
+    // A crash may take the buffer of a file with it.
+    const isAboutIt =
+      !isFile(part.table) && (part.kind === "rows" || (part.kind !== "sum" && part.traits.has("named")));
     const isDue = isLate && isMissing && isAboutIt && !part.isPerAttempt && !part.isUneven && !isKeyRecord;
     const permit = lineFor(isMissing && !isLate ? "sometimes" : "ignore", context.rules, part.name);
     const tally = {
@@ -159,10 +169,11 @@ function amountsOf(part: Part, use: WrittenUse, { least, most }: Range): NonNull
     const commits = executions === null || part.isOptional ? found : executions * part.commits;
     return { what: `the number of changes to ${name}`, expected: String(part.commits), found: String(commits) };
   }
-  const rows = { rows: "rows in", deleted: "rows deleted from", state: "rows changed in" };
+  const [, rows] = rowWordsOf(part.table);
+  const where = { rows: "in", deleted: "deleted from", state: "changed in" };
   const isTied = executions === null || (write !== undefined && !part.bookings?.has(use));
   return {
-    what: kind === "sum" ? `the change to ${name}` : `the number of ${rows[kind]} ${name}`,
+    what: kind === "sum" ? `the change to ${name}` : `the number of ${rows} ${where[kind]} ${name}`,
     expected: String(unit),
     found: String(isTied ? amountOf(part, write) : Number((executions * unit).toPrecision(10))),
   };

@@ -8,6 +8,8 @@ export interface Step extends Span {
   /** Its amount or its state is not that of an operation. A job may have made it, or a failed attempt. */
   readonly isOdd: boolean;
   readonly amount: number;
+  /** It may stand for any number of transactions. */
+  readonly isMerged: boolean;
 }
 
 /** `measures`: those of all operations that write there. */
@@ -21,7 +23,7 @@ export function stepsAt(site: Site, measures: readonly Measure[], untied: readon
     for (const span of spans) {
       for (let made = 0; made < Math.abs(count ?? 1); made += 1) {
         if (count !== null && count < 0) undone.push(span);
-        else steps.push({ ...span, isOdd: count === null, amount: write.net });
+        else steps.push({ ...span, isOdd: count === null, amount: write.net, isMerged });
       }
     }
   }

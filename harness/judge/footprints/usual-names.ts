@@ -1,5 +1,5 @@
 /** Classifies tables and columns by their usual names. A name may only turn a question into a failure. */
-import { baseNameOf } from "../../model/run/writes.ts";
+import { baseNameOf, FILE_TABLE, isFile } from "../../model/run/writes.ts";
 
 const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
 
@@ -33,7 +33,7 @@ export type TableSense = "keys" | "housekeeping" | "log" | "maybe-log" | "effect
 
 export function senseOfTable(table: string): TableSense {
   if (table.startsWith("message:")) return "effect";
-  const name = spelled(table);
+  const name = spelled(isFile(table) ? table.slice(FILE_TABLE.length).replace(/\W+/g, "_") : table);
   if (KEY_TABLE.test(name)) return "keys";
   if (LOG.test(name)) return "log";
   if (HOUSEKEEPING.test(name)) return "housekeeping";

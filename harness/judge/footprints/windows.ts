@@ -165,7 +165,7 @@ class Books {
   }
 
   #bookingOf(use: WrittenUse, window: number): Booking {
-    const isDoubtful = this.#odd.some((step) => overlap(step, spanOf(use)));
+    const isDoubtful = this.#odd.some((step) => step.isMerged || overlap(step, spanOf(use)));
     return this.#bookings.get(use) ?? { surplus: 0, lacking: 0, window, isDoubtful };
   }
 

@@ -1,4 +1,5 @@
 /** The core promise: however often a client retries, the operation takes effect at most once. */
+
 import { counted } from "../../core/counted.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import {
@@ -10,6 +11,7 @@ import {
   withoutGroundTruth,
 } from "../../model/run/invariant.ts";
 import type { Tally } from "../../model/run/tally.ts";
+import { isFile } from "../../model/run/writes.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import { nothingRemembered } from "../evidence/reference-use.ts";
 import { hasResponse, isServerError, isSuccess, name, names, withinRetention } from "../evidence/responses.ts";
@@ -68,7 +70,7 @@ function perOperation(history: History, { use: { reference, attempts }, may }: E
     harm: "twice",
     message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${named}${windowText(tally)}`,
     expected: `at most ${counted(may, "effect")}`,
-    actual: `${found} effects in the database`,
+    actual: `${found} effects in ${isFile(tally.site) ? tally.site : "the database"}`,
   });
 }
 

@@ -11,6 +11,7 @@ import {
   withoutGroundTruth,
 } from "../../model/run/invariant.ts";
 import type { Tally } from "../../model/run/tally.ts";
+import { isFile } from "../../model/run/writes.ts";
 import { name } from "../evidence/responses.ts";
 import { isLost, isTwice } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
@@ -68,6 +69,7 @@ function accuse(entry: Entry, tally: Tally): Violation {
     harm: isTwice(tally, entry) ? "twice" : "lost",
     kind: "wrong-total",
     message:
+      (isFile(site) && isTwice(tally, entry) ? "a file was written or appended twice: " : "") +
       `${column} of ${reference} is ${found} after ${counted(attempts.length, "attempt")}, but ${expected} after a ` +
       `clean request: ${named.map(name).join(", ")}${windowText(tally)}`,
     expected: `${column}: ${expected}`,

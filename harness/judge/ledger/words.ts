@@ -1,6 +1,8 @@
 /** The tallies of the ledger in words. */
+
 import { counted } from "../../core/counted.ts";
 import type { Tally } from "../../model/run/tally.ts";
+import { isFile } from "../../model/run/writes.ts";
 
 /** The site of the tally of an operation's main call. */
 export const CHARGES = "charges";
@@ -11,7 +13,7 @@ export function nounOf({ source, site }: Tally): string {
 
 export function placeOf({ source, site, isMain }: Tally): string {
   if (source === "call") return site === CHARGES ? "the processor's records" : site;
-  return isMain ? "the database" : site;
+  return isMain && !isFile(site) ? "the database" : site;
 }
 
 /** Such as `1 effect`, or `the change to accounts.balance: 20`. */

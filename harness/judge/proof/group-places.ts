@@ -5,6 +5,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
+import { isFile, rowWordsOf } from "../../model/run/writes.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { extended } from "../extended.ts";
 import { evidenceOf, type GroupEvidence } from "../footprints/related-evidence.ts";
@@ -27,7 +28,9 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
         if (unit === 0 || measure.source === "response") return [];
         const trials = (isKeyless(group.kind) ? keylessVictims : victimsOf)(evidence, measure);
         const items = itemsOf(evidence, measure);
-        const amount = `${counted(unit / items, NOUNS[measure.source])}${items > 1 ? " per item" : ""}`;
+        const { place } = evidence.siteOf(measure);
+        const [one, several] = isFile(place) ? rowWordsOf(place) : [NOUNS[measure.source]];
+        const amount = `${counted(unit / items, one, several)}${items > 1 ? " per item" : ""}`;
         return {
           operation: group.name,
           name: evidence.siteOf(measure).name,

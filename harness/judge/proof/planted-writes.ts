@@ -65,8 +65,13 @@ function withUntiedDefect(all: readonly Untied[], site: Measure, defect: Defect,
   }
   if (first === undefined) return all;
   const { entry, write, span } = first;
-  if (defect === "second") return [...all, { writes: [write], spans: [span] }];
-  const writes = withDefect(entry.writes, site, defect);
+  // A merged change of a sum can hold the steps of several operations, and the defect is that of one.
+  const step = entry.isMerged && write.kind === "sum" ? site.unit : null;
+  if (defect === "second") return [...all, { writes: [{ ...write, net: step ?? write.net }], spans: [span] }];
+  const writes =
+    step !== null && defect === "missing"
+      ? entry.writes.map((one) => (one === write ? { ...write, net: write.net - step } : one))
+      : withDefect(entry.writes, site, defect);
   if (writes === null) return all;
   const rest = { ...entry, spans: entry.spans.filter((one) => one !== span) };
   return [...all.filter((one) => one !== entry), rest, { ...entry, writes, spans: [span] }];

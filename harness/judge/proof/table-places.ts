@@ -75,7 +75,12 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
   };
 }
 
-function excusesOf({ role, table, isOptional, isTemporary, unit }: Part, { records }: TableRules): Place["excuses"] {
+const SHARED = "the environments share the file";
+
+function excusesOf(
+  { role, table, isOptional, isTemporary, unit, traits }: Part,
+  { records }: TableRules,
+): Place["excuses"] {
   const always = (why: string): Record<Defect, string> => ({ second: why, missing: why, "wrong-amount": why });
   switch (role) {
     case "ignored":
@@ -83,10 +88,11 @@ function excusesOf({ role, table, isOptional, isTemporary, unit }: Part, { recor
     case "log":
       return always(isTemporary ? "it expires, as a cache does" : "a log of requests");
     case "background":
-      return always("it also changes without requests");
+      return always(traits.has("shared-folder") ? SHARED : "it also changes without requests");
     case "key record":
       return always(records.includes(baseNameOf(table)) ? "the key records of the file" : "it holds the key");
     default:
+      if (traits.has("shared-file")) return { missing: SHARED, "wrong-amount": SHARED };
       if (isOptional) return { missing: "allowed by the file", "wrong-amount": "allowed by the file" };
       return unit === null ? { "wrong-amount": "its amount differs between equal requests" } : {};
   }

@@ -32,12 +32,19 @@ export class ChangeStreams implements AsyncDisposable {
   static async open(settings: TableSettings): Promise<ChangeStreams> {
     const opened: ChangeLog[] = [];
     const signal = new AbortController().signal;
-    return new ChangeStreams(await openLogs({ ...settings, signal }, settings.isOwnServer, opened, true), opened);
+    const { isOwnServer, calibration } = settings;
+    const found = await openLogs({ ...settings, signal }, isOwnServer, opened, true, calibration !== null);
+    return new ChangeStreams(found, opened);
   }
 
   /** Every commit before this time has been read, by `Date.now()`. */
   get readUntilMs(): number {
     return this.failure === null ? Math.min(...this.#streams.map((one) => one.readUntilMs)) : Infinity;
+  }
+
+  /** As `ChangeLog.lost`. */
+  get lost(): readonly string[] {
+    return this.found.logs.flatMap((log) => log.lost ?? []);
   }
 
   /** Reads one batch of the log that is furthest behind. */

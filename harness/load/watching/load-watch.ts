@@ -105,6 +105,7 @@ export class LoadWatch implements AsyncDisposable {
     sent.complete(window);
     changed.delete(window);
     const reading = this.tables?.readingOf(window, this.settings.tables.rules);
+    const { lost } = this.streams;
     const outbound = this.calls?.outboundOf(window);
     // A job may repeat a call because of a fault that came after the window.
     const faults = sent.faultsAfter(window);
@@ -118,7 +119,10 @@ export class LoadWatch implements AsyncDisposable {
               type: "written",
               at,
               stage,
-              reading: this.streams.failure === null ? reading : { ...reading, written: null },
+              reading:
+                this.streams.failure === null
+                  ? { ...reading, ...(lost.length > 0 && { lost }) }
+                  : { ...reading, written: null },
             } as const,
           ]
         : []),

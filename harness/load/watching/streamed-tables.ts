@@ -2,7 +2,7 @@
 import { grouped } from "../../core/grouped.ts";
 import { idOf, type Measure } from "../../judge/footprints/measures.ts";
 import { stepCountOf } from "../../judge/footprints/untied-steps.ts";
-import type { Span, TableReading, TableRules, Write } from "../../model/run/writes.ts";
+import { isFile, type Span, type TableReading, type TableRules, type Write } from "../../model/run/writes.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { Commit, OwnedChange, RowChange, TableShape } from "../../probes/tables/change-log.ts";
 import { kindOfWork } from "../../probes/tables/lateness.ts";
@@ -84,7 +84,7 @@ export class StreamedTables implements AttemptListener {
     );
     const counted = untied.filter(({ change }) => this.sampled.written.has(change.table.name));
     for (const { change } of untied)
-      if (change.kind !== "delete" && !this.sampled.written.has(change.table.name))
+      if (change.kind !== "delete" && !this.sampled.written.has(change.table.name) && !isFile(change.table.name))
         this.unexplained.add(change.table.name);
     if (counted.length > 0) this.#count(counted, late, [...commits, ...later]);
   }

@@ -1,6 +1,8 @@
 /** What the watch of a load finds beyond its windows: places that do not add up, and sources that it could not read. */
+
 import { grouped } from "../../core/grouped.ts";
 import type { RunFacts } from "../../model/run/event.ts";
+import { isListed } from "../../model/run/writes.ts";
 import {
   combinedViolations,
   type Findings,
@@ -82,7 +84,7 @@ export function findingsAt(
   const { name, site, must } = share;
   const isVaried = sent.varied.size > 0;
   const steps = usual + (isVaried && site?.kind === "sum" ? odd : 0);
-  if (site !== null && streams.failure !== null) return NO_FINDINGS;
+  if (site !== null && (streams.failure !== null || isListed(streams.lost, site))) return NO_FINDINGS;
   const mayBeNamed = must === 0 && site !== null;
   if (shard.count > 1 && steps > 0 && !(mayBeNamed && tables?.sampled.marked.includes(site.table))) {
     // A shard knows only its own setups. These changes name those of other shards, which judge them.

@@ -51,7 +51,7 @@ export function watchSettingsOf(
   backends: Partial<Backends>,
   calibration: TableSettings["calibration"],
 ): WatchSettings {
-  const { databases, names, unknownStores = [], broker, dependencies } = running;
+  const { databases, names, unknownStores = [], otherServers = [], folder, broker, dependencies } = running;
   const { tables, effects, totals } = file;
   return {
     tables: {
@@ -60,7 +60,7 @@ export function watchSettingsOf(
         directory: target.directory,
         ...(target.rows && { rows: target.rows }),
       },
-      running: { databases, names, unknownStores, broker: broker && {} },
+      running: { databases, names, unknownStores, otherServers, folder, broker: broker && {} },
       isOwnServer: backends.database?.kind !== "url",
       rules: rulesOf(file),
       calibration,

@@ -57,6 +57,10 @@ export type Trait =
   | "late"
   /** They were inserted, and updated after the response. */
   | "late-update"
+  /** They are in files of a folder that other environments write to. */
+  | "shared-folder"
+  /** Another environment may overwrite those very files. */
+  | "shared-file"
   /** In a load: messages followed the request, and its rows were updated by the time of their acknowledgements. */
   | "followed";
 
@@ -132,6 +136,8 @@ export interface TableReading {
   readonly busy?: readonly string[];
   /** What was not watched, and why, in sentences. */
   readonly omitted: readonly string[];
+  /** The files whose changes are not complete, as `tables.ignore` would name them. */
+  readonly lost?: readonly string[];
   /** Only the first environment of a run has samples. */
   readonly samples: readonly Sample[];
   readonly rules: TableRules;
@@ -146,7 +152,19 @@ export function nameOfWrite({ table, column }: Pick<Write, "table" | "column">):
 export function isListed(names: readonly string[], write: Pick<Write, "table" | "column">): boolean {
   const [column] = write.column?.split("/") ?? [];
   const own = [write.table, nameOfWrite(write), `${write.table}.${column}`];
-  return names.some((name) => own.includes(name.replaceAll('"', "").replace(/^public\./, "")));
+  return names.some(
+    (name) => own.includes(name.replaceAll('"', "").replace(/^public\./, "")) || coversFiles(name, write.table),
+  );
+}
+
+/** In the name of files, `*` stands for any text. A folder covers all that is below it. */
+function coversFiles(name: string, table: string): boolean {
+  if (!isFile(name) || !isFile(table)) return false;
+  const parts = name
+    .replace(/^file:\.\//, FILE_TABLE)
+    .replace(/\/$/, "")
+    .split("*");
+  return new RegExp(`^${parts.map((part) => part.replace(/[^\w/:]/g, "\\$&")).join(".*")}(/|$)`).test(table);
 }
 
 /** The line for the target file, including the names that it already lists. */
@@ -182,6 +200,15 @@ export const FILE_TABLE = "file:";
 
 export function isInRedis({ table }: Pick<Write, "table">): boolean {
   return table.startsWith(REDIS_TABLE);
+}
+
+export function isFile(table: string): boolean {
+  return table.startsWith(FILE_TABLE);
+}
+
+/** For messages. A file has entries where a table has rows. */
+export function rowWordsOf(table: string): readonly [one: string, several: string] {
+  return isFile(table) ? ["entry", "entries"] : ["row", "rows"];
 }
 
 /** Such a name has no schema, and may hold any character. */

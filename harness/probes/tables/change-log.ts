@@ -3,6 +3,8 @@
 export interface ChangeLog extends AsyncDisposable {
   /** What the log cannot show, in sentences. */
   readonly omitted: readonly string[];
+  /** The tables whose changes it no longer shows, as `tables.ignore` would name them. `omitted` says why. */
+  readonly lost?: readonly string[];
   /** As of the last reading. */
   tables(): readonly TableShape[];
   /** Everything that is committed by now has at most this position. */
@@ -51,6 +53,8 @@ export interface TableShape {
   readonly name: string;
   readonly columns: Readonly<Record<string, "number" | "boolean" | "time" | "other">>;
   readonly primaryKey: readonly string[];
+  /** For files: other environments write to their `folder`, or may even overwrite these `files`. */
+  readonly sharing?: "folder" | "files";
   /** For each column that refers to another table, the name of that table. */
   readonly references: Readonly<Record<string, string>>;
   /** The service gives its rows an expiry, as it does for a cache, a lock, or a rate limit. A log may learn this late. */
@@ -59,6 +63,9 @@ export interface TableShape {
 
 /** With the prefix of a logical message, the name of its table. No catalogue has that table. */
 export const MESSAGE_TABLE = "message:";
+
+/** In the entry of a file: where that file is. */
+export const PATH_COLUMN = "(path)";
 
 /** Distinguishes a row from the other rows of its database. A row without a primary key is known by all its values. */
 export function identityOf({ name, primaryKey }: TableShape, values: Values): string {

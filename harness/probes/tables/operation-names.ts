@@ -12,6 +12,13 @@ const TIME = /^(\d{4}-\d\d-\d\d|\d{1,15}$)/;
 /** Only this many characters at the start of a text are searched for names. */
 const SEARCHED_CHARACTERS = 16_384;
 
+/** The marker of any operation of any run. */
+export const ANY_MARKER = markerOf(null);
+
+function markerOf(runId: string | null): RegExp {
+  return new RegExp(`${runId ?? "ip[0-9a-f]{8}"}-[0-9a-fw][0-9a-f]{15}`, "g");
+}
+
 /** The words of a text that can be ids. */
 export function idsIn(whole: string): readonly string[] {
   const ids: string[] = [];
@@ -30,7 +37,7 @@ export class OperationNames {
 
   /** `runId` null: the markers of all runs count, because shards share the database. */
   constructor(runId: string | null) {
-    this.#marker = new RegExp(`${runId ?? "ip[0-9a-f]{8}"}-[0-9a-fw][0-9a-f]{15}`, "g");
+    this.#marker = markerOf(runId);
   }
 
   /** Call it when an attempt begins, and again with its outcome. */

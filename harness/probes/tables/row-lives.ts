@@ -1,4 +1,5 @@
 /** Follows each row through the changes of a log. */
+import { isFile } from "../../model/run/writes.ts";
 import { type Commit, identityOf, type RowChange, type Values } from "./change-log.ts";
 
 /** One row, from its first change to its last. */
@@ -26,4 +27,10 @@ export function livesIn(commits: readonly Commit[]): Lives {
     if (living.get(identity)?.push(life) === undefined) living.set(identity, [life]);
   }
   return lives;
+}
+
+/** The entry of a file came and went, as that of a temporary file or of a half-written line does. */
+export function wasPassing(change: RowChange, lives: Lives): boolean {
+  const life = isFile(change.table.name) ? lives.get(change) : undefined;
+  return life?.last === null && life.changes[0]?.kind === "insert";
 }

@@ -7,7 +7,7 @@ import type { AmountColumns } from "./amounts.ts";
 import { numberOf } from "./cell-values.ts";
 import type { Commit, OwnedChange, RowChange, TableShape } from "./change-log.ts";
 import { differencesOf } from "./differences.ts";
-import type { Lives } from "./row-lives.ts";
+import { type Lives, wasPassing } from "./row-lives.ts";
 import { type StateColumns, statesOf } from "./row-state.ts";
 
 export interface SummedWrite {
@@ -42,7 +42,8 @@ export function addChangedColumns(names: Set<string>, commits: readonly Commit[]
 }
 
 export function summedWrites(owned: readonly OwnedChange[], known: Knowledge): SummedWrite[] {
-  return [...grouped(owned, ({ change }) => change.table.name).values()].flatMap((all) => {
+  const lasting = owned.filter(({ change }) => !wasPassing(change, known.lives));
+  return [...grouped(lasting, ({ change }) => change.table.name).values()].flatMap((all) => {
     const { table } = all[0].change;
     const inserts = all.filter(({ change }) => change.kind === "insert");
     const own = new Set(inserts.map(({ change }) => known.lives.get(change)));

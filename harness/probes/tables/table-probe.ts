@@ -3,10 +3,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import { LOG_WITHIN_MS } from "../../model/run/tolerances.ts";
-import type { Span, TableReading, Untied, Write } from "../../model/run/writes.ts";
+import { isFile, type Span, type TableReading, type Untied, type Write } from "../../model/run/writes.ts";
 import { type AmountColumns, amountColumnsIn } from "./amounts.ts";
 import { bytesIn, checkChanges } from "./change-limits.ts";
 import type { ChangeLog, Commit, OwnedChange } from "./change-log.ts";
+import { withCountedFiles } from "./file-writes.ts";
 import { kindOfWork, type Lateness, latenessOf } from "./lateness.ts";
 import type { OperationNames } from "./operation-names.ts";
 import { type Lives, livesIn } from "./row-lives.ts";
@@ -104,7 +105,9 @@ export class TableProbe {
     const { samples, divisions, lives, timers } = this.#view();
     const isOfSetup = ({ commit: { atMs } }: OwnedChange): boolean =>
       this.#setups.some(([fromMs, untilMs]) => atMs >= fromMs && atMs <= untilMs);
-    const untied = divisions.flatMap((one) => one.untied).filter((one) => !isOfSetup(one));
+    const untied = divisions
+      .flatMap((one) => one.untied)
+      .filter((one) => !isOfSetup(one) && !isFile(one.change.table.name));
     return { tied: latenessOf(samples, lives, timers).kinds, stray: strayKindsIn(untied, samples) };
   }
 
@@ -199,11 +202,10 @@ export class TableProbe {
 
   #view() {
     const divided = this.databases.map((database) => ({ database, ...database.divided(this.#shared.names) }));
-    const samples = this.#samples.map((sample) => ({
-      ...sample,
-      changes: divided.flatMap((one) => one.database.changesOf(sample, one)),
-    }));
     const lives = new Map(this.databases.flatMap(({ commits }) => [...livesIn(commits)]));
+    const samples = this.#samples
+      .map((sample) => ({ ...sample, changes: divided.flatMap((one) => one.database.changesOf(sample, one)) }))
+      .map((sample) => withCountedFiles(sample, lives));
     return {
       divisions: divided,
       samples,

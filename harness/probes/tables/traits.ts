@@ -1,10 +1,10 @@
 /** Reads from the rows of a sample what helps to tell an effect from a key record or a log. */
 import { isDeepStrictEqual } from "node:util";
-import { REDIS_TABLE, type Trait } from "../../model/run/writes.ts";
+import { isFile, REDIS_TABLE, type Trait } from "../../model/run/writes.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";
 import type { Attempt, Responded } from "../../model/target/operation.ts";
 import { cellsOf, documentOf } from "./cell-values.ts";
-import type { OwnedChange, RowChange, TableShape } from "./change-log.ts";
+import { type OwnedChange, PATH_COLUMN, type RowChange, type TableShape } from "./change-log.ts";
 import { idsIn, type OperationNames } from "./operation-names.ts";
 
 export interface SentSample {
@@ -20,6 +20,8 @@ type WithChanges = SentSample & { readonly changes: readonly OwnedChange[] };
 const KEY_COLUMN = /fingerprint|(request|payload|body|params)_?(hash|digest)|^response|recovery_?point|lease|^locked/i;
 const NO_QUANTITY =
   /(^|_)id$|[a-z]Id$|status|code|ms$|millis|duration|latency|elapsed|bytes|size|length|attempt|version|time|_at$|pid|^port|replica|token/i;
+
+const UUID_OR_NUMBER = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=^|[a-z][-_]|\/)\d+(?=[./]|$)/g;
 
 export function traitsOf(changes: readonly OwnedChange[], sample: WithChanges, names: OperationNames): Trait[] {
   return [...new Set(changes.flatMap((one) => traitsOfRow(one, sample, names)))];
@@ -65,6 +67,7 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChan
     ),
     link: isLinked,
     quantity: cells.some(isQuantity),
+    ...(isFile(table.name) && traitsOfEntry(change, sample, hasKey)),
   };
   return Object.entries(found).flatMap(([trait, isThere]) => (isThere ? [trait as Trait] : []));
 }
@@ -72,6 +75,25 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChan
 /** A key of Redis has its id beside other words, as in `order:42`. */
 function idsOf(id: string, { name }: TableShape): readonly string[] {
   return name.startsWith(REDIS_TABLE) ? [...idsIn(id), ...id.split(/[: ]/)] : [id];
+}
+
+/** A file has no columns. The response names it by an id in its path, or the request does, as that of an upload does. */
+function traitsOfEntry(
+  { table, after }: RowChange,
+  { attempt, response }: SentSample,
+  hasKey: (text: string) => boolean,
+) {
+  const marker = Object.values(after ?? {}).some((text) => text?.includes(attempt.reference));
+  const path = after?.[PATH_COLUMN] ?? "";
+  const isNamed = (id: string): boolean =>
+    isInResponse(id, response, marker) || (marker && attempt.request.path.split(/[/?]/).includes(id));
+  const ids = hasKey(path) ? [] : [...idsIn(path), ...(path.match(UUID_OR_NUMBER) ?? [])];
+  return {
+    marker,
+    "in-response": ids.some(isNamed),
+    "shared-folder": table.sharing !== undefined,
+    "shared-file": table.sharing === "files",
+  };
 }
 
 function isResponse(text: string, { body }: Responded): boolean {
@@ -82,7 +104,7 @@ function isResponse(text: string, { body }: Responded): boolean {
 }
 
 /** A log may have the route in place of the path, such as `/orders/:id`. Then it needs the method too. */
-function describesRequest(texts: readonly (string | null)[], { request }: Attempt): boolean {
+export function describesRequest(texts: readonly (string | null)[], { request }: Pick<Attempt, "request">): boolean {
   const words = texts.flatMap((text) => text?.slice(0, 1000).split(/[\s"'=?,;]+|https?:\/\/[^/\s]+|:(?=\/)/) ?? []);
   const [path = ""] = request.path.split("?");
   if (!path.startsWith("/")) return false;

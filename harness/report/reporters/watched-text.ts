@@ -5,6 +5,7 @@ import { sourcesOf } from "../sources.ts";
 import { fewNames } from "./few-names.ts";
 
 export const TABLES_NAMED_MAX = 6;
+const FILE = /^file:/;
 
 /** Such as `watched the tables orders, users; calls to stripe, mail`. */
 export function watchedText(report: Report): string {
@@ -33,9 +34,19 @@ function writtenFirst(tables: readonly string[], { watched }: Report): string[] 
   return [...tables.filter(isWritten), ...tables.filter((table) => !isWritten(table))];
 }
 
-export function namedPlaces({ tables, dependencies, queries }: ReturnType<typeof sourcesOf>): readonly string[] {
+/** Divides what a report calls `tables`. The files lose their prefix. */
+export function tablesAndFiles(all: readonly string[]): readonly [tables: readonly string[], files: readonly string[]] {
+  return [
+    all.filter((name) => !FILE.test(name)),
+    all.flatMap((name) => (FILE.test(name) ? name.replace(FILE, "") : [])),
+  ];
+}
+
+export function namedPlaces({ tables: all, dependencies, queries }: ReturnType<typeof sourcesOf>): readonly string[] {
+  const [tables, files] = tablesAndFiles(all);
   return [
     ...(tables.length > 0 ? [`the table${tables.length > 1 ? "s" : ""} ${fewNames(tables, TABLES_NAMED_MAX)}`] : []),
+    ...(files.length > 0 ? [`the files ${fewNames(files, TABLES_NAMED_MAX)}`] : []),
     ...(dependencies.length > 0 ? [`calls to ${dependencies.join(", ")}`] : []),
     ...queries.map((name) => `the ${name} query`),
   ];

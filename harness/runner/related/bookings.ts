@@ -2,6 +2,7 @@
  * Books the changes that the table watch has recorded, and the calls, to the object of a trial: by a name if they have
  * one, and otherwise by their time. Only one object has requests in flight at any moment.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
 import { namesInText } from "../../environment/dependencies/names.ts";
@@ -11,6 +12,7 @@ import { differencesOf } from "../../probes/tables/differences.ts";
 import { OperationNames } from "../../probes/tables/operation-names.ts";
 import { changesByOperation } from "../../probes/tables/row-owners.ts";
 import type { Stage } from "../stage.ts";
+import { withoutLogs } from "./file-changes.ts";
 import type { Trial } from "./trial.ts";
 
 /** A handler may write its log just after the response. */
@@ -171,7 +173,7 @@ export class Bookings {
     }
     const byMarker = new Map(this.#trials.map((trial) => [trial.marker, trial]));
     const clockMs = Date.now() - performance.now();
-    return this.commits.flatMap((commits, index) => {
+    const all = this.commits.flatMap((commits, index) => {
       const windowOf = ({ position }: Commit) =>
         this.#windows.findLast((one) => (one.positions[index] ?? 0n) < position);
       const owners = new Map<RowChange, Trial | undefined>();
@@ -197,6 +199,8 @@ export class Bookings {
         });
       });
     });
+    const { target, state } = this.#stage;
+    return withoutLogs(all, target.file.tables?.count ?? [], state.tables?.lost ?? []);
   }
 
   /** The calls that asked for an effect. */

@@ -1,4 +1,5 @@
 /** Measures what the tables hold of each object: its own rows as they are in the end, and what it added to shared rows. */
+
 import { grouped } from "../../core/grouped.ts";
 import { cellsOf } from "../../probes/tables/cell-values.ts";
 import type { Commit, RowChange, Values } from "../../probes/tables/change-log.ts";
@@ -6,6 +7,7 @@ import { differencesOf } from "../../probes/tables/differences.ts";
 import { livesIn } from "../../probes/tables/row-lives.ts";
 import type { BookedChange, Bookings } from "./bookings.ts";
 import type { Cell, CellReader } from "./cell-reader.ts";
+import { withoutTemporaryFiles } from "./file-changes.ts";
 import type { Measures } from "./measures.ts";
 import type { Trial } from "./trial.ts";
 
@@ -19,12 +21,12 @@ export function measureTables(
   readers: ReadonlyMap<Trial, CellReader>,
   countsTaken: boolean,
 ): readonly string[] {
-  const booked = watch.changes();
   const own = (commit: Commit): Commit => ({
     ...commit,
     changes: commit.changes.filter((change) => !watch.ofLaterRuns.has(change)),
   });
   const lives = new Map(watch.commits.flatMap((commits) => [...livesIn(commits.map(own))]));
+  const booked = withoutTemporaryFiles(watch.changes(), lives);
   const overwritten = new Set<string>();
   for (const [life, changes] of grouped(booked, ({ change }) => lives.get(change))) {
     const [first] = changes;

@@ -1,10 +1,15 @@
 /** Opens a change log for each database of an environment, and names the stores that have none. */
+
 import { settleAll } from "../../core/settle-all.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
+import { isFile } from "../../model/run/writes.ts";
 import type { Target, TargetFile } from "../../model/target/target.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
-import { sqliteLogs, storeAt } from "../../stores/list.ts";
+import { openFileLog, sqliteLogs, storeAt } from "../../stores/list.ts";
 import { requestWords } from "../../stores/request-words.ts";
+
+const NO_STORE =
+  "the service wrote no file and has no database of this run: it keeps its data in its own memory, or in a store that is not watched";
 
 export interface Logs {
   /** Empty if one database has no log: an operation may write to any, so the others would show effects as lost. */
@@ -20,16 +25,19 @@ export interface Watched {
   readonly target: Pick<Target, "directory" | "rows"> & {
     readonly file: Pick<TargetFile, "tables" | "effects" | "totals" | "operations" | "callers">;
   };
-  readonly running: Pick<RunningTarget, "databases" | "names" | "unknownStores"> & { readonly broker: object | null };
+  readonly running: Pick<RunningTarget, "databases" | "names" | "unknownStores" | "otherServers" | "folder"> & {
+    readonly broker: object | null;
+  };
   readonly signal: AbortSignal;
 }
 
-/** Every log is added to `opened`, also if another one fails. */
+/** Every log is added to `opened`, also if another one fails. `wantsFiles`: watch them even if none was written yet. */
 export async function openLogs(
   stage: Watched,
   isOwnServer: boolean,
   opened: ChangeLog[],
   isEndless = false,
+  wantsFiles = false,
 ): Promise<Logs> {
   const { target, running, signal } = stage;
   const { tables, effects } = target.file;
@@ -79,8 +87,14 @@ export async function openLogs(
         ? reason
         : `no table was watched, because ${reason}; ${instead}`,
     );
+  const isWanted = wantsFiles || logs.length > 0;
+  const search = { folder: running.folder, scratch: running.names["scratch"], ignored: tables?.ignore ?? [] };
+  const ofFiles = missing.length === 0 ? await openFileLog({ ...search, isWanted, isEndless }) : null;
+  if (ofFiles !== null) for (const list of [logs, opened]) list.push(ofFiles);
   const others = otherStores(stage, places);
-  return { logs, missing, omitted: () => [...reasons, ...logs.flatMap((log) => log.omitted), ...others] };
+  const hasNoStore = running.folder !== undefined && logs.length + all.length + others.length === 0 && !effects;
+  const rest = hasNoStore && !tables?.ignore?.some(isFile) ? [NO_STORE] : others;
+  return { logs, missing, omitted: () => [...reasons, ...logs.flatMap((log) => log.omitted), ...rest] };
 }
 
 /** Names of the run's databases, and URLs. */
@@ -101,6 +115,7 @@ function otherStores({ running }: Watched, watched: readonly string[]): readonly
   return [
     ...new Set(started),
     ...(running.broker === null ? [] : ["messages that the service publishes to RabbitMQ are not watched"]),
+    ...(running.otherServers ?? []).map((server) => `writes to ${server} are not watched`),
     ...(running.unknownStores ?? []).map((service) => `writes to the compose service ${service} are not watched`),
   ];
 }

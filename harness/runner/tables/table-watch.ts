@@ -200,6 +200,15 @@ export class TableWatch {
     return { tables: failure.length > 0 ? [] : tables, omitted: omitted(), failure };
   }
 
+  get hasLog(): boolean {
+    return this.#parts.probe !== null;
+  }
+
+  /** As `ChangeLog.lost`. */
+  get lost(): readonly string[] {
+    return this.#parts.probe?.databases.flatMap(({ log }) => log.lost ?? []) ?? [];
+  }
+
   /** A log cannot tell its position while it is read. */
   #inTurn<Value>(work: () => Promise<Value>): Promise<Value> {
     const done = this.#turn.then(work);
@@ -229,6 +238,7 @@ export class TableWatch {
     });
     const { omitted, failure } = this.scope;
     const sentences = [...omitted, ...failure].map(clean);
+    const { lost } = this;
     const quiet = this.#busy?.length === 0;
     return {
       written: null,
@@ -237,6 +247,7 @@ export class TableWatch {
       quiet,
       ...(!quiet && this.#busy && { busy: this.#busy }),
       omitted: sentences,
+      ...(lost.length > 0 && { lost }),
       rules,
     };
   }

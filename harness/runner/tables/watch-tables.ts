@@ -37,7 +37,9 @@ export async function watchTables(
   const shared: SharedNames = { names, changedColumns: new Set(), successes: new Map() };
   const rules = rulesOf(first.target.file);
   const open = async (stage: Stage): Promise<void> => {
-    const { logs, omitted } = await openLogs(stage, isOwnServer, opened);
+    // Only the first environment of a run has had requests by now, and that of a group has had none.
+    const wantsFiles = watched.length > 0 || stage.target.isRelated === true;
+    const { logs, omitted } = await openLogs(stage, isOwnServer, opened, false, wantsFiles);
     watched.push(...logs);
     const probe = logs.length > 0 ? new TableProbe(logs, shared) : null;
     if (probe !== null || omitted().length > 0)

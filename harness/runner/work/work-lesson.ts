@@ -26,8 +26,7 @@ export class WorkLesson {
     const [first] = stages;
     this.#stages = stages;
     this.isExpected = signed.length > 0;
-    const isDecided =
-      first.state.tables === undefined || signed.length === Object.keys(first.target.file.operations).length;
+    const isDecided = !first.state.tables?.hasLog || signed.length === Object.keys(first.target.file.operations).length;
     this.#endpoints = isDecided
       ? Promise.resolve(signed)
       : sleep(SECOND_LOOK_MS, undefined, { signal: first.signal }).then(() => endpointsWithSign(first));

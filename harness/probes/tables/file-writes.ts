@@ -1,0 +1,27 @@
+/** Which changes of files count. Files have no transactions, and a service also keeps temporary files and logs there. */
+import { grouped } from "../../core/grouped.ts";
+import { isFile } from "../../model/run/writes.ts";
+import { cellsOf } from "./cell-values.ts";
+import { type Lives, wasPassing } from "./row-lives.ts";
+import type { SeenSample } from "./samples.ts";
+import { describesRequest } from "./traits.ts";
+
+/**
+ * Where some entries name the sample, only those count: no transaction ties the others to an operation of the run. A request
+ * log keeps all, and its lines after the response are no sign of a job.
+ */
+export function withCountedFiles(sample: SeenSample, lives: Lives): SeenSample {
+  const lasting = sample.changes.filter(({ change }) => !wasPassing(change, lives));
+  const byTable = grouped(lasting, ({ change }) => change.table.name);
+  const changes = lasting.flatMap((one) => {
+    const { name } = one.change.table;
+    if (!isFile(name)) return one;
+    const same = byTable.get(name) ?? [one];
+    const isLog = same.some(({ change }) =>
+      describesRequest([...cellsOf(change.after ?? {}).values()], sample.attempt),
+    );
+    if (isLog) return { ...one, isLate: false };
+    return one.isUntied && same.some(({ isUntied }) => !isUntied) ? [] : one;
+  });
+  return { ...sample, changes };
+}

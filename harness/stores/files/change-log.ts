@@ -1,0 +1,128 @@
+/**
+ * The changes of the files of one environment. Each entry of a file is a commit of its own, because files have no
+ * transactions. It never throws: after an error it names all files as lost, so that the databases are still judged.
+ */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { messageOf } from "../../core/fail.ts";
+import { FILE_TABLE } from "../../model/run/writes.ts";
+import { bytesIn, CHANGED_BYTES_MAX, CHANGES_MAX } from "../../probes/tables/change-limits.ts";
+import type { ChangeLog, Commit, RowChange, TableShape } from "../../probes/tables/change-log.ts";
+import { FILE_CLOCK_MS, type FileChange, type FolderOptions, WatchedFolder } from "./watched-folder.ts";
+
+const LOOK_EVERY_MS = 10;
+/** The share of the limits for changes that files may use. The rest is left to the databases. */
+const SHARE = 0.25;
+const ALL = `${FILE_TABLE}*`;
+
+export class FileLog implements ChangeLog {
+  readonly #folders: readonly WatchedFolder[];
+  readonly #isEndless: boolean;
+  readonly #timer: NodeJS.Timeout;
+  /** By table: the share of the limits that its changes use. An endless log counts only those that were not yet read. */
+  readonly #used = new Map<string, number>();
+  readonly #lost = new Map<string, string>();
+  #commits: Commit[] = [];
+  #position = 0n;
+  /** Every write before this time has been read. */
+  #readMs = Date.now();
+  #isOver = false;
+
+  constructor(folders: readonly FolderOptions[], isEndless: boolean) {
+    this.#folders = folders.map((options) => new WatchedFolder(options));
+    this.#isEndless = isEndless;
+    this.#timer = setInterval(() => void this.#look(false), LOOK_EVERY_MS).unref();
+    this.#guarded(() => {
+      for (const folder of this.#folders) folder.begin(Date.now() - process.uptime() * 1000);
+    });
+  }
+
+  /** Was a file written between this time and the start of the log? */
+  wasWrittenSince(atMs: number): boolean {
+    return this.#folders.some(({ writtenMs }) => writtenMs >= atMs);
+  }
+
+  get lost(): readonly string[] {
+    return [...this.#allLost().keys()];
+  }
+
+  get omitted(): readonly string[] {
+    const leftOut = this.#folders.flatMap((folder) => folder.leftOut ?? []);
+    return [
+      ...leftOut.map((folder) => `the service has so many files that ${folder} and deeper folders are not watched`),
+      ...[...this.#allLost()].map(
+        ([name, why]) => `${name === ALL ? "writes to files" : `writes to ${name}`} are not judged, because ${why}`,
+      ),
+    ];
+  }
+
+  tables(): readonly TableShape[] {
+    return this.#folders.flatMap(({ tables }) => [...tables.values()]);
+  }
+
+  async position(): Promise<bigint> {
+    await this.#look(true);
+    return this.#position;
+  }
+
+  async *read(): AsyncIterable<readonly Commit[]> {
+    await this.#look(true);
+    if (this.#isEndless) this.#used.clear();
+    yield this.#commits.splice(0);
+  }
+
+  /** The event loop reads the system's reports between two turns. */
+  async #look(isComplete: boolean): Promise<void> {
+    const beganMs = Date.now();
+    await nextTurn();
+    await nextTurn();
+    if (this.#isOver) return;
+    this.#guarded(() => {
+      for (const folder of this.#folders)
+        for (const change of folder.changes(this.#readMs, isComplete)) this.#commit(change, folder);
+    });
+    this.#readMs = Math.max(this.#readMs, beganMs);
+  }
+
+  #commit({ changes, writtenMs }: FileChange, folder: WatchedFolder): void {
+    const atMs = Math.max(this.#readMs, Math.min(Date.now(), Math.ceil(writtenMs) + FILE_CLOCK_MS));
+    for (const change of changes) {
+      this.#position += 1n;
+      // A number in a document can hold the steps of several operations.
+      this.#commits.push({ position: this.#position, fromMs: this.#readMs, atMs, isMerged: true, changes: [change] });
+      this.#count(change, folder);
+    }
+  }
+
+  /** The table that changes most is given up first. It is mostly a log. */
+  #count({ table, before, after }: RowChange, folder: WatchedFolder): void {
+    const share = Math.max(1 / CHANGES_MAX, bytesIn(after ?? before) / CHANGED_BYTES_MAX);
+    const used = (this.#used.get(table.name) ?? 0) + share;
+    const all = (this.#used.get(ALL) ?? 0) + share;
+    this.#used.set(table.name, used).set(ALL, all);
+    if (all > SHARE) throw new Error("they change too often");
+    if (used > SHARE / 2) folder.lost.set(table.name, "it changes too often");
+  }
+
+  #allLost(): ReadonlyMap<string, string> {
+    return this.#lost.size > 0 ? this.#lost : new Map(this.#folders.flatMap(({ lost }) => [...lost]));
+  }
+
+  #guarded(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#lost.set(ALL, `watching them failed: ${messageOf(error)}`);
+      this.#end();
+    }
+  }
+
+  #end(): void {
+    this.#isOver = true;
+    clearInterval(this.#timer);
+    for (const folder of this.#folders) folder[Symbol.dispose]();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#end();
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * Divides the content of a file into entries, which the ledger counts like rows. The entries depend only on the content, so
+ * it does not matter in how many steps the service wrote it, or when it was read.
+ */
+import { hash } from "node:crypto";
+import { documentOf, placeIn } from "../../probes/tables/cell-values.ts";
+import type { Values } from "../../probes/tables/change-log.ts";
+import { ANY_MARKER } from "../../probes/tables/operation-names.ts";
+
+export interface Entry {
+  /** Distinguishes it from other entries of its file. Equal entries have the same. */
+  readonly key: string;
+  /** The list of a JSON file that it is in, such as `/orders`. */
+  readonly list?: string;
+  /** Other values under the same key are an update. Otherwise the first values stay. */
+  readonly isMutable?: true;
+  readonly values: Values;
+}
+
+const TEXT_CHARACTERS_MAX = 4_000;
+const FIELDS_MAX = 24;
+const LIST_DEPTH_MAX = 2;
+const NUMBER = /^\s*-?\d{1,20}(\.\d+)?\s*$/;
+
+export function lineEntries(text: string): Entry[] {
+  const lines = text.split(/\r?\n/).filter((line) => line.trim() !== "");
+  return lines.map((line) => ({ key: digestOf(line), values: valuesOfLine(line) }));
+}
+
+/** A text of any form has one entry for each marker in it, else for each line, else for each copy of itself. */
+export function textEntries(text: string): Entry[] {
+  const markers = [...text.matchAll(ANY_MARKER)];
+  if (markers.length === 0) return text.endsWith("\n") ? lineEntries(text) : copiesIn(text, valuesOfLine);
+  const isOfOne = markers.every(([marker]) => marker === markers[0]?.[0]);
+  return markers.map(({ 0: marker, index }) => {
+    const end = text.indexOf("\n", index);
+    const line = text.slice(text.lastIndexOf("\n", index) + 1, end < 0 ? undefined : end);
+    const isAlone = isOfOne || line.match(ANY_MARKER)?.every((one) => one === marker);
+    const context = isOfOne ? { "(text)": bounded(text) } : {};
+    return { key: marker, values: { ...(isAlone && valuesOfLine(line)), ...context, "(marker)": marker } };
+  });
+}
+
+/** Bytes have one entry for each copy of themselves. Only the path can name an operation. */
+export function binaryEntries(bytes: Buffer): Entry[] {
+  return copiesIn(bytes.toString("latin1"), () => ({})).map((entry) => ({ ...entry, key: "bytes" }));
+}
+
+/** Null: the text is no number. */
+export function numberEntry(text: string): Entry | null {
+  return NUMBER.test(text) ? { key: "number", isMutable: true, values: { value: text.trim() } } : null;
+}
+
+export function documentEntry(document: unknown, key = "document"): Entry {
+  return { key, isMutable: true, values: fieldsOf(document) };
+}
+
+/** For a JSON file that is a whole database: each item of its lists and maps, and one entry for its other values. */
+export function listEntries(document: object, list = "", depth = 0): Entry[] {
+  if (Array.isArray(document)) {
+    return document.map((item) => {
+      const id: unknown = item?.id;
+      return { ...documentEntry(item, `${list} ${digestOf(JSON.stringify(id ?? item))}`), list };
+    });
+  }
+  const rest: [string, unknown][] = [];
+  const items = Object.entries(document).flatMap(([name, value]): Entry[] => {
+    if (!isField(name))
+      return [{ key: `${list} ${name}`, list, isMutable: true, values: { ...fieldsOf(value), "(name)": name } }];
+    if (isContainer(value) && depth < LIST_DEPTH_MAX) return listEntries(value, `${list}/${name}`, depth + 1);
+    rest.push([name, value]);
+    return [];
+  });
+  return rest.length === 0 ? items : [...items, { ...documentEntry(Object.fromEntries(rest), list), list }];
+}
+
+export function digestOf(text: string): string {
+  return hash("sha1", text, "base64url").slice(0, 12);
+}
+
+/** A run of one character, such as padding, is no copy. */
+function copiesIn(text: string, valuesOf: (piece: string) => Values): Entry[] {
+  const period = `${text}${text}`.indexOf(text, 1);
+  const piece = period > 1 ? text.slice(0, period) : text;
+  const entry = { key: digestOf(piece), values: valuesOf(piece) };
+  return Array.from({ length: text === "" ? 1 : text.length / piece.length }, () => entry);
+}
+
+/** The fields of a line show the amount of a request, as the columns of a table do. */
+function valuesOfLine(whole: string): Values {
+  const document = documentOf(whole);
+  if (document !== undefined) return fieldsOf(document, TEXT_CHARACTERS_MAX);
+  const line = bounded(whole);
+  const numbers = line
+    .split(/[,;\t|]/, FIELDS_MAX)
+    .flatMap((field, index) => (NUMBER.test(field) ? [[`field${index + 1}`, field.trim()]] : []));
+  return { ...Object.fromEntries(numbers), "(text)": line };
+}
+
+/** A name that may be data, such as an id, must not become the name of a column: a history has those. */
+function fieldsOf(value: unknown, charactersMax = Infinity): Values {
+  const textOf = (one: unknown): string | null =>
+    one === null ? null : (isContainer(one) ? JSON.stringify(one) : String(one)).slice(0, charactersMax);
+  if (!isContainer(value) || Array.isArray(value)) return { value: textOf(value) };
+  const fields = Object.entries(value);
+  const others = fields.filter(([name]) => !isField(name));
+  return {
+    ...Object.fromEntries(fields.flatMap(([name, one]) => (isField(name) ? [[name, textOf(one)]] : []))),
+    ...(others.length > 0 && { items: textOf(Object.fromEntries(others)) }),
+  };
+}
+
+/** A copy, because a slice would keep the whole text in memory. */
+function bounded(text: string): string {
+  return Buffer.from(text.slice(0, TEXT_CHARACTERS_MAX)).toString();
+}
+
+function isField(name: string): boolean {
+  return placeIn("", name) !== "/*";
+}
+
+function isContainer(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}

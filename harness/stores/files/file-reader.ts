@@ -1,0 +1,27 @@
+/** What the two kinds of watched files have in common. */
+import { readSync } from "node:fs";
+import type { EntryChange } from "./known-entries.ts";
+
+export interface OpenFile {
+  readonly descriptor: number;
+  readonly size: number;
+}
+
+export interface FileReader {
+  /** The changes since the last call. A text says why files of this pattern can no longer be followed. */
+  read(file: OpenFile): readonly EntryChange[] | string;
+  /** The file is gone. */
+  remove(): readonly EntryChange[];
+}
+
+/** Limit for one reading of a file. */
+export const READ_BYTES_MAX = 8 * 2 ** 20;
+
+export function bytesOf({ descriptor, size }: OpenFile, from = 0, most = READ_BYTES_MAX): Buffer {
+  const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(size - from, most)));
+  return bytes.subarray(0, readSync(descriptor, bytes, 0, bytes.length, from));
+}
+
+export function isBinary(bytes: Buffer): boolean {
+  return bytes.subarray(0, 8_000).includes(0);
+}

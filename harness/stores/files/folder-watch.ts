@@ -1,0 +1,152 @@
+/**
+ * Says which files below one folder may have changed. The system reports the changes, so the cost after the start does not
+ * depend on the size of the project. It follows no links.
+ */
+import { type Dirent, existsSync, type FSWatcher, lstatSync, readdirSync, watch } from "node:fs";
+import { basename, join, sep } from "node:path";
+
+/** Programs and tools keep their own files there. */
+const FOREIGN =
+  /^(node_modules|bower_components|vendor|site-packages|__pycache__|\.(git|hg|svn|idea|vscode|gradle|next|nuxt|turbo|yarn|pnpm-store|tox))$/;
+/** They mark a virtualenv, the cache of a tool, and a report of Idemproof. */
+const FOREIGN_SIGNS = ["pyvenv.cfg", "CACHEDIR.TAG", "history.ndjson"];
+/** Limits for the first walk, which takes the highest folders first. */
+const FIRST_FOLDERS_MAX = 1_000;
+const FIRST_FILES_MAX = 10_000;
+/** Beyond this, the oldest folders that have an id as their name are no longer watched. */
+const FOLDERS_KEPT = 3_000;
+const FOLDERS_MAX = 20_000;
+const ID_FOLDER = /^(?=.*\d).{8,}$|^\d{3,}$/;
+/** Linux drops events beyond 16,384 in the queue that all watchers of a thread share, and Node does not report that. */
+const EVENTS_MAX = 8_000;
+
+let events = 0;
+
+export class FolderWatch implements Disposable {
+  /** The first folder that the limits left out. */
+  leftOut: string | null = null;
+  readonly #root: string;
+  readonly #skipped: readonly string[];
+  readonly #watchers = new Map<string, { readonly watcher: FSWatcher; readonly inode: number }>();
+  #touched = new Set<string>();
+  #eventsAtLook = events;
+  #error: unknown = null;
+
+  /** `skipped`: paths of files and folders. */
+  constructor(root: string, skipped: readonly string[]) {
+    this.#root = root;
+    this.#skipped = skipped;
+  }
+
+  /** Returns the files that are there. */
+  begin(): readonly string[] {
+    return this.#walk(this.#root, true);
+  }
+
+  /** The paths that were written or removed since the last call. `isComplete`: also on a system that reports late. */
+  changed(sinceMs: number, isComplete: boolean): readonly string[] {
+    if (this.#error !== null) throw this.#error;
+    const mayHaveMissed = events - this.#eventsAtLook > EVENTS_MAX || (isComplete && process.platform !== "linux");
+    const touched = this.#touched;
+    [this.#touched, this.#eventsAtLook] = [new Set(), events];
+    for (const folder of mayHaveMissed ? this.#watchers.keys() : []) {
+      for (const { name } of entriesOf(folder))
+        if ((statOf(join(folder, name))?.ctimeMs ?? 0) >= sinceMs) touched.add(join(folder, name));
+    }
+    return [...touched].flatMap((path) => {
+      if (this.#skipped.includes(path)) return [];
+      const found = statOf(path);
+      const known = this.#watchers.get(path);
+      // A folder that was removed and made again may have its old inode.
+      if (known !== undefined && (known.inode !== found?.ino || found.birthtimeMs >= sinceMs)) this.#close(path);
+      if (found?.isDirectory()) return this.#watchers.has(path) ? [] : this.#walk(path, false);
+      return found === undefined && known !== undefined ? `${path}${sep}` : path;
+    });
+  }
+
+  #walk(top: string, isFirst: boolean): string[] {
+    const [folders, files] = [[top], [] as string[]];
+    for (const folder of folders) {
+      if (folder !== this.#root && isForeign(folder)) continue;
+      if (isFirst && (this.#watchers.size >= FIRST_FOLDERS_MAX || files.length >= FIRST_FILES_MAX)) {
+        this.leftOut = folder;
+        break;
+      }
+      // The watcher comes first, so that no file falls between it and the listing.
+      this.#open(folder);
+      for (const entry of entriesOf(folder)) {
+        const path = join(folder, entry.name);
+        if (this.#skipped.includes(path)) continue;
+        if (entry.isDirectory()) folders.push(path);
+        else if (entry.isFile()) files.push(path);
+      }
+    }
+    return files;
+  }
+
+  #open(folder: string): void {
+    if (this.#watchers.size >= FOLDERS_KEPT) this.#makeRoom();
+    try {
+      const watcher = watch(folder, { persistent: false }, (_, name) => {
+        events += 1;
+        if (name !== null) this.#touched.add(join(folder, name));
+      });
+      watcher.on("error", (error) => {
+        this.#error = error;
+      });
+      this.#watchers.get(folder)?.watcher.close();
+      this.#watchers.set(folder, { watcher, inode: statOf(folder)?.ino ?? 0 });
+    } catch (error) {
+      if (!isOutOfReach(error)) throw error;
+    }
+  }
+
+  #makeRoom(): void {
+    for (const [folder, { watcher }] of this.#watchers) {
+      if (folder === this.#root || !ID_FOLDER.test(basename(folder))) continue;
+      watcher.close();
+      this.#watchers.delete(folder);
+      if (this.#watchers.size < FOLDERS_KEPT) return;
+    }
+    if (this.#watchers.size >= FOLDERS_MAX) throw new Error(`the service has more than ${FOLDERS_MAX} folders`);
+  }
+
+  #close(top: string): void {
+    for (const [folder, { watcher }] of this.#watchers) {
+      if (folder !== top && !folder.startsWith(`${top}${sep}`)) continue;
+      watcher.close();
+      this.#watchers.delete(folder);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#close(this.#root);
+  }
+}
+
+/** The service may remove a file at any time, and has no use for one that its user cannot read. */
+export function isOutOfReach(error: unknown): boolean {
+  return ["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ELOOP"].includes((error as NodeJS.ErrnoException).code ?? "");
+}
+
+export function statOf(path: string) {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false });
+  } catch (error) {
+    if (isOutOfReach(error)) return undefined;
+    throw error;
+  }
+}
+
+function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch (error) {
+    if (isOutOfReach(error)) return [];
+    throw error;
+  }
+}
+
+function isForeign(folder: string): boolean {
+  return FOREIGN.test(basename(folder)) || FOREIGN_SIGNS.some((name) => existsSync(join(folder, name)));
+}

@@ -1,0 +1,53 @@
+/** Decides which folders of an environment are watched. */
+import { realpathSync } from "node:fs";
+import { dirname, sep } from "node:path";
+import type { ServiceFolder } from "../../environment/running-target.ts";
+import { FILE_TABLE } from "../../model/run/writes.ts";
+import type { ChangeLog } from "../../probes/tables/change-log.ts";
+import { FileLog } from "./change-log.ts";
+
+interface Search {
+  /** Left out if the service does not run as a process of this environment. */
+  readonly folder: ServiceFolder | undefined;
+  readonly scratch: string | undefined;
+  /** `tables.ignore`. */
+  readonly ignored: readonly string[];
+  /** Watch also if the service has not yet written a file. */
+  readonly isWanted: boolean;
+  /** It is for a load, which has one environment. */
+  readonly isEndless: boolean;
+}
+
+/** Null: there is nothing to watch. */
+export async function openFileLog({
+  folder,
+  scratch,
+  ignored,
+  isWanted,
+  isEndless,
+}: Search): Promise<ChangeLog | null> {
+  if (folder === undefined || ignored.includes(`${FILE_TABLE}*`)) return null;
+  const [root, logs] = [realOf(folder.path), realOf(folder.logs)];
+  const own = scratch === undefined ? [] : [realOf(scratch)];
+  const reports = `${root}${sep}`.startsWith(`${dirname(logs)}${sep}`) ? logs : dirname(logs);
+  // The user may have sent the output of Idemproof to a file.
+  const skipped = [reports, realOf("/dev/stdout"), realOf("/dev/stderr")];
+  const log = new FileLog(
+    [
+      ...own.map((path) => ({ root: path, isShared: false, skipped, ignored })),
+      { root, isShared: !isEndless, skipped: [...skipped, ...own], ignored },
+    ],
+    isEndless,
+  );
+  if (isWanted || log.lost.length > 0 || log.wasWrittenSince(folder.readyMs)) return log;
+  await log[Symbol.asyncDispose]();
+  return null;
+}
+
+function realOf(path: string): string {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    return path;
+  }
+}

@@ -1,0 +1,57 @@
+/** Gives all files of one kind the same name: ids, numbers, dates, and hashes in a path become `*`. */
+
+const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi;
+const DATE = /(?<![0-9a-z])20\d\d[-_./]?[01]\d(?:[-_./]?[0-3]\d(?:[-_T][0-2]\d)?)?(?![0-9a-z])/gi;
+const EXTENSIONS = /(?:\.(?:[a-z]{1,7}|[a-z][a-z0-9]{2}))*$/i;
+/** Words before an id, as in `receipt-17`. Letters that could begin a hash need a separator. */
+const PREFIX = /^\.?(?:[a-z]+[-_.=])*(?:[a-z]*[g-z][a-z]*(?=\d+$))?/;
+/** Such an id need not have a digit, and may have a `-` anywhere. */
+const MIXED_CASE_ID = /^(?=(?:.*?[a-z][A-Z]){2})(?=.*[A-Z]{2})[\w-]{12,}$/;
+/** A folder for the first two characters of a hash. */
+const SHARD = /^(?!db)[0-9a-f]{2}$/;
+/** So many ids in a folder show that a word of their length is an id too. */
+const SIBLINGS_MIN = 3;
+const ID_CHARACTERS_MIN = 8;
+
+/** `path`: relative, with `/`. */
+export function patternOf(path: string): string {
+  const steps = path.split("/");
+  return steps.map((step, index) => (index < steps.length - 1 && SHARD.test(step) ? "*" : starred(step))).join("/");
+}
+
+/** Apart from a date, its name is fixed. So many operations write to it. */
+export function hasFixedName(path: string): boolean {
+  return !patternOf(path.replace(DATE, "date")).includes("*");
+}
+
+function starred(name: string): string {
+  const [stem, extensions] = split(name);
+  if (MIXED_CASE_ID.test(stem)) return `*${extensions}`;
+  const plain = stem.replace(UUID, "0");
+  if (!/\d/.test(plain)) return name;
+  const isRandom = /[a-z]/.test(plain) && /[A-Z]/.test(plain.replace(/\dT\d|\dZ/g, ""));
+  return `${isRandom ? "" : (PREFIX.exec(plain)?.[0] ?? "")}*${extensions}`;
+}
+
+function split(name: string): readonly [stem: string, extensions: string] {
+  const [extensions = ""] = EXTENSIONS.exec(name.slice(1)) ?? [];
+  return [name.slice(0, name.length - extensions.length), extensions];
+}
+
+/** Also knows a random name that happens to have no digit, by the files beside it. */
+export class Patterns {
+  /** By pattern and length of the path. */
+  readonly #counts = new Map<string, number>();
+
+  of(path: string): { readonly pattern: string; readonly isFixed: boolean } {
+    const pattern = patternOf(path);
+    const start = pattern.lastIndexOf("/") + 1;
+    const [stem, extensions] = split(pattern.slice(start));
+    const bare = `${pattern.slice(0, start)}*${extensions}`;
+    const id = `${bare} ${path.length}`;
+    const [count, isFixed] = [this.#counts.get(id) ?? 0, hasFixedName(path)];
+    if (stem === "*" && !isFixed) this.#counts.set(id, count + 1);
+    const isLikeSiblings = count >= SIBLINGS_MIN && path.length - bare.length >= ID_CHARACTERS_MIN - 1;
+    return isLikeSiblings && !stem.includes("*") ? { pattern: bare, isFixed: false } : { pattern, isFixed };
+  }
+}

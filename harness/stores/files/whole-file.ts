@@ -1,0 +1,70 @@
+/** A file that is read whole after each change: one with an id in its name, or a JSON document. */
+import { documentOf } from "../../probes/tables/cell-values.ts";
+import { ANY_MARKER } from "../../probes/tables/operation-names.ts";
+import { binaryEntries, documentEntry, type Entry, listEntries, textEntries } from "./entries.ts";
+import { bytesOf, type FileReader, isBinary, type OpenFile } from "./file-reader.ts";
+import { type EntryChange, KnownEntries } from "./known-entries.ts";
+
+/** `documentOf` parses no more. */
+const BYTES_MAX = 1_000_000;
+/** A file that gets more entries at once is one entry, such as an export. */
+const NEW_ENTRIES_MAX = 200;
+const HEAD_BYTES = 4_000;
+
+export interface WholeFileOptions {
+  /** It has a fixed name, so its lists hold the entries of many operations. */
+  readonly isDatabase: boolean;
+  readonly isJson: boolean;
+  /** Another environment may write a file of its own to this path. */
+  readonly mayBeOverwritten: boolean;
+}
+
+export class WholeFile implements FileReader {
+  readonly #options: WholeFileOptions;
+  readonly #known = new KnownEntries();
+  /** The size at which it last was a whole document. 0: it is none. */
+  #documentBytes = 0;
+
+  constructor(options: WholeFileOptions) {
+    this.#options = options;
+  }
+
+  read(file: OpenFile): readonly EntryChange[] | string {
+    const { isDatabase } = this.#options;
+    if (file.size > BYTES_MAX) {
+      if (isDatabase || this.#known.size > NEW_ENTRIES_MAX) return "it is larger than 1 MB";
+      return this.#known.replaceBy([largeEntry(bytesOf(file, 0, HEAD_BYTES))]);
+    }
+    const bytes = bytesOf(file);
+    const entries = this.#entriesOf(bytes);
+    if (entries === null) return [];
+    const isLarge = !isDatabase && entries.length > this.#known.size + NEW_ENTRIES_MAX;
+    return this.#known.replaceBy(isLarge ? [largeEntry(bytes)] : entries);
+  }
+
+  /** A service may replace a database in two steps. */
+  remove(): readonly EntryChange[] {
+    return this.#options.isDatabase ? [] : this.#known.replaceBy([]);
+  }
+
+  /** Null: the service is writing the file again, and has not come to its end. */
+  #entriesOf(bytes: Buffer): readonly Entry[] | null {
+    const { isDatabase, isJson, mayBeOverwritten } = this.#options;
+    if (bytes.length === 0 && (this.#known.size > 0 || isDatabase)) return null;
+    if (isBinary(bytes)) return binaryEntries(bytes);
+    const text = bytes.toString();
+    const isOneLine = text.indexOf("\n") === text.length - 1;
+    const document = isJson || !isOneLine ? documentOf(text) : undefined;
+    if (document === undefined) {
+      const wasWhole = documentOf(bytes.toString("utf8", 0, this.#documentBytes)) !== undefined;
+      return this.#documentBytes > 0 && !wasWhole ? null : textEntries(text);
+    }
+    this.#documentBytes = bytes.length;
+    if (isDatabase) return listEntries(document);
+    return [documentEntry(document, mayBeOverwritten ? text.match(ANY_MARKER)?.[0] : undefined)];
+  }
+}
+
+function largeEntry(bytes: Buffer): Entry {
+  return { key: "large", values: isBinary(bytes) ? {} : { "(text)": bytes.toString("utf8", 0, HEAD_BYTES) } };
+}
