@@ -60,8 +60,12 @@ function rowOf(planter: AnyPlanter, place: Place, recorded: RunHistory): PlacePr
  */
 function victimFor(control: Control, victims: readonly Victim[], { scenarios }: RunHistory): Victim | undefined {
   const costOf = ({ isDisturbed, isRetried, scenario }: Victim): number =>
-    (2 * Number(isDisturbed) + Number(isRetried !== (control === "second"))) * PROOF_ATTEMPTS_MAX +
-    (scenarios[scenario]?.attemptCount ?? 0);
+{
+    const { attemptCount = 0, otherFaults = [] } = scenarios[scenario] ?? {};
+    // The fault of another scenario can meet its job.
+    const risk = 4 * Number(isDisturbed) + 2 * Number(control === "missing" && otherFaults.length > 0);
+    return (risk + Number(isRetried !== (control === "second"))) * PROOF_ATTEMPTS_MAX + attemptCount;
+  };
   return victims.toSorted((one, other) => costOf(one) - costOf(other))[0];
 }
 

@@ -12,7 +12,7 @@ const BULL_OWN = new RegExp(
 );
 /** Celery and Kombu, Sidekiq, and RQ. Their jobs are the items of a list. */
 const OTHERS_OWN = new RegExp(
-  "(^|[:_])(_kombu\\.binding\\.|unacked(_index|_mutex)?$|celery-task(set)?-meta-|chord-unlock-)|\\.celery\\.pidbox|" +
+  "(^|[:_])(_kombu\\.|unacked(_index|_mutex)?$|celery-task(set)?-meta-|chord-unlock-)|\\.celery\\.pidbox|" +
     "^(stat:(processed|failed)|queues$|processes$|j\\||h\\|)|^rq:(?!queue:)",
 );
 const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
