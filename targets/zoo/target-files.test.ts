@@ -79,6 +79,10 @@ const OWN_DIFFERENCES: Readonly<Record<string, (file: TargetFile) => TargetFile>
     ...file,
     totals: { sql: "select reference as operation, sum(change) as stock from stock_moves group by 1", on: "postgres" },
   }),
+  "balance-outside-commit": (file) => ({
+    ...file,
+    start: { ...startOf(file), env: { ...startOf(file).env, REDIS_URL: "${redis}" } },
+  }),
   // The change stream alone shows its defect.
   "outbox-per-delivery": ({ effects: _, ...file }) => file,
   // Its defect needs a second endpoint.

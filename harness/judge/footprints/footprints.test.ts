@@ -341,3 +341,42 @@ test("the proof plants at each table by itself, and says what the file excuses",
     ["audit", "excused", "excused"],
   ]);
 });
+
+function added(table: string, net: number, commits = 1, more: Partial<Write> = {}): Write {
+  return { table, column: "value", kind: "sum", net, commits, ...more };
+}
+
+const BALANCE: Learned = { ...added("redis:balance:*", 50), traits: ["amount"], transactions: [1] };
+
+test("a balance in Redis is an effect, also after the insert of its first write", () => {
+  const writes = [rows("orders"), added("redis:balance:*", 50), rows("redis:balance:*")];
+  expect(judged(retried(), [ORDERS, BALANCE], writes)).toMatchObject(CLEAN);
+  const twice = [rows("orders"), added("redis:balance:*", 100, 2)];
+  expect(judged(crashed(), [ORDERS, BALANCE], twice).failed).toEqual(["totals-count-once"]);
+});
+
+test("a write that Redis has lost may be made again", () => {
+  const sketch = new HistorySketch().attempt({ key: KEY }, 0, 1).fault("store-restarts", {}, 2, 3);
+  const twice = [rows("orders"), added("redis:balance:*", 100, 2)];
+  expect(judged(sketch.attempt({ key: KEY }, 4, 5), [ORDERS, BALANCE], twice)).toMatchObject(CLEAN);
+});
+
+test("a key of Redis beside a row is no proof: it is a cache if it expires, and else a question", () => {
+  const copy = learned("redis:order:*", ["in-response"], { transactions: [1] });
+  expect(judged(crashed(), [ORDERS, { ...copy, isTemporary: true }], [rows("orders")])).toMatchObject(CLEAN);
+  expect(judged(crashed(), [ORDERS, copy], [rows("orders")])).toMatchObject({
+    failed: [],
+    warnings: ['tables.count: ["redis:order:*"]'],
+  });
+  expect(judged(retried(), [copy], [rows("redis:order:*", 2)]).failed).toEqual(["at-most-one-effect"]);
+});
+
+test("a count that expires is a rate limit if every attempt adds to it, and else a question", () => {
+  const count: Learned = { ...added("redis:used:*", 1), isTemporary: true, traits: [], transactions: [1] };
+  const twice = [rows("orders"), added("redis:used:*", 2, 2, { isTemporary: true })];
+  expect(judged(crashed(), [ORDERS, { ...count, isPerAttempt: true }], twice)).toMatchObject(CLEAN);
+  expect(judged(crashed(), [ORDERS, count], twice)).toMatchObject({
+    failed: [],
+    warnings: ['tables.count: ["redis:used:*.value"]'],
+  });
+});

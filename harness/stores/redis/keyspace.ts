@@ -16,7 +16,7 @@ export interface Entry {
   readonly table: Table | null;
   /** It holds jobs of a queue. A job is a row that is inserted and deleted at once, whatever a worker does to it. */
   readonly hasJobs: boolean;
-  /** By member. The row of the key itself has the member `OWN`. */
+  /** By member, in the same order as the keys. The row of the key itself has the member `OWN`. */
   readonly rows: Map<string, Values>;
   /** The members of a list, from left to right. */
   readonly order: string[];
@@ -96,9 +96,10 @@ export class Keyspace {
     const names = member === OWN ? { key: entry.key, expires_at: entry.expiresAt } : { key: `${entry.key} ${member}` };
     const after = { ...before, ...values, ...names };
     if (before !== null && Object.entries(after).every(([column, text]) => before[column] === text)) return;
+    if (!entry.rows.delete(member)) this.#rows += 1;
     entry.rows.set(member, after);
-    if (before === null) this.#rows += 1;
-    if (entry.rows.size > this.#rowsMax) this.forget(entry, [...entry.rows.keys()].slice(0, this.#rowsMax / 2));
+    // A collection that only grows must not push out all other keys.
+    if (entry.rows.size > this.#rowsMax / 4) this.forget(entry, [...entry.rows.keys()].slice(0, this.#rowsMax / 8));
     const { table } = entry;
     if (table === null) return;
     for (const [column, text] of Object.entries(values)) table.columns[column] ??= isNumber(text) ? "number" : "other";

@@ -46,6 +46,7 @@ import {
   skipWhatIsDone,
   updateInPlace,
 } from "./keyless.ts";
+import { guardInOwnStore } from "./other-stores.ts";
 import { keepKeysUnderOverload } from "./overload.ts";
 import { countOnce, keepThePromise, parkPoisonMessages } from "./promises.ts";
 import {
@@ -133,6 +134,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [
     ...WORK,
+    guardInOwnStore,
     findEarlierEffect,
     recogniseRetries,
     countOnce,

@@ -1,0 +1,174 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Reaper } from "../../environment/process/reaper.ts";
+import type { RunningServer } from "../../environment/server.ts";
+import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
+import { differencesOf } from "../../probes/tables/differences.ts";
+import { livesIn } from "../../probes/tables/row-lives.ts";
+import { openChangeLog } from "./change-log.ts";
+import { RedisConnection } from "./connection.ts";
+import { startRedis } from "./redis.ts";
+import { wordsOf } from "./resp.ts";
+
+const { signal } = new AbortController();
+const reaper = new Reaper();
+let folder = "";
+let server: RunningServer;
+
+async function send(...lines: readonly (string | readonly string[])[]): Promise<Buffer[]> {
+  using connection = await RedisConnection.open(server.url);
+  const asked = lines.map((line) => connection.ask(...(typeof line === "string" ? line.split(" ") : line)));
+  return await Promise.all(asked.map((one) => one.catch(() => Buffer.from("refused"))));
+}
+
+async function watched(...before: readonly string[]): Promise<ChangeLog> {
+  await send("FLUSHALL", ...before);
+  const log = await openChangeLog(server.url, { signal, isOwnDatabase: true, isOwnServer: true });
+  if (typeof log === "string") throw new Error(log);
+  return log;
+}
+
+async function commitsOf(log: ChangeLog): Promise<Commit[]> {
+  const all: Commit[] = [];
+  for await (const batch of log.read()) all.push(...batch);
+  return all;
+}
+
+/** For each commit, what each change did. */
+async function told(log: ChangeLog): Promise<string[][]> {
+  return (await commitsOf(log)).map(({ changes, atMs }) =>
+    changes.map((change) => {
+      const steps = change.kind === "update" ? differencesOf(change, atMs) : [];
+      return [change.kind, change.table.name, ...steps.map(({ column, step }) => `${column} ${step}`)].join(" ");
+    }),
+  );
+}
+
+describe("the log of Redis", { tags: "redis" }, () => {
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), "idemproof-redis-"));
+    server = await startRedis(reaper, folder, { secrets: [], signal });
+  });
+  afterAll(async () => {
+    await reaper[Symbol.asyncDispose]();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  test("has a script or a transaction as one commit, with the steps from the values before it began", async () => {
+    await using log = await watched("SET balance:1 500", "HSET wallet:1 credit 10");
+    const script =
+      "redis.call('decrby', 'balance:1', 30) redis.call('xadd', 'ledger', 'maxlen', '~', 9, '*', 'sum', 30)";
+    await send(["EVAL", script, "0"], "MULTI", "HSET wallet:1 credit 15", "SADD paid 7", "EXEC", "SET balance:1 400");
+    expect(await told(log)).toEqual([
+      ["update redis:balance:* value -30", "insert redis:ledger"],
+      ["update redis:wallet:* credit 5", "insert redis:paid"],
+      ["update redis:balance:* value -70"],
+    ]);
+  });
+
+  test("has no write that changed nothing, and no cut of a list to its size", async () => {
+    await using log = await watched("SET lock:1 a", "SADD paid 7", "RPUSH recent a b c", "ZADD due 1 a");
+    await send("SET lock:1 b NX", "SADD paid 7", "INCR lock:1", "DEL other", "LTRIM recent 0 0", "ZADD due NX 2 a");
+    expect(await told(log)).toEqual([]);
+  });
+
+  test("bounds the time of a commit, and says which tables expire", async () => {
+    await using log = await watched();
+    const beforeMs = Date.now();
+    const position = await log.position();
+    await send("INCR hits:1", "EXPIRE hits:1 60", "INCR balance:1");
+    const commits = await commitsOf(log);
+    expect(commits.map((one) => one.position > position && one.fromMs >= beforeMs)).toEqual([true, true, true]);
+    expect(Date.parse(commits[1]?.changes[0]?.after?.["expires_at"] ?? "")).toBeGreaterThanOrEqual(beforeMs + 60_000);
+    expect(log.tables().map(({ name, isTemporary }) => [name, isTemporary])).toEqual([
+      ["redis:hits:*", true],
+      ["redis:balance:*", undefined],
+    ]);
+  });
+
+  test("has one row for a job of a queue, and names a command that it does not know", async () => {
+    await using log = await watched();
+    await send("INCR bull:mail:id", "HSET bull:mail:welcome name x", "LPUSH bull:mail:wait welcome");
+    await send("HINCRBY bull:mail:welcome atm 1", "DEL bull:mail:welcome", "LPUSH celery x", "RPOP celery");
+    await send("HSET unacked 1 x", "SET celery-task-meta-1 x", "PFADD visitors 1");
+    expect(await told(log)).toEqual([
+      ["insert redis:bull:mail:*", "delete redis:bull:mail:*"],
+      ["insert redis:celery", "delete redis:celery"],
+    ]);
+    expect(log.omitted).toEqual(["what these commands write to Redis is not counted: PFADD"]);
+  });
+
+  test("ends with the rows that Redis holds, after any commands", async () => {
+    const word = fc.constantFrom("1", "2", "3");
+    const forms = [
+      ...[
+        "SET n:$ $",
+        "INCRBY n:$ $",
+        "DECR n:$",
+        "INCRBYFLOAT n:$ 0.5",
+        "GETDEL n:$",
+        "RENAME n:$ n:$",
+        "MSET n:$ $ n:$ $",
+      ],
+      ...[
+        "LPUSH l:$ $ $",
+        "RPUSH l:$ $",
+        "LPOP l:$",
+        "RPOP l:$ $",
+        "LREM l:$ -1 $",
+        "LMOVE l:$ l:$ LEFT RIGHT",
+        "LSET l:$ 0 $",
+      ],
+      ...[
+        "SADD s:$ $ $",
+        "SREM s:$ $",
+        "SMOVE s:$ s:$ $",
+        "SPOP s:$",
+        "ZADD s:z $ $",
+        "ZINCRBY s:z $ $",
+        "ZPOPMIN s:z",
+      ],
+      ...["HSET h:$ $ $", "HINCRBY h:$ $ $", "HDEL h:$ $", "DEL l:$ s:$ h:$"],
+    ];
+    const command = fc
+      .tuple(fc.constantFrom(...forms), fc.array(word, { minLength: 4, maxLength: 4 }))
+      .map(([form, words]) => form.replaceAll("$", () => words.pop() ?? ""));
+    const held = `local out = {} for _, key in ipairs(redis.call('keys', '*')) do
+      local read = ({ string = { 'mget', key }, list = { 'lrange', key, 0, -1 }, set = { 'smembers', key },
+        zset = { 'zrange', key, 0, -1 }, hash = { 'hvals', key } })[redis.call('type', key).ok]
+      for _, value in ipairs(redis.call(unpack(read))) do out[#out + 1] = key .. '=' .. value end end return out`;
+    await using log = await watched();
+    const commits: Commit[] = [];
+    await fc.assert(
+      fc.asyncProperty(fc.array(command, { minLength: 20 }), async (commands) => {
+        const reply = (await send(...commands, ["EVAL", held, "0"])).at(-1) ?? Buffer.from("");
+        commits.push(...(await commitsOf(log)));
+        const rows = [...new Set(livesIn(commits).values())].flatMap(({ last }) => (last === null ? [] : [last]));
+        const logged = rows.map(({ key, value }) => `${key?.split(" ")[0]}=${value}`);
+        expect(logged.sort()).toEqual(wordsOf(reply).toSorted());
+      }),
+      { seed: 59, numRuns: 40, endOnFailure: true },
+    );
+  });
+
+  test("goes on after a restart, and does not take the lost keys for changes", async () => {
+    await using log = await watched("SET balance:1 500");
+    await send("INCRBY balance:1 5");
+    const before = await log.position();
+    expect(await told(log)).toEqual([["update redis:balance:* value 5"]]);
+    await server.store?.restart();
+    expect(await log.position()).toBeGreaterThan(before);
+    await send("INCRBY balance:1 7");
+    expect(await told(log)).toEqual([["insert redis:balance:*"]]);
+  });
+
+  test("says why it cannot follow a server", async () => {
+    await send("ACL SETUSER reader on >word ~* +@all -psync");
+    const url = server.url.replace("//", "//reader:word@");
+    const log = await openChangeLog(url, { signal, isOwnDatabase: false, isOwnServer: false });
+    expect(log).toMatch(/^writes to Redis are not watched, because it cannot be followed as a replica: NOPERM/);
+  });
+});
