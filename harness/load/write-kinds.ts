@@ -1,6 +1,7 @@
 /** The kinds of write that the operations of a load make. The samples show them, also those of handlers and jobs. */
 import { grouped } from "../core/grouped.ts";
 import type { WriteKind } from "../model/run/controls.ts";
+import { isPattern } from "../model/run/writes.ts";
 import { MESSAGE_TABLE } from "../probes/tables/change-log.ts";
 import { kindOfWork } from "../probes/tables/lateness.ts";
 import type { SampleChange, SeenSample } from "../probes/tables/samples.ts";
@@ -31,9 +32,8 @@ export function writeText({ table, columns, isCommit }: WriteKind): string {
 
 /** Each kind once. The commit of a single write would add nothing. */
 function writesOf({ changes }: SeenSample): readonly SampledWrite[] {
-  const written = changes.filter(
-    ({ change }) => change.kind !== "delete" && !change.table.name.startsWith(MESSAGE_TABLE),
-  );
+  const isOfDatabase = (table: string): boolean => !table.startsWith(MESSAGE_TABLE) && !isPattern(table);
+  const written = changes.filter(({ change }) => change.kind !== "delete" && isOfDatabase(change.table.name));
   const lasts = [...grouped(written, ({ commit }) => commit)].flatMap(([{ isMerged }, own]) =>
     isMerged || own.length === 1 ? [] : own.slice(-1),
   );

@@ -59,8 +59,7 @@ function rowOf(planter: AnyPlanter, place: Place, recorded: RunHistory): PlacePr
  * wrong. A small scenario is judged sooner.
  */
 function victimFor(control: Control, victims: readonly Victim[], { scenarios }: RunHistory): Victim | undefined {
-  const costOf = ({ isDisturbed, isRetried, scenario }: Victim): number =>
-{
+  const costOf = ({ isDisturbed, isRetried, scenario }: Victim): number => {
     const { attemptCount = 0, otherFaults = [] } = scenarios[scenario] ?? {};
     // The fault of another scenario can meet its job.
     const risk = 4 * Number(isDisturbed) + 2 * Number(control === "missing" && otherFaults.length > 0);

@@ -21,7 +21,8 @@ export const guardInOwnStore: Repair = {
     const tallies = talliesOf(history, first);
     const wrong = tallies.filter(({ isProof, least, most }) => isProof && (least > 1 || most === 0));
     const isMainOutside = tallies.some(({ site, isMain }) => isMain && isPattern(site));
-    if (isMainOutside || wrong.length === 0 || !wrong.every(({ site, isLate }) => isPattern(site) && !isLate)) return null;
+    if (isMainOutside || wrong.length === 0 || !wrong.every(({ site, isLate }) => isPattern(site) && !isLate))
+      return null;
     const attempts = [first, retry] as const;
     return { facts: [retryFact(attempts), effectsFact(incident), `${violation.message}.`], attempts };
   },
