@@ -43,6 +43,7 @@ export function certainFrom(history: History, violation: Violation, circumstance
   const { harm, kind, call } = violation;
   const { limits = [], endpoints } = history.run;
   if (call !== undefined && !isAwaited(history, siteOf(call))) return "never";
+  if (kind === "never-refunded") return "never";
   // The target may refund a second charge.
   if (harm === "twice") return kind === "extra-charge" ? settledAt(history) : 0;
   // Jobs are followed at the end, and a documented limit also covers the broken promises that follow from its harm.

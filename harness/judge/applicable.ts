@@ -24,6 +24,7 @@ export function invariantsOfRun(run: RunFacts | null, invariants: readonly Invar
   const isKeylessLoad = endpoints.length > 0 && endpoints.every(({ keylessContract }) => keylessContract);
   return invariants.filter(({ id }) => {
     if (id === "owner-rules-hold") return run?.rules !== undefined;
+    if (id === "failure-is-refunded") return endpoints.some(({ isCompensated }) => isCompensated);
     if (isKeylessLoad) return AT_ANY_LOAD.includes(id);
     return run?.isRelated ? own.includes(id) : !Object.values(OF_GROUPS).flat().includes(id);
   });

@@ -29,6 +29,7 @@ import { tellsReplays } from "./evidence/relevance.ts";
 import { situationsOf } from "./evidence/situation.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
 import { withFootprints } from "./footprints/footprints.ts";
+import { refundNotes } from "./invariants/failure-is-refunded.ts";
 import { isOfWork, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
 import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
@@ -216,6 +217,7 @@ function judgeScenario(
       ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
       ...forestalledNotes(history),
       ...endedNotes(history),
+      ...refundNotes(history),
       ...lockAdvice(history),
     ],
     abandoned,

@@ -1,9 +1,11 @@
 /** What the judge may conclude from a load, in which the service may be slow, fail, and keep long queues. */
+
 import type { History } from "../model/run/history.ts";
 import { type Invariant, type InvariantId, type Verdict, type Violation, verdictOf } from "../model/run/invariant.ts";
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import type { Micros } from "../model/target/operation.ts";
+import { isCompensated } from "./evidence/reference-use.ts";
 
 /** No amount of traffic excuses these. */
 export const AT_ANY_LOAD: readonly string[] = [
@@ -24,7 +26,19 @@ const WITH_KEYS: readonly string[] = [
   "every-key-resolves",
 ] satisfies readonly InvariantId[];
 
-export function invariantsFor({ scenario }: History, invariants: readonly Invariant[]): readonly Invariant[] {
+/** No contract says how a failure by design is stored or replayed. */
+const OF_FAILURES: readonly string[] = [
+  "failure-is-refunded",
+  "every-key-resolves",
+  "service-recovers",
+  "owner-rules-hold",
+] satisfies readonly InvariantId[];
+
+export function invariantsFor(
+  { scenario, operations }: History,
+  invariants: readonly Invariant[],
+): readonly Invariant[] {
+  if (operations.some(isCompensated)) return invariants.filter(({ id }) => OF_FAILURES.includes(id));
   if (scenario.id !== LOAD_SCENARIO) return invariants;
   return invariants.filter(({ id }) => AT_ANY_LOAD.includes(id) || WITH_KEYS.includes(id));
 }

@@ -179,6 +179,9 @@ function notesOf(
     rows !== undefined && `the requests took their values from ${counted(rows.count, "row")} of ${dataFile}`,
     ...(load.stage.running.sandboxNotes?.() ?? []),
     ...faultNotes(load),
+    ...(Object.values(load.measured.target.file.operations).some(({ compensated }) => compensated)
+      ? ["a load does not send the request in `compensated`, so it checks no refund: `idemproof run` does"]
+      : []),
     faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",
     findings.limited > 0 &&
       `harm that the target file documents in \`limits\` was seen ${countText(findings.limited)} times`,

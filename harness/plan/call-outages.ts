@@ -39,11 +39,12 @@ export function callOutages(context: PlanContext, isChosen: (point: CallPoint) =
 export function callFaultWaves(
   { endpoints, callers, isCoreOnly, inFlightMax }: PlanContext,
   faultsAt: (point: CallPoint) => readonly CallFault[],
+  request: Pick<AttemptPlan, "payload"> = {},
 ): readonly CallFaultWave[] {
   const trials = endpoints.flatMap(({ name: endpoint, callPoints = [] }) =>
     callPoints.flatMap((point) =>
       (point.nth > 2 && point.nth < point.of ? [] : faultsAt(point)).flatMap((fault): readonly Trial[] => {
-        const first = { operation: `${endpoint} ${nameOf(point, fault)}`, endpoint, caller: callers[0] };
+        const first = { operation: `${endpoint} ${nameOf(point, fault)}`, endpoint, caller: callers[0], ...request };
         // A twin that needs a turn of its own takes too long for a quick run.
         const attempts = point.isNamed || !isCoreOnly ? withTwin(first) : [{ ...first, stopsAtSuccess: true }];
         return attempts.map((attempt) => ({ ...fault, point, attempt }));

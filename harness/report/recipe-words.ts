@@ -212,6 +212,7 @@ function variantWords({ payload, withQuery, forged, credential, signedMsAgo, lar
     spelling: `the payload in another serialization${payload?.kind === "spelling" ? ` (${payload.name})` : ""}`,
     changed: `another ${payload?.kind === "changed" ? payload.field : "field"}`,
     other: "another payload",
+    compensated: "the payload that fails after its charge",
     invalid: payload && "eventOf" in payload ? "the event of another endpoint" : "an invalid payload",
     pair: `the ${payload?.kind === "pair" ? payload.side : "first"} payload of a pair`,
   };

@@ -9,7 +9,11 @@ import type { TargetFile, TargetOperation } from "../model/target/target.ts";
 const BEFORE_CALLS = ["before-claim", "taking-over", "claimed"];
 
 export function withCalls(given: Endpoint, plan: CallPlan | undefined): Endpoint {
-  const endpoint = plan?.points?.length ? { ...given, callPoints: plan.points } : given;
+  const endpoint = {
+    ...given,
+    ...(plan?.points?.length && { callPoints: plan.points }),
+    ...(plan?.compensation && { compensation: plan.compensation }),
+  };
   if (plan === undefined || plan.sites.length === 0) return endpoint;
   const { sites, usual, secondOperation } = plan;
   const split = endpoint.phases.findLastIndex((phase) => BEFORE_CALLS.includes(phase)) + 1;
@@ -25,9 +29,10 @@ export function withCalls(given: Endpoint, plan: CallPlan | undefined): Endpoint
 export function callFactsOf(
   { downstream }: TargetOperation,
   plan: CallPlan | undefined,
-): Pick<EndpointFacts, "isDownstream" | "mainCall"> {
-  if (plan?.main === undefined) return { isDownstream: downstream && plan?.usual === undefined };
-  return { isDownstream: true, mainCall: plan.main };
+): Pick<EndpointFacts, "isDownstream" | "mainCall" | "isCompensated"> {
+  const compensated = plan?.compensation && ({ isCompensated: true } as const);
+  if (plan?.main === undefined) return { isDownstream: downstream && plan?.usual === undefined, ...compensated };
+  return { isDownstream: true, mainCall: plan.main, ...compensated };
 }
 
 /** A run learns this from the calls of a request. A dry run assumes one call to the first dependency. */

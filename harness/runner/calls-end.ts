@@ -44,7 +44,9 @@ function owingOwners({ log, plans, facts }: Dependencies): readonly Owner[] {
   const footprints = plans.lesson?.footprints() ?? {};
   const calls = grouped(settledCalls(log, plans.awaited), ({ tie }) => tie?.owner.reference);
   const owners = [...log.owners.byReference.values()].flat();
-  const recent = owners.filter((one) => one.beganAt > (plans.lesson?.endedAt ?? 0) && !waitedFor.has(one));
+  const recent = owners.filter(
+    (one) => one.beganAt > (plans.lesson?.endedAt ?? 0) && !one.isCompensated && !waitedFor.has(one),
+  );
   return [...grouped(recent, ({ scope }) => scope).values()].flatMap((same) => {
     const own = same.flatMap(({ reference }) => calls.get(reference) ?? []).map(({ call }) => call);
     if (!same.some(({ isAcknowledged }) => isAcknowledged) || own.some(({ result }) => result === "declined"))

@@ -7,6 +7,7 @@ import { type Outbound, type OutboundCall, type Route, siteOf } from "../model/r
 import type { Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { untilCallsEnd } from "./calls-end.ts";
+import { undoingsOf, untilRefunded } from "./refunds-end.ts";
 import type { Stage } from "./stage.ts";
 
 export async function recordCalls(stage: Stage): Promise<void> {
@@ -17,7 +18,9 @@ export async function recordCalls(stage: Stage): Promise<void> {
   const isSettled = await untilCallsEnd(stage, dependencies);
   const footprints = lesson.footprints();
   dependencies.plans.noteSites(Object.values(footprints).flat());
-  const outbound = outboundOf(stage, dependencies, footprints, lesson.endedAt, isSettled);
+  const read = (): Outbound => outboundOf(stage, dependencies, footprints, lesson.endedAt, isSettled);
+  const compensation = await untilRefunded(stage, dependencies, () => read().calls);
+  const outbound = { ...read(), ...(compensation && { compensation }) };
   journal.record({ type: "calls", at: now(), stage: name, outbound });
 }
 
@@ -56,7 +59,9 @@ function outboundOf(
     ...candidatesOf(call).map(({ reference }) => reference),
     ...call.names.filter((name) => log.owners.byReference.has(name)),
   ]);
+  const compensation = undoingsOf(stage, dependencies);
   return {
+    ...(compensation && { compensation }),
     calls: kept.map((one) =>
       outboundCallOf(one, Math.round(stage.now() - (performance.now() - one.call.at) * 1000), clean),
     ),

@@ -15,7 +15,9 @@ export function planOf(scenario: Scenario, context: PlanContext): Plan {
       skip: "this part of the target file has only groups, and none that this scenario tests",
       kind: "no-such-group",
     };
-  const plan = planIfPossible(scenario, context);
+  const [first, ...others] = context.endpoints.filter((one) => scenario.sendsFailures || !one.compensation?.isPlain);
+  if (first === undefined) return { skip: "the request of each operation fails by design", kind: "only-failures" };
+  const plan = planIfPossible(scenario, { ...context, endpoints: [first, ...others] });
   const isLeftOut = context.isCoreOnly && scenario.isLong && !scenario.isCore?.(context);
   if (isLeftOut && !("skip" in plan)) return NOT_IN_CORE;
   return Array.isArray(plan) && context.inFlightMax !== undefined ? withinLimit(plan, context.inFlightMax) : plan;

@@ -13,7 +13,7 @@ export function variationRules(operation: Json): readonly Mistake[] {
     const mistakes = shape(operation, path, variation);
     return mistakes.length > 0 ? mistakes : droppedReference(operation, path, variation);
   });
-  return [...valid, ...shape(operation, ["invalid"], operation["invalid"])];
+  return [...valid, ...["invalid", "compensated"].flatMap((key) => shape(operation, [key], operation[key]))];
 }
 
 function shape(operation: Json, path: Path, variation: unknown): readonly Mistake[] {

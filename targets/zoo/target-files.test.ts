@@ -199,7 +199,8 @@ const hasDependencies = ({ id, file }: (typeof zooFiles)[number]): boolean =>
 test.each(zooFiles.filter(hasDependencies))(
   "the file of $id differs from the example only in its name",
   async ({ id, file }) => {
-    const example = file.dependencies?.["stripe"]?.webhook === undefined ? "payments" : "checkout";
+    const ofStripe = file.dependencies?.["stripe"]?.webhook === undefined ? "payments" : "checkout";
+    const example = "book" in file.operations ? "bookings" : ofStripe;
     const correct = (await readTarget(join(TARGETS, "examples", example))).file;
     // A shop with a webhook has only the operation that its defect needs.
     const needed = Object.entries(correct.operations).filter(

@@ -8,6 +8,7 @@ import { shardText } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { batchScenario } from "../../plan/sequence-batch.ts";
 import { HistoryBuilder } from "../../recording/history-builder.ts";
+import { onlyForRun } from "../../runner/calibration/failing-plain.ts";
 import type { RunSize } from "../../runner/plan-context.ts";
 import { planContextOf } from "../../runner/plan-context.ts";
 import type { Progress } from "../../runner/progress.ts";
@@ -50,6 +51,11 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
     play: async ([first], _, size, progress) => {
       const stage = { ...first, running: (await first.running.lateLinks?.open()) ?? first.running };
       const scenariosUntil = budgetMs === undefined ? undefined : (performance.now() + end) / 2;
+      const { endpoints } = planContextOf(stage.target, stage.running, size, needs);
+      const failing = endpoints.flatMap(({ name, compensation }) => (compensation?.isPlain ? name : []));
+      if (failing.length > 0) throw onlyForRun(target, failing);
+      if (shard.index === 1 && endpoints.some(({ compensation }) => compensation))
+        await failRefunds(stage, { ...size, scenariosUntil }, progress);
       if (shard.index === 1) await failJobs(stage, { ...size, scenariosUntil }, progress);
       stage.background.fit(hasLongLease(target.contract), stage.timeoutMs);
       await search({
@@ -61,6 +67,12 @@ export function fuzzRun(target: Target, options: RunOptions, budgetMs?: number):
       });
     },
   });
+}
+
+/** No generated sequence has the request that fails by design. */
+async function failRefunds(stage: Stage, size: RunSize, progress: Progress): Promise<void> {
+  const scenarios = (await loadScenarios()).filter(({ sendsFailures }) => sendsFailures);
+  await runAll([stage], scenarios, { ...size, takesTurns: true }, progress);
 }
 
 const OF_CALLS = ["late-calls-fail", "provider-throttles"];

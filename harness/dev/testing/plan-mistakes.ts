@@ -79,6 +79,8 @@ function offersPayload(endpoint: Endpoint, payload: NonNullable<AttemptPlan["pay
     case "invalid":
       if (payload.item !== undefined) return endpoint.hasList === true;
       return endpoint.hasInvalid || endpoint.delivery !== null;
+    case "compensated":
+      return endpoint.compensation !== undefined;
     case "pair":
       return payload.index < endpoint.pairs;
   }

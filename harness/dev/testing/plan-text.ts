@@ -195,6 +195,7 @@ function payloadText(payload: Payload): string {
     case "original":
     case "other":
     case "invalid":
+    case "compensated":
       return `${payload.kind} payload`;
   }
 }

@@ -130,6 +130,7 @@ const NOT_SIMULATED = [
   "refusal-is-true",
   "one-downstream-operation",
   "no-blind-reexecution",
+  "failure-is-refunded",
   "service-recovers",
   "unrelated-keys-are-unaffected",
   "owner-rules-hold",

@@ -1,4 +1,5 @@
 /** What fault-free operations were seen to call. All environments of a run learn it from the first one. */
+import type { Compensation } from "../../model/run/compensation.ts";
 import { type CallPoint, type CallSite, type MainCall, siteOf } from "../../model/run/outbound.ts";
 import type { Payload } from "../../model/target/operation.ts";
 
@@ -11,6 +12,7 @@ export interface CallPlan {
   /** The phases around that call which the operation does not have as failpoints. */
   readonly phases: readonly string[];
   readonly main?: MainCall;
+  readonly compensation?: Compensation;
   /** With this payload, a second operation on one resource makes a call of its own. */
   readonly secondOperation?: Payload;
 }

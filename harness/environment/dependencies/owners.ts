@@ -23,6 +23,8 @@ export interface Owner {
   readonly isSetup: boolean;
   /** Left out for a `setup`. */
   readonly asked?: { readonly caller: string; readonly path: string };
+  /** Its request fails by design after its charge. */
+  readonly isCompensated?: boolean;
   readonly beganAt: number;
   /** The routes at which it has an effect or a decline. */
   readonly decided: Set<string>;
@@ -32,6 +34,7 @@ export interface Owner {
   isAcknowledged: boolean;
   /** When its first attempt ended. */
   landedAt: number;
+  lastLandedAt: number;
   /** When an attempt last ended without a response, or with a server error. */
   interruptedAt: number;
   lastCallAt: number;
@@ -113,7 +116,9 @@ export class Owners {
     const known = this.byReference.get(reference)?.find((one) => one.scope === scope);
     if (known === undefined) this.names.note(attempt, null);
     const asked = { caller, path: attempt.request.path };
-    return this.#fly(known ?? this.#add({ reference, endpoint, key, scope, isSetup: false, asked }), replica);
+    const isCompensated = attempt.payload.kind === "compensated";
+    const owner = known ?? this.#add({ reference, endpoint, key, scope, isSetup: false, asked, isCompensated });
+    return this.#fly(owner, replica);
   }
 
   setup(reference: string, endpoint: string, replica: number): (landing: Landing) => void {
@@ -145,10 +150,16 @@ export class Owners {
   }
 
   #add(
-    names: Pick<Owner, "reference" | "endpoint" | "key" | "scope" | "isSetup" | "asked">,
+    names: Pick<Owner, "reference" | "endpoint" | "key" | "scope" | "isSetup" | "asked" | "isCompensated">,
     beganAt = performance.now(),
   ): Owner {
-    const times = { beganAt, interruptedAt: -Infinity, lastCallAt: -Infinity, landedAt: Infinity };
+    const times = {
+      beganAt,
+      interruptedAt: -Infinity,
+      lastCallAt: -Infinity,
+      landedAt: Infinity,
+      lastLandedAt: -Infinity,
+    };
     const state = { decided: new Set<string>(), arrivals: new Map(), hasFinalResponse: false, isAcknowledged: false };
     const owner: Owner = { ...names, ...times, ...state };
     this.byReference.set(names.reference, [...(this.byReference.get(names.reference) ?? []), owner]);
@@ -164,6 +175,7 @@ export class Owners {
     return ({ kind, text, isAcknowledged = false }) => {
       this.landedAt = performance.now();
       owner.landedAt = Math.min(owner.landedAt, this.landedAt);
+      owner.lastLandedAt = this.landedAt;
       owner.isAcknowledged ||= isAcknowledged;
       flight.isOver = true;
       this.#flights.delete(flight);

@@ -21,6 +21,7 @@ function environment() {
         key: keyOf(name),
         endpoint: "pay",
         request: { path: "/pay" },
+        payload: { kind: "original" },
       } as Attempt;
       const land = log.owners.request(attempt, replica);
       return (kind: Landing["kind"] = "final", text = "") => land({ kind, text });

@@ -59,7 +59,16 @@ test("Stripe refuses a throttled call in its own form, and executes the retry wi
   const faults = new CallFaults();
   const log = new CallLog(true, () => false);
   const request = { method: "POST", path: "/pay" };
-  const attempt = { operation: "op", reference: "op", endpoint: "pay", key: null, caller: "ann", query: "", request };
+  const attempt = {
+    payload: { kind: "original" },
+    operation: "op",
+    reference: "op",
+    endpoint: "pay",
+    key: null,
+    caller: "ann",
+    query: "",
+    request,
+  };
   log.owners.request(attempt as Attempt, null);
   const { send } = standInOf({ preset: "stripe" }, faults, log);
   await faults.instruct("op", [{ do: "throttle-before" }], "POST /v1/payment_intents at one");

@@ -41,6 +41,7 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
     const first = attempts.find(
       (one) =>
         one.attempt.payload.kind !== "changed" &&
+        one.attempt.payload.kind !== "compensated" &&
         !hasSpoiledItem(one.attempt) &&
         isSuccess(history, one) &&
         promisesEffect(history, one),

@@ -43,9 +43,16 @@ export function nothingRemembered(history: History, otherwise: string): string {
     : otherwise;
 }
 
+/** Its request fails by design after its charge. What it leaves differs from a success and from a refusal. */
+export function isCompensated({ kinds }: OperationRecord): boolean {
+  return kinds[0]?.payload.kind === "compensated";
+}
+
+/** Without the requests that fail by design: `call-refunds.ts` counts those. */
 export const referenceUses = oncePerHistory((history): readonly ReferenceUse[] => {
   const groups = new Map<string, OperationRecord[]>();
   for (const operation of history.operations) {
+    if (isCompensated(operation)) continue;
     const known = groups.get(operation.reference);
     if (known) known.push(operation);
     else groups.set(operation.reference, [operation]);

@@ -7,7 +7,7 @@ import type { Measure } from "./related-measure.ts";
 import { rightEnds } from "./related-sequences.ts";
 
 /** A row with such a word in place of its usual one says that it had no effect. */
-const FAILED = /^(failed|failure|error|declined|rejected|refused|denied)$/i;
+const FAILED = /^(failed|failure|error|declined|rejected|refused|denied|refunded)$/i;
 
 /** For a measure that differs from `due`. Null: a correct service makes this difference. */
 export function keylessDifference(

@@ -19,6 +19,7 @@ import { equalTimesSameState } from "./equal-times-same-state.ts";
 import { errorPolicyIsKept } from "./error-policy-is-kept.ts";
 import { everyKeyResolves } from "./every-key-resolves.ts";
 import { everyOutcomeFieldIsFingerprinted } from "./every-outcome-field-is-fingerprinted.ts";
+import { failureIsRefunded } from "./failure-is-refunded.ts";
 import { internalMarkersAreInert } from "./internal-markers-are-inert.ts";
 import { malformedKeyIsRejected } from "./malformed-key-is-rejected.ts";
 import { missingKeyIsRejected } from "./missing-key-is-rejected.ts";
@@ -61,6 +62,7 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "refusal-is-true": refusalIsTrue,
   "effect-matches-answer": effectMatchesAnswer,
   "one-downstream-operation": oneDownstreamOperation,
+  "failure-is-refunded": failureIsRefunded,
   "no-blind-reexecution": noBlindReexecution,
   "atomic-record-and-effect": atomicRecordAndEffect,
   "replay-is-identical": replayIsIdentical,

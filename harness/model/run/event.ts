@@ -93,6 +93,8 @@ export interface EndpointFacts {
   readonly refused?: readonly ResponsePattern[];
   /** Left out if the operation is done when its response is sent. */
   readonly pending?: Pending;
+  /** It has a request that fails by design after its charge. */
+  readonly isCompensated?: true;
   /** Its effect was seen to come after its response. */
   readonly isEffectLate?: true;
   /** It may leave a job somewhere before it responds, so that work which a fault interrupts can come back. */

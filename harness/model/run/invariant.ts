@@ -32,6 +32,7 @@ export const INVARIANT_IDS = [
   "effect-matches-answer",
   "one-downstream-operation",
   "no-blind-reexecution",
+  "failure-is-refunded",
   "atomic-record-and-effect",
   "replay-is-identical",
   "replay-is-marked",

@@ -120,6 +120,25 @@ export interface Outbound {
   readonly refusedHosts: readonly string[];
   /** Left out by older releases. */
   readonly late?: LateReading;
+  /** Left out if no request fails by design. */
+  readonly compensation?: CompensationReading;
+}
+
+/** A call that a request must take back if it fails by design, such as a charge or a hold. */
+export interface Undoing {
+  readonly charge: CallPoint;
+  /** Left out: no sample took the charge back. */
+  readonly undo?: CallPoint;
+  /** How many such calls one charge needs. */
+  readonly perCharge: number;
+}
+
+/** What the last reading of an environment knows. */
+export interface CompensationReading {
+  /** By endpoint. */
+  readonly undoings: Readonly<Record<string, readonly Undoing[]>>;
+  /** A missing refund has had this long since its operation's last request or call. Left out: the wait is not over. */
+  readonly waitedMs?: number;
 }
 
 /** What a reading knows of the calls that follow a response. */

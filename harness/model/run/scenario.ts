@@ -9,6 +9,7 @@ import type { Subscriber } from "../target/fan-out.ts";
 import type { Condition, Payload, Spelling } from "../target/operation.ts";
 import type { FieldVariations } from "../target/payload.ts";
 import type { GroupKind } from "../target/related.ts";
+import type { Compensation } from "./compensation.ts";
 import type { Barrier } from "./event.ts";
 import type { FaultStep, LinkName } from "./fault.ts";
 import type { InterleavingLimits, InterleavingStart } from "./interleaving.ts";
@@ -49,6 +50,8 @@ export interface Scenario {
   readonly usesStoreProxy?: boolean;
   /** Its plan needs to know the work that follows a response. Only for scenarios that use the store proxy. */
   readonly usesWork?: boolean;
+  /** It sends only requests that fail by design, so it also gets the operations whose plain request does. */
+  readonly sendsFailures?: boolean;
   /** The defects of the zoo and the generator that it adds to the scenarios before it, per ten seconds. Higher runs first. */
   readonly yield?: number;
   /** The first unmet need skips the scenario, and the reference page lists all of them. Default: it needs nothing. */
@@ -189,6 +192,8 @@ export interface Endpoint {
   readonly usualCall?: string;
   /** What follows its response. Left out if nothing does, and until a scenario needs to know it. */
   readonly work?: Work | undefined;
+  /** What the request that fails by design must take back. Left out if the target file names none. */
+  readonly compensation?: Compensation;
   /** With this payload, a second operation on one resource makes a call of its own. */
   readonly secondOperation?: Payload;
 }

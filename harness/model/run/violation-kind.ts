@@ -21,6 +21,8 @@ export const VIOLATION_KINDS = [
   "charge-without-effect",
   "extra-call",
   "wrong-amount",
+  "never-refunded",
+  "refunded-twice",
   "blind-call",
   "missing-provider-key",
   "changed-provider-key",

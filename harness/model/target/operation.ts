@@ -29,6 +29,8 @@ export type Payload =
    * a list whose last item we spoiled (`item`).
    */
   | { readonly kind: "invalid"; readonly eventOf?: string; readonly item?: "last" }
+  /** The request that fails by design after its charge. */
+  | { readonly kind: "compensated" }
   /** One of two requests that the target file lists as different. */
   | { readonly kind: "pair"; readonly index: number; readonly side: "first" | "second" };
 
@@ -163,6 +165,8 @@ export function fingerprintOf(payload: Payload, reference: string): string {
       return `${reference} with every field changed`;
     case "invalid":
       return `${reference} made invalid`;
+    case "compensated":
+      return `${reference} made to fail`;
     case "pair":
       return `${reference} pair ${payload.index} ${payload.side}`;
   }

@@ -95,6 +95,8 @@ function bodyText(operation: TargetOperation, payload: Payload): string {
       return withOtherValues(operation, fieldsWithoutReference(operation));
     case "invalid":
       return (payload.item && invalidListText(operation)) ?? listedText(operation, operation.invalid);
+    case "compensated":
+      return Object.keys(operation.compensated ?? {}).length > 0 ? listedText(operation, operation.compensated) : plain;
     case "pair":
       return listedText(operation, operation.different[payload.index]?.[payload.side === "first" ? 0 : 1]);
   }

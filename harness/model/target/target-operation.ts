@@ -94,6 +94,11 @@ const operationKeys = z.strictObject({
   invalidStatus: statuses
     .default([400, 422])
     .describe("The statuses of that refusal, each with or without an error code"),
+  compensated: variation
+    .optional()
+    .describe(
+      "A body that fails by design after its charge, such as a booking that is sold out. It ends in a final refusal or a failed job, and its charge must be refunded exactly once",
+    ),
   refused: answers
     .optional()
     .describe(

@@ -77,6 +77,11 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
         rank: RANKS.seen,
       })),
   },
+  "only-failures": {
+    topic: "requests that succeed",
+    fix: "put one into `request`, and the fields that make it fail into `compensated`",
+    rank: RANKS.blind,
+  },
   bail: { topic: "scenarios after the first failure", fix: "run without --bail", rank: RANKS.leftOut },
   "no-time": { topic: "scenarios that had no time left", fix: "raise --budget", rank: RANKS.leftOut },
   quick: {
@@ -196,6 +201,11 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     topic: "a used key with another query string",
     fix: "operations.<name>.query: channel=phone",
     entry: "operations.<name>.query",
+  },
+  "no-compensated": {
+    topic: "the refund of a request that fails after its charge",
+    fix: "operations.<name>.compensated: { <the fields that make it fail> }",
+    entry: "operations.<name>.compensated",
   },
   "no-large": {
     topic: "the replay of a large response",

@@ -64,6 +64,7 @@ function requestWords(
     ...((member === null || action) && varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
     ...(varies((one) => one.attempt.credential) && attempt.credential !== undefined ? ["with another credential"] : []),
     ...(attempt.payload.kind === "invalid" ? ["invalid"] : []),
+    ...(attempt.payload.kind === "compensated" ? ["fails by design"] : []),
     ...(attempt.condition === null ? [] : [attempt.condition === "slow" ? "set to be slow" : "set to fail"]),
     `to replica ${attempt.replica}`,
   ];

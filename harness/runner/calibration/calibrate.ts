@@ -8,7 +8,8 @@
  * 5. the writes to tables,
  * 6. the speed,
  * 7. the statements,
- * 8. how a service without keys refuses a repeat.
+ * 8. how a service without keys refuses a repeat,
+ * 9. how a request that fails by design is refunded.
  *
  * No two phases overlap, so a sample never has a request of another phase in flight beside it. The other environments may
  * start during the first five. The speed is measured when they are up, because their start would make the run smaller.
@@ -27,11 +28,13 @@ import type { Stages } from "../running-order.ts";
 import type { RowRules } from "../sending/setup-rows.ts";
 import type { Stage } from "../stage.ts";
 import { watchTables } from "../tables/watch-tables.ts";
+import { onlyForRun } from "./failing-plain.ts";
 import { type FittedLoad, type FixedLoad, fittedLoad } from "./fitted-load.ts";
 import { keyFormOf } from "./key-quotes.ts";
 import { learnKeylessRepeats } from "./keyless-repeats.ts";
 import { keepSize, lastSizeOf } from "./last-size.ts";
 import { learnCalls, learnCallsAgain } from "./learn-calls.ts";
+import { learnCompensations, teachCompensations } from "./learn-compensation.ts";
 import { learnSetups, UnseenEffect } from "./learn-setups.ts";
 import { learnStatements, type StatementLesson } from "./learn-statements.ts";
 import { teachCalls, teachSetups, teachStatements } from "./lessons.ts";
@@ -103,6 +106,8 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   const { first, rules, notes } = await withSetups({ ...given, target: { ...given.target, contract } });
   const plain = await checkPlainRequests(first);
   const found = { ...plain, notes: [...ofKey, ...notes, ...plain.notes, ...webhookNotes(first)] };
+  const { failing = [] } = plain;
+  if (failing.length > 0 && (run === undefined || "isShared" in run)) throw onlyForRun(first.target, failing);
   if (run === undefined)
     return {
       ...(await withKeylessRepeats({ ...found, stages: [first] })),
@@ -130,6 +135,7 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
     const notes = [...found.notes, ...(repeats?.notes ?? [])];
     const learned = await withKeylessRepeats(withStillProcessing({ ...found, ...fitted, stages, notes }));
     teachCalls(fitted.stages, await learnCallsAgain(first));
+    if (!("isShared" in run)) teachCompensations(fitted.stages, await learnCompensations(first, failing));
     await settleAll(fitted.stages.map(async ({ state }) => state.tables?.drain()));
     return { ...learned, [Symbol.asyncDispose]: close };
   } catch (error) {

@@ -1,6 +1,7 @@
 /** The calls of a fault-free operation, from samples that were sent alone. */
 import { grouped } from "../../core/grouped.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { type SettledCall, settledCalls } from "../../environment/dependencies/settled-calls.ts";
 import {
   type CallPoint,
@@ -46,7 +47,9 @@ export function footprintOf({ log, plans }: Dependencies, samples: readonly stri
 
 /** The routes that other operations of the endpoint have written to, without a fault and without taking a call back. */
 export function laterSites({ log }: Dependencies, endpoint: string): readonly CallSite[] {
-  const own = log.calls.filter(({ guess }) => guess?.owner.endpoint === endpoint && !guess.owner.isSetup);
+  const own = log.calls.filter(
+    ({ guess }) => guess?.owner.endpoint === endpoint && !guess.owner.isSetup && !guess.owner.isCompensated,
+  );
   const disturbed = new Set(
     own.flatMap(({ cut, guess }) => (cut || guess?.owner.interruptedAt !== -Infinity ? guess?.owner : [])),
   );
@@ -65,6 +68,14 @@ export function laterSites({ log }: Dependencies, endpoint: string): readonly Ca
       isNamed: calls.every((call) => isNamed({ call })),
     };
   });
+}
+
+/** The effects of operations, with the ties that all calls together show. Some routes may be new. */
+export function writesSoFar({ log, plans }: Dependencies): readonly SeenCall[] {
+  const late = log.calls.flatMap((call) => (call.delayMs === undefined ? [] : [[siteOf(call), false] as const]));
+  return settledCalls(log, new Map([...late, ...plans.awaited])).flatMap(({ call, tie }) =>
+    tie?.owner.isSetup === false && call.noun !== null && call.result === "executed" ? { ...call, guess: tie } : [],
+  );
 }
 
 /** The calls that most samples made, in their order. */

@@ -16,6 +16,7 @@ import { excerpt, type Outcome } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
+import { compensationHint, failsByDesign } from "./failing-plain.ts";
 import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
 import { failureOfJob } from "./plain-job.ts";
 import { isSuccess, readUntil, type Sent, sendPlain } from "./plain-request.ts";
@@ -48,6 +49,8 @@ export interface Found {
   readonly totals: Readonly<Record<string, PlainTotals>>;
   /** By operation: the time of its fastest plain request. */
   readonly bestMs: Readonly<Record<string, number>>;
+  /** The operations whose plain request fails by design. */
+  readonly failing?: readonly string[];
 }
 
 export async function checkPlainRequests(stage: Stage): Promise<Found> {
@@ -72,6 +75,7 @@ export async function checkPlainRequests(stage: Stage): Promise<Found> {
     notes: looks.flatMap(({ notes }) => notes),
     foreignColumns: byEndpoint(({ foreign }) => foreign),
     totals,
+    failing: endpoints.filter((_, index) => looks[index]?.isFailing),
     bestMs: byEndpoint(({ acknowledged }) => Math.min(...acknowledged.map(({ tookMs }) => tookMs))),
   };
 }
@@ -150,6 +154,8 @@ export interface Look {
   readonly notes: readonly string[];
   readonly foreign: readonly string[];
   readonly acknowledged: readonly Sent[];
+  /** Its job fails by design. */
+  readonly isFailing?: true;
 }
 
 export async function checkPlainRequest(
@@ -168,9 +174,13 @@ export async function checkPlainRequest(
   if (failure !== null) {
     builder.renew([plan]);
     if (tries < JOB_TRIES) return checkPlainRequest(stage, builder, plan, tries + 1);
+    if (failsByDesign(stage, endpoint)) {
+      const notes = [`each job of ${endpoint} fails by design, so only its refund is tested`];
+      return { notes, foreign: [], acknowledged: [sent], isFailing: true };
+    }
     throw new Failure(
       "not-ready",
-      `${stage.target.file.name}: the jobs of ${tries} plain requests of ${endpoint} failed (${failure}), expected one that takes effect: check \`request\` and \`callers\` in the target file`,
+      `${stage.target.file.name}: the jobs of ${tries} plain requests of ${endpoint} failed (${failure}), expected one that takes effect: check \`request\` and \`callers\` in the target file${compensationHint(stage, endpoint, true)}`,
       { service: { at: "request" } },
     );
   }
@@ -238,7 +248,7 @@ async function checkResponse(stage: Stage, what: string, sent: Sent): Promise<vo
       : lossInWords(outcome, stage.timeoutMs);
   throw new Failure(
     "not-ready",
-    `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}; ${await advice(stage, outcome)}\n  the request was: ${attempt.request.method} ${attempt.request.path} ${excerpt(attempt.request.body) || "without a body"}`,
+    `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}; ${await advice(stage, outcome)}${outcome.kind === "responded" && outcome.status < 500 ? compensationHint(stage, attempt.endpoint, false) : ""}\n  the request was: ${attempt.request.method} ${attempt.request.path} ${excerpt(attempt.request.body) || "without a body"}`,
     { service: { at: "request" } },
   );
 }

@@ -9,16 +9,18 @@ import type { Cell, CellReader } from "./cell-reader.ts";
 import type { Read } from "./group.ts";
 import type { Measures } from "./measures.ts";
 import type { Trial } from "./trial.ts";
+import { undoneCalls } from "./undone-calls.ts";
 
 type Readers = ReadonlyMap<Trial, CellReader>;
 
 const READ = "the read request";
 const READ_BYTES_MAX = 1024 * 1024;
 
-export function measureCalls({ running }: Stage, bookings: Bookings, measures: Measures): void {
+export function measureCalls({ running }: Stage, bookings: Bookings, measures: Measures, isRace: boolean): void {
   const terms = new Set<string>();
+  const undone = undoneCalls(isRace ? bookings.calls() : []);
   for (const { trial, call, isNamed: named, isLate: late } of bookings.calls()) {
-    if (trial === null || call.noun === null || call.result !== "executed") continue;
+    if (trial === null || call.noun === null || call.result !== "executed" || undone.has(call)) continue;
     // To set the same terms again changes nothing.
     if (call.noun === NEW_TERMS && terms.has(trial.marker + call.digest)) continue;
     terms.add(trial.marker + call.digest);

@@ -62,6 +62,10 @@ export class Trial implements RelatedObject {
     return [...this.#refused].flatMap(([one, outcome]) => (isSentAgain(one, outcome) || mayBeBusy(one) ? one : []));
   }
 
+  get sentCount(): number {
+    return this.#sent.length;
+  }
+
   get acceptedCount(): number {
     return this.#accepted.size;
   }

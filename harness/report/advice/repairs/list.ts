@@ -58,6 +58,7 @@ import {
   useProviderAnswer,
 } from "./provider.ts";
 import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
+import { chargeOnceBeforeRefund, refundOnce, refundTheCharge, refundUntilDone } from "./refunds.ts";
 import { refusalLeavesNothing } from "./refusals.ts";
 import {
   acknowledgeAfterCommit,
@@ -154,6 +155,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "effect-matches-answer": [],
   "one-downstream-operation": [...CALLS, ...PROVIDER],
   "no-blind-reexecution": PROVIDER,
+  "failure-is-refunded": [refundOnce, chargeOnceBeforeRefund, refundUntilDone, refundTheCharge],
   "atomic-record-and-effect": [storeWholeKeys, commitKeyWithEffect],
   "replay-is-identical": [replayFirstResponse],
   "replay-is-marked": [keepThePromise],

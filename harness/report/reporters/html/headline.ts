@@ -29,13 +29,19 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "acknowledged-effect-exists": lost,
   "no-effect-without-acceptance": ({ kind }) =>
     kind === "effect-of-failed-job" ? "A failed job took effect" : "A refused request took effect",
-  "refusal-is-true": ({ harm }) =>
-    harm === "fails-for-good"
-      ? "After a failure, the retry of a valid request was refused"
-      : "A request was refused although its operation took effect",
+  "refusal-is-true": ({ harm, kind }) =>
+    kind === "throttled-for-good"
+      ? "A provider said to wait, and the request failed for good"
+      : harm === "fails-for-good"
+        ? "After a failure, the retry of a valid request was refused"
+        : "A request was refused although its operation took effect",
   "effect-matches-answer": (_, { thing }) => `A response does not match the ${thing} in the database`,
   "one-downstream-operation": ofProvider,
   "no-blind-reexecution": ofProvider,
+  "failure-is-refunded": ({ kind }) =>
+    kind === "refunded-twice"
+      ? "A failed request was refunded twice"
+      : "A failed request was charged and never refunded",
   "atomic-record-and-effect": ({ kind }, { thing }) =>
     kind === "record-without-effect"
       ? `A key was completed while its ${thing} did not exist`

@@ -31,6 +31,7 @@ const ENDINGS: Readonly<Record<InvariantId, Ending>> = {
   "effect-matches-answer": null,
   "one-downstream-operation": called,
   "no-blind-reexecution": called,
+  "failure-is-refunded": null,
   "atomic-record-and-effect": null,
   "replay-is-identical": null,
   "replay-is-marked": null,

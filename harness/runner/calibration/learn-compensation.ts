@@ -1,0 +1,153 @@
+/** Sends the request that `compensated` names, and learns which of its calls takes back which. */
+import { Failure } from "../../core/fail.ts";
+import { covers } from "../../environment/dependencies/declared-routes.ts";
+import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import type { Compensation } from "../../model/run/compensation.ts";
+import { routeListLine, siteOf, type Undoing } from "../../model/run/outbound.ts";
+import { isFinal } from "../../model/run/retry-policy.ts";
+import { meaningOf } from "../../model/target/meaning.ts";
+import { describe, excerpt } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { refundPatienceMs } from "../refunds-end.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
+import type { Stage } from "../stage.ts";
+import { writesSoFar } from "./call-footprint.ts";
+import { failureOfJob } from "./plain-job.ts";
+import { firstCallerOf, sendPlain } from "./plain-request.ts";
+import { refusedCallAdvice } from "./refused-calls.ts";
+import { type CallRoles, undoingsIn } from "./undoings.ts";
+
+/** The second one shows that the request fails each time, and may have a refund that the first one lost. */
+const SAMPLES = 2;
+/** A call that is sent right after the response or the job arrives within this time. */
+const QUIET_MS = 300;
+
+/**
+ * By endpoint. `failing`: the endpoints whose plain request is that request. Throws a `not-ready` failure if a request
+ * does not fail, or makes no charge.
+ */
+export async function learnCompensations(
+  stage: Stage,
+  failing: readonly string[],
+): Promise<ReadonlyMap<string, Compensation>> {
+  const lessons = new Map<string, Compensation>();
+  const builder = new AttemptBuilder(stage, "compensated");
+  for (const [endpoint, { compensated }] of Object.entries(stage.target.file.operations)) {
+    const isPlain = failing.includes(endpoint);
+    if (compensated === undefined && !isPlain) continue;
+    const samples = [];
+    for (let number = 0; number < SAMPLES; number += 1)
+      samples.push(await sample(stage, builder, { endpoint, number, isPlain }));
+    const undone = (undoings: readonly Undoing[]): number => undoings.filter(({ undo }) => undo).length;
+    const undoings = samples.reduce((best, one) => (undone(one) > undone(best) ? one : best));
+    lessons.set(endpoint, { undoings, ...(isPlain && { isPlain }) });
+  }
+  return lessons;
+}
+
+/** Faults can then be placed at the refund, and waits know whether it follows the response. */
+export function teachCompensations(stages: readonly Stage[], lessons: ReadonlyMap<string, Compensation>): void {
+  for (const { plans } of stages.flatMap(({ running }) => running.dependencies ?? []))
+    for (const [endpoint, compensation] of lessons) {
+      plans.set(endpoint, { sites: [], phases: [], ...plans.of(endpoint), compensation });
+      const points = compensation.undoings.flatMap(({ charge, undo }) => [charge, undo ?? []].flat());
+      for (const point of points.filter((one) => !plans.awaited.has(siteOf(one)))) {
+        plans.noteSites([point]);
+        if (point.isAwaited) continue;
+        plans.late ??= { delayMs: 0, unnamed: new Set(), background: new Set() };
+        if (!point.isNamed) plans.late.unnamed.add(siteOf(point));
+      }
+    }
+}
+
+interface Sample {
+  readonly endpoint: string;
+  readonly number: number;
+  readonly isPlain: boolean;
+}
+
+async function sample(stage: Stage, builder: AttemptBuilder, one: Sample): Promise<readonly Undoing[]> {
+  const { dependencies } = stage.running;
+  if (dependencies === undefined)
+    throw problem(stage, one, "needs `dependencies`: Idemproof sees a charge and its refund only at a stand-in");
+  const { late, faults, log } = dependencies;
+  const { signal } = stage;
+  if (one.number === 0) await late.settle(signal);
+  log.owners.expectAlone();
+  late.isLearning = faults.isLearning = true;
+  try {
+    const reference = await sendFailing(stage, builder, one);
+    const roles = rolesOf(stage, dependencies, one);
+    const found = (): readonly Undoing[] => undoingsIn(writesOf(dependencies, reference), roles);
+    const isWhole = (undoings: readonly Undoing[]): boolean =>
+      undoings.length > 0 && undoings.every(({ undo }) => undo);
+    const isDone = (): boolean => log.quietMs > QUIET_MS && isWhole(found());
+    const idleMs = (): number => (one.number === 0 ? refundPatienceMs(stage, dependencies) : late.quietMs);
+    await late.wait({ isDone, idleMs, signal });
+    if (found().length === 0) throw problem(stage, one, withoutCharge(stage, writesOf(dependencies, reference)));
+    return found();
+  } finally {
+    late.isLearning = faults.isLearning = false;
+  }
+}
+
+/** Resolves to its marker. */
+async function sendFailing(stage: Stage, builder: AttemptBuilder, one: Sample): Promise<string> {
+  const { endpoint, number } = one;
+  const { contract, file } = stage.target;
+  const plan = { operation: `${endpoint}-${number}`, endpoint, caller: firstCallerOf(stage) };
+  const { attempt, outcome } = await sendPlain(stage, builder, { ...plan, payload: { kind: "compensated" } });
+  const operation = file.operations[endpoint];
+  const got = outcome.kind === "responded" ? `${outcome.status} ${excerpt(outcome.body.text)}` : describe(outcome);
+  if (outcome.kind !== "responded" || operation === undefined || !isFinal(contract, outcome)) {
+    const advice = refusedCallAdvice(stage) ?? "A client takes this response for a reason to retry";
+    // Without promises about conflicts, a 409 may mean "sold out" as well as "in progress".
+    if (outcome.kind !== "responded" || outcome.status !== 409)
+      throw problem(stage, one, `got ${got}, expected a final refusal or a job that fails. ${advice}`);
+  } else if (
+    meaningOf(contract, operation, outcome).success &&
+    (await failureOfJob(stage, attempt, outcome)) === null
+  ) {
+    const where = operation.pending ? "in `pending.final.failed`" : "in `refused`, or add `pending` for a job";
+    throw problem(
+      stage,
+      one,
+      `did not fail: it got ${got}${operation.pending ? ", and its job succeeded" : ""}. Give fields that make it fail each time. If this is the failure, describe it ${where}`,
+    );
+  }
+  return attempt.reference;
+}
+
+function writesOf(dependencies: Dependencies, reference: string): readonly SeenCall[] {
+  return writesSoFar(dependencies).filter(({ guess }) => guess?.owner.reference === reference);
+}
+
+function rolesOf({ target }: Stage, { plans, facts }: Dependencies, { endpoint, isPlain }: Sample): CallRoles {
+  const usual = (plans.lesson?.footprints()[endpoint] ?? []).map(siteOf);
+  const fileOf = (call: SeenCall) => target.file.dependencies?.[call.dependency];
+  const isListed = (call: SeenCall, routes: readonly string[] = []) => routes.some((one) => covers(one, call.route));
+  const isMain = (call: SeenCall): boolean => plans.of(endpoint)?.usual === siteOf(call);
+  return {
+    isUsual: (call) => !isPlain && usual.includes(siteOf(call)),
+    isKnown: (call) => fileOf(call)?.preset !== undefined,
+    isOptional: (call) => isListed(call, fileOf(call)?.optional),
+    isMain,
+    mayCharge: (call) =>
+      isMain(call) && (facts[call.dependency]?.honoursKeys || isListed(call, fileOf(call)?.required)),
+    isLate: (call) => !call.isAwaited || plans.isLate(siteOf(call)),
+  };
+}
+
+function withoutCharge(stage: Stage, [first]: readonly SeenCall[]): string {
+  if (first !== undefined && first.noun === "call")
+    return `failed, and none of its calls takes another one back. If ${siteOf(first)} is its charge, add ${routeListLine("required", first)}`;
+  const advice =
+    refusedCallAdvice(stage) ?? "It must fail after its charge. A request that is refused before belongs in `invalid`";
+  return `failed without a charge, so there is no refund to check. ${advice}`;
+}
+
+function problem({ target, secrets }: Stage, { endpoint }: Sample, text: string): Failure {
+  const message = `${target.file.name}: the request in operations.${endpoint}.compensated ${text}`;
+  return new Failure("not-ready", redacted(message, secrets));
+}

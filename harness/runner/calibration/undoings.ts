@@ -1,0 +1,79 @@
+/** Finds, in the calls of one request that failed by design, those that it must take back, and the calls that do so. */
+import { grouped } from "../../core/grouped.ts";
+import { namesInText } from "../../environment/dependencies/names.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import { type CallPoint, siteOf, type Undoing } from "../../model/run/outbound.ts";
+
+type Test = (call: SeenCall) => boolean;
+
+export interface CallRoles {
+  /** An operation that succeeds makes it too. */
+  readonly isUsual: Test;
+  /** A preset says what it does. */
+  readonly isKnown: Test;
+  readonly isOptional: Test;
+  /** It stands for the operation. */
+  readonly isMain: Test;
+  /** It is the main call, and has a key or is `required`. */
+  readonly mayCharge: Test;
+  readonly isLate: Test;
+}
+
+const TAKES_MONEY = ["charge", "capture", "transfer"];
+const GIVES_BACK = ["refund", "reversal"];
+
+/** `writes`: the calls that took effect, in order. */
+export function undoingsIn(writes: readonly SeenCall[], roles: CallRoles): readonly Undoing[] {
+  const pairs = writes.flatMap((undo, index) => {
+    const charge = chargeOf(undo, writes.slice(0, index), roles);
+    return charge === undefined ? [] : { charge, undo };
+  });
+  const pointOf = (call: SeenCall): CallPoint => ({
+    dependency: call.dependency,
+    route: call.route,
+    noun: call.noun ?? "call",
+    nth: 1,
+    of: 1,
+    isAwaited: !roles.isLate(call),
+    isNamed: call.guess?.by === "name" || call.guess?.by === "id",
+  });
+  const at = (call: SeenCall): readonly SeenCall[] => writes.filter((one) => siteOf(one) === siteOf(call));
+  // A further call that names the charge, such as a note, is no second way to take it back.
+  const undone = [...grouped(pairs, ({ charge }) => siteOf(charge)).values()].map(([{ charge, undo }]) => {
+    // Two refunds with two amounts may be its parts. One call that names no charge may take back several.
+    const parts = new Set(at(undo).map(({ made }) => made.amount)).size / at(charge).length;
+    const isOfOne = roles.isKnown(undo) || names(undo, charge);
+    const perCharge = isOfOne ? Math.max(1, parts) : Math.min(1, at(undo).length / at(charge).length);
+    return { charge: pointOf(charge), undo: pointOf(undo), perCharge };
+  });
+  const isCharge = (call: SeenCall): boolean =>
+    roles.isKnown(call)
+      ? TAKES_MONEY.includes(call.noun ?? "")
+      : roles.mayCharge(call) && (pairs.length === 0 || pairs.some(({ undo }) => call.at < undo.at));
+  // The capture of a payment has the id of that payment.
+  const isCovered = (call: SeenCall, others: readonly SeenCall[]): boolean =>
+    others.some((one) => siteOf(one) === siteOf(call) || (one.made.id !== undefined && one.made.id === call.made.id));
+  const paired = pairs.flatMap(({ charge, undo }) => [charge, undo]);
+  const open = writes
+    .filter((call) => isCharge(call) && !roles.isOptional(call) && !isCovered(call, paired))
+    .filter((call, index, all) => !isCovered(call, all.slice(index + 1)));
+  return [...undone, ...open.map((charge) => ({ charge: pointOf(charge), perCharge: 1 }))];
+}
+
+/** The earlier call that this one takes back. */
+function chargeOf(undo: SeenCall, earlier: readonly SeenCall[], roles: CallRoles): SeenCall | undefined {
+  const others = earlier.filter((one) => one.dependency === undo.dependency && siteOf(one) !== siteOf(undo));
+  const { undoes } = undo.made;
+  if (undoes !== undefined) return others.findLast(({ made }) => made.id === undoes);
+  if (roles.isKnown(undo))
+    return GIVES_BACK.includes(undo.noun ?? "")
+      ? others.findLast(({ noun }) => TAKES_MONEY.includes(noun ?? ""))
+      : undefined;
+  if (roles.isUsual(undo) || roles.isOptional(undo)) return undefined;
+  return others.find((one) => names(undo, one)) ?? others.find(roles.isMain);
+}
+
+/** The call has an id that the other one made. */
+function names(call: SeenCall, { made }: SeenCall): boolean {
+  return namesInText(made.names ?? "").some((name) => call.names.includes(name));
+}

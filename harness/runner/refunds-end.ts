@@ -1,0 +1,56 @@
+/** Waits before the last reading while a request that failed by design lacks its refund. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { grouped } from "../core/grouped.ts";
+import type { Dependencies } from "../environment/dependencies/dependencies.ts";
+import { balanceOf } from "../model/run/compensation.ts";
+import type { CompensationReading, OutboundCall } from "../model/run/outbound.ts";
+import { assumedLeaseMs, LEASE_MS_MAX } from "../model/run/retry-policy.ts";
+import type { Stage } from "./stage.ts";
+
+const LOOK_EVERY_MS = 250;
+/** Without `work.comesBackMs`, a job gets this long for its next try. Graphile Worker takes 2.7 s, then 7.4 s. */
+const JOB_RETRY_MS = 5_000;
+
+/** A refund that has not come after so long a silence of its operation will not come. */
+export function refundPatienceMs({ target: { file, contract } }: Stage, { late, plans }: Dependencies): number {
+  const leaseMs = Math.min(assumedLeaseMs(contract), LEASE_MS_MAX);
+  return late.patienceMs + (file.work?.comesBackMs ?? Math.max(leaseMs, plans.late === null ? 0 : JOB_RETRY_MS));
+}
+
+/** Undefined: no operation has `compensated`. */
+export function undoingsOf({ target }: Stage, { plans }: Dependencies): CompensationReading | undefined {
+  const all = Object.keys(target.file.operations).flatMap((endpoint) => {
+    const { undoings } = plans.of(endpoint)?.compensation ?? {};
+    return undoings === undefined ? [] : [[endpoint, undoings] as const];
+  });
+  return all.length === 0 ? undefined : { undoings: Object.fromEntries(all) };
+}
+
+export async function untilRefunded(
+  stage: Stage,
+  dependencies: Dependencies,
+  callsNow: () => readonly OutboundCall[],
+): Promise<CompensationReading | undefined> {
+  const reading = undoingsOf(stage, dependencies);
+  if (reading === undefined) return undefined;
+  const waitedMs = refundPatienceMs(stage, dependencies);
+  // A service that repeats a refused call for ever must not hold the run up.
+  const end = performance.now() + 2 * waitedMs;
+  const owners = [...dependencies.log.owners.byReference.values()].flat().filter((one) => one.isCompensated);
+  while (!stage.signal.aborted) {
+    const now = performance.now();
+    const recent = owners.filter(
+      ({ beganAt, lastCallAt, lastLandedAt }) => now - Math.max(beganAt, lastCallAt, lastLandedAt) < waitedMs,
+    );
+    const calls = grouped(recent.length === 0 ? [] : callsNow(), ({ tie }) => tie?.reference);
+    const isOwing = recent.some(({ reference, endpoint }) =>
+      reading.undoings[endpoint]?.some((undoing) => {
+        const { undos, due } = balanceOf(undoing, calls.get(reference) ?? []);
+        return undos.length < due;
+      }),
+    );
+    if (!isOwing || now > end) return { ...reading, waitedMs };
+    await sleep(LOOK_EVERY_MS);
+  }
+  return reading;
+}
