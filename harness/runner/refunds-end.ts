@@ -4,17 +4,15 @@ import { grouped } from "../core/grouped.ts";
 import type { Dependencies } from "../environment/dependencies/dependencies.ts";
 import { balanceOf } from "../model/run/compensation.ts";
 import type { CompensationReading, OutboundCall } from "../model/run/outbound.ts";
-import { assumedLeaseMs, LEASE_MS_MAX } from "../model/run/retry-policy.ts";
 import type { Stage } from "./stage.ts";
 
 const LOOK_EVERY_MS = 250;
-/** Without `work.comesBackMs`, a job gets this long for its next try. Graphile Worker takes 2.7 s, then 7.4 s. */
-const JOB_RETRY_MS = 5_000;
+/** Without `work.comesBackMs`, a job or a reconciler gets this long for its next try. Only a missing refund waits for it. */
+const RETRY_MS = 10_000;
 
 /** A refund that has not come after so long a silence of its operation will not come. */
-export function refundPatienceMs({ target: { file, contract } }: Stage, { late, plans }: Dependencies): number {
-  const leaseMs = Math.min(assumedLeaseMs(contract), LEASE_MS_MAX);
-  return late.patienceMs + (file.work?.comesBackMs ?? Math.max(leaseMs, plans.late === null ? 0 : JOB_RETRY_MS));
+export function refundPatienceMs({ target }: Stage, { late }: Dependencies): number {
+  return late.patienceMs + (target.file.work?.comesBackMs ?? RETRY_MS);
 }
 
 /** Undefined: no operation has `compensated`. */

@@ -1,10 +1,13 @@
 /** A request that fails by design after a charge must take that charge back. This says which call does so, and counts. */
+import type { ResponsePattern } from "../target/contract.ts";
 import { type OutboundCall, siteOf, type Undoing } from "./outbound.ts";
 
 export interface Compensation {
   readonly undoings: readonly Undoing[];
   /** The plain request is that request, so no other scenario can use the operation. */
   readonly isPlain?: true;
+  /** Its refusal, if that has a status that can also mean "wait", such as 409. */
+  readonly refusal?: ResponsePattern;
 }
 
 export interface Balance {

@@ -97,6 +97,7 @@ export function isToldToWait(contract: Contract, outcome: Outcome): boolean {
   const { inFlight, replay, mismatch } = contract;
   if (outcome.kind !== "responded") return false;
   if (isStillProcessing(contract, outcome)) return true;
+  if (matchesAny(contract.failuresByDesign ?? [], outcome) && !saysInProgress(outcome)) return false;
   if (inFlight.answers !== "undocumented") return matchesPromise(contract, inFlight.answers, outcome);
   // Some publishers use such a status for a replay or a mismatch.
   if (outcome.status < 400 || outcome.status >= 500 || matchesAny(replay.statuses, outcome)) return false;

@@ -190,6 +190,8 @@ export const contractSchema = z.strictObject({
   ...promises,
   /** No promise: the run has seen that a duplicate in flight gets this response, with the status of a success. */
   stillProcessing: response.optional(),
+  /** No promise: the requests in `compensated` get these refusals. They are final, although their status can mean "wait". */
+  failuresByDesign: z.array(response).optional(),
 });
 
 export type Contract = z.output<typeof contractSchema>;

@@ -135,9 +135,9 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
     const notes = [...found.notes, ...(repeats?.notes ?? [])];
     const learned = await withKeylessRepeats(withStillProcessing({ ...found, ...fitted, stages, notes }));
     teachCalls(fitted.stages, await learnCallsAgain(first));
-    if (!("isShared" in run)) teachCompensations(fitted.stages, await learnCompensations(first, failing));
+    const whole = "isShared" in run ? learned : await withCompensations(learned, failing);
     await settleAll(fitted.stages.map(async ({ state }) => state.tables?.drain()));
-    return { ...learned, [Symbol.asyncDispose]: close };
+    return { ...whole, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;
@@ -152,6 +152,17 @@ function withStillProcessing(found: Found & Fitted): Found & Fitted {
   }));
   const note = `only a duplicate in flight gets ${patternsText([stillProcessing])}. That response counts as "still processing", and not as a success. For \`load\`, name it in \`contract.inFlight.answers\``;
   return { ...found, stages, notes: [...found.notes, note] };
+}
+
+async function withCompensations(found: Found & Fitted, failing: readonly string[]): Promise<Found & Fitted> {
+  const lessons = await learnCompensations(found.stages[0], failing);
+  teachCompensations(found.stages, lessons);
+  const failuresByDesign = [...lessons.values()].flatMap(({ refusal }) => refusal ?? []);
+  if (failuresByDesign.length === 0) return found;
+  const stages = changed(found.stages, ({ target }) => ({
+    target: { ...target, contract: { ...target.contract, failuresByDesign } },
+  }));
+  return { ...found, stages };
 }
 
 async function withKeylessRepeats(found: Found & Fitted): Promise<Found & Fitted> {

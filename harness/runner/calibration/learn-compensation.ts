@@ -1,20 +1,14 @@
 /** Sends the request that `compensated` names, and learns which of its calls takes back which. */
-import { Failure } from "../../core/fail.ts";
 import { covers } from "../../environment/dependencies/declared-routes.ts";
 import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
 import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import type { Compensation } from "../../model/run/compensation.ts";
 import { routeListLine, siteOf, type Undoing } from "../../model/run/outbound.ts";
-import { isFinal } from "../../model/run/retry-policy.ts";
-import { meaningOf } from "../../model/target/meaning.ts";
-import { describe, excerpt } from "../../model/target/operation.ts";
-import { redacted } from "../../model/target/secrets.ts";
 import { refundPatienceMs } from "../refunds-end.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { writesSoFar } from "./call-footprint.ts";
-import { failureOfJob } from "./plain-job.ts";
-import { firstCallerOf, sendPlain } from "./plain-request.ts";
+import { compensatedProblem, sendFailing } from "./failing-request.ts";
 import { refusedCallAdvice } from "./refused-calls.ts";
 import { type CallRoles, undoingsIn } from "./undoings.ts";
 
@@ -39,9 +33,9 @@ export async function learnCompensations(
     const samples = [];
     for (let number = 0; number < SAMPLES; number += 1)
       samples.push(await sample(stage, builder, { endpoint, number, isPlain }));
-    const undone = (undoings: readonly Undoing[]): number => undoings.filter(({ undo }) => undo).length;
-    const undoings = samples.reduce((best, one) => (undone(one) > undone(best) ? one : best));
-    lessons.set(endpoint, { undoings, ...(isPlain && { isPlain }) });
+    const undone = ({ undoings }: Compensation): number => undoings.filter(({ undo }) => undo).length;
+    const lesson = samples.reduce((best, one) => (undone(one) > undone(best) ? one : best));
+    lessons.set(endpoint, { ...lesson, ...(isPlain && { isPlain }) });
   }
   return lessons;
 }
@@ -67,17 +61,21 @@ interface Sample {
   readonly isPlain: boolean;
 }
 
-async function sample(stage: Stage, builder: AttemptBuilder, one: Sample): Promise<readonly Undoing[]> {
+async function sample(stage: Stage, builder: AttemptBuilder, one: Sample): Promise<Compensation> {
   const { dependencies } = stage.running;
   if (dependencies === undefined)
-    throw problem(stage, one, "needs `dependencies`: Idemproof sees a charge and its refund only at a stand-in");
+    throw compensatedProblem(
+      stage,
+      one.endpoint,
+      "needs `dependencies`: Idemproof sees a charge and its refund only at a stand-in",
+    );
   const { late, faults, log } = dependencies;
   const { signal } = stage;
   if (one.number === 0) await late.settle(signal);
   log.owners.expectAlone();
   late.isLearning = faults.isLearning = true;
   try {
-    const reference = await sendFailing(stage, builder, one);
+    const { reference, refusal } = await sendFailing(stage, builder, one.endpoint, one.number);
     const roles = rolesOf(stage, dependencies, one);
     const found = (): readonly Undoing[] => undoingsIn(writesOf(dependencies, reference), roles);
     const isWhole = (undoings: readonly Undoing[]): boolean =>
@@ -85,38 +83,12 @@ async function sample(stage: Stage, builder: AttemptBuilder, one: Sample): Promi
     const isDone = (): boolean => log.quietMs > QUIET_MS && isWhole(found());
     const idleMs = (): number => (one.number === 0 ? refundPatienceMs(stage, dependencies) : late.quietMs);
     await late.wait({ isDone, idleMs, signal });
-    if (found().length === 0) throw problem(stage, one, withoutCharge(stage, writesOf(dependencies, reference)));
-    return found();
+    if (found().length === 0)
+      throw compensatedProblem(stage, one.endpoint, withoutCharge(stage, writesOf(dependencies, reference)));
+    return { undoings: found(), ...(refusal && { refusal }) };
   } finally {
     late.isLearning = faults.isLearning = false;
   }
-}
-
-/** Resolves to its marker. */
-async function sendFailing(stage: Stage, builder: AttemptBuilder, one: Sample): Promise<string> {
-  const { endpoint, number } = one;
-  const { contract, file } = stage.target;
-  const plan = { operation: `${endpoint}-${number}`, endpoint, caller: firstCallerOf(stage) };
-  const { attempt, outcome } = await sendPlain(stage, builder, { ...plan, payload: { kind: "compensated" } });
-  const operation = file.operations[endpoint];
-  const got = outcome.kind === "responded" ? `${outcome.status} ${excerpt(outcome.body.text)}` : describe(outcome);
-  if (outcome.kind !== "responded" || operation === undefined || !isFinal(contract, outcome)) {
-    const advice = refusedCallAdvice(stage) ?? "A client takes this response for a reason to retry";
-    // Without promises about conflicts, a 409 may mean "sold out" as well as "in progress".
-    if (outcome.kind !== "responded" || outcome.status !== 409)
-      throw problem(stage, one, `got ${got}, expected a final refusal or a job that fails. ${advice}`);
-  } else if (
-    meaningOf(contract, operation, outcome).success &&
-    (await failureOfJob(stage, attempt, outcome)) === null
-  ) {
-    const where = operation.pending ? "in `pending.final.failed`" : "in `refused`, or add `pending` for a job";
-    throw problem(
-      stage,
-      one,
-      `did not fail: it got ${got}${operation.pending ? ", and its job succeeded" : ""}. Give fields that make it fail each time. If this is the failure, describe it ${where}`,
-    );
-  }
-  return attempt.reference;
 }
 
 function writesOf(dependencies: Dependencies, reference: string): readonly SeenCall[] {
@@ -145,9 +117,4 @@ function withoutCharge(stage: Stage, [first]: readonly SeenCall[]): string {
   const advice =
     refusedCallAdvice(stage) ?? "It must fail after its charge. A request that is refused before belongs in `invalid`";
   return `failed without a charge, so there is no refund to check. ${advice}`;
-}
-
-function problem({ target, secrets }: Stage, { endpoint }: Sample, text: string): Failure {
-  const message = `${target.file.name}: the request in operations.${endpoint}.compensated ${text}`;
-  return new Failure("not-ready", redacted(message, secrets));
 }

@@ -86,7 +86,7 @@ async function book(db, steps, key, show, guest) {
   const seat = await db.query("update shows set seats = seats - 1 where id = $1 and seats > 0", [show]);
   if (seat.rowCount === 0) {
     await steps.refund(charge.id, key);
-    return reply(410, { error: "sold out" });
+    return reply(409, { error: "sold out" });
   }
   const { rows } = await db.query("insert into tickets (show_id, guest) values ($1, $2) returning id", [show, guest]);
   return reply(201, { ticket: rows[0].id, guest });
