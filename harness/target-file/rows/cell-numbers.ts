@@ -1,10 +1,17 @@
-/** Numbers as spreadsheets write them: `1234.5`, `1.234,50`, `1 234,50 €`, `($1,234.50)`. */
+/** Numbers as spreadsheets write them: `1234.5`, `1.234,50`, `1 234,50 €`, `($1,234.50)`, `CHF 19.99`. */
 
 export type DecimalMark = "." | ",";
 
 /** A double holds so many digits. A longer number is an id. */
 const DIGITS_MAX = 15;
-const AMOUNT = /^(\()?([-−]?)\p{Sc}?\s?([-−]?)([\d.,'’\s]*\d)\s?\p{Sc}?(-?)\)?$/u;
+/** Codes of ISO 4217, and the usual short names. They need a space, because `USD100` may be an id. */
+const NAMED = String.raw`(?:${Intl.supportedValuesOf("currency").join("|")}|kr|zł|Kč|Ft|lei|Fr|Rp|Rs|RM)\.?`;
+/** As in `€`, `R$`, and `US$`. */
+const SIGN = String.raw`[A-Z]{0,2}\p{Sc}`;
+const AMOUNT = new RegExp(
+  String.raw`^(\()?([-−]?)(?:${SIGN}|${NAMED}\s)?\s?([-−]?)([\d.,'’\s]*\d)\s?(?:${SIGN}|(?<=\s)${NAMED})?(-?)\)?$`,
+  "u",
+);
 const FORMS: Readonly<Record<DecimalMark, RegExp>> = {
   ".": /^(\d*|[1-9]\d{0,2}(?:[,'’\s]\d{3})+|[1-9]\d?(?:,\d\d)+,\d{3})(?:\.(\d+))?$/,
   ",": /^(\d*|[1-9]\d{0,2}(?:[.'’\s]\d{3})+)(?:,(\d+))?$/,
@@ -25,6 +32,11 @@ export function numberIn(cell: string, mark: DecimalMark): string | null {
 /** As a number it would lose a zero or a digit, like a postcode or an account. */
 export function isId(cell: string): boolean {
   return /^0\d+$/.test(cell) || (/^\d+$/.test(cell) && cell.length > DIGITS_MAX);
+}
+
+/** As in `612 345 678`. Amounts look the same only from a hundred million on. */
+export function isPhoneNumber(cell: string): boolean {
+  return /^\d{3}( \d{3}){2,}$/.test(cell);
 }
 
 /** A spreadsheet writes `4.11111E+15` for a number with 12 digits or more, and the other digits are lost. */

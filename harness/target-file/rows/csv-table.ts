@@ -4,15 +4,13 @@ import { CsvError, parse } from "csv-parse/sync";
 import { counted } from "../../core/counted.ts";
 import { columnIdOf, type DataTable, type WantedColumns } from "./data-table.ts";
 import { DataMistake } from "./data-text.ts";
+import { isSumRow } from "./sum-row.ts";
 
 const DELIMITERS = [",", ";", "\t", "|"];
 /** For a file with one column, whose cells may have a decimal comma. No text has this character. */
 const NO_DELIMITER = "\0";
 /** A title and notes may stand above the names of the columns. */
 const HEADER_LINES_MAX = 30;
-
-/** The label of a last row that adds up the others. */
-const SUM = /^((grand )?totals?|sum|summe|gesamt(summe|ergebnis)?|ergebnis|totale|totaal):?$/i;
 
 interface Header {
   /** From 0. */
@@ -33,13 +31,22 @@ export function csvTable(text: string, wanted: WantedColumns): DataTable {
   const body = text.replace(new RegExp(`^(?:[^\\n]*(?:\\n|$)){${header.index + 1}}`), "");
   const lastOfBody = lineCountOf(body);
   let line = header.index + 2;
+  let previous: readonly string[] = [];
+  const isData = (row: readonly string[]): boolean => {
+    const isHeaderAgain = places.every(({ id, place }) => columnIdOf(row[place] ?? "") === id);
+    const isComment = row[0]?.startsWith("#") === true && row.length === 1 && ids.length > 1;
+    return !isHeaderAgain && !isComment && row.some((cell) => cell !== "");
+  };
+  const readAbove = (): readonly (readonly string[])[] => {
+    const rows: (readonly string[])[] = [];
+    eachRow(body, delimiter, (row, lastLine) => lastLine < lastOfBody && isData(row) && rows.push(row));
+    return rows;
+  };
   const onRow = (row: readonly string[], lastLine: number): void => {
     const own = line;
     line = header.index + lastLine + 2;
-    const isHeaderAgain = places.every(({ id, place }) => columnIdOf(row[place] ?? "") === id);
-    const isComment = row[0]?.startsWith("#") === true && row.length === 1 && ids.length > 1;
-    const isSum = SUM.test(row.find((cell) => cell !== "") ?? "") && lastLine >= lastOfBody;
-    if (isHeaderAgain || isComment || isSum || row.every((cell) => cell === "")) return;
+    if (!isData(row) || (lastLine >= lastOfBody && isSumRow(row, previous, readAbove))) return;
+    previous = row;
     const isShort = places.some(({ place }) => place >= row.length);
     if (isShort || row.slice(ids.length).some((cell) => cell !== "")) {
       const advice = isShort ? "" : `: put a value with ${nameOf(delimiter)} in quotes`;

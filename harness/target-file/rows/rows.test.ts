@@ -45,6 +45,8 @@ describe("a data file", () => {
     ["only carriage returns", commas.replaceAll("\n", "\r")],
     ["a title, and empty rows and columns", "Orders;;;\n;;;\n;Name;;Amount\n;Zoë, €;;19,90\n\n;;;\n;Bob;;1250;\n"],
     ["spaces, currencies, and a total", ' name , amount \n "Zoë, €" , $19.90\nBob , "$1,250.00"\nTotal,1269.90\n,\n'],
+    ["a sum without a label", `${semicolons};1.269,90\r\n`],
+    ["a total in a column that is not used", "name;amount;tax\nZoë, €;19,90;1\nBob;1250;2\nTotal;;3"],
     ["JSON Lines", '{"name":"Zoë, €","amount":19.9}\r\n\r\n{"amount":1250,"name":"Bob","more":1}'],
     ["a JSON array", '[{"name":"Zoë, €","amount":19.9},\n{"name":"Bob","amount":1250}]'],
   ])("with %s gives the same rows", (_, content) => {
@@ -57,6 +59,10 @@ describe("a data file", () => {
   test.each([
     ["-5\n(7.50)\n1.5E+03", [-5, -7.5, 1500]],
     ["19,99\n1 234,5", [19.99, 1234.5]],
+    ["R$ 19,99\n19,99 kr\n-CHF 5\n7,50 EUR\n1 200 zł", [19.99, 19.99, -5, 7.5, 1200]],
+    ["SKU 100\nUSD100", ["SKU 100", "USD100"]],
+    ["612 345 678\n699 000 111", ["612 345 678", "699 000 111"]],
+    ["612 345 678\n1 200\n5", [612_345_678, 1200, 5]],
     ["TRUE\nfalsch", [true, false]],
     ["10115\n01067", ["10115", "01067"]],
     ["4111111111111111\n5", ["4111111111111111", "5"]],
@@ -83,6 +89,12 @@ describe("a data file", () => {
     ['{"name":"Ann","amount":12345678901234567890}', "line 1: found a number that would lose digits"],
   ])("%j is refused with its cause", (content, message) => {
     expect(() => targetWith(content)).toThrow(message);
+  });
+
+  test("keeps a last row that does not add up, whatever its name is", () => {
+    expect(bodiesOf("name,amount\nAnn,5\nBob,6\nTotal,7").at(-1)).toEqual({ name: "Total", amount: 7 });
+    expect(bodiesOf("name,amount\nAnn,5\nBob,6\n,7").at(-1)).toEqual({ name: "", amount: 7 });
+    expect(bodiesOf("name,amount\nAnn,5\nBob,6\nEve,11")).toHaveLength(3);
   });
 
   test("takes the decimal mark and the text columns from the target file", () => {

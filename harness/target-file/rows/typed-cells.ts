@@ -1,6 +1,6 @@
 /** Gives the cells of a CSV column one type. Where a cell could mean two things, it names the line. */
 import type { Column } from "../../model/target/rows.ts";
-import { type DecimalMark, isId, numberIn } from "./cell-numbers.ts";
+import { type DecimalMark, isId, isPhoneNumber, numberIn } from "./cell-numbers.ts";
 import { DataMistake } from "./data-text.ts";
 
 export interface CsvColumn {
@@ -49,7 +49,8 @@ export function decimalMarkIn(columns: readonly CsvColumn[]): DecimalMark | null
 }
 
 function hasNumbers(cells: readonly string[]): boolean {
-  return !cells.some(isId) && isMostly(cells, (cell) => (numberIn(cell, ".") ?? numberIn(cell, ",")) !== null);
+  if (cells.some(isId) || isMostly(cells, isPhoneNumber)) return false;
+  return isMostly(cells, (cell) => (numberIn(cell, ".") ?? numberIn(cell, ",")) !== null);
 }
 
 function isBoolean(cell: string): boolean {

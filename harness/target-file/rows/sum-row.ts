@@ -1,0 +1,28 @@
+/** Tells a last row that adds up the others from one with data, such as that of a customer named Total. */
+import { numberIn } from "./cell-numbers.ts";
+
+type Row = readonly string[];
+
+const LABEL = /^((grand )?totals?|sum|summe|gesamt(summe|ergebnis)?|ergebnis|totale|totaal):?$/i;
+/** A spreadsheet adds exact values, and shows each rounded to cents. */
+const ROUNDING = 0.005;
+
+/** `readAbove`: all rows of data before it. It is called only if the row may be a sum. */
+export function isSumRow(row: Row, previous: Row, readAbove: () => readonly Row[]): boolean {
+  const filled = row.flatMap((cell, place) => (cell === "" ? [] : { cell, place }));
+  const hasLabel = LABEL.test(filled[0]?.cell ?? "");
+  const figures = filled.slice(hasLabel ? 1 : 0);
+  const hasGap = previous.some((cell, place) => cell !== "" && (row[place] ?? "") === "");
+  if (!hasLabel && !hasGap) return false;
+  const hasOnlyNumbers = figures.every(({ cell }) => (numberIn(cell, ".") ?? numberIn(cell, ",")) !== null);
+  if (hasLabel && hasGap && hasOnlyNumbers) return true;
+  if (!hasLabel && !hasOnlyNumbers) return false;
+  const above = readAbove();
+  const addsUp = ({ cell, place }: (typeof filled)[number]): boolean =>
+    ([".", ","] as const).some((mark) => {
+      const sum = above.reduce((total, one) => total + Number(numberIn(one[place] ?? "", mark) ?? 0), 0);
+      return sum !== 0 && Math.abs(Number(numberIn(cell, mark) ?? Number.NaN) - sum) <= ROUNDING * above.length;
+    });
+  // A second row may have the same amount as the first.
+  return hasLabel ? figures.some(addsUp) : above.length > 1 && figures.every(addsUp);
+}
