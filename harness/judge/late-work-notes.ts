@@ -13,7 +13,7 @@ import { type Entry, ledgerOf } from "./ledger/ledger.ts";
 import { relatedEntriesOf } from "./ledger/related-entries.ts";
 
 const SETTINGS =
-  "BullMQ: lockDuration and stalledInterval; pg-boss: expireInSeconds; Celery: visibility_timeout; Kafka: the session timeout";
+  "BullMQ: lockDuration and stalledInterval; pg-boss: expireInSeconds and the intervals of its checks; Celery: visibility_timeout; Kafka: the session timeout";
 
 /** The same words for each scenario, so that a report has them once. */
 export function lateWorkNotes(history: History): readonly string[] {
