@@ -2,18 +2,20 @@
 
 import { Failure } from "../core/fail.ts";
 import type { Controls, Variables } from "../model/run/controls.ts";
+import type { Restart } from "../probes/tables/emptied-tables.ts";
 import type { Replica } from "./replica.ts";
 import type { Servers } from "./servers.ts";
 import { isSkewed } from "./skewed-clock.ts";
 import { controlsOverStores } from "./store-controls.ts";
 
-/** Keeps the numbers of the paused replicas in `paused`. */
+/** Keeps the numbers of the paused replicas in `paused`, and adds each restart to `restarts`. */
 export function controlsOver(
   replicas: readonly Replica[],
   { processor, dependencies, callFaults, databases }: Servers,
   redeployed: Variables | null,
   paused: Set<number>,
   skewed: Variables | null,
+  restarts: Restart[],
 ): Controls {
   const at = (number: number): Replica => {
     const found = replicas[number];
@@ -31,7 +33,11 @@ export function controlsOver(
     },
     kill: (replica) => at(replica).kill(),
     stop: (replica) => at(replica).stop(),
-    restart: (replica, env) => at(replica).restart(env),
+    restart: async (replica, env) => {
+      const fromMs = Date.now();
+      await at(replica).restart(env);
+      restarts.push({ fromMs, untilMs: Date.now() });
+    },
     ...(redeployed === null ? {} : { redeployed }),
     ...(skewed === null
       ? {}

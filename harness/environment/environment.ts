@@ -10,6 +10,7 @@ import { settleAll } from "../core/settle-all.ts";
 import type { SqliteControls } from "../model/run/controls.ts";
 import { passwordIn } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
+import type { Restart } from "../probes/tables/emptied-tables.ts";
 import { startBaseline, startCounted } from "./bench-replicas.ts";
 import { Commands } from "./commands.ts";
 import { withIsolationHint } from "./compose/isolation-hint.ts";
@@ -187,7 +188,8 @@ async function startTarget(
   const paused = new Set<number>();
   const baseline = options.startsBaseline ? await startBaseline(reaper, start, shared) : [];
   const skewed = stack === null ? skewedClock() : await stack.skewedClock();
-  const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed);
+  const restarts: Restart[] = [];
+  const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed, restarts);
   const namesOfReplicas = replicas.map((replica) => replica.names);
   const commands = new Commands(reaper, { ...shared, start }, namesOfReplicas);
   const running = () =>
@@ -220,6 +222,7 @@ async function startTarget(
     statements: storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused),
     workers,
     commands,
+    restarts,
     controls: { ...controls, workers, killCommand: (replica) => commands.kill(replica), ...(sqlite && { sqlite }) },
     ...(scratch !== undefined && { pauses: await servePauses(scratch, running) }),
     supervision: new Supervision(replicas, options.signal),

@@ -4,6 +4,7 @@ import type { Controls } from "../model/run/controls.ts";
 import type { LinkName } from "../model/run/fault.ts";
 import type { LinkState } from "../model/run/scenario.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import type { Restart } from "../probes/tables/emptied-tables.ts";
 import type { StoreProxy } from "../store-proxy/store-proxy.ts";
 import type { CountedReplicas } from "./bench-replicas.ts";
 import type { Broker } from "./broker/broker.ts";
@@ -65,6 +66,8 @@ export interface RunningTarget {
   /** Toxiproxy is still being fetched: `links` says what is expected, and no fault can be injected into a link yet. */
   readonly lateLinks?: LateLinks;
   readonly controls: Controls;
+  /** Grows with each restart of a replica by a fault. */
+  readonly restarts?: readonly Restart[];
   /** Pauses the replicas while Idemproof locks a file in their scratch folder. */
   readonly pauses?: Disposable;
   /** For the reports: what the sandbox has blocked so far, in any environment. Left out without a sandbox. */

@@ -46,6 +46,7 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
   const finish = (): void => journal.record({ type: "scenario", at: now(), id, state: "finished" });
   journal.record({ type: "scenario", at: now(), state: "started", ...started });
   await runner.runAll(steps);
+  await stage.state.tables?.checkRestarts();
   await recordRulesAfter(stage, id);
   finish();
   return async (patient, { remedy, reason, operations }) => {

@@ -1,8 +1,13 @@
 /** The change logs of a load, as one stream. A log that fails never ends the load: `failure` says what went wrong. */
 import { messageOf } from "../../core/fail.ts";
+import { isListed, isPattern } from "../../model/run/writes.ts";
 import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
+import { emptiedAtStart, truncatedIn } from "../../probes/tables/emptied-tables.ts";
 import { type Logs, openLogs } from "../../runner/tables/open-logs.ts";
 import type { TableSettings } from "./watch-settings.ts";
+
+/** Asking for dropped tables costs a query. */
+const DROPS_EVERY_MS = 1_000;
 
 interface Stream {
   readonly log: ChangeLog;
@@ -22,8 +27,19 @@ export class ChangeStreams implements AsyncDisposable {
   readonly found: Logs;
   readonly #opened: readonly ChangeLog[];
   readonly #streams: readonly Stream[];
+  /** The tables that the operations write, and those that were dropped or truncated. */
+  readonly #written: readonly string[];
+  readonly #wiped = new Set<string>();
+  #dropsAskedMs = 0;
 
-  private constructor(found: Logs, opened: readonly ChangeLog[]) {
+  private constructor(found: Logs, opened: readonly ChangeLog[], { calibration, rules }: TableSettings) {
+    const samples = typeof calibration === "object" ? (calibration?.samples ?? []) : [];
+    const names = new Set(samples.flatMap(({ changes }) => changes.map(({ change }) => change.table.name)));
+    // An operation may itself truncate a table.
+    const own = samples.flatMap(({ changes }) => truncatedIn(changes.map(({ commit }) => commit)));
+    this.#written = [...names].filter(
+      (table) => !isPattern(table) && !isListed(rules.ignore, { table }) && !own.includes(table),
+    );
     this.found = found;
     this.#opened = opened;
     this.#streams = found.logs.map((log) => ({ log, waiting: [], batches: null, askedMs: 0, readUntilMs: 0 }));
@@ -34,7 +50,7 @@ export class ChangeStreams implements AsyncDisposable {
     const signal = new AbortController().signal;
     const { isOwnServer, calibration } = settings;
     const found = await openLogs({ ...settings, signal }, isOwnServer, opened, true, calibration !== null);
-    return new ChangeStreams(found, opened);
+    return new ChangeStreams(found, opened, settings);
   }
 
   /** Every commit before this time has been read, by `Date.now()`. */
@@ -47,7 +63,7 @@ export class ChangeStreams implements AsyncDisposable {
     return this.found.logs.flatMap((log) => log.lost ?? []);
   }
 
-  /** Reads one batch of the log that is furthest behind. */
+  /** Reads one batch of the log that is furthest behind. Throws if the service has emptied all its tables. */
   async readMore(): Promise<void> {
     const stream = this.#streams.find((one) => one.readUntilMs === this.readUntilMs);
     if (stream === undefined) return;
@@ -57,6 +73,7 @@ export class ChangeStreams implements AsyncDisposable {
         [stream.askedMs, stream.batches] = [Date.now(), stream.log.read()[Symbol.asyncIterator]()];
       const { done, value } = await stream.batches.next();
       if (done) [stream.readUntilMs, stream.batches] = [Math.max(stream.readUntilMs, stream.askedMs), null];
+      for (const table of truncatedIn(done ? [] : value)) this.#wiped.add(table);
       for (const commit of done ? [] : value) {
         stream.waiting.push(commit);
         stream.readUntilMs = Math.max(stream.readUntilMs, commit.fromMs);
@@ -65,7 +82,19 @@ export class ChangeStreams implements AsyncDisposable {
     } catch (error) {
       this.failure = messageOf(error);
     }
+    await this.#checkWiped();
     this.cost.readMs += performance.now() - from;
+  }
+
+  async #checkWiped(): Promise<void> {
+    if (this.failure !== null || Date.now() - this.#dropsAskedMs >= DROPS_EVERY_MS) {
+      this.#dropsAskedMs = Date.now();
+      // A fault may have stopped the database. The next answer has these tables too.
+      const dropped = await Promise.all(this.found.logs.map((log) => log.dropped?.().catch(() => []) ?? []));
+      for (const table of dropped.flat()) this.#wiped.add(table);
+    }
+    if (this.#written.length > 0 && this.#written.every((table) => this.#wiped.has(table)))
+      throw emptiedAtStart(this.#written);
   }
 
   /** For each log: its commits up to this time, and those that were read beyond it. */

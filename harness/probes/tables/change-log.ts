@@ -13,6 +13,8 @@ export interface ChangeLog extends AsyncDisposable {
   mark?(): void;
   /** The commits since the last call, in order and in batches. After an error the log has a gap. */
   read(): AsyncIterable<readonly Commit[]>;
+  /** The tables that were dropped since the log began, also if they were made again. Call it after a reading. */
+  dropped?(): Promise<readonly string[]>;
   /** For a store whose rows can differ from their last change, as by a new TTL. As of the last reading. Null: it is gone. */
   present?(row: StoredRow): Values | null;
   /** Left out unless the database ends with the run. The log shows this change like any other. */
@@ -43,6 +45,12 @@ export interface RowChange {
   /** Null: there was no row, or its values are unknown. A deleted row may have its primary key alone. */
   readonly before: Values | null;
   readonly after: Values | null;
+  /** A `truncate`: one delete of all rows, without their values. */
+  readonly isWhole?: true;
+}
+
+export function truncationOf(table: TableShape): RowChange {
+  return { table, kind: "delete", before: null, after: null, isWhole: true };
 }
 
 /** By column. */

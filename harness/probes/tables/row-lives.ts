@@ -1,6 +1,6 @@
 /** Follows each row through the changes of a log. */
 import { isFile } from "../../model/run/writes.ts";
-import { type Commit, identityOf, type RowChange, type Values } from "./change-log.ts";
+import { type Commit, identityOf, idIn, type RowChange, type Values } from "./change-log.ts";
 
 /** One row, from its first change to its last. */
 export interface Life {
@@ -17,6 +17,7 @@ export function livesIn(commits: readonly Commit[]): Lives {
   const living = new Map<string, Life[]>();
   for (const change of commits.flatMap(({ changes }) => changes)) {
     const { table, kind, before, after } = change;
+    if (change.isWhole) endAll(living, change);
     const known = kind === "insert" ? undefined : living.get(identityOf(table, before ?? after ?? {}))?.pop();
     const life = known ?? { last: null, changes: [] };
     life.last = after;
@@ -27,6 +28,18 @@ export function livesIn(commits: readonly Commit[]): Lives {
     if (living.get(identity)?.push(life) === undefined) living.set(identity, [life]);
   }
   return lives;
+}
+
+function endAll(living: Map<string, Life[]>, truncation: RowChange): void {
+  const prefix = idIn(truncation.table.name, "");
+  for (const [identity, same] of living) {
+    if (!identity.startsWith(prefix)) continue;
+    for (const life of same) {
+      life.last = null;
+      life.changes.push(truncation);
+    }
+    living.delete(identity);
+  }
 }
 
 /** The entry of a file came and went, as that of a temporary file or of a half-written line does. */

@@ -6,7 +6,7 @@ import { LOG_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { isFile, type Span, type TableReading, type Untied, type Write } from "../../model/run/writes.ts";
 import { type AmountColumns, amountColumnsIn } from "./amounts.ts";
 import { bytesIn, checkChanges } from "./change-limits.ts";
-import type { ChangeLog, Commit, OwnedChange } from "./change-log.ts";
+import type { ChangeLog, Commit, OwnedChange, RowChange } from "./change-log.ts";
 import { withCountedFiles } from "./file-writes.ts";
 import { kindOfWork, type Lateness, latenessOf } from "./lateness.ts";
 import type { OperationNames } from "./operation-names.ts";
@@ -138,6 +138,16 @@ export class TableProbe {
   awaitsLateWrite({ causes }: Lateness): boolean {
     const lastAt = (kind: string): number => this.#lastAtMs.get(kind) ?? 0;
     return [...causes].some(([kind, cause]) => lastAt(cause) > lastAt(kind));
+  }
+
+  /** Does one of these changes belong to an operation that had succeeded before this time? */
+  hasSuccessAmong(changes: readonly RowChange[], beforeMs: number): boolean {
+    const { names, successes } = this.#shared;
+    const wanted = new Set(changes);
+    return this.databases
+      .flatMap((database) => [...database.divided(names).tied])
+      .filter(([reference]) => [...(successes.get(reference)?.values() ?? [])].some(({ atMs }) => atMs < beforeMs))
+      .some(([, own]) => own.some(({ change }) => wanted.has(change)));
   }
 
   lessons(): Lessons {

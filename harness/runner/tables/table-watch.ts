@@ -22,6 +22,7 @@ import { tableOfWork } from "../../probes/tables/lateness.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
 import type { StageParts } from "../stage-parts.ts";
+import { checkRestarts, type UsualTables } from "./start-check.ts";
 import { StrayWork } from "./stray-work.ts";
 
 /** A handler whose client has hung up gets this long for its last statements. */
@@ -56,6 +57,7 @@ export class TableWatch {
   #turn: Promise<unknown> = Promise.resolve();
   /** It has not begun, so all who ask meanwhile can share it. */
   #nextCollection: Promise<unknown> | null = null;
+  #checkedRestarts = 0;
   /** A load has taken over. */
   isOver = false;
 
@@ -129,6 +131,35 @@ export class TableWatch {
       const isResult = has("in-response") || (isOnce && !has("key") && (has("marker") || has("amount")));
       return isResult && !has("request") && !isPattern(write.table) ? baseNameOf(write.table) : [];
     });
+  }
+
+  /** Throws if a restart since the last call has emptied the tables. */
+  async checkRestarts(): Promise<void> {
+    const { stage, probe, rules, first } = this.#parts;
+    const restarts = stage.running.restarts?.slice(this.#checkedRestarts) ?? [];
+    if (probe === null || restarts.length === 0 || this.isOver) return;
+    this.#checkedRestarts += restarts.length;
+    await this.#inTurn(() => this.#use(() => probe.collect()));
+    await checkRestarts(probe, restarts, rules, () => (first ?? this).#usualTables());
+  }
+
+  async #usualTables(): Promise<UsualTables> {
+    const { stage, probe, rules } = this.#parts;
+    const { samples } = await this.readSoFar();
+    const lasting = samples.flatMap(({ writes }) => writes.filter(({ kind, net }) => kind !== "deleted" && net !== 0));
+    const effects: string[] = [];
+    for (const endpoint of new Set(samples.map((sample) => sample.endpoint)))
+      effects.push(...(await this.#inTurn(() => this.effectTablesOf(endpoint))));
+    // A group has no samples.
+    const changes = stage.target.isRelated ? (probe?.databases.flatMap(({ commits }) => commits) ?? []) : [];
+    const written = [
+      ...lasting.map(({ table }) => table),
+      ...changes.flatMap((commit) => commit.changes.map(({ table }) => table.name)),
+    ];
+    const isEffect = (table: string): boolean =>
+      written.includes(table) &&
+      (effects.includes(baseNameOf(table)) || isListed([...rules.count, ...rules.queried], { table }));
+    return { written, isEffect };
   }
 
   /** Waits until the writes that come after a response have stopped. */

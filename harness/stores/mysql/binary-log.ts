@@ -1,6 +1,6 @@
 /** The changes of a MySQL or MariaDB database, from the row-based binary log. Its own times have only seconds. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
+import { type ChangeLog, type Commit, type RowChange, truncationOf } from "../../probes/tables/change-log.ts";
 import { LogMarks } from "../log-marks.ts";
 import { BinlogStream, type LoggedCommit, type LogPlace, positionOf } from "./binlog-stream.ts";
 import type { LastingSession } from "./lasting-session.ts";
@@ -15,7 +15,7 @@ export class BinaryLog implements ChangeLog {
   readonly #signal: AbortSignal;
   #stream: BinlogStream | undefined;
   #tables: ReadonlyMap<string, StoredTable> = new Map();
-  /** Tables of the log that the database no longer has. */
+  /** Names in the log that the catalogue lacks. */
   readonly #gone = new Set<string>();
   readonly #marks = new LogMarks();
 
@@ -58,8 +58,9 @@ export class BinaryLog implements ChangeLog {
     await this.#learnTables(logged);
     const commits = logged.map(({ position, arrivedMs, rows }): Commit => {
       const changes = rows.flatMap(({ table: name, before, after }): RowChange[] => {
-        const table = this.#tables.get(name);
+        const table = this.#tableOf(name);
         if (table === undefined) return [];
+        if (before === null && after === null) return [truncationOf(table.shape)];
         const kind = before === null ? "insert" : after === null ? "delete" : "update";
         const values = { before: before && valuesOf(before, table), after: after && valuesOf(after, table) };
         return [{ table: table.shape, kind, ...values }];
@@ -67,6 +68,16 @@ export class BinaryLog implements ChangeLog {
       return { position, fromMs: this.#marks.fromMsOf(position), atMs: arrivedMs, changes };
     });
     yield commits.filter(({ changes }) => changes.length > 0);
+  }
+
+  async dropped(): Promise<readonly string[]> {
+    return [...(this.#stream?.dropped ?? [])].flatMap((name) => this.#tableOf(name)?.shape.name ?? []);
+  }
+
+  /** With `lower_case_table_names = 2`, as on macOS, the catalogue keeps the case of a name, and the log does not. */
+  #tableOf(logged: string): StoredTable | undefined {
+    const isSame = ({ shape }: StoredTable): boolean => shape.name.toLowerCase() === logged.toLowerCase();
+    return this.#tables.get(logged) ?? [...this.#tables.values()].find(isSame);
   }
 
   #end(): Promise<LogPlace> {

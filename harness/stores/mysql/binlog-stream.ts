@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto";
 import ZongJi, { type AnyBinlogEvent, type RowData } from "@vlasky/zongji";
 import { bytesIn, checkChanges } from "../../probes/tables/change-limits.ts";
+import { removalIn, writesRows } from "./logged-statements.ts";
 import { EXACT_VALUES } from "./session.ts";
 
 const RECONNECT_MS = 100;
@@ -13,6 +14,7 @@ export interface LogPlace {
   readonly position: number;
 }
 
+/** With neither row, it stands for a `truncate`. */
 export interface LoggedRow {
   readonly table: string;
   readonly before: RowData | null;
@@ -39,6 +41,7 @@ export class BinlogStream implements Disposable {
   failure: unknown = null;
   /** A session has logged a write as a statement, without its rows. */
   hasStatements = false;
+  readonly dropped = new Set<string>();
   readonly #commits: LoggedCommit[] = [];
   /** Of the rows that have arrived since the last `takeCommits`. */
   #held = { rows: 0, bytes: 0 };
@@ -130,9 +133,10 @@ export class BinlogStream implements Disposable {
     if (verb === "XA END") this.#prepared.set(name, this.#rows);
     if (verb === "SAVEPOINT") this.#savepoints.set(name, this.#rows.length);
     if (verb === "ROLLBACK TO") this.#rows.splice(this.#savepoints.get(name) ?? 0);
-    if (event.schema === this.#database && /^\s*(insert|update|delete|replace)\b/i.test(event.query)) {
-      this.hasStatements = true;
-    }
+    if (event.schema === this.#database && writesRows(event.query)) this.hasStatements = true;
+    const { kind, tables = [] } = removalIn(event.query, event.schema, this.#database) ?? {};
+    if (kind === "truncate") return tables.map((table) => ({ table, before: null, after: null }));
+    for (const table of tables) this.dropped.add(table);
     return null;
   }
 

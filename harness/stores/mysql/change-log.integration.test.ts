@@ -107,9 +107,24 @@ test("an XA transaction counts at its commit, and a savepoint undoes only what i
 test("a session that logs statements is named as omitted", async () => {
   await run("create table notes (n int)");
   await using log = await opened();
-  await run("set binlog_format = statement", "insert into notes values (1)");
+  await run("set binlog_format = statement", "/* app=shop */ -- traced\n insert into notes values (1)");
   expect(await changesIn(log)).toEqual([]);
   expect(log.omitted).toEqual([expect.stringContaining("binlog_format")]);
+});
+
+test("a truncate is one delete, and a dropped table is named, but not those of another database", async () => {
+  await run("create database other", "create table other.kept (n int)", "create table other.`b``c` (n int)");
+  await run("create table kept (n int)", "create table a (n int)", "create table `b``c` (n int)");
+  await using log = await opened();
+  await run("truncate other.kept", "/* reset */ TRUNCATE TABLE `idemproof`.`b``c`", "drop table other.kept, a");
+  expect(await changesIn(log)).toEqual([["b`c", null, null]]);
+  expect(await log.dropped?.()).toEqual(["a"]);
+});
+
+test("a table is found if the log has its name in lower case, as on macOS", async () => {
+  await using log = await opened();
+  await run("create table invoice (n int)", "insert into invoice values (1)", "rename table invoice to Invoice");
+  expect(await changesIn(log)).toEqual([["Invoice", null, { n: "1" }]]);
 });
 
 test("shapes have keys, references, and the kinds of columns", async () => {

@@ -182,3 +182,17 @@ test.each([
     return found;`;
   expect(await inSmallHeap("stores/postgres/change-log", body)).toContain(words);
 });
+
+test("a truncate is one delete for each table, and a dropped table is named, but not a dropped partition", async () => {
+  await run(`create table "a, b.c" (n int); create table remade (n int); create table days (n int) partition by list (n);
+    create table day_1 partition of days for values in (1); create table day_2 partition of days for values in (2)`);
+  await using log = await opened(true);
+  await run(`truncate "a, b.c", days; truncate day_1; drop table day_2, remade; create table remade (n int)`);
+  const changes = (await commitsIn(log)).flatMap((commit) => commit.changes);
+  expect(changes.map(({ table, kind, isWhole }) => [table.name, kind, isWhole])).toEqual([
+    ["a, b.c", "delete", true],
+    ["days", "delete", true],
+    ["days", "delete", undefined],
+  ]);
+  expect(await log.dropped?.()).toEqual(["remade"]);
+});

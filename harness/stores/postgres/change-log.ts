@@ -6,11 +6,11 @@
 
 import { randomBytes } from "node:crypto";
 import { messageOf } from "../../core/fail.ts";
-import type { ChangeLog, Commit, RowChange } from "../../probes/tables/change-log.ts";
+import { type ChangeLog, type Commit, type RowChange, truncationOf } from "../../probes/tables/change-log.ts";
 import { ServerClock } from "../server-clock.ts";
 import type { ChangeLogOptions } from "../store.ts";
 import type { Cell } from "../written-row.ts";
-import { type DecodedChange, decodedChange } from "./decoded-change.ts";
+import { type DecodedChange, decodedChange, truncatedTables } from "./decoded-change.ts";
 import { isLoneMessage, LogicalMessages } from "./logical-messages.ts";
 import { presentRows, WITHOUT_EVENT_TRIGGERS, withFullIdentity } from "./old-rows.ts";
 import { rewriteAt } from "./rewrite.ts";
@@ -133,12 +133,32 @@ class SlotLog implements ChangeLog {
     for (const line of lines) {
       const message = this.#messages.changeIn(line);
       if (message !== null) changes.push(message);
+      changes.push(...this.#truncations(truncatedTables(line)));
       const decoded = decodedChange(line);
       if (decoded === null) continue;
       const table = await this.#tableOf(decoded, session);
       if (table !== undefined) changes.push(this.#memory.completed(table, decoded));
     }
     return changes;
+  }
+
+  /** A table whose other partitions stay has lost some rows, and the log does not say which. */
+  #truncations(stored: readonly string[]): readonly RowChange[] {
+    const shapes = stored.flatMap((name) => this.#tables.get(name)?.shape ?? []);
+    return [...new Map(shapes.map((shape) => [shape.name, shape])).values()].map((table) =>
+      [...this.#tables].every(([name, { shape }]) => shape.name !== table.name || stored.includes(name))
+        ? truncationOf(table)
+        : { table, kind: "delete", before: null, after: null },
+    );
+  }
+
+  /** The log has no line for a `drop table`. */
+  async dropped(): Promise<readonly string[]> {
+    const tables = [...this.#tables.values()];
+    const ids = `'{${tables.map(({ oid }) => oid).join()}}'`;
+    const left = await this.#value(`select string_agg(oid::text, ',') from pg_class where oid = any(${ids})`);
+    const kept = new Set(left.split(","));
+    return tables.flatMap(({ oid, shape }) => (kept.has(oid) ? [] : shape.name));
   }
 
   /** The service may add tables and columns during the run. Undefined: the database no longer has the table. */

@@ -16,6 +16,7 @@ export interface DecodedChange {
 const QUOTED = '"(?:[^"]|""){1,63}"';
 const NAME = `(?:${QUOTED}|[^ ".:,[]{1,63})`;
 const HEAD = new RegExp(String.raw`^table (${NAME}\.${NAME})(?:: (INSERT|UPDATE|DELETE):|: TRUNCATE:|, )`);
+const TRUNCATED = new RegExp(String.raw`(?:^table |, )(${NAME}\.${NAME})`, "gy");
 /** A type may have a schema and brackets, as in `app."My Type"[]`. */
 const TYPE = String.raw`(?:${NAME}\.)?(?:${QUOTED}|[^"[\]]{1,200})(?:\[\])?`;
 const CELL = new RegExp(String.raw` (old-key:|new-tuple:|\(no-tuple-data\))| (${NAME})\[(${TYPE})\]:('|[^ ]+)`, "y");
@@ -42,6 +43,13 @@ export function decodedChange(line: string): DecodedChange | null {
   }
   if (kind !== "delete") return { table, kind, before, after: cells };
   return { table, kind, before: cells.length === 0 ? null : cells, after: null };
+}
+
+/** The tables of a line such as `table public.a, public.b: TRUNCATE: cascade`. Empty for any other line. */
+export function truncatedTables(line: string): readonly string[] {
+  const [head = "", , verb] = HEAD.exec(line) ?? [];
+  if (head === "" || verb !== undefined) return [];
+  return [...line.matchAll(TRUNCATED)].map(([, table = ""]) => table);
 }
 
 /** Without the line, which may hold secrets. */

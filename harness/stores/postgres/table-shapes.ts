@@ -10,6 +10,8 @@ export interface StoredTable {
   readonly shape: TableShape;
   /** For the columns of `money` and of arrays. */
   readonly forms: ReadonlyMap<string, ValueForm>;
+  /** The id of the table, or of the one whose partition it is. A table that is made again gets another. */
+  readonly oid: string;
   readonly isUnlogged: boolean;
   /** The log shows the whole row as it was before an update or a delete. */
   readonly logsOldRows: boolean;
@@ -26,6 +28,7 @@ const nameOf = (oid: string): string =>
 
 const TABLES = `
   select format('%I.%I', nspname, relname) as stored, ${nameOf("coalesce(pg_partition_root(t.oid), t.oid)")} as name,
+    coalesce(pg_partition_root(t.oid), t.oid)::oid::text as oid,
     relpersistence = 'u' as is_unlogged, relreplident = 'f' as is_full, pg_relation_size(t.oid) > 0 as has_rows,
     pg_table_size(t.oid)::float8 as bytes,
     (select json_agg(json_build_object('column', quote_ident(attname), 'type', '', 'text', case when atttypid = 'bool'::regtype
@@ -49,6 +52,7 @@ const TABLES = `
 interface Row {
   readonly stored: string;
   readonly name: string | null;
+  readonly oid: string;
   readonly is_unlogged: boolean;
   readonly is_full: boolean;
   readonly has_rows: boolean | null;
@@ -79,7 +83,7 @@ export async function storedTables(session: PostgresSession): Promise<ReadonlyMa
       const shape = withGuessedReferences(declared, names);
       const forms = new Map(Object.entries(row.forms ?? {}));
       const needsOldRows = row.primary_key === null || row.has_rows === true;
-      const facts = { isUnlogged: row.is_unlogged, logsOldRows: row.is_full, bytes: row.bytes ?? 0 };
+      const facts = { oid: row.oid, isUnlogged: row.is_unlogged, logsOldRows: row.is_full, bytes: row.bytes ?? 0 };
       return [row.stored, { shape, forms, needsOldRows, added: row.added ?? [], ...facts }];
     }),
   );

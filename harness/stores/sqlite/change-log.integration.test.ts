@@ -149,3 +149,12 @@ test("files in the scratch folder are found, and a file that a link there leads 
   ]);
   expect([await readFile(users.path), await readdir(users.folder)]).toEqual([bytes, ["shop data"]]);
 });
+
+test("a delete of all rows is seen, and an added column and a dropped table are named", async () => {
+  const { path, run } = await service("create table t (n); create table gone (n); insert into t values (1)");
+  await using log = await opened(path);
+  run("alter table t add note; delete from t; drop table gone");
+  expect(await changesIn(log)).toEqual([["t", { n: "1" }, null]]);
+  expect(log.omitted).toEqual(["SQLite columns that were added during the run are not watched: t.note"]);
+  expect(await log.dropped?.()).toEqual(["gone"]);
+});

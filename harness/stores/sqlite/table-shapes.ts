@@ -16,7 +16,7 @@ export interface StoredTable {
 export const TABLES = String.raw`select name from pragma_table_list
   where schema = 'watched' and type = 'table' and name not like 'sqlite\_%' escape '\' and name <> 'idemproof_writes'`;
 export const VIRTUAL_TABLES = "select name from watched.sqlite_schema where type = 'table' and rootpage = 0";
-const COLUMNS = `select t.name, c.name, lower(c.type), c.pk
+export const COLUMNS = `select t.name, c.name, lower(c.type), c.pk
   from (${TABLES}) t, pragma_table_info(t.name, 'watched') c order by t.name, c.cid`;
 const REFERENCES = `select t.name, f."from", f."table" from (${TABLES}) t, pragma_foreign_key_list(t.name, 'watched') f`;
 const UNIQUE = `select t.name, i.name, c.name

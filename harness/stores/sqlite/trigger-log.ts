@@ -8,7 +8,7 @@ import type { ChangeLog, Commit, RowRewrite } from "../../probes/tables/change-l
 import { updateStatement } from "../update-statement.ts";
 import type { TextRow } from "./file-process.ts";
 import { KnownRows } from "./known-rows.ts";
-import { quoted, rowText, type StoredTable, storedTables, TABLES, VIRTUAL_TABLES, valuesOf } from "./table-shapes.ts";
+import { COLUMNS, quoted, rowText, type StoredTable, storedTables, TABLES, VIRTUAL_TABLES, valuesOf } from "./table-shapes.ts";
 import type { WatchedFile } from "./watched-file.ts";
 
 /**
@@ -96,14 +96,21 @@ class TriggerLog implements ChangeLog {
     for (let isFull = true; isFull; ) {
       const changes = `select position, source, kind, day, cast(old as blob), cast(new as blob) from watched.${LOG}
         where position > ${this.#readUntil} order by position limit ${BATCH_ROWS}`;
-      const [rows = [], ...lists] = await this.#file.read([changes, TRIGGERS, TABLES, VIRTUAL_TABLES]);
+      const [rows = [], columns = [], ...lists] = await this.#file.read([changes, COLUMNS, TRIGGERS, TABLES, VIRTUAL_TABLES]);
       const [triggers = [], tables = [], virtual = []] = lists.map((list) => list.map(([name]) => String(name)));
-      this.#checkTables(new Set(triggers), [...tables, ...virtual]);
+      this.#checkTables(new Set(triggers), [...tables, ...virtual], columns);
       isFull = rows.length === BATCH_ROWS;
       this.#readUntil = BigInt(rows.at(-1)?.[0] ?? this.#readUntil);
       if (this.#isEndless && this.#readUntil - this.#deletedUntil >= BATCH_ROWS) await this.#deleteRead();
       yield rows.flatMap((row) => this.#commitIn(row));
     }
+  }
+
+  /** A table takes its triggers with it. */
+  async dropped(): Promise<readonly string[]> {
+    const [triggers = []] = await this.#file.read([TRIGGERS]);
+    const isLost = (source: number): boolean => triggers.every(([name]) => name !== `${TRIGGER}_${source}_insert`);
+    return this.#tables.flatMap(({ shape }, source) => (isLost(source) ? shape.name : []));
   }
 
   /** The last row stays, because the next position follows from it. */
@@ -113,14 +120,19 @@ class TriggerLog implements ChangeLog {
     this.#deletedUntil = this.#readUntil;
   }
 
-  #checkTables(triggers: ReadonlySet<string>, names: readonly string[]): void {
+  #checkTables(triggers: ReadonlySet<string>, names: readonly string[], columns: readonly TextRow[]): void {
     const watched = this.tables().map(({ name }) => name);
     const lost = watched.find((name, source) => names.includes(name) && !triggers.has(`${TRIGGER}_${source}_insert`));
     if (lost !== undefined) throw new Error(`the service has replaced the table ${lost}, or dropped its triggers`);
     const others = names.filter((name) => !watched.includes(name)).join(", ");
-    this.omitted = others
-      ? [`SQLite tables that are virtual, or were made during the run, are not watched: ${others}`]
-      : [];
+    const added = columns
+      .filter(([table, column]) => this.#tables[watched.indexOf(String(table))]?.columns.includes(String(column)) === false)
+      .map(([table, column]) => `${table}.${column}`)
+      .join(", ");
+    this.omitted = [
+      ...(others ? [`SQLite tables that are virtual, or were made during the run, are not watched: ${others}`] : []),
+      ...(added ? [`SQLite columns that were added during the run are not watched: ${added}`] : []),
+    ];
   }
 
   #commitIn([position, source, logged, day, old, written]: TextRow): Commit | [] {

@@ -1,0 +1,44 @@
+/** Finds the tables that a service empties when it starts. Every restart would then look like lost and repeated effects. */
+import { Failure } from "../../core/fail.ts";
+import type { Commit, RowChange } from "./change-log.ts";
+import { livesIn } from "./row-lives.ts";
+
+/** From the launch of a replica until it is ready, by `Date.now()`. */
+export interface Restart {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** A service may listen first, and prepare its tables then. */
+const AFTER_READY_MS = 1_000;
+
+/** By table: the changes that had written its rows before the restart. None of these rows was left after it. */
+export function emptiedDuring(
+  commits: readonly Commit[],
+  { fromMs, untilMs }: Restart,
+): ReadonlyMap<string, readonly RowChange[]> {
+  const before = commits.filter(({ atMs }) => atMs < fromMs);
+  const during = commits.filter((one) => one.atMs >= fromMs && one.fromMs <= untilMs + AFTER_READY_MS);
+  const deletes = during.flatMap(({ changes }) => changes.filter(({ kind }) => kind === "delete"));
+  const emptied = new Map<string, RowChange[]>(deletes.map(({ table }) => [table.name, []]));
+  if (emptied.size === 0) return emptied;
+  const after = livesIn([...before, ...during]);
+  for (const [change, { last }] of livesIn(before)) {
+    if (last === null) continue;
+    if (after.get(change)?.last === null) emptied.get(change.table.name)?.push(change);
+    else emptied.delete(change.table.name);
+  }
+  return emptied;
+}
+
+export function truncatedIn(commits: readonly Commit[]): readonly string[] {
+  return commits.flatMap(({ changes }) => changes.flatMap(({ isWhole, table }) => (isWhole ? table.name : [])));
+}
+
+export function emptiedAtStart(tables: readonly string[]): Failure {
+  const names = [...new Set(tables)].sort();
+  return new Failure(
+    "usage",
+    `the service drops or empties ${names.length === 1 ? "the table" : "the tables"} ${names.join(", ")} when it starts. Idemproof restarts replicas, so it cannot tell which effects were lost or repeated. Create the schema once, in start.migrate, and switch the reset off in start.env or in the code: look for sync({ force: true }), dropSchema, ddl-auto=create, drop_all(), truncate, or a delete of all rows`,
+  );
+}
