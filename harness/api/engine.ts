@@ -16,6 +16,7 @@ import type { Scenario } from "../model/run/scenario.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import { redacted, secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
+import { EmptiedAtStart } from "../probes/tables/emptied-tables.ts";
 import { Journal } from "../recording/journal.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../recording/report-directory.ts";
 import { calibrate } from "../runner/calibration/calibrate.ts";
@@ -56,7 +57,7 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
 /** The target in each environment of the run. */
 export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
 
-/** Throws a `Failure` when the run could not even begin; once it has begun, whatever happens is in the judgement. */
+/** Throws a `Failure` when the run could not even begin, or a restart emptied the tables. All else is in the judgement. */
 export function run(
   target: Target,
   scenarios: readonly Scenario[],
@@ -203,6 +204,10 @@ async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }
     return { ending: "done", message: null };
   } catch (error) {
     if (signal.aborted) return { ending: "interrupted", message: null };
+    if (error instanceof EmptiedAtStart) {
+      await Promise.all(stages.map(({ background }) => background.end(true)));
+      throw error;
+    }
     const ending = error instanceof Failure && error.code === "target-lost" ? "target-lost" : "failed";
     return { ending, message: redacted(messageOf(error), stages[0].secrets) };
   }

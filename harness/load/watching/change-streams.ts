@@ -2,7 +2,7 @@
 import { messageOf } from "../../core/fail.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
 import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
-import { emptiedAtStart, truncatedIn } from "../../probes/tables/emptied-tables.ts";
+import { EmptiedAtStart, truncatedIn } from "../../probes/tables/emptied-tables.ts";
 import { type Logs, openLogs } from "../../runner/tables/open-logs.ts";
 import type { TableSettings } from "./watch-settings.ts";
 
@@ -94,7 +94,7 @@ export class ChangeStreams implements AsyncDisposable {
       for (const table of dropped.flat()) this.#wiped.add(table);
     }
     if (this.#written.length > 0 && this.#written.every((table) => this.#wiped.has(table)))
-      throw emptiedAtStart(this.#written);
+      throw new EmptiedAtStart(this.#written);
   }
 
   /** For each log: its commits up to this time, and those that were read beyond it. */

@@ -35,10 +35,13 @@ export function truncatedIn(commits: readonly Commit[]): readonly string[] {
   return commits.flatMap(({ changes }) => changes.flatMap(({ isWhole, table }) => (isWhole ? table.name : [])));
 }
 
-export function emptiedAtStart(tables: readonly string[]): Failure {
-  const names = [...new Set(tables)].sort();
-  return new Failure(
-    "usage",
-    `the service drops or empties ${names.length === 1 ? "the table" : "the tables"} ${names.join(", ")} when it starts. Idemproof restarts replicas, so it cannot tell which effects were lost or repeated. Create the schema once, in start.migrate, and switch the reset off in start.env or in the code: look for sync({ force: true }), dropSchema, ddl-auto=create, drop_all(), truncate, or a delete of all rows`,
-  );
+/** It ends a run without a verdict, because all that the run has seen since the restart is misleading. */
+export class EmptiedAtStart extends Failure {
+  constructor(tables: readonly string[]) {
+    const names = [...new Set(tables)].sort();
+    super(
+      "usage",
+      `the service drops or empties ${names.length === 1 ? "the table" : "the tables"} ${names.join(", ")} when it starts. Idemproof restarts replicas, so it cannot tell which effects were lost or repeated. Create the schema once, in start.migrate, and switch the reset off: look for sync({ force: true }), dropSchema, ddl-auto=create, drop_all(), truncate, or a delete of all rows`,
+    );
+  }
 }

@@ -150,6 +150,15 @@ export class TableProbe {
       .some(([, own]) => own.some(({ change }) => wanted.has(change)));
   }
 
+  /** The tables in which the samples had left something at this time. Without samples, any commit counts. */
+  lastingTables(beforeMs: number): readonly string[] {
+    const { samples, commits } = this.#view();
+    const lives = livesIn(commits.filter(({ atMs }) => atMs < beforeMs));
+    const changes =
+      samples.length > 0 ? samples.flatMap((one) => one.changes.map(({ change }) => change)) : lives.keys();
+    return [...new Set([...changes].flatMap((change) => (lives.get(change)?.last ? change.table.name : [])))];
+  }
+
   lessons(): Lessons {
     const { samples, commits, lives, timers } = this.#view();
     return {

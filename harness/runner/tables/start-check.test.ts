@@ -22,7 +22,12 @@ const remove = (table: string, id: string): RowChange => ({
   before: row(id),
   after: null,
 });
-const commit = (atMs: number, changes: readonly RowChange[]) => ({ position: BigInt(atMs), fromMs: atMs, atMs, changes });
+const commit = (atMs: number, changes: readonly RowChange[]) => ({
+  position: BigInt(atMs),
+  fromMs: atMs,
+  atMs,
+  changes,
+});
 const WRITTEN = commit(5_000, [insert("orders", "1"), insert("orders", "2"), insert("keys", "1")]);
 
 interface Start {

@@ -1,6 +1,6 @@
 /** Ends the run if the restart of a replica has emptied the tables of the effects. No verdict would be true then. */
 import { isListed, isPattern, type TableRules } from "../../model/run/writes.ts";
-import { emptiedAtStart, emptiedDuring, type Restart, truncatedIn } from "../../probes/tables/emptied-tables.ts";
+import { EmptiedAtStart, emptiedDuring, type Restart, truncatedIn } from "../../probes/tables/emptied-tables.ts";
 import type { TableProbe } from "../../probes/tables/table-probe.ts";
 
 export interface UsualTables {
@@ -38,5 +38,5 @@ export async function checkRestarts(
   const { written, isEffect } = await usual();
   const all = written.filter(isJudged);
   const isAllWiped = all.length > 0 && all.every((table) => wiped.includes(table));
-  if (isAllWiped || [...wiped, ...deleted].some(isEffect)) throw emptiedAtStart([...wiped, ...deleted]);
+  if (isAllWiped || [...wiped, ...deleted].some(isEffect)) throw new EmptiedAtStart([...wiped, ...deleted]);
 }

@@ -146,16 +146,11 @@ export class TableWatch {
   async #usualTables(): Promise<UsualTables> {
     const { stage, probe, rules } = this.#parts;
     const { samples } = await this.readSoFar();
-    const lasting = samples.flatMap(({ writes }) => writes.filter(({ kind, net }) => kind !== "deleted" && net !== 0));
     const effects: string[] = [];
     for (const endpoint of new Set(samples.map((sample) => sample.endpoint)))
       effects.push(...(await this.#inTurn(() => this.effectTablesOf(endpoint))));
-    // A group has no samples.
-    const changes = stage.target.isRelated ? (probe?.databases.flatMap(({ commits }) => commits) ?? []) : [];
-    const written = [
-      ...lasting.map(({ table }) => table),
-      ...changes.flatMap((commit) => commit.changes.map(({ table }) => table.name)),
-    ];
+    // The environment with the samples may have restarts too.
+    const written = probe?.lastingTables(stage.running.restarts?.[0]?.fromMs ?? Infinity) ?? [];
     const isEffect = (table: string): boolean =>
       written.includes(table) &&
       (effects.includes(baseNameOf(table)) || isListed([...rules.count, ...rules.queried], { table }));

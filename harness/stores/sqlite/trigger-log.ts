@@ -8,7 +8,16 @@ import type { ChangeLog, Commit, RowRewrite } from "../../probes/tables/change-l
 import { updateStatement } from "../update-statement.ts";
 import type { TextRow } from "./file-process.ts";
 import { KnownRows } from "./known-rows.ts";
-import { COLUMNS, quoted, rowText, type StoredTable, storedTables, TABLES, VIRTUAL_TABLES, valuesOf } from "./table-shapes.ts";
+import {
+  COLUMNS,
+  quoted,
+  rowText,
+  type StoredTable,
+  storedTables,
+  TABLES,
+  VIRTUAL_TABLES,
+  valuesOf,
+} from "./table-shapes.ts";
 import type { WatchedFile } from "./watched-file.ts";
 
 /**
@@ -96,7 +105,13 @@ class TriggerLog implements ChangeLog {
     for (let isFull = true; isFull; ) {
       const changes = `select position, source, kind, day, cast(old as blob), cast(new as blob) from watched.${LOG}
         where position > ${this.#readUntil} order by position limit ${BATCH_ROWS}`;
-      const [rows = [], columns = [], ...lists] = await this.#file.read([changes, COLUMNS, TRIGGERS, TABLES, VIRTUAL_TABLES]);
+      const [rows = [], columns = [], ...lists] = await this.#file.read([
+        changes,
+        COLUMNS,
+        TRIGGERS,
+        TABLES,
+        VIRTUAL_TABLES,
+      ]);
       const [triggers = [], tables = [], virtual = []] = lists.map((list) => list.map(([name]) => String(name)));
       this.#checkTables(new Set(triggers), [...tables, ...virtual], columns);
       isFull = rows.length === BATCH_ROWS;
@@ -126,7 +141,9 @@ class TriggerLog implements ChangeLog {
     if (lost !== undefined) throw new Error(`the service has replaced the table ${lost}, or dropped its triggers`);
     const others = names.filter((name) => !watched.includes(name)).join(", ");
     const added = columns
-      .filter(([table, column]) => this.#tables[watched.indexOf(String(table))]?.columns.includes(String(column)) === false)
+      .filter(
+        ([table, column]) => this.#tables[watched.indexOf(String(table))]?.columns.includes(String(column)) === false,
+      )
       .map(([table, column]) => `${table}.${column}`)
       .join(", ");
     this.omitted = [
