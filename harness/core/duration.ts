@@ -9,8 +9,8 @@ const UNITS: readonly (readonly [names: string, ms: number])[] = [
   ["w|weeks?", 604_800_000],
 ];
 
-/** For the published schemas. */
-export const DURATION_PATTERN = `^(\\d+(\\.\\d+)? ?(${UNITS.map(([names]) => names).join("|")}) ?)+$`;
+/** For the published schemas, as a pattern in lower case. */
+export const DURATION_UNITS = UNITS.map(([names]) => names).join("|");
 
 /** Null: the text is not a time, or a number in it has no unit. */
 export function msWithUnit(text: string): number | null {

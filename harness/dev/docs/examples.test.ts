@@ -1,4 +1,7 @@
-/** The target files and client files in the manual have no mistakes. */
+/**
+ * The target files and client files in the manual have no mistakes, for the reader and for the published schemas.
+ * `README.md` in this folder says how a block is told apart.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -6,32 +9,40 @@ import { parse, stringify } from "yaml";
 import { readClient } from "../../target-file/client-file.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { PROJECT } from "../testing/command.ts";
+import { schemaErrors } from "../testing/published-schemas.ts";
 import { temporaryFiles } from "../testing/temporary-files.ts";
 
 type Keys = Record<string, unknown>;
 
-const pages = ["start", "guides", "reference"]
-  .flatMap((folder) => readdirSync(join(PROJECT, "docs", folder)).map((name) => `docs/${folder}/${name}`))
-  .filter((path) => path.endsWith(".md"))
+const pages = readdirSync(join(PROJECT, "docs"), { recursive: true, encoding: "utf8" })
+  .flatMap((name) => (name.endsWith(".md") ? `docs/${name}` : []))
   .concat("README.md")
   .map((path) => ({ path, text: readFileSync(join(PROJECT, path), "utf8") }));
 
-/** A list is a step of a workflow. */
+const BLOCK = /^( *)```ya?ml\b.*\n([\s\S]*?)^\1```/gm;
+/** Keys that a workflow or a compose file has at its top, and no file of ours. */
+const FOREIGN_KEYS = ["jobs", "services"];
+
 const examples = pages.flatMap(({ path, text }) =>
-  [...text.matchAll(/^```yaml\n([^-][\s\S]*?)^```/gm)].map(([, yaml = ""], index) => ({
-    path,
-    number: index + 1,
-    yaml,
-  })),
+  [...text.matchAll(BLOCK)]
+    .map(([, , yaml = ""], index) => ({ path, number: index + 1, yaml }))
+    .filter(({ yaml }) => !isForeign(parse(yaml))),
 );
+
+/** A list holds steps of a workflow. */
+function isForeign(value: Keys): boolean {
+  return Array.isArray(value) || FOREIGN_KEYS.some((key) => key in value);
+}
 
 const REQUEST = { path: "/orders", body: { amount: 1999, reference: "${operation}" } };
 const ENV = { PORT: "${port}", DATABASE_URL: "${postgres}" };
 
 test.each(examples)("example $number of $path has no mistakes", async ({ yaml }) => {
   const withUrl = yaml.replace("${env:DATABASE_URL}", "postgres://127.0.0.1/orders");
-  const keys = parse(withUrl.replaceAll(/\$\{env:\w+\}/g, "a-secret")) as Keys;
+  const keys = parse(withUrl.replaceAll(/\$\{env:\w+\}/g, "a-secret"), { merge: true }) as Keys;
   const isClient = "command" in keys;
+  const typed = parse(yaml, { merge: true }) as Keys;
+  expect(isClient ? schemaErrors("client", typed) : schemaErrors("target", completed(typed))).toEqual([]);
   const directory = await temporaryFiles({
     "file.yaml": stringify(isClient ? keys : completed(keys)),
     "app.template": "",
@@ -54,6 +65,10 @@ function completed(part: Keys): Keys {
     name: "example",
     ...part,
     start: { ready: "GET /", ...("compose" in start ? start : { command: "./server", ...start, env }) },
-    operations: Object.fromEntries(named.map(([name, keys]) => [name, { request: REQUEST, ...(keys as Keys) }])),
+    operations: Object.fromEntries(named.map(([name, keys]) => [name, withRequest(keys as Keys)])),
   };
+}
+
+function withRequest(operation: Keys): Keys {
+  return "command" in operation ? operation : { request: REQUEST, ...operation };
 }

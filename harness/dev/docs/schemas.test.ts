@@ -1,17 +1,18 @@
+import { execFileSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { Ajv } from "ajv";
 import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
-import { parse } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { Failure } from "../../core/fail.ts";
+import { isMap } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { PROJECT } from "../testing/command.ts";
+import { schemaErrors } from "../testing/published-schemas.ts";
 import { publishedSchemas } from "./schemas.ts";
 
 const schemas = publishedSchemas();
-const [target = { path: "", text: "{}" }] = schemas;
-const validator = new Ajv({ allErrors: true, strict: false, validateFormats: false }).compile(JSON.parse(target.text));
+const isValid = (file: unknown): boolean => schemaErrors("target", file).length === 0;
 let reference: Record<string, unknown> = {};
 
 beforeAll(async () => {
@@ -23,26 +24,58 @@ test.each(schemas)("$path is up to date", async ({ path, text }) => {
   expect(await readFile(join(PROJECT, path), "utf8"), "run `npm run schemas`").toBe(text);
 });
 
-test("the target file of the reference is valid by the published schema", () => {
-  validator(reference);
-  expect(validator.errors).toBeNull();
+test("every target file and client file of the project is valid by its published schema", async () => {
+  const paths = execFileSync("git", ["ls-files", "*.yaml", "*.yml"], { cwd: PROJECT, encoding: "utf8" }).split("\n");
+  const checked = { target: 0, client: 0 };
+  for (const path of paths.filter((one) => one !== "")) {
+    const [first] = parseAllDocuments(await readFile(join(PROJECT, path), "utf8"), { merge: true });
+    const file: unknown = first?.toJS();
+    const kind = kindOfFile(file);
+    if (kind === null) continue;
+    checked[kind] += 1;
+    expect.soft(schemaErrors(kind, file), path).toEqual([]);
+  }
+  expect(checked.target).toBeGreaterThan(100);
+  expect(checked.client).toBeGreaterThan(5);
 });
 
-test("the reader refuses every file that the published schema refuses, except one item in place of a list", () => {
-  const values = [null, 5, "x", [], {}, [5], { x: 1 }, -1, true];
+test("the published schema accepts every file that the reader accepts", () => {
+  const others = [null, 5, "x", [], {}, [5], { x: 1 }, -1, true, "2", "Yes", "off", "1 MIN, 2s", "/a", "200, 201"];
   fc.assert(
-    fc.property(fc.nat(), fc.constantFrom(...values), (pick, value) => {
+    fc.property(fc.nat(), fc.nat(), (place, pick) => {
       const changed = structuredClone(reference);
       const places = placesIn(changed);
-      const [holder, name] = places[pick % places.length] ?? [changed, "name"];
-      (holder as Record<PropertyKey, unknown>)[name] = value;
+      const [holder, name] = (places[place % places.length] ?? [changed, "name"]) as [Record<string, unknown>, string];
+      const old = String(holder[name]);
+      const values = [...others, old, old.toLowerCase(), old.toUpperCase(), [holder[name]].flat()[0]];
+      holder[name] = values[pick % values.length];
       // The reader also has rules across several keys, so it may refuse more.
-      if (validator(changed) || !isTarget(changed)) return;
-      (holder as Record<PropertyKey, unknown>)[name] = [value];
-      expect(validator(changed), `${String(name)}: ${JSON.stringify(value)}`).toBe(true);
+      const isMarked = !isValid(changed) && isTarget(changed);
+      expect(isMarked, `${name}: ${JSON.stringify(holder[name])}`).toBe(false);
     }),
     { numRuns: 300 },
   );
+});
+
+const SMALL = {
+  name: "shop",
+  start: { command: "serve", env: { PORT: "${port}", DB: "${postgres}" }, ready: "GET /" },
+  operations: { order: { request: { path: "/orders" } } },
+};
+
+test.each([
+  [true, { contract: "neutral", "contract.key.caseSensitive": "yes", "tables.ignore": "logs", "x-shared": 1 }],
+  [true, { start: { command: "serve", env: ["PORT=${port}"], ready: "/health", replicas: "2" } }],
+  [true, { operations: { order: { request: { method: "put", path: "/" }, success: 201 }, bill: { command: "bill" } } }],
+  [false, { "tables.cuont": ["orders"] }],
+  [false, { "tables.watch": "maybe" }],
+  [false, { contract: 5 }],
+  [false, { patienceMs: "2 months" }],
+  [false, { operations: { order: { success: [201] } } }],
+  [false, { operations: { order: { request: { method: "SEND", path: "/" } } } }],
+])("the schema and the reader both say %s to %j", (isAccepted, keys) => {
+  const file = { ...SMALL, ...keys };
+  expect([isValid(file), isTarget(file)]).toEqual([isAccepted, isAccepted]);
 });
 
 test("the published schema refuses an unknown name at every level", () => {
@@ -50,10 +83,17 @@ test("the published schema refuses an unknown name at every level", () => {
     if (Array.isArray(holder) || !("method" in holder || "sql" in holder || "command" in holder || "name" in holder))
       continue;
     (holder as Record<string, unknown>)["unheardOf"] = 1;
-    expect(validator(reference)).toBe(false);
+    expect(isValid(reference)).toBe(false);
     delete (holder as Record<string, unknown>)["unheardOf"];
   }
 });
+
+/** Null: it is another file, such as a compose file or a workflow. */
+function kindOfFile(file: unknown): "target" | "client" | null {
+  if (!isMap(file)) return null;
+  if (["operations", "deliveries", "start", "urls"].some((key) => key in file)) return "target";
+  return "command" in file ? "client" : null;
+}
 
 function isTarget(input: unknown): boolean {
   try {

@@ -8,8 +8,9 @@ import { clientSchema } from "../../model/client/client.ts";
 import { benchSchema } from "../../report/bench-report.ts";
 import { loadSchema } from "../../report/load-report.ts";
 import { reportSchema } from "../../report/report.ts";
-import { withDurationsInSchema } from "../../target-file/durations.ts";
 import { targetFileSchema } from "../../target-file/target-file-schema.ts";
+import { withDottedKeysInSchema } from "./dotted-schema.ts";
+import { asTyped } from "./typed-schema.ts";
 
 export interface PublishedSchema {
   /** From the project's folder. */
@@ -31,7 +32,8 @@ export function publishedSchemas(): readonly PublishedSchema[] {
 function published(name: string, schema: z.ZodType, io: "input" | "output", title: string): PublishedSchema {
   const { $schema, title: _, ...rest } = z.toJSONSchema(schema, { io, target: "draft-7" });
   const whole = { $schema, title, ...rest };
-  const document = io === "input" ? withDurationsInSchema(whole) : whole;
+  const typed = io === "input" ? asTyped(whole) : whole;
+  const document = name === "target" ? withDottedKeysInSchema(typed) : typed;
   return { path: `harness/${name}.schema.json`, text: `${JSON.stringify(document, null, 2)}\n` };
 }
 

@@ -1,0 +1,36 @@
+/** Adds the keys with a path, such as `tables.count`, to the schema of a target file. See `target-file/dotted-keys.ts`. */
+import { grouped } from "../../core/grouped.ts";
+import { DOTTED_ROOTS } from "../../target-file/dotted-keys.ts";
+import type { Json } from "../../target-file/file-value.ts";
+import type { Form } from "../../target-file/form.ts";
+
+interface Place {
+  /** Matches its dotted key. */
+  readonly pattern: string;
+  /** Where its form is in the schema. */
+  readonly $ref: string;
+}
+
+export function withDottedKeysInSchema(root: Json): Json {
+  const { properties = {} } = root as Form;
+  const places = DOTTED_ROOTS.flatMap((name) =>
+    placesBelow(properties[name] ?? {}, { pattern: name, $ref: `#/properties/${name}` }),
+  );
+  const keys = [...grouped(places, ({ pattern }) => pattern)].map(([pattern, same]) => [
+    `^${pattern}$`,
+    { anyOf: same.map(({ $ref }) => ({ $ref })) },
+  ]);
+  return { ...root, patternProperties: { ...(root["patternProperties"] as Json), ...Object.fromEntries(keys) } };
+}
+
+function placesBelow({ anyOf = [], properties = {}, additionalProperties: values }: Form, at: Place): readonly Place[] {
+  const from = (form: Form, pattern: string, step: string): readonly Place[] => {
+    const place = { pattern: `${at.pattern}\\.${pattern}`, $ref: `${at.$ref}/${step}` };
+    return [place, ...placesBelow(form, place)];
+  };
+  return [
+    ...anyOf.flatMap((option, index) => placesBelow(option, { ...at, $ref: `${at.$ref}/anyOf/${index}` })),
+    ...Object.entries(properties).flatMap(([name, form]) => from(form, name, `properties/${name}`)),
+    ...(typeof values === "object" ? from(values, String.raw`\w[\w-]*`, "additionalProperties") : []),
+  ];
+}
