@@ -1,9 +1,6 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { Ajv } from "ajv";
 import { expect, test } from "vitest";
 import { Failure } from "../core/fail.ts";
-import { PROJECT } from "../dev/testing/command.ts";
+import { schemaErrors } from "../dev/testing/published-schemas.ts";
 import { parseTarget } from "./target-file.ts";
 
 const request = { path: "/orders", body: { waitMs: "2s" } };
@@ -28,8 +25,7 @@ test("a time in a key of the schema becomes milliseconds, and one in a body or a
     start: { readyMs: 90_000, env: { timeoutMs: "2s" } },
     operations: { order: { request: { method: "POST", body: { waitMs: "2s" } }, slow: { ms: 300 } } },
   });
-  const schema = JSON.parse(readFileSync(join(PROJECT, "harness", "target.schema.json"), "utf8"));
-  expect(new Ajv({ strict: false, logger: false }).validate(schema, input)).toBe(true);
+  expect(schemaErrors("target", input)).toEqual([]);
 });
 
 test.each([

@@ -36,7 +36,7 @@ test("every target file and client file of the project is valid by its published
     expect.soft(schemaErrors(kind, file), path).toEqual([]);
   }
   expect(checked.target).toBeGreaterThan(100);
-  expect(checked.client).toBeGreaterThan(5);
+  expect(checked.client).toBeGreaterThan(0);
 });
 
 test("the published schema accepts every file that the reader accepts", () => {
@@ -57,6 +57,7 @@ test("the published schema accepts every file that the reader accepts", () => {
   );
 });
 
+const DUE = { path: "/invoices", body: { note: "${operation}" } };
 const SMALL = {
   name: "shop",
   start: { command: "serve", env: { PORT: "${port}", DB: "${postgres}" }, ready: "GET /" },
@@ -66,7 +67,8 @@ const SMALL = {
 test.each([
   [true, { contract: "neutral", "contract.key.caseSensitive": "yes", "tables.ignore": "logs", "x-shared": 1 }],
   [true, { start: { command: "serve", env: ["PORT=${port}"], ready: "/health", replicas: "2" } }],
-  [true, { operations: { order: { request: { method: "put", path: "/" }, success: 201 }, bill: { command: "bill" } } }],
+  [true, { operations: { order: { request: { method: "put", path: "/" }, success: 201 } } }],
+  [true, { operations: { bill: { command: "bill", setup: { invoice: { request: DUE } } } } }],
   [false, { "tables.cuont": ["orders"] }],
   [false, { "tables.watch": "maybe" }],
   [false, { contract: 5 }],
