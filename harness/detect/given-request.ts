@@ -24,7 +24,8 @@ export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate
     key,
     isKeyAssumed: found === null,
     isNamed: true,
-    samples: [withoutKey(sample, key)],
+    // A field that is only likely to be the key may be needed beside the real one.
+    samples: [found === null ? sample : withoutKey(sample, key)],
     success: 201,
   };
 }

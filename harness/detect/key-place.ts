@@ -20,6 +20,15 @@ export function isKeyField(name: string): boolean {
   return /^idempoten(cy|ce|t)[_-]?(key|token|id|guid)$/i.test(name);
 }
 
+/** A field or a header that names one request, so that it may be its key. */
+export function isLikelyKey(name: string): boolean {
+  return (
+    /idempot|dedup|nonce$|reference$|(request|operation|transaction|txn?|client|reference|external)[-_]?(id|key|token|ref)$/i.test(
+      name,
+    ) && !/client[-_]?id$/i.test(name)
+  );
+}
+
 /** Describes the place. Equal places get the same text. */
 export function placeInWords(place: KeyPlace): string {
   if ("path" in place) return "path";

@@ -24,14 +24,11 @@ import type { Traffic } from "./traffic.ts";
 
 const WRITES_MAX = 16;
 const CORRECTIONS_MAX = 10;
-const ID_OF_A_REQUEST = /^\/((client_?)?request_?(id|key)|operation_?id|client_?token|dedup\w*)$/i;
 
 export interface Hints {
   readonly documented: readonly Documented[];
   /** The code refuses requests for a lack of funds or stock, and a run sends hundreds. */
   readonly hasLimits: boolean;
-  /** The code speaks of idempotency, and of no header or field with that word. */
-  readonly hasUnnamedKey: boolean;
   readonly hasKeyHeader: boolean;
 }
 
@@ -147,11 +144,8 @@ function record(write: Write, { sample, exchange }: Tried): void {
   });
 }
 
-function declareKey({ media }: Write, { body }: Sample, { hasUnnamedKey, hasKeyHeader }: Hints): void {
-  const field = leavesIn(body).find(
-    ({ pointer }) =>
-      (hasUnnamedKey && ID_OF_A_REQUEST.test(pointer)) || (!hasKeyHeader && isKeyField(pointer.slice(1))),
-  );
+function declareKey({ media }: Write, { body }: Sample, { hasKeyHeader }: Hints): void {
+  const field = leavesIn(body).find(({ pointer }) => !hasKeyHeader && isKeyField(pointer.slice(1)));
   if (field === undefined) return;
   const properties = { [nameAt(field.pointer)]: { type: "string", description: "The idempotency key" } };
   Object.assign(media, { schema: { allOf: [media["schema"] ?? {}, { properties }] } });

@@ -84,8 +84,6 @@ export async function discovered(
       documented,
       hasLimits: hasLimits(files),
       hasKeyHeader: readsKeyHeader(files),
-      hasUnnamedKey:
-        files.find(/idempoten/i) !== undefined && !files.find(/["'`](x-)?idempoten\w*[-_]?key["'`]|= Header\(/i),
     };
     const headers = { ...keyHeadersOf(mapIn(given.place, ["start", "env"]), files), ...options.headers };
     const known = { ...alone, own: given.own ?? {}, caller: { headers }, ...(users && { callers: users.callers }) };

@@ -9,7 +9,7 @@ import { looksScheduled } from "../../detect/keyless/route-words.ts";
 import { handlersIn } from "../../detect/project/handlers.ts";
 import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
-import { webhookPaths } from "../../detect/project/routes.ts";
+import { keyNamesIn, webhookPaths } from "../../detect/project/routes.ts";
 import { hasLimits } from "../../detect/project/seed.ts";
 import { sqlKindOf } from "../../detect/project/stack.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
@@ -142,7 +142,7 @@ async function initRequests(given: Given, started: Started, { options, output, d
     .slice(0, 1)
     .map((path) => `to test POST ${path} with a saved payload, give it to init with --webhook`);
   const source = { ...found, notes: [...notes, ...found.notes, ...offer] };
-  const known = withCaller(given, source, files);
+  const known = { ...withCaller(given, source, files), keyNames: keyNamesIn(files) };
   const [first, ...others] = withKeyless(source.candidates, files, given);
   if (source.problem !== undefined || first === undefined)
     throw await output.failure(new Failure("usage", source.problem ?? "found no request that writes"), known, source);

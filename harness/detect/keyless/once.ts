@@ -5,7 +5,7 @@ import { namesIn } from "../../core/placeholder.ts";
 import { isLasting } from "../openapi/setup-plan.ts";
 import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "../proposal/draft.ts";
 import { contentOf } from "../proposal/key-need.ts";
-import { KEY_SEARCH_REQUESTS, placesFor } from "../proposal/key-search.ts";
+import { KEY_SEARCH_REQUESTS } from "../proposal/key-search.ts";
 import type { KeylessOperation } from "../proposal/proposal.ts";
 import type { Explored } from "../proposal/tried-operation.ts";
 import { type Candidate, leavesIn, ranked, type Sample } from "../sample.ts";
@@ -34,7 +34,7 @@ export async function tryOnce(explored: Explored, candidate: Candidate): Promise
     ? amountOf(seen.first) > 0 || exchange.answer.status === 202
     : !/log-?in|sign-?in/i.test(exchange.answer.headers["location"] ?? "");
   if (!exchange.isSuccess || !hasEffect) return null;
-  for (const placement of placesFor(draft)) {
+  for (const placement of [draft.key.placement, ...draft.otherPlaces]) {
     const keyed = await sentTwice(explored, draft.withKey({ placement }), `\${uuid:${randomUUID()}}`);
     if (keyed.first.exchange.isSuccess && outcomeOf(keyed) !== outcomeOf(seen)) return null;
   }

@@ -4,6 +4,7 @@
  */
 import { parseJson, stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
+import { isLikelyKey } from "../key-place.ts";
 import {
   isMap,
   leavesIn,
@@ -197,7 +198,9 @@ function withUniqueTexts({ media }: Write, body: string): string {
     (field) => keyword(field, "enum") !== undefined || Number(keyword(field, "maxLength")) < UUID_CHARACTERS,
   );
   return leavesIn(body)
-    .filter(({ pointer, value }) => typeof value === "string" && UNIQUE.test(pointer.slice(1)))
+    .filter(
+      ({ pointer, value }) => typeof value === "string" && (UNIQUE.test(pointer.slice(1)) || isLikelyKey(pointer)),
+    )
     .filter(({ pointer }) => !fixed.some((field) => field.pointer === pointer))
     .reduce(
       (text, { pointer }) => withValue(text, pointer, /mail/i.test(pointer) ? "${key}@example.com" : "${key}"),

@@ -473,3 +473,22 @@ test.each<[string, Files]>([
     "/api/orders": { post: { requestBody: { content } } },
   });
 });
+
+test.each<[Files, Files]>([
+  [
+    { DATABASE_URL: "postgres://h/shop", LEDGER_DATABASE_URL: "postgres://h/books" },
+    { DATABASE_URL: "${postgres}", LEDGER_DATABASE_URL: "${postgres.ledger}" },
+  ],
+  [
+    { ORDERS_DB_NAME: "", ORDERS_DB_PORT: "", STOCK_DB_NAME: "", STOCK_DB_PORT: "" },
+    { ORDERS_DB_PORT: "${postgres.port}", STOCK_DB_NAME: "${postgres.stock.database}" },
+  ],
+  [{ DB_FILE: "a.db", KEYS_DB_FILE: "b.db" }, { KEYS_DB_FILE: "${scratch}/keys.db" }],
+  [
+    { DATABASE_URL: "postgres://h/shop", QUEUE_DATABASE_URL: "postgres://pool/shop", READ_DATABASE_URL: "" },
+    { DATABASE_URL: "${postgres}", QUEUE_DATABASE_URL: "${postgres}", READ_DATABASE_URL: "${postgres}" },
+  ],
+])("the variables %j lead to as many databases as they do in the project", async (values, env) => {
+  const code = Object.entries(values).map(([name, value]) => `process.env.${name} ?? "${value}"`);
+  expect(await proposed({ ...EXPRESS, "server.js": code.join("\n") })).toMatchObject({ env });
+});

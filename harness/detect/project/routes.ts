@@ -1,5 +1,5 @@
 /** Finds the POST routes in the code of a service without an OpenAPI document, and writes them as such a document. */
-import { isKeyField } from "../key-place.ts";
+import { isKeyField, isLikelyKey } from "../key-place.ts";
 import { ranked, type Written } from "../sample.ts";
 import { bodyIn } from "./body-fields.ts";
 import { groupOf, mountOf, PATH, usualPrefixes } from "./mounts.ts";
@@ -17,6 +17,7 @@ export interface Route {
 
 type Found = Pick<Route, "source" | "code"> & { readonly mount: string; readonly own: string };
 
+const KEY_NAMES_MAX = 3;
 const JSON_TYPE = "application/json";
 const FORM = "application/x-www-form-urlencoded";
 const QUOTE = "[\"'`]";
@@ -129,6 +130,15 @@ export function documentOf(files: ProjectFiles, routes: readonly Route[]): Writt
 
 export function readsKeyHeader(files: ProjectFiles): boolean {
   return files.find(/["'`](x-|HTTP_(X_)?(?=\w+_KEY))?idempoten[a-z]+(-|(?<=HTTP_\w+)_)key["'`]/i) !== undefined;
+}
+
+/** Names in the code that may be those of a key's header or field. */
+export function keyNamesIn({ sources }: ProjectFiles): readonly string[] {
+  const names = sources.flatMap(({ text }) => text.match(/(?<=["'`])[a-z][\w-]{4,40}(?=["'`])/gi) ?? []);
+  const likely = names.filter((name) =>
+    name.includes("-") ? isLikelyKey(name) && /(key|token|id|nonce)$/i.test(name) : isKeyField(name),
+  );
+  return [...new Set(likely)].slice(0, KEY_NAMES_MAX);
 }
 
 export function postWith(example: Written, type = JSON_TYPE): Written {

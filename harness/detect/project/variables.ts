@@ -3,6 +3,7 @@
  * gets another one here, unless it is known to be harmless.
  */
 
+import { withDatabasesApart } from "./database-names.ts";
 import type { Assignment } from "./env-files.ts";
 import { ANY_TEXT, isHarmless, madeUpValue, NO_HOST, namesSecret, TEST_SECRET, upperName } from "./env-values.ts";
 import { KAFKA_ADDRESS } from "./kafka-broker.ts";
@@ -65,7 +66,7 @@ export function variablesFor(
   });
   const values = all.map(({ value }) => value);
   const usual = usualKind(values, drivers);
-  return all.flatMap((known): Variable | readonly Variable[] => {
+  const variables = all.flatMap((known): Variable | readonly Variable[] => {
     const { name, value, assigned, isInherited } = known;
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
     if (OF_TESTS.test(name) && !isInherited) return [];
@@ -92,6 +93,8 @@ export function variablesFor(
       : assigned?.value && `not copied from ${assigned.file}`;
     return { name, value: safe, ...(why && { why }), ...(replaces && { replaces }) };
   });
+  const used = all.filter(({ read }) => read !== undefined);
+  return withDatabasesApart(variables, used);
 }
 
 export function hasStripeKey(variables: readonly Variable[]): boolean {

@@ -4,10 +4,13 @@ import type { DescribedTarget } from "../../model/target/target.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { Client, type Exchange } from "../client.ts";
-import { type KeyPlace, placeInWords, placeNamedIn } from "../key-place.ts";
+import { withoutKey } from "../given-request.ts";
+import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn } from "../key-place.ts";
 import { type Candidate, openParameter, type Sample, type Written, writtenRequest } from "../sample.ts";
 import type { Traffic } from "../traffic.ts";
+import { keyPlacesFor } from "./key-places.ts";
 import { callersOf, type Given } from "./proposal.ts";
+import { withOtherValues } from "./setup-values.ts";
 
 export interface KeyForm {
   readonly placement: KeyPlace;
@@ -19,6 +22,8 @@ export interface Draft {
   readonly sample: Sample;
   readonly key: KeyForm;
   readonly first: Exchange;
+  /** Where else the request may have its key. */
+  readonly otherPlaces: readonly KeyPlace[];
   /** `more`: keys of the operation beside its request. */
   clientFor(sample: Sample, more?: Written): Client;
   withKey(key: KeyForm): Draft;
@@ -52,7 +57,8 @@ export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Wr
   });
 }
 
-export const KEY_FORMS_MAX = 4;
+const LIKELY_FIELDS_MAX = 2;
+export const KEY_FORMS_MAX = 4 + LIKELY_FIELDS_MAX;
 
 /** A UUID, then one in quotes as the IETF draft writes it, then one without dashes. */
 export function keyFormsAt(placement: KeyPlace): readonly KeyForm[] {
@@ -68,7 +74,15 @@ export async function acceptedDraft(
   keys: readonly KeyForm[],
 ): Promise<Draft> {
   const problems: string[] = [];
-  for (const sample of candidate.samples) {
+  const open = (sample: Sample) =>
+    Client.open(traffic, draftTarget(given, sample, keys[0] ?? { placement: candidate.key }));
+  async function* samples(): AsyncGenerator<Sample> {
+    yield* candidate.samples;
+    // The user's own setup stays as it is.
+    if (candidate.own === undefined && !/\bgot 40[13]\b/.test(problems[0] ?? ""))
+      yield* withOtherValues(candidate.samples[0], open);
+  }
+  for await (const sample of samples()) {
     try {
       return await accepted(traffic, given, candidate, sample, keys);
     } catch (error) {
@@ -99,13 +113,29 @@ async function accepted(
   const keys = [...forms];
   let refused: Exchange | undefined;
   for (const key of keys) {
-    const first = await clientWith(key)(sample).send();
-    const withKey = (one: KeyForm): Draft => ({ sample, key: one, first, clientFor: clientWith(one), withKey });
+    const first = await clientWith(key)(withoutKey(sample, key.placement)).send();
+    const otherPlaces = keyPlacesFor(sample, key.placement, given.keyNames);
+    const withKey = (one: KeyForm): Draft => ({
+      sample: withoutKey(sample, one.placement),
+      key: one,
+      first,
+      otherPlaces,
+      clientFor: clientWith(one),
+      withKey,
+    });
     if (first.isSuccess) return withKey(key);
-    if (![400, 422, 428].includes(first.answer.status)) return refusedWith(refused ?? first);
-    const named =
-      isKeyAssumed && refused === undefined ? placeNamedIn(first.answer.body.text, sample.body.startsWith("{")) : null;
-    if (named !== null && placeInWords(named) !== placeInWords(key.placement)) keys.splice(1, 0, { placement: named });
+    if (![400, 422, 428, ...(isKeyAssumed ? [409] : [])].includes(first.answer.status))
+      return refusedWith(refused ?? first);
+    if (isKeyAssumed && refused === undefined) {
+      const named = placeNamedIn(first.answer.body.text, sample.body.startsWith("{"));
+      if (named !== null && placeInWords(named) !== placeInWords(key.placement))
+        keys.splice(1, 0, { placement: named });
+      // An earlier request may have used up the value that the sample has in its key.
+      const fields = otherPlaces.filter(
+        (one) => "body" in one && isLikelyKey(one.body) && withoutKey(sample, one) !== sample,
+      );
+      keys.push(...fields.slice(0, LIKELY_FIELDS_MAX).map((one) => ({ placement: one })));
+    }
     refused ??= first;
   }
   return refusedWith(refused);

@@ -43,7 +43,9 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   const isSameEffect = getsSameResponse && isUnchanged && !hasSetup && (written.size > 0 || identity.isVisible);
   const isOtherEffect = twin.isSuccess && (!getsSameResponse || !isUnchanged);
 
-  const retry = await client.send({ operation: first.operation });
+  const retry = await sendSettled(client, { operation: first.operation });
+  // The responses of two operations may be equal, and a replay may have another form than the first response.
+  const isStopped = retry.isSuccess && !isUnchanged && ((await database?.changes()) ?? []).length === 0;
   if ("path" in client.target.contract.key.placement) return { needless: null, isKeyRead: true };
   const missing = await client.send({ key: null });
   const reused = await changed.send(hasSetup ? { operation: first.operation } : { key: first.key });
@@ -57,7 +59,7 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
     isKnownByPayload,
     isKeyRead:
       first.isSuccess &&
-      (missing.isRefusal || reused.isRefusal || (!getsSameResponse && identity.isSame(first, retry))),
+      (isStopped || missing.isRefusal || reused.isRefusal || (!getsSameResponse && identity.isSame(first, retry))),
   };
 }
 

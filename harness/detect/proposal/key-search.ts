@@ -1,43 +1,39 @@
-/** Finds where a service reads its key, if neither the user nor a document says so. */
-import { parseJson } from "../../core/json.ts";
-import { Identity } from "../identity.ts";
-import { type KeyPlace, placeInWords, USUAL_PLACE } from "../key-place.ts";
-import { sendSettled } from "../promises/settled.ts";
-import { isMap } from "../sample.ts";
+/** Finds by experiment where a service reads its key, if neither the user nor a document says so. */
+import { withValue } from "../../core/payload-text.ts";
+import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
+import { isLikelyKey, USUAL_PLACE } from "../key-place.ts";
 import type { Draft } from "./draft.ts";
+import { KEY_PLACES_MAX } from "./key-places.ts";
+import { RETRY_REQUESTS, retryAt } from "./retry-evidence.ts";
 
-const OTHER_PLACES: readonly KeyPlace[] = [
-  USUAL_PLACE,
-  { header: "X-Idempotency-Key" },
-  { body: "/idempotency_key" },
-  { body: "/idempotencyKey" },
-  { header: "X-Request-Id" },
-];
-export const KEY_SEARCH_REQUESTS = 2 * (1 + OTHER_PLACES.length);
+/** The headers may be tried twice. */
+export const KEY_SEARCH_REQUESTS = 2 * RETRY_REQUESTS * (1 + KEY_PLACES_MAX) + 1;
 
-/** The place of the draft, and then the other usual ones. */
-export function placesFor({ sample, key }: Draft): readonly KeyPlace[] {
-  const hasFields = isMap(parseJson(sample.body));
-  const others = OTHER_PLACES.filter(
-    (place) => ("header" in place || hasFields) && placeInWords(place) !== placeInWords(key.placement),
-  );
-  return [key.placement, ...others];
+/** Takes the first place at which a key stops a retry. If none does, the key goes into the usual header. */
+export async function withKeyFound(draft: Draft, database: WatchedDatabase | null): Promise<Draft> {
+  let failing: Draft | undefined;
+  for (const one of [draft, ...draft.otherPlaces.map((placement) => draft.withKey({ placement }))]) {
+    const { placement } = one.key;
+    const { first, retry } = await retryAt(one, database);
+    if (retry === "replayed" || (retry === "refused" && !("body" in placement))) return { ...one, first };
+    if (retry === "refused" && "body" in placement && isLikelyKey(placement.body))
+      return (await besideUniqueField(draft, placement.body, database)) ?? { ...one, first };
+    // A server error may be sporadic, or be the service's response to a used key.
+    if (retry === "error" && (!("body" in placement) || isLikelyKey(placement.body))) failing ??= { ...one, first };
+  }
+  if (failing !== undefined || "header" in draft.key.placement) return failing ?? draft;
+  const usual = draft.withKey({ placement: USUAL_PLACE });
+  const first = await usual.clientFor(usual.sample).send();
+  return first.isSuccess ? { ...usual, first } : draft;
 }
 
-/** Tries each place for the key, and takes the first that stops a retry. If none does, the draft stays as it is. */
-export async function withKeyFound(draft: Draft): Promise<Draft> {
-  const [, ...others] = placesFor(draft);
-  let failing: Draft | undefined;
-  for (const one of [draft, ...others.map((placement) => draft.withKey({ placement }))]) {
-    const client = one.clientFor(one.sample);
-    const first = await sendSettled(client);
-    // Without a second success, there is nothing to compare a retry with.
-    if (!first.isSuccess && one === draft) return draft;
-    if (!first.isSuccess) continue;
-    const retry = await client.send({ operation: first.operation });
-    // A server error may be sporadic, or be the service's response to a used key.
-    if (retry.isError) failing ??= { ...one, first };
-    if (retry.isRefusal || new Identity(first, draft.first).isSame(first, retry)) return { ...one, first };
+/** A field that must be unique refuses a retry too. A header that gets the retry its first response is the real key. */
+async function besideUniqueField(draft: Draft, field: string, database: WatchedDatabase | null): Promise<Draft | null> {
+  for (const placement of [draft.key.placement, ...draft.otherPlaces].filter((place) => "header" in place)) {
+    const moved = draft.withKey({ placement });
+    const one = { ...moved, sample: { ...moved.sample, body: withValue(moved.sample.body, field, "${operation}") } };
+    const { first, retry } = await retryAt(one, database);
+    if (retry === "replayed") return { ...one, first };
   }
-  return failing ?? draft;
+  return null;
 }

@@ -86,6 +86,8 @@ export interface Given {
   readonly caller: Written;
   /** What the service asked for in a refusal. Every caller sends these. */
   readonly headers?: Written;
+  /** Headers and fields in the code of the service that may hold a key. */
+  readonly keyNames?: readonly string[];
   /** An earlier start has run `start.install`. */
   readonly isInstalled?: boolean;
   /** What the user has to know about `place`. */

@@ -2,7 +2,8 @@
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../client.ts";
-import { placeInWords } from "../key-place.ts";
+import { withoutKey } from "../given-request.ts";
+import { placeInWords, USUAL_PLACE } from "../key-place.ts";
 import { chosenKeyless } from "../keyless/chosen.ts";
 import { isDeclaredKeyless, tryKeyless } from "../keyless/try-keyless.ts";
 import type { Observation } from "../promises/observation.ts";
@@ -26,11 +27,11 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   const notes: string[] = [];
   const failures: string[] = [];
   // These come first: the others make many items, and a scheduled run may take only some of them.
-  const withoutKey: KeylessOperation[] = [];
+  const unkeyed: KeylessOperation[] = [];
   const rest: Candidate[] = [];
   for (const candidate of candidates) {
     const found = await tryKeyless(explored, candidate);
-    if (found !== null) withoutKey.push(found);
+    if (found !== null) unkeyed.push(found);
     if (found === null || !isOn(found)) rest.push(candidate);
   }
   for (const candidate of rest) {
@@ -54,7 +55,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     }
   }
   const { keyless, obstacles, ...chosen } = chosenKeyless(
-    withoutKey,
+    unkeyed,
     candidates,
     tried.map(({ line }) => line),
     failures,
@@ -83,7 +84,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   const isFound =
     ("start" in explored.given.place && /^[\w.-]+$/.test(on)) || (groundTruth.effects && !groundTruth.effects.isOff);
   return {
-    key: { value: tried[0]?.key.placement ?? candidates[0].key, seen: "where the requests had their key" },
+    key: keyLine(tried, candidates),
     // Many scenarios use only the first operation.
     operations: ranked(kept, ({ isKeyRead }) => Number(isKeyRead === false)),
     keyless,
@@ -93,6 +94,21 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     findings,
     notes: [...notes, ...problems.map((one) => `left out ${one}`)],
   };
+}
+
+/** A place that no user or document has named is written only if it was seen to work. */
+function keyLine(tried: readonly TriedOperation[], candidates: Candidates): Proposal["key"] {
+  const value = tried[0]?.key.placement ?? candidates[0].key;
+  const isDefault =
+    placeInWords(value) === placeInWords(USUAL_PLACE) && tried[0]?.key.maxLength === undefined && !("quoted" in value);
+  const isUnseen = candidates.every(({ isKeyAssumed }) => isKeyAssumed) && !tried.some(({ isKeyRead }) => isKeyRead);
+  return isDefault && isUnseen
+    ? {
+        value,
+        seen: "the default. No header and no field was seen to stop a retry: name the place if there is one",
+        isOff: true,
+      }
+    : { value, seen: "where the requests had their key" };
 }
 
 /** The service refused a UUID with its dashes, and no other request measured the length. */
@@ -121,9 +137,9 @@ export function untriedProposal(candidates: Candidates): Proposal {
 }
 
 function untried(candidate: Candidate): ProposedOperation {
-  const { name, line, samples, success } = candidate;
-  const sample =
-    spotsIn(samples[0], candidate).find(({ isFreeText, isAdded }) => isFreeText && !isAdded)?.sample ?? samples[0];
+  const { name, line, samples, success, key } = candidate;
+  const plain = withoutKey(samples[0], key);
+  const sample = spotsIn(plain, candidate).find(({ isFreeText, isAdded }) => isFreeText && !isAdded)?.sample ?? plain;
   const others = otherValues(sample, candidate).map(({ pointer, value }) => [pointer, value]);
   const lines = {
     success: { value: [success], seen: "not tried" },

@@ -141,12 +141,14 @@ function profileOf({ own }: Given): unknown {
 /** A profile that the user chose has its own promises, and what was seen must not replace them. */
 function contractLines(given: Given, { key, contract }: Proposal): readonly string[] {
   const profile = profileOf(given);
-  if (profile !== "neutral") return [...entries({ extends: profile }), ...below("key", commented("placement", key))];
-  const lines = [`extends: neutral ${comment("no harm, and the promises below")}`];
+  const unseen = key.isOff ? commented("key", { ...key, value: { placement: key.value } }) : null;
+  if (profile !== "neutral")
+    return [...entries({ extends: profile }), ...(unseen ?? below("key", commented("placement", key)))];
+  const lines = [`extends: neutral ${comment("no harm, and the promises below")}`, ...(unseen ?? [])];
   const seen = contract.filter(
     ({ promise, value, actual }) => actual !== undefined || !isDeepStrictEqual(value, UNSEEN[promise]),
   );
-  for (const line of [{ ...key, promise: "key.placement" }, ...seen]) {
+  for (const line of [...(unseen ? [] : [{ ...key, promise: "key.placement" }]), ...seen]) {
     const [group = "", name] = line.promise.split(".");
     if (name !== undefined && !lines.includes(`${group}:`)) lines.push(`${group}:`);
     lines.push(...(name === undefined ? commented(group, line) : indented(commented(name, line))));

@@ -17,7 +17,10 @@ import { JOB_REQUESTS_MAX, jobOf } from "./job.ts";
 import { keyNeedOf, NEED_REQUESTS, needlessByMethod } from "./key-need.ts";
 import { KEY_SEARCH_REQUESTS, withKeyFound } from "./key-search.ts";
 import { findReference, REQUESTS_PER_SPOT, spotsIn } from "./reference.ts";
+import { keysInMemory } from "./replicas.ts";
+import { RETRY_REQUESTS } from "./retry-evidence.ts";
 import { withSecondOperation } from "./second-operation.ts";
+import { VALUE_TRIES_MAX } from "./setup-values.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
 import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-writes.ts";
 
@@ -26,13 +29,14 @@ export const NO_KEY_SEEN = "it declares no key, and was not seen to honour one: 
 const SETUP_TRIES = 4;
 /** Other jobs may take longer than the first one. */
 const JOB_MARGIN = 2;
-/** The number of requests that this file and `second-operation.ts` send. */
-const OWN_REQUESTS = 5;
+/** The number of requests that this file, `second-operation.ts`, and `keysInMemory` send. */
+const OWN_REQUESTS = 5 + 2 * RETRY_REQUESTS;
 
 /** The most requests that are sent for this operation, not counting logins. `further`: sent after its trial. */
 export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): number {
   const { samples, own } = candidate;
-  const accepting = samples.reduce(
+  const hasValues = own === undefined && (samples[0].setup ?? samples[0].ownSetup) !== undefined;
+  const accepting = [...samples, ...Array<Sample>(hasValues ? VALUE_TRIES_MAX : 0).fill(samples[0])].reduce(
     (sum, { setup = {} }) => sum + 1 + KEY_FORMS_MAX + callers * SETUP_TRIES * Object.keys(setup).length,
     0,
   );
@@ -54,8 +58,11 @@ export async function tryOperation(
 ): Promise<TriedOperation | string> {
   const { given, traffic, database, processor } = explored;
   traffic.sporadicErrors.length = 0;
-  const accepted = await acceptedDraft(traffic, given, candidate, earlier ? [earlier.key] : keyFormsAt(candidate.key));
-  const draft = candidate.isKeyAssumed && earlier === undefined ? await withKeyFound(accepted) : accepted;
+  // A file has one place for all its keys.
+  const isKeyAssumed = earlier === undefined && candidate.isKeyAssumed === true;
+  const keys = earlier ? [earlier.key] : keyFormsAt(candidate.key);
+  const accepted = await acceptedDraft(traffic, given, { ...candidate, isKeyAssumed }, keys);
+  const draft = isKeyAssumed ? await withKeyFound(accepted, database) : accepted;
   const job = draft.first.answer.status === 202 ? await jobOf(draft.clientFor(draft.sample), draft.first) : null;
   const jobMs = JOB_MARGIN * (job?.ms ?? 0);
   const writes = await usualWrites(draft, database, jobMs);
@@ -116,7 +123,8 @@ async function withPromises(
   const observations = [...(await observe(client, earlier?.client))];
   if (draft.first.answer.status === 202) observations.push(...(await afterJob(draft)));
   const lines = { ...plain.lines, outcome, ...invalid };
-  return { ...plain, lines, client, observations, findings, needless, isKeyRead };
+  const ofReplicas = isKeyRead ? await keysInMemory({ ...draft, sample }, database) : [];
+  return { ...plain, lines, client, observations, findings: [...findings, ...ofReplicas], needless, isKeyRead };
 }
 
 /** To leave the operation out would hide the defect from every run. */

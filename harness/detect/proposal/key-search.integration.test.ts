@@ -1,0 +1,113 @@
+import { once } from "node:events";
+import { createServer, type IncomingHttpHeaders } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
+import { givenCandidate } from "../given-request.ts";
+import type { Sample } from "../sample.ts";
+import { trafficTo } from "../traffic.ts";
+import { acceptedDraft, keyFormsAt } from "./draft.ts";
+import { withKeyFound } from "./key-search.ts";
+import { triedProposal } from "./propose.ts";
+import { keysInMemory } from "./replicas.ts";
+import { targetText } from "./target-text.ts";
+
+type Fields = Readonly<Record<string, string>>;
+type Handler = (body: Fields, headers: IncomingHttpHeaders, path: string) => readonly [number, object];
+
+let made = 0;
+
+/** It replays the response to a key that it knows. */
+function keyed(keyOf: (...request: Parameters<Handler>) => unknown, handle?: Handler): Handler {
+  const responses = new Map<unknown, ReturnType<Handler>>();
+  return (...request) => {
+    const key = keyOf(...request) ?? Symbol();
+    made += 1;
+    const response = responses.get(key) ?? handle?.(...request) ?? [201, { id: made }];
+    responses.set(key, response);
+    return response;
+  };
+}
+
+function withUniqueReference(): Handler {
+  const used = new Set();
+  return ({ reference }) => (used.size < used.add(reference).size ? [201, { id: made++ }] : [409, {}]);
+}
+
+async function explored(handlers: readonly Handler[], body: object, more: Partial<Sample> = {}) {
+  const urls: string[] = [];
+  for (const handle of handlers) {
+    const server = createServer(async (request, response) => {
+      const [status, fields] = handle(
+        (await json(request).catch(() => ({}))) as Fields,
+        request.headers,
+        `${request.url}`,
+      );
+      response.writeHead(status).end(JSON.stringify(fields));
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    urls.push(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  }
+  const given = { name: "shop", place: { urls }, caller: {}, keyNames: ["Dedup-Token"] };
+  const traffic = trafficTo(
+    urls.map((url) => new URL(url)),
+    new AbortController().signal,
+  );
+  const plain = givenCandidate({ method: "POST", path: "/orders", headers: {}, body: JSON.stringify(body) }, null);
+  const candidate = { ...plain, samples: [{ ...plain.samples[0], ...more }] as const };
+  const draft = () => acceptedDraft(traffic, given, candidate, keyFormsAt(candidate.key));
+  return { given, traffic, candidate, draft, database: null, processor: null };
+}
+
+const HEADER = { header: "Idempotency-Key" };
+
+test.each<[string, Handler, object, object, object]>([
+  ["a field with any name", keyed((body) => body["order_no"]), { order_no: "1" }, { body: "/order_no" }, {}],
+  ["a field that refuses a retry", withUniqueReference(), { reference: "1" }, { body: "/reference" }, {}],
+  ["a header of the code", keyed((_, headers) => headers["dedup-token"]), {}, { header: "Dedup-Token" }, {}],
+  [
+    "a header beside a field that must be unique",
+    keyed((_, headers) => headers["idempotency-key"], withUniqueReference()),
+    { reference: "1" },
+    HEADER,
+    { reference: "${operation}" },
+  ],
+  [
+    "a header beside a field that only looks like a key",
+    keyed((_, headers) => headers["idempotency-key"]),
+    { request_id: "1" },
+    HEADER,
+    { request_id: "1" },
+  ],
+])("the key is found in %s", async (_, handle, body, placement, rest) => {
+  const { key, sample } = await withKeyFound(await (await explored([handle], body)).draft(), null);
+  expect([key.placement, JSON.parse(sample.body)]).toEqual([placement, rest]);
+});
+
+test("a place that was not seen to work is not written", async () => {
+  const service = await explored([keyed(() => undefined)], { request_id: "1" });
+  const text = targetText(service.given, await triedProposal(service, [service.candidate], ""));
+  expect(parse(text).contract.key?.placement).toBeUndefined();
+  expect(text).toContain("No header and no field was seen to stop a retry");
+}, 30_000);
+
+test("the value of a setup is the one of its response that the service accepts", async () => {
+  const handle: Handler = (body, _, path) => {
+    made += 1;
+    if (path === "/carts") return [201, { id: made, cart: { handle: `h${made}` } }];
+    return [String(body["cart"]).startsWith("h") ? 201 : 404, {}];
+  };
+  const ownSetup = { cart: { request: { path: "/carts" }, value: "/id" } };
+  const { sample } = await (await explored([handle], { cart: "${cart}" }, { ownSetup })).draft();
+  expect(sample.ownSetup).toMatchObject({ cart: { value: "/cart/handle" } });
+});
+
+test("keys in the memory of each replica are a finding, and shared ones are none", async () => {
+  const replica = () => keyed((_, headers) => headers["idempotency-key"]);
+  const findingsAt = async (handlers: readonly Handler[]) =>
+    keysInMemory(await (await explored(handlers, {})).draft(), null);
+  expect(await findingsAt([replica(), replica()])).toEqual([expect.stringContaining("start.replicas: 1")]);
+  expect(await findingsAt(Array(2).fill(replica()))).toEqual([]);
+});

@@ -1,0 +1,54 @@
+/** Shows whether a key stops a retry: by the responses, or else by the rows that were written. */
+import { fieldText } from "../../core/field.ts";
+import type { Client, Exchange } from "../client.ts";
+import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
+import { Identity } from "../identity.ts";
+import { sendSettled } from "../promises/settled.ts";
+import type { Draft } from "./draft.ts";
+
+export const RETRY_REQUESTS = 3;
+
+interface Retried {
+  readonly first: Exchange;
+  /** `unknown`: the first request was no new operation, or a retry looks the same with and without a key. */
+  readonly retry: "replayed" | "refused" | "executed" | "error" | "unknown";
+}
+
+/** Sends a new operation to the first replica, and its retry to `replica`. */
+export async function retryAt(draft: Draft, database: WatchedDatabase | null, replica = 0): Promise<Retried> {
+  const client = draft.clientFor(draft.sample);
+  const rows = async (): Promise<number> => (await database?.changes())?.length ?? 0;
+  await rows();
+  const first = await sendSettled(client);
+  const written = await rows();
+  if (!first.isSuccess) return { first, retry: "unknown" };
+  const retry = await sendSettled(client, { operation: first.operation, replica });
+  const writtenAgain = await rows();
+  if (!retry.isSuccess) return { first, retry: await failureOf(client, first, retry) };
+  const identity = new Identity(first, draft.first);
+  // A response without an id may still differ for each operation, as a balance does.
+  const isVisible = identity.isVisible || !identity.isSame(first, draft.first);
+  if (
+    (isVisible && identity.isSame(first, retry)) ||
+    (written > 0 && writtenAgain === 0 && !hasNewId(identity, first, retry))
+  )
+    return { first, retry: "replayed" };
+  return {
+    first,
+    retry: hasNewId(identity, first, retry) || (written > 0 && writtenAgain >= written) ? "executed" : "unknown",
+  };
+}
+
+/** A replay in another form has none of the ids. */
+function hasNewId({ ids }: Identity, first: Exchange, retry: Exchange): boolean {
+  return ids.some((pointer) => {
+    const [before, after] = [first, retry].map(({ answer }) => fieldText(answer.body.text, pointer));
+    return after !== null && after !== before;
+  });
+}
+
+/** The state of a resource may refuse a second request, whatever its key is. */
+async function failureOf(client: Client, first: Exchange, retry: Exchange): Promise<Retried["retry"]> {
+  if ((await client.sendTwin(first)).shown === retry.shown) return "unknown";
+  return retry.isError ? "error" : retry.isRefusal ? "refused" : "unknown";
+}
