@@ -1,6 +1,7 @@
 /** Turns a saved webhook payload into a delivery: each message gets an id of its own, and is about a new object. */
 import { Failure } from "../core/fail.ts";
 import { parseJson, valueAt } from "../core/json.ts";
+import { withValue } from "../core/payload-text.ts";
 import type { Scheme } from "../model/target/signature.ts";
 import type { ProjectFiles } from "./project/project-files.ts";
 import { isMap, leavesIn, operationName, type Written } from "./sample.ts";
@@ -84,6 +85,15 @@ export function payloadIn(file: string, text: string, files: ProjectFiles, route
   };
   const type = String(valueAt(value, textAt(value, TYPES) ?? "/none") ?? "event");
   return { name: operationName(type.replaceAll("/", ".")), id, body: changed(value) as Written, scheme };
+}
+
+/** `body`: from a document, a README, or the code. Its message id becomes a text that no other field has. */
+export function guessedPayload(body: string, files: ProjectFiles, route: string): Payload {
+  const text = isMap(parseJson(body)) ? body : "{}";
+  const named = MESSAGE_IDS.find((pointer) => valueAt(parseJson(text), pointer) !== undefined);
+  const id = named ?? (idHeaderOf(schemeIn(files, route), files) === undefined ? "/id" : undefined);
+  const payload = payloadIn(route, id === undefined ? text : withValue(text, id, "evt_idemproof"), files, route);
+  return /stripe/i.test(route) ? { ...payload, scheme: "stripe" } : payload;
 }
 
 function senderOf(value: Written): Scheme | null {

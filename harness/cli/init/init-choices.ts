@@ -1,6 +1,6 @@
 /** What the options of `init` say about the requests, and what becomes of it together with a document or a curl command. */
 import type { KeyPlace } from "../../detect/key-place.ts";
-import type { KeylessOperation } from "../../detect/proposal/proposal.ts";
+import type { KeylessOperation, LeftOut } from "../../detect/proposal/proposal.ts";
 import type { Candidate, Sample, Written } from "../../detect/sample.ts";
 import type { SignedUp } from "../../detect/sign-up.ts";
 import type { Headers } from "../../model/target/operation.ts";
@@ -20,6 +20,10 @@ export interface InitSource {
   /** Where a curl command sent its request. Never a server of a document. */
   readonly origin: string | null;
   readonly notes: readonly string[];
+  /** Operations that were listed, and are not tried. */
+  readonly leftOut?: readonly LeftOut[];
+  /** Routes that receive webhooks, and so need no key. */
+  readonly webhooks?: readonly Candidate[];
   /** Paths of a document that may show when the service is ready. */
   readonly readyPaths?: readonly string[];
   /** The caller that a document asks for, with `${env:NAME}` for its credentials. */

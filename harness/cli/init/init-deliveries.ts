@@ -13,8 +13,10 @@ import { withSetup } from "../../detect/webhook-setup.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
+import type { InitSource } from "./init-choices.ts";
 import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
+import { foundWebhooks } from "./init-found-webhooks.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import type { Output } from "./init-output.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE, shortRun } from "./init-run.ts";
@@ -50,24 +52,9 @@ export async function initDeliveries(
   const versions = steps.length === 0 ? [payloads] : [payloads, prepared];
   const requestsMax = RUN_REQUESTS * (payloads.length + steps.length) + RUN_REQUESTS_SPARE;
   const isStarted = "start" in given.place;
-  const ready = valueIn(given.place, ["start", "ready"]);
-  const target = draftTarget(
-    withStart({ ...given, caller: {} }, { ready: ready ?? "GET /" }),
-    { method: "POST", path, headers: {}, body: "" },
-    { placement: USUAL_PLACE },
-  );
-  if (isTried) await checkedHosts(target.file, options, versions.length * requestsMax, dialog);
+  if (isTried) await checkedHosts(targetAt(given, path).file, options, versions.length * requestsMax, dialog);
   const setting = isStarted ? { database: databaseOf(options, true) } : {};
-  const findReady = () =>
-    firstLook(
-      target,
-      { ...setting, takesAnyResponse: ready === undefined, beforeData: check },
-      async ({ urls }, signal) => (ready === undefined ? readyRequest(trafficTo(urls, signal), path) : {}),
-    ).catch(async (error: unknown) => {
-      throw error instanceof Failure ? await output.failure(error, given, { candidates: [], notes: [] }) : error;
-    });
-  // This start also checks which database the service uses.
-  const known = isStarted ? withStart(given, { ...(await findReady()) }) : given;
+  const known = isStarted ? await withReady(given, path, { options, output, check }) : given;
   const tried = async (version: readonly Payload[]) => {
     const lines = deliveryLines(version, path, given, files);
     const { judgement, requests } = isTried
@@ -120,4 +107,50 @@ export async function initDeliveries(
     notes,
     questions: seen?.open ?? [],
   };
+}
+
+/** For a service in which `init` has found only routes for webhooks. */
+export async function initFoundWebhooks(given: Given, source: InitSource, session: Session): Promise<Summary> {
+  const { webhooks = [], leftOut = [] } = source;
+  const { output } = session;
+  const installed = { ...given, isInstalled: true };
+  const known =
+    "start" in given.place ? await withReady(installed, webhooks[0]?.samples[0].path ?? "/", session) : given;
+  const found = await foundWebhooks(known, webhooks, session);
+  const [first] = found.leftOut;
+  if (found.lines.length === 0) {
+    const failure = new Failure("usage", first ? `${first.line}: ${first.why}` : "found no request that writes");
+    const all = [...found.leftOut, ...leftOut];
+    throw await output.failure(failure, known, { candidates: [], notes: source.notes, leftOut: all });
+  }
+  const findings = found.findings.map(withoutEnvironment);
+  const notes = [...findings.map((one) => `FOUND ${one}`), ...source.notes, ...found.notes, ...blockNotes(known)].map(
+    withoutEnvironment,
+  );
+  await output.save(deliveriesText(known, found.lines, notes, output.ownText, [...found.leftOut, ...leftOut]));
+  const { requests, routes: operations, questions } = found;
+  return { ...NOTHING_SEEN, file: output.path, requests, operations, findings, notes, questions };
+}
+
+/** This start also checks which database the service uses. */
+async function withReady(
+  given: Given,
+  path: string,
+  { options, output, check }: Pick<Session, "options" | "output" | "check">,
+): Promise<Given> {
+  const isKnown = valueIn(given.place, ["start", "ready"]) !== undefined;
+  const ready = await firstLook(
+    targetAt(given, path),
+    { database: databaseOf(options, true), takesAnyResponse: !isKnown, beforeData: check },
+    async ({ urls }, signal) => (isKnown ? {} : readyRequest(trafficTo(urls, signal), path)),
+  ).catch(async (error: unknown) => {
+    throw error instanceof Failure ? await output.failure(error, given, { candidates: [], notes: [] }) : error;
+  });
+  return withStart(given, { ...ready });
+}
+
+function targetAt(given: Given, path: string) {
+  const ready = valueIn(given.place, ["start", "ready"]) ?? "GET /";
+  const request = { method: "POST", path, headers: {}, body: "" };
+  return draftTarget(withStart({ ...given, caller: {} }, { ready }), request, { placement: USUAL_PLACE });
 }

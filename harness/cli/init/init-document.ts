@@ -5,6 +5,7 @@ import { callerHeaders, withBody, withoutKey } from "../../detect/given-request.
 import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
 import { looksScheduled } from "../../detect/keyless/route-words.ts";
 import { loginRequest } from "../../detect/openapi/accounts.ts";
+import { bodiesOf } from "../../detect/openapi/bodies.ts";
 import { candidateOf } from "../../detect/openapi/candidate.ts";
 import { type ApiDocument, mapOf } from "../../detect/openapi/document.ts";
 import { isDestructive } from "../../detect/openapi/meaning.ts";
@@ -77,6 +78,8 @@ export async function fromDocument(
     askedCaller: first === undefined ? undefined : askedCaller(root, first, writes),
     origin: null,
     readyPaths: healthPathsOf(root),
+    leftOut: others.map((write) => ({ line: lineOf(write), why: whyNotTried(write) })),
+    webhooks: (isNamed ? [] : writes.filter(receivesWebhooks)).map((write) => candidateOf(write, USUAL_PLACE, [])),
     notes: [
       ...listed("references that were not followed", unread),
       ...listed("these need no key, because PUT and DELETE are idempotent", needless.map(lineOf)),
@@ -109,6 +112,18 @@ function completed(candidate: Candidate, writes: readonly Write[], choices: Init
     isKeyAssumed: Boolean(candidate.isKeyAssumed && found.isKeyAssumed),
     samples: [withHeaders(first), ...others.map(withHeaders)],
   };
+}
+
+function whyNotTried(write: Write): string {
+  if (write.type?.startsWith("multipart/")) return "it is an upload, and init cannot make its body";
+  const why = isDestructive(write) ? "it is destructive" : "it was not chosen";
+  return `${why}. To try it, add --request '${lineOf(write)}'`;
+}
+
+/** A route with a `url` in its body manages the webhooks that the service itself sends. */
+function receivesWebhooks(write: Write): boolean {
+  const isReceiver = /(\b|web)hooks?(\/[\w-]+)?\/?$/i.test(write.ownPath) && !write.ownPath.includes("{");
+  return write.method === "POST" && write.key === null && isReceiver && !/"\w*ur[li]":/i.test(bodiesOf(write)[0] ?? "");
 }
 
 function listed(title: string, items: readonly string[]): readonly string[] {

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { idemproof } from "../../dev/testing/command.ts";
+import { idemproof, PROJECT } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { freePort } from "../../environment/port.ts";
 
@@ -33,4 +33,35 @@ test("a variable from the log, the one that moves the port, and a header from a 
   });
   expect(file.callers.caller.headers).toEqual({ "x-shop-id": "1" });
   expect(text).not.toContain("FIX");
+}, 120_000);
+
+test("a webhook route gets a signed delivery, and an operation that is refused stays as a comment", async () => {
+  const server = `
+    const db = new (require(${JSON.stringify(join(PROJECT, "node_modules", "libsql"))}))(process.env.DB_FILE, { timeout: 5000 });
+    db.exec("create table if not exists orders (key text unique); create table if not exists shipments (event text unique)");
+    const routes = new Map(), app = { post: (path, handle) => routes.set(path, handle) };
+    app.post("/orders", (req) => {
+      const key = req.headers["idempotency-key"];
+      return key && db.prepare("insert or ignore into orders values (?)").run(key) ? [201, { id: key }] : [400, {}];
+    });
+    app.post("/refunds", () => [403, { error: "refunds are switched off" }]);
+    app.post("/webhooks/carrier", (req) => {
+      const digest = require("node:crypto").createHmac("sha256", process.env.WEBHOOK_SECRET).update(req.text).digest("hex");
+      if (req.headers["x-carrier-signature"] !== digest) return [401, {}];
+      const { event_id } = req.body;
+      return [200, db.prepare("insert or ignore into shipments values (?)").run(event_id)];
+    });
+    require("node:http").createServer(async (request, response) => {
+      request.text = await require("node:stream/consumers").text(request);
+      request.body = JSON.parse(request.text || "{}");
+      const [status, body] = routes.get(request.url)?.(request) ?? [404, {}];
+      response.writeHead(status).end(JSON.stringify(body));
+    }).listen(process.env.PORT, "127.0.0.1");`;
+  const env = "{ DB_FILE: '${scratch}/app.db', WEBHOOK_SECRET: test-secret }";
+  const partial = `start: { command: exec node server.js, replicas: 1, env: ${env} }`;
+  const { code, stderr, file, text } = await init({ "server.js": server, "target.yaml": partial });
+  expect(code, stderr).toBe(0);
+  expect(Object.keys(file.operations)).toEqual(["orders"]);
+  expect(file.deliveries?.carrier, text).toMatchObject({ id: "/event_id", sign: { header: "x-carrier-signature" } });
+  expect(text).toMatch(/# left out POST \/refunds: it got 403 refunds are switched off.*\n# +operations:\n# +refunds:/);
 }, 120_000);

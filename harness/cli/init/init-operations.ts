@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { additionsTo } from "../../detect/proposal/additions.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
 import type { Proposal, ProposedOperation } from "../../detect/proposal/proposal.ts";
@@ -12,6 +13,7 @@ import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { InitSource } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
+import { foundWebhooks } from "./init-found-webhooks.ts";
 import { databaseOf } from "./init-options.ts";
 import type { Output } from "./init-output.ts";
 import { ASSUMED_LINE } from "./init-place.ts";
@@ -28,6 +30,7 @@ const RESPONSES_ONLY =
 interface Session {
   readonly output: Output;
   readonly dialog: Dialog;
+  readonly files: ProjectFiles;
   /** False: there is no service, so nothing is sent. */
   readonly isTried: boolean;
 }
@@ -44,12 +47,19 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     ...(note === undefined ? [] : [`${line}: ${note}`]),
     ...(whyOff === undefined ? [] : [`${line} is a comment in the file: ${whyOff}`]),
   ]);
-  const notes = [...source.notes, ...remarks, ...found.proposal.notes, ...blockNotes(trial.given)];
-  const proposal = { ...found.proposal, keyless, notes };
+  const webhooks = await foundWebhooks(found.given, source.webhooks ?? [], { ...session, options });
+  const notes = [...source.notes, ...remarks, ...found.proposal.notes, ...webhooks.notes, ...blockNotes(trial.given)];
+  const leftOut = [...found.proposal.leftOut, ...webhooks.leftOut, ...(source.leftOut ?? [])].map((one) => ({
+    ...one,
+    why: withoutEnvironment(one.why),
+  }));
+  const proposal = { ...found.proposal, keyless, notes, leftOut };
   const hasKeys = proposal.operations.length > 0;
-  if (!hasKeys && !keyless.some(isOn)) {
+  if (!hasKeys && !keyless.some(isOn) && webhooks.lines.length === 0) {
     const shown = notes.map(withoutEnvironment);
-    await output.leaveDraft(found.given, keyless.length > 0 ? { candidates: [] } : source, shown, keyless);
+    const candidates =
+      keyless.length > 0 ? [] : source.candidates.filter(({ isNamed }, index) => isNamed || index === 0);
+    await output.leaveDraft(found.given, { candidates, leftOut }, shown, keyless);
     return { ...NOTHING_SEEN, file: output.path, requests: found.requests, notes: shown };
   }
   const isDropped = valueIn(found.given.place, ["start", "env", "DATABASE_URL"]) === undefined;
@@ -71,15 +81,16 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const judged = ran === null ? drafted : withWrites(drafted, ran.judgement);
   const accepted = {
     ...judged,
-    tables: await dialog.writes(judged.tables),
+    deliveries: webhooks.lines,
+    tables: await dialog.writes({ ...judged.tables, open: [...(judged.tables.open ?? []), ...webhooks.questions] }),
     notes: judged.notes.map(withoutEnvironment),
-    findings: judged.findings.map(withoutEnvironment),
+    findings: [...judged.findings, ...webhooks.findings].map(withoutEnvironment),
   };
   await output.save(textOf(accepted));
   return {
     file: output.path,
-    requests: found.requests + (ran?.requests ?? 0),
-    operations: [...operations, ...keyless.filter(isOn)].map(({ line }) => line),
+    requests: found.requests + (ran?.requests ?? 0) + webhooks.requests,
+    operations: [...[...operations, ...keyless.filter(isOn)].map(({ line }) => line), ...webhooks.routes],
     findings: accepted.findings,
     notes: [...accepted.findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
     questions: accepted.tables.open ?? [],
@@ -106,11 +117,12 @@ async function withCredentials(trial: Trial, source: InitSource, session: Sessio
     // The next init finds all operations again, and can then try them.
     const asked = source.askedCaller ?? { headers: { authorization: "Bearer ${env:IDEMPROOF_AUTH_TOKEN}" } };
     const variables = [...new Set(JSON.stringify(asked).match(/(?<=\$\{env:)\w+/g))];
+    const refused = source.candidates.map(({ line }) => ({ line, why: "the service did not let the caller in" }));
     const fix = `set ${variables.join(" and ")}, or write the credentials of a test user into \`callers\``;
     throw await session.output.failure(
       error,
       { ...given, caller: asked },
-      { candidates: [], notes: [fix, ...source.notes] },
+      { ...source, candidates: [], notes: [fix, ...source.notes], leftOut: [...refused, ...(source.leftOut ?? [])] },
     );
   }
 }

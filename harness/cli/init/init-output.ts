@@ -4,6 +4,7 @@ import { dirname, resolve } from "node:path";
 import { ownCommand } from "../../api/own-command.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
+import { leftOutOf, problemsOf } from "../../detect/proposal/left-out.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { draftText, isUneditedDraft, type Operation } from "../../detect/proposal/target-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -13,6 +14,8 @@ import { withInitBlocks } from "./init-sandbox.ts";
 
 /** The lines of a message that explain a block of the sandbox, or a check of `init`. */
 const WAY_ON = /^(the sandbox blocked|the service tried to connect| {2}(Either|Or, if|If|Let it|Stop that) )/;
+
+const STOPPED = "init stopped before it had finished this one";
 
 export class Output {
   readonly path: string;
@@ -57,30 +60,49 @@ export class Output {
     }
   }
 
-  /** Of the operations that `init` chose, only the first is in it: each would need a fix of its own. */
+  /** Of the operations that `init` chose, all but the first are comments: each would need a fix of its own. */
   async leaveDraft(
     given: Given,
-    { candidates }: Pick<InitSource, "candidates">,
+    { candidates, leftOut = [], webhooks = [] }: Pick<InitSource, "candidates" | "leftOut" | "webhooks">,
     notes: readonly string[],
     comments: readonly Operation[] = [],
+    problems: readonly string[] = [],
   ): Promise<void> {
-    const operations = candidates
-      .filter(({ isNamed }, index) => isNamed || index === 0)
-      .map(({ name, samples }) => ({ name, sample: samples[0] }));
+    const kept = candidates.filter(({ isNamed }, index) => isNamed || index === 0);
+    const operations = kept.map(({ name, samples }) => ({ name, sample: samples[0] }));
+    const others = [
+      ...leftOutOf(
+        candidates.filter((one) => !kept.includes(one)),
+        problems.map(withoutEnvironment),
+        STOPPED,
+      ),
+      ...leftOut.filter(({ line }) => !candidates.some((one) => one.line === line)),
+      ...webhooks.map(({ line }) => ({ line, why: STOPPED })),
+    ];
     const key = candidates[0]?.isKeyAssumed === false ? candidates[0].key : null;
     await this.save(
-      draftText(given, [...operations, ...comments], key, notes.map(withoutEnvironment), this.#partial?.text),
+      draftText(given, [...operations, ...comments], key, notes.map(withoutEnvironment), this.#partial?.text, others),
     );
   }
 
   /** Leaves a draft. Resolves to the failure, which then also says how to go on. */
-  async failure(error: Failure, given: Given, source: Pick<InitSource, "candidates" | "notes">): Promise<Failure> {
+  async failure(
+    error: Failure,
+    given: Given,
+    source: Pick<InitSource, "candidates" | "notes" | "leftOut" | "webhooks">,
+  ): Promise<Failure> {
     const message = withoutEnvironment(await withInitBlocks(error, given));
     const [first = ""] = message.split("\n");
     // Without the last lines of the service, which may hold anything.
     const cause = first.replace(/; its last lines:$/, ". The terminal shows its last lines");
     const ways = message.split("\n").filter((line, index) => index > 0 && WAY_ON.test(line));
-    await this.leaveDraft(given, source, [`FIX: ${cause}`, ...ways.map((line) => line.trim()), ...source.notes]);
+    await this.leaveDraft(
+      given,
+      source,
+      [`FIX: ${cause}`, ...ways.map((line) => line.trim()), ...source.notes],
+      [],
+      problemsOf(error),
+    );
     const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${ownCommand("init")} ${shellWord(this.path)}`;
     return new Failure(error.code, [message, ...source.notes, next].join("\n  "), { cause: error });
   }

@@ -4,7 +4,7 @@ import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { webhookPaths } from "../../detect/project/routes.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { webhookSecretOf } from "../../detect/proposal/stripe-webhook.ts";
-import { below, comment, entries } from "../../detect/proposal/yaml-lines.ts";
+import { below, comment, commented, entries } from "../../detect/proposal/yaml-lines.ts";
 import { type Payload, payloadIn } from "../../detect/webhook-payload.ts";
 import { signatureHeaderIn } from "../../detect/webhook-sender.ts";
 import type { Dialog } from "./init-dialog.ts";
@@ -56,8 +56,18 @@ export function deliveryLines(
 
 function signLines(scheme: Payload["scheme"], given: Given, files: ProjectFiles): readonly string[] {
   if (scheme === null) {
-    const header = signatureHeaderIn(files) ?? "x-signature";
-    return [comment(`sign: { scheme: hmac, header: ${header}, secret: … } # if the service checks signatures`)];
+    const [header, secret] = [signatureHeaderIn(files), webhookSecretOf(given, "webhook")];
+    const value = files.find(/["'`]sha256=/) && "sha256=${digest}";
+    if (header !== undefined && secret !== undefined)
+      return commented("sign", {
+        value: { scheme: "hmac", header, ...(value && { value }), secret },
+        seen: "a guess from the code",
+      });
+    return [
+      comment(
+        `sign: { scheme: hmac, header: ${header ?? "x-signature"}, secret: … } # if the service checks signatures`,
+      ),
+    ];
   }
   const isUnchecked = "start" in given.place && !files.find(/signature|hmac|construct_?event/i);
   const secret =

@@ -19,8 +19,9 @@ import { type Arguments, argumentsOf } from "./init-arguments.ts";
 import type { InitSource } from "./init-choices.ts";
 import { confirmStart } from "./init-confirmation.ts";
 import { type DatabaseCheck, databaseCheck } from "./init-database-check.ts";
-import { initDeliveries } from "./init-deliveries.ts";
+import { initDeliveries, initFoundWebhooks } from "./init-deliveries.ts";
 import { Dialog } from "./init-dialog.ts";
+import { withWebhooksApart } from "./init-found-webhooks.ts";
 import { withObservation } from "./init-observation.ts";
 import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
@@ -137,13 +138,11 @@ async function initRequests(given: Given, started: Started, { options, output, d
         throw error instanceof Failure ? await output.failure(error, given, drafted) : error;
       });
   const hooks = isAsked && !("dependencies" in given.place) ? [] : webhookPaths(files, "stripe");
-  const offer = hooks
-    .filter((path) => !isAsked && /hook/.test(path) && !("stripe" in mapIn(given.place, ["dependencies"])))
-    .slice(0, 1)
-    .map((path) => `to test POST ${path} with a saved payload, give it to init with --webhook`);
-  const source = { ...found, notes: [...notes, ...found.notes, ...offer] };
+  const source = withWebhooksApart({ ...found, notes: [...notes, ...found.notes] }, files);
   const known = { ...withCaller(given, source, files), keyNames: keyNamesIn(files) };
   const [first, ...others] = withKeyless(source.candidates, files, given);
+  if (first === undefined && source.webhooks?.length)
+    return initFoundWebhooks(given, source, { options, output, dialog, files, check, isTried });
   if (source.problem !== undefined || first === undefined)
     throw await output.failure(new Failure("usage", source.problem ?? "found no request that writes"), known, source);
   const readyPaths = [
@@ -161,7 +160,7 @@ async function initRequests(given: Given, started: Started, { options, output, d
     hasLimits: hasLimits(files),
     check,
   };
-  return initOperations(trial, source, { output, dialog, isTried });
+  return initOperations(trial, source, { output, dialog, files, isTried });
 }
 
 /** Only the other routes of the service show how to make what these requests act on. */

@@ -42,6 +42,15 @@ export function isOn({ whyOff }: KeylessOperation): boolean {
   return whyOff === undefined;
 }
 
+/** An operation that `init` listed, and that is only a comment in the file. */
+export interface LeftOut {
+  /** Such as `POST /orders`. */
+  readonly line: string;
+  readonly why: string;
+  /** What the file would have for it. Undefined: no request was made for it. */
+  readonly draft?: { readonly name: string; readonly sample: Sample } | { readonly delivery: readonly string[] };
+}
+
 /** A write that may or may not be an effect. */
 export type Question = WatchedTables["warnings"][number];
 
@@ -61,6 +70,9 @@ export interface Proposal {
   /** Those that take a key. */
   readonly operations: readonly ProposedOperation[];
   readonly keyless: readonly KeylessOperation[];
+  readonly leftOut: readonly LeftOut[];
+  /** The lines below `deliveries`. */
+  readonly deliveries?: readonly string[];
   readonly contract: readonly Observation[];
   /** Left out if a run watches the tables. */
   readonly effects?: Line | undefined;

@@ -11,6 +11,7 @@ import { contractFrom } from "../promises/observe.ts";
 import { type Candidate, ranked } from "../sample.ts";
 import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
+import { leftOutOf, NoneAccepted } from "./left-out.ts";
 import { isOn, type KeylessOperation, type Proposal, type ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./reference.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
@@ -64,7 +65,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   const [problem, ...more] = obstacles.map(oneLine);
   if (problem !== undefined) {
     const others = more.length === 0 ? "" : ` (${counted(more.length, "other operation")} failed too)`;
-    throw new Failure("not-ready", `${problem}${others}`);
+    throw new NoneAccepted(`${problem}${others}`, [...problems, ...notes]);
   }
   const { kept, ...groundTruth } =
     explored.database === null || explored.given.own?.["effects"] !== undefined
@@ -88,6 +89,11 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     // Many scenarios use only the first operation.
     operations: ranked(kept, ({ isKeyRead }) => Number(isKeyRead === false)),
     keyless,
+    leftOut: leftOutOf(
+      candidates.filter(({ line }) => ![...kept, ...keyless].some((one) => one.line === line)),
+      [...problems, ...notes],
+      "it was not seen to take a key, or to count once",
+    ),
     contract: contractFrom([...kept.flatMap(({ observations }) => observations), ...shortKeys(tried[0])]),
     ...groundTruth,
     tables: explored.database?.hasLog && !isFound ? { on } : {},
@@ -125,6 +131,7 @@ export function untriedProposal(candidates: Candidates): Proposal {
     keyless: candidates
       .filter(isDeclaredKeyless)
       .map(({ name, line, samples }) => ({ name, line, sample: samples[0], lines: {} })),
+    leftOut: [],
     // Without a database, only equal responses show that a retry was not executed.
     contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
     ...withoutGroundTruth(NO_DATABASE),

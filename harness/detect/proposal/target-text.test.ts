@@ -58,3 +58,14 @@ test("only a draft without a line of the user may be replaced", () => {
   const draft = (own: string) => draftText(given, [], null, ["FIX: this"], own);
   expect([draft(""), `${draft("")}# mine\n`, draft("name: mine\n")].map(isUneditedDraft)).toEqual([true, false, false]);
 });
+
+test("an operation that is left out stays a comment with its reason, once, also in a partial file", () => {
+  const leftOut = [
+    { line: "POST /refunds", why: "it got 404", draft: { name: "refunds", sample: candidate.samples[0] } },
+  ];
+  const textOf = (own: string) => targetText(given, { ...untriedProposal([candidate]), leftOut }, own);
+  const text = textOf(textOf("name: shop\n"));
+  expect(text.match(/# left out POST \/refunds: it got 404\n# +operations:\n# +refunds:/g)).toHaveLength(1);
+  expect(Object.keys(parse(text).operations)).toEqual(["orders"]);
+  expect(draftText(given, [], null, [], "", leftOut)).toContain("# left out POST /refunds: it got 404");
+});

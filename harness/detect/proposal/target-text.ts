@@ -7,7 +7,7 @@ import { UNSEEN } from "../promises/observation.ts";
 import { ranked, type Written, writtenRequest } from "../sample.ts";
 import { completedText } from "./partial-text.ts";
 import { placeLines } from "./place-lines.ts";
-import { callersOf, type Given, isOn, type KeylessOperation, type Proposal } from "./proposal.ts";
+import { callersOf, type Given, isOn, type KeylessOperation, type LeftOut, type Proposal } from "./proposal.ts";
 import { tableComments, tableLines } from "./table-lines.ts";
 import { below, comment, commented, entries, indented } from "./yaml-lines.ts";
 
@@ -31,17 +31,15 @@ export function targetText(given: Given, proposal: Proposal, own = ""): string {
     });
   const body = [
     ...requestLines(given, [...operations, ...ranked(keyless, (one) => Number(!isOn(one)))]),
+    ...(proposal.deliveries?.length ? below("deliveries", proposal.deliveries) : []),
     ...(hasKeys ? below("contract", contractLines(given, proposal)) : []),
     ...linesOf(false),
     ...(proposal.totals ? commented("totals", proposal.totals) : []),
     ...tableLines(given, proposal.tables),
   ];
-  const foot = [...linesOf(true), ...tableComments(proposal.tables)];
-  return [
-    lined([HEAD, ...findings.map((one) => `FOUND ${one}`), ...notes].map(comment)),
-    completed(own, body),
-    ...(foot.length === 0 ? [] : [lined([comment(FOOT), ...foot])]),
-  ].join("\n");
+  const foot = [...linesOf(true), ...tableComments(proposal.tables), ...leftOutLines(proposal.leftOut)];
+  const head = [HEAD, ...findings.map((one) => `FOUND ${one}`), ...notes];
+  return `${lined(head.map(comment))}\n${completed(own, body)}${footText(foot)}`;
 }
 
 /**
@@ -54,10 +52,11 @@ export function draftText(
   key: KeyPlace | null,
   notes: readonly string[],
   own = "",
+  leftOut: readonly LeftOut[] = [],
 ): string {
   const contract =
     key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
-  const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations, true), ...contract])}`;
+  const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations, true), ...contract])}${footText(leftOutLines(leftOut))}`;
   // A file with lines of the user must never be mistaken for an unedited draft.
   return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
 }
@@ -68,9 +67,10 @@ export function deliveriesText(
   deliveries: readonly string[],
   notes: readonly string[],
   own = "",
+  leftOut: readonly LeftOut[] = [],
 ): string {
   const body = [...requestLines(given, []), ...below("deliveries", deliveries), ...tableLines(given, {})];
-  return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}`;
+  return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}${footText(leftOutLines(leftOut))}`;
 }
 
 export function isDraft(text: string): boolean {
@@ -84,6 +84,22 @@ export function isUneditedDraft(text: string): boolean {
 
 function checksum(text: string): string {
   return hash("sha256", text, "hex").slice(0, 8);
+}
+
+function footText(lines: readonly string[]): string {
+  return lines.length === 0 ? "" : `\n${lined([comment(FOOT), ...lines])}`;
+}
+
+function leftOutLines(all: readonly LeftOut[]): readonly string[] {
+  return all.flatMap(({ line, why, draft }) => {
+    const [key, lines] =
+      draft === undefined
+        ? ["", []]
+        : "delivery" in draft
+          ? ["deliveries", draft.delivery]
+          : ["operations", namedLines(draft.name, draft)];
+    return [comment(`left out ${line}: ${why}`), ...(key === "" ? [] : below(key, lines)).map((one) => `#   ${one}`)];
+  });
 }
 
 function lined(lines: readonly string[]): string {
@@ -104,7 +120,11 @@ function requestLines(given: Given, operations: readonly Operation[], keepsCalle
     ...placeLines(given),
     // A draft keeps the line, because credentials are its usual fix.
     ...(keepsCaller || !isDeepStrictEqual(callers, { caller: {} }) ? below("callers", entries(callers)) : []),
-    ...(all.length === 0 ? [] : below("operations", all)),
+    ...(all.length === 0
+      ? []
+      : operations.some((one) => one.whyOff === undefined) || keepsCaller
+        ? below("operations", all)
+        : all),
   ];
 }
 
