@@ -4,6 +4,8 @@
  */
 import { Failure } from "../core/fail.ts";
 import { parseJson } from "../core/json.ts";
+import { listOf, literal } from "../environment/openapi/document.ts";
+import { exampleOf } from "../environment/openapi/schema.ts";
 import type { Headers } from "../model/target/operation.ts";
 import { Client, type Exchange } from "./client.ts";
 import { corrected } from "./corrections.ts";
@@ -11,8 +13,7 @@ import { withoutKey } from "./given-request.ts";
 import { isCredentialHeader, isKeyField, isKeyHeader, placeInWords, placeNamedIn, USUAL_PLACE } from "./key-place.ts";
 import { looksScheduled } from "./keyless/route-words.ts";
 import { isAboutAccounts } from "./openapi/accounts.ts";
-import { bodiesOf, exampleOf } from "./openapi/bodies.ts";
-import { listOf, literal } from "./openapi/document.ts";
+import { bodiesOf } from "./openapi/bodies.ts";
 import { isDestructive } from "./openapi/meaning.ts";
 import { successOf, type Write, writesOf } from "./openapi/operations.ts";
 import { requestFor } from "./openapi/request.ts";

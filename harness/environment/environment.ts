@@ -17,6 +17,7 @@ import { withIsolationHint } from "./compose/isolation-hint.ts";
 import { unknownStoresIn } from "./compose/unknown-stores.ts";
 import { controlsOver } from "./controls.ts";
 import { urlsOf } from "./databases.ts";
+import { withDocuments } from "./dependency-documents.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { endInWords } from "./exit-in-words.ts";
 import type { Links } from "./links.ts";
@@ -110,8 +111,9 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
   const stack = await preparation.openStack(reaper, target, options);
   await warnOfLiveKeys(target, stack?.plan.project);
   const ports = file.start === undefined ? {} : await namedPorts(file.start, "sharedPort");
+  const served = await withDocuments(withForwardPorts(file, ports), target.directory);
   const [servers, sandbox] = await settleAll([
-    startServers(reaper, withForwardPorts(file, ports), stack, options),
+    startServers(reaper, served, stack, options),
     Sandbox.open(reaper, target, options),
   ]);
   options.signal.throwIfAborted();

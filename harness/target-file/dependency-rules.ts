@@ -71,8 +71,10 @@ function badName(name: string): string | null {
 
 function badKeys(one: Json, earlierHosts: readonly unknown[]): string | null {
   const has = (key: string): boolean => one[key] !== undefined;
-  if (!["preset", "respond", "forward"].some(has))
-    return "found no way to respond to calls, expected `preset`, `respond`, or `forward`";
+  if (!["preset", "respond", "openapi", "forward"].some(has))
+    return "found no way to respond to calls, expected `preset`, `respond`, `openapi`, or `forward`";
+  const rival = has("openapi") ? ["preset", "forward"].find(has) : undefined;
+  if (rival !== undefined) return `found \`openapi\` and \`${rival}\`, expected one of them`;
   if (has("preset") && has("forward"))
     return "found `preset` and `forward`, expected one of them: to forward with keys, add `key: { header: Idempotency-Key }`";
   const ofHttp = one["preset"] === "smtp" ? ["respond", "key", "host", "safe"].find(has) : undefined;

@@ -1,11 +1,10 @@
 /** Finds the operations of a service if the user names none: in the document that it serves, in a file, or in its code. */
 
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { checkHosts } from "../../api/hosts.ts";
 import { isCredentialHeader, USUAL_PLACE } from "../../detect/key-place.ts";
 import { learnRequests } from "../../detect/learn-requests.ts";
 import { bodiesOf } from "../../detect/openapi/bodies.ts";
-import { type ApiDocument, mapOf, readDocument } from "../../detect/openapi/document.ts";
 import { writesOf } from "../../detect/openapi/operations.ts";
 import { type Documented, documentedRequests } from "../../detect/project/documented-requests.ts";
 import { keyHeadersOf } from "../../detect/project/own-key.ts";
@@ -18,6 +17,7 @@ import type { Written } from "../../detect/sample.ts";
 import { servedRoutes } from "../../detect/served-routes.ts";
 import { type SignedUp, signedUp } from "../../detect/sign-up.ts";
 import { trafficTo } from "../../detect/traffic.ts";
+import { type ApiDocument, mapOf, readDocument } from "../../environment/openapi/document.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
@@ -63,7 +63,7 @@ export async function discovered(
   return firstLook(target, environment, async ({ urls }, signal) => {
     const traffic = trafficTo(urls, signal);
     const served = urls[0] && (await servedDocument(urls[0], documentPaths(files), {}, signal));
-    const described = served ? { ...served, title: `GET ${served.path}` } : await inFolder(files);
+    const described = served ? { ...served, title: `GET ${served.path}` } : await inFolder(files, given);
     const documented = documentedRequests(files);
     const routes = isStarted && !described ? await servedRoutes(traffic, routesIn(files)) : routesIn(files);
     const guessed = documentOf(files, routes);
@@ -131,12 +131,19 @@ function documentPaths(files: ProjectFiles): readonly string[] {
   });
 }
 
-async function inFolder(files: ProjectFiles): Promise<(ApiDocument & { readonly title: string }) | null> {
+async function inFolder(
+  files: ProjectFiles,
+  { place, directory = "." }: Given,
+): Promise<(ApiDocument & { readonly title: string }) | null> {
   const paths = [
     ...files.paths,
     ...["json", "yaml", "yml"].flatMap((one) => [`docs/openapi.${one}`, `docs/swagger.${one}`]),
   ];
-  for (const path of paths.filter((one) => DOCUMENT_FILE.test(one) && files.has(one))) {
+  const ofPeers = Object.values(mapIn(place, ["dependencies"])).map((one) =>
+    resolve(directory, String(valueIn(one, ["openapi"]))),
+  );
+  const isOwn = (path: string): boolean => files.has(path) && !ofPeers.includes(resolve(files.directory, path));
+  for (const path of paths.filter((one) => DOCUMENT_FILE.test(one) && isOwn(one))) {
     // Such a name may also be that of a generator's settings.
     const document = await readDocument(join(files.directory, path)).catch(() => null);
     if (document !== null) return { ...document, title: path };

@@ -3,7 +3,7 @@
 import { checkHosts } from "../../api/hosts.ts";
 import { lossInWords, sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
-import { type ApiDocument, BYTES_MAX, readDocument } from "../../detect/openapi/document.ts";
+import { type ApiDocument, BYTES_MAX, readDocument } from "../../environment/openapi/document.ts";
 import type { Headers, Outcome } from "../../model/target/operation.ts";
 import { interruption } from "../interruption.ts";
 

@@ -3,6 +3,7 @@ import { dirname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { kindOf, namesIn } from "../../core/placeholder.ts";
 import { dependenciesIn, STRIPE_BY_HOST, standInFor } from "../../detect/project/dependencies.ts";
+import { peerDocument } from "../../detect/project/peer-documents.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
 import { SQL_STORES } from "../../stores/list.ts";
@@ -90,7 +91,10 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
     ...(Object.keys(env).length > 0 && { env }),
     readyMs: own["readyMs"] ?? READY_MS,
   };
-  const dependencies = { ...dependenciesOf(options, service, start), ...mapIn(partial?.value, ["dependencies"]) };
+  const dependencies = {
+    ...dependenciesOf(options, service, start, output),
+    ...mapIn(partial?.value, ["dependencies"]),
+  };
   const invented = Object.keys(dependencies).filter((name) => "respond" in mapIn(dependencies, [name]));
   return {
     place: { start, ...(Object.keys(dependencies).length > 0 && { dependencies }) },
@@ -133,14 +137,26 @@ function assumesPostgres(options: InitOptions, partial: PartialFile | null, serv
   return !("DATABASE_URL" in mapIn(start, ["env"])) && !hasFile && !others.some(({ id }) => named.includes(id));
 }
 
-function dependenciesOf({ dependency = [] }: InitOptions, { usesStripe }: Service, start: Written): Written {
+function dependenciesOf(
+  { dependency = [] }: InitOptions,
+  { usesStripe, project }: Service,
+  start: Written,
+  output: string,
+): Written {
   const used = dependenciesIn(start);
   const given = dependency.map((line) => {
     const [name = "", url] = line.split(/=(.*)/s);
     if (url !== undefined) return [name, { forward: url }];
     return [name, name === "stripe" && !(name in used) ? STRIPE_BY_HOST : standInFor(name)];
   });
-  return { ...(usesStripe && { stripe: STRIPE_BY_HOST }), ...used, ...Object.fromEntries(given) };
+  const all = { ...(usesStripe && { stripe: STRIPE_BY_HOST }), ...used, ...Object.fromEntries(given) };
+  const documented = Object.keys(all).flatMap((name) => {
+    const path = "respond" in mapIn(all, [name]) ? peerDocument(project.files, name) : undefined;
+    return path === undefined
+      ? []
+      : [[name, { openapi: relative(dirname(resolve(output)), resolve(project.files.directory, path)) }]];
+  });
+  return { ...all, ...Object.fromEntries(documented) };
 }
 
 function pairsOf(option: string, lines: readonly string[] = []): readonly (readonly [string, string])[] {

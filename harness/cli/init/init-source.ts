@@ -40,7 +40,7 @@ export async function initSource(
     const [{ fromDocument }, { documentAt }, { readDocument }] = await Promise.all([
       import("./init-document.ts"),
       import("./init-download.ts"),
-      import("../../detect/openapi/document.ts"),
+      import("../../environment/openapi/document.ts"),
     ]);
     const isUrl = /^https?:\/\//i.test(first);
     const document = await (isUrl ? documentAt(first, options.allowHost ?? []) : readDocument(first));

@@ -1,10 +1,10 @@
 /** Sample bodies of an operation: its example, then one with the required fields, then one with all fields. */
 import { parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { isMap, type Leaf, leavesIn, nameAt, type Written } from "../sample.ts";
-import { listOf, literal, mapOf } from "./document.ts";
+import { listOf, literal } from "../../environment/openapi/document.ts";
+import { exampleOf, type Field, fieldsOf, keyword, sampleOf } from "../../environment/openapi/schema.ts";
+import { type Leaf, leavesIn, nameAt } from "../sample.ts";
 import type { Write } from "./operations.ts";
-import { type Field, fieldsOf, keyword, sampleOf } from "./schema.ts";
 
 /** A schema without examples gives "string", which few services accept for these. */
 const LIKELY_TEXTS: readonly (readonly [name: RegExp, values: readonly string[]])[] = [
@@ -29,11 +29,6 @@ export function bodiesOf({ type, media }: Write): readonly string[] {
     .flatMap((body) => [0, 1].map((turn) => withLikelyValues(body, fields, turn)));
   const bodies = [...new Set([...given.filter((text) => parseJson(text) !== undefined), ...made])].map(literal);
   return [...bodies.filter((body) => body !== "{}"), ...bodies.filter((body) => body === "{}")];
-}
-
-/** Of a body or of a parameter. */
-export function exampleOf({ example, examples }: Written): unknown {
-  return example ?? Object.values(mapOf(examples)).filter(isMap)[0]?.["value"];
 }
 
 /** `turn` chooses among the likely values of a field. */

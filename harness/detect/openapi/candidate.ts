@@ -3,14 +3,14 @@
  * name are created first.
  */
 import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
+import { mapOf } from "../../environment/openapi/document.ts";
+import { ENTRY, fieldsOf, isText, keyword } from "../../environment/openapi/schema.ts";
 import { withoutKey } from "../given-request.ts";
 import type { KeyPlace } from "../key-place.ts";
 import { type Candidate, operationName } from "../sample.ts";
 import { bodiesOf, choicesOf } from "./bodies.ts";
-import { mapOf } from "./document.ts";
 import { lineOf, successOf, type Write } from "./operations.ts";
 import { requestFor } from "./request.ts";
-import { ENTRY, fieldsOf, isText, keyword } from "./schema.ts";
 import { withSetup } from "./setup-plan.ts";
 
 /** A step of `setup` has an example, a body with its required fields, and one with all. */

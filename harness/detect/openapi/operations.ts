@@ -1,9 +1,10 @@
 /** The operations of an OpenAPI document that write, and where each of them takes an idempotency key. */
+
+import { listOf, mapOf, pathIn } from "../../environment/openapi/document.ts";
+import { type Field, fieldsOf, isText, keyword } from "../../environment/openapi/schema.ts";
 import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE } from "../key-place.ts";
 import { nameAt, ranked, type Written } from "../sample.ts";
-import { listOf, mapOf, pathIn } from "./document.ts";
 import { METHODS, onlyReads, rankOf } from "./meaning.ts";
-import { type Field, fieldsOf, isText, keyword } from "./schema.ts";
 
 export interface Write {
   readonly method: string;

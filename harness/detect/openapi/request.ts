@@ -1,10 +1,9 @@
 /** The request of an operation of a document, with values for its parameters. */
 import { parseJson } from "../../core/json.ts";
+import { literal } from "../../environment/openapi/document.ts";
+import { exampleOf, sampleOf } from "../../environment/openapi/schema.ts";
 import { isMap, type Sample, type Written } from "../sample.ts";
-import { exampleOf } from "./bodies.ts";
-import { literal } from "./document.ts";
 import type { Write } from "./operations.ts";
-import { sampleOf } from "./schema.ts";
 
 /** OpenAPI 3.0, section 4.7.12.2: parameters with these names are ignored. */
 const RESERVED_HEADER = /^(accept|content-type|authorization)$/i;

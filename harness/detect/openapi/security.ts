@@ -1,6 +1,7 @@
 /** The credentials that an operation asks for, as a caller of a target file. Their values come from the environment. */
+
+import { listOf, literal, mapOf, pathIn } from "../../environment/openapi/document.ts";
 import type { Written } from "../sample.ts";
-import { listOf, literal, mapOf, pathIn } from "./document.ts";
 import type { Write } from "./operations.ts";
 
 export interface Credentials {

@@ -4,6 +4,7 @@
  */
 import { parseJson, stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
+import { fieldsOf, keyword } from "../../environment/openapi/schema.ts";
 import { isLikelyKey } from "../key-place.ts";
 import {
   isMap,
@@ -20,7 +21,6 @@ import { bodiesOf } from "./bodies.ts";
 import { isDestructive, onlyReads } from "./meaning.ts";
 import { successOf, type Write } from "./operations.ts";
 import { requestFor } from "./request.ts";
-import { fieldsOf, keyword } from "./schema.ts";
 
 /** Operations do not use these up, so one for each caller is enough. */
 const LASTING =

@@ -1,7 +1,7 @@
 /** Reads a HAR file (HTTP Archive 1.2), as browsers and proxies export it. */
 import { unescape as percentDecoded } from "node:querystring";
 import { valueAt } from "../../core/json.ts";
-import { listOf } from "../openapi/document.ts";
+import { listOf } from "../../environment/openapi/document.ts";
 import { headersOf, type Pairs, type Recorded, type Recording, type Reply, recorded, UPLOADS } from "./recorded.ts";
 
 export function harRecording(entries: readonly unknown[]): Recording {

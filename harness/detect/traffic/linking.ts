@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { parseJson } from "../../core/json.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
 import { isKeyField, isKeyHeader } from "../key-place.ts";
-import { mapOf } from "../openapi/document.ts";
+import { mapOf } from "../../environment/openapi/document.ts";
 import type { Sample } from "../sample.ts";
 import { isId, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
 import { cookieSource } from "./offers.ts";

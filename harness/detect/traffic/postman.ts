@@ -1,6 +1,6 @@
 /** Reads a Postman collection (v2.0 and v2.1) with its environments. */
 import { parseJson, valueAt } from "../../core/json.ts";
-import { listOf, mapOf } from "../openapi/document.ts";
+import { listOf, mapOf } from "../../environment/openapi/document.ts";
 import { textAt } from "./har.ts";
 import { basic, headersOf, type Pairs, type Recorded, type Recording, recorded, UPLOADS } from "./recorded.ts";
 import { capturesIn, namesSetBy } from "./scripts.ts";

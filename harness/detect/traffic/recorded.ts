@@ -4,7 +4,7 @@ import { parseJson } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { type Cookies, cookiesSentIn } from "../../runner/sending/cookies.ts";
-import { literal } from "../openapi/document.ts";
+import { literal } from "../../environment/openapi/document.ts";
 import type { Sample } from "../sample.ts";
 
 export interface Reply {

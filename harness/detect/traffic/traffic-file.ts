@@ -4,7 +4,7 @@ import { dirname, join, resolve, sep } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { decodedText } from "../../target-file/text-encoding.ts";
-import { mapOf } from "../openapi/document.ts";
+import { mapOf } from "../../environment/openapi/document.ts";
 import { ranked } from "../sample.ts";
 import { harRecording } from "./har.ts";
 import { httpRecording } from "./http-file.ts";

@@ -37,7 +37,7 @@ export function plantAtStandIns(planter: Planter): void {
 
 /** A shadow would forward a call again. The old `${processor}` has its preset and its account outside of the stand-in. */
 function hasShadow({ file }: StandIn): boolean {
-  return file.forward === undefined && (file.preset ?? file.respond) !== undefined;
+  return file.forward === undefined && (file.preset ?? file.respond ?? file.openapi) !== undefined;
 }
 
 function shadowOf(standIn: StandIn): StandIn {

@@ -2,6 +2,7 @@
 import { Failure } from "../../core/fail.ts";
 import { CallFaults } from "../../environment/dependencies/call-faults.ts";
 import { Dependencies } from "../../environment/dependencies/dependencies.ts";
+import { withDocuments } from "../../environment/dependency-documents.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
@@ -20,9 +21,14 @@ export function fileWithDependencies(dependencies: object, env?: object): Target
 
 export async function openStandIns(declared: object) {
   const reaper = new Reaper();
-  const dependencies = await Dependencies.open(reaper, fileWithDependencies(declared), new CallFaults(), {
-    secrets: ["top-secret"],
-  });
+  const dependencies = await Dependencies.open(
+    reaper,
+    await withDocuments(fileWithDependencies(declared), "."),
+    new CallFaults(),
+    {
+      secrets: ["top-secret"],
+    },
+  );
   return {
     dependencies,
     urlOf: (name: string, replica = 0) => new URL(dependencies.namesOf(replica)[`dependency.${name}`] ?? ""),

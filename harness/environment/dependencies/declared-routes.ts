@@ -7,6 +7,7 @@ import { movesMoney } from "../../model/run/outbound.ts";
 import type { DependencyFile } from "../../model/target/target-dependencies.ts";
 import { forwarded } from "../processor/forward.ts";
 import { type Incoming, jsonReply } from "../processor/processor-server.ts";
+import { documentedHandler } from "./documented-routes.ts";
 import { type Executed, type Handler, newId, type Preset } from "./preset.ts";
 
 /** Longer than the target's own clients wait. */
@@ -17,7 +18,11 @@ type Target = Pick<Incoming, "method" | "path">;
 /** Null: neither the file nor the preset has this route. */
 export function handlerOf(file: DependencyFile, preset: Preset, request: Incoming, text: string): Handler | null {
   const ofPreset = preset.handlerFor(request, text);
-  const handler = fixedHandler(file, request, ofPreset?.noun ?? "call") ?? ofPreset ?? forwardHandler(file, request);
+  const handler =
+    fixedHandler(file, request, ofPreset?.noun ?? "call") ??
+    ofPreset ??
+    documentedHandler(file, request, text) ??
+    forwardHandler(file, request);
   if (handler === null) return null;
   const isSafe = file.safe.some((pattern) => matches(pattern, request)) || isRead(request, text);
   return isSafe ? { ...handler, noun: null } : handler;

@@ -72,6 +72,13 @@ const dependency = z.strictObject({
     .meta({ title: "a map of routes" })
     .optional()
     .describe("Fixed responses by route, such as `POST /send`. `*` matches any text. They win over a preset"),
+  openapi: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "The path of its OpenAPI document, from the target file. Each route there responds with its first success. `respond` wins over it",
+    ),
   forward: z
     .string()
     .refine((url) => isHttpUrl(forwardUrl(url)))
@@ -149,8 +156,20 @@ export function webhooksOf(file: { readonly dependencies?: Dependencies | undefi
   return Object.values(file.dependencies ?? {}).flatMap((one) => one.webhook ?? []);
 }
 
+export interface DocumentedRoute {
+  readonly method: string;
+  /** With `{name}` for parameters. */
+  readonly path: string;
+  /** The path of the document's server. A call may leave it out. */
+  readonly base: string;
+  readonly status: number;
+  readonly type: string;
+  readonly body: unknown;
+}
+
 type Dependencies = z.output<typeof dependencies>;
-export type DependencyFile = z.output<typeof dependency>;
+/** `documented`: the routes of `openapi`, which are read when an environment starts. */
+export type DependencyFile = z.output<typeof dependency> & { readonly documented?: readonly DocumentedRoute[] };
 export type Webhook = z.output<typeof webhook>;
 export type KeyPlace = z.output<typeof keyPlace>;
 export type PresetId = (typeof PRESET_IDS)[number];

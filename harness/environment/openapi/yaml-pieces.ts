@@ -4,7 +4,7 @@
  */
 import { getHeapStatistics } from "node:v8";
 import { parse } from "yaml";
-import { isMap } from "../sample.ts";
+import { isMap } from "./written.ts";
 
 const PIECE_CHARACTERS = 200_000;
 /** With a margin for dense text. */

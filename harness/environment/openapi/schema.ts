@@ -1,8 +1,8 @@
 /** The fields that a JSON schema describes, and a value that fits it. */
 import { sample } from "openapi-sampler";
 import { pointerTo } from "../../core/json.ts";
-import { isMap, type Written } from "../sample.ts";
 import { listOf, mapOf } from "./document.ts";
+import { isMap, type Written } from "./written.ts";
 
 export interface Field {
   readonly pointer: string;
@@ -11,7 +11,7 @@ export interface Field {
 
 /** Keys are not nested deeper. Schemas that refer to each other grow fast with each level. */
 const LEVELS_MAX = 3;
-const SAMPLE_LEVELS_MAX = { required: 8, all: 3 };
+const SAMPLE_LEVELS_MAX = { required: 8, all: 3, response: 5 };
 /** The name that a sample gives to an entry of a map. */
 export const ENTRY = "property1";
 
@@ -57,10 +57,11 @@ export function isText(field: Field): boolean {
   return [keyword(field, "type")].flat().includes("string");
 }
 
-/** Undefined: the schema contradicts itself. */
-export function sampleOf(schema: unknown, fields: "required" | "all"): unknown {
+/** Undefined: the schema contradicts itself. `response`: all fields that a server sends. */
+export function sampleOf(schema: unknown, fields: keyof typeof SAMPLE_LEVELS_MAX): unknown {
   const options = {
-    skipReadOnly: true,
+    skipReadOnly: fields !== "response",
+    skipWriteOnly: fields === "response",
     quiet: true,
     skipNonRequired: fields === "required",
     maxSampleDepth: SAMPLE_LEVELS_MAX[fields],
@@ -71,4 +72,9 @@ export function sampleOf(schema: unknown, fields: "required" | "all"): unknown {
     // The caller goes on with an empty body, which the user sees and can replace.
     return undefined;
   }
+}
+
+/** Of a body or of a parameter. */
+export function exampleOf({ example, examples }: Written): unknown {
+  return example ?? Object.values(mapOf(examples)).filter(isMap)[0]?.["value"];
 }

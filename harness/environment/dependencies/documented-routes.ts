@@ -1,0 +1,77 @@
+/** Responds to a call with the example of the dependency's OpenAPI document, changed to fit that call. */
+import { randomInt, randomUUID } from "node:crypto";
+import { parseJson } from "../../core/json.ts";
+import type { DependencyFile, DocumentedRoute } from "../../model/target/target-dependencies.ts";
+import type { Incoming } from "../processor/processor-server.ts";
+import { type Executed, type Handler, newId } from "./preset.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const ID = /^id$|_id$|[a-z](Id|ID)$/;
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+/** The ids count up from here. They fit a column of 32 bits, and are too long to occur by chance. */
+let lastNumber = randomInt(100_000_000, 1_000_000_000);
+
+/** `text`: the body of the call. Null: the document has no such route. */
+export function documentedHandler(
+  { documented = [] }: DependencyFile,
+  request: Incoming,
+  text: string,
+): Handler | null {
+  for (const route of documented.filter(({ method }) => method === request.method)) {
+    const match = [route.base, ""].map((base) => parametersOf(base + route.path, request.path)).find(Boolean);
+    if (!match) continue;
+    const isRead = request.method === "GET";
+    const sent = {
+      ...(isRead && { id: Object.values(match.values).at(-1) }),
+      ...match.values,
+      ...fieldsIn(parseJson(text)),
+    };
+    const path = match.path.replaceAll(/\{[^}]*\}/g, "*");
+    return { route: `${route.method} ${path}`, noun: "call", execute: () => executed(route, sent, isRead) };
+  }
+  return null;
+}
+
+function parametersOf(path: string, called: string): { readonly path: string; readonly values: Fields } | undefined {
+  const parts = path
+    .replace(/\/$/, "")
+    .split(/\{[^}]*\}/)
+    .map((part) => part.replace(/\W/g, "\\$&"));
+  const [whole, ...values] = new RegExp(`^${parts.join("([^/]+)")}/?$`).exec(called) ?? [];
+  const names = path.match(/(?<=\{)[^}]*/g) ?? [];
+  return whole === undefined
+    ? undefined
+    : { path, values: Object.fromEntries(names.map((name, at) => [name, values[at]])) };
+}
+
+function executed({ status, type, body }: DocumentedRoute, sent: Fields, isRead: boolean): Executed {
+  const ids: unknown[] = [];
+  const fitted = (value: unknown, name = ""): unknown => {
+    if (Array.isArray(value)) return value;
+    if (typeof value === "object" && value !== null)
+      return Object.fromEntries(Object.entries(value).map(([field, one]) => [field, fitted(one, field)]));
+    const own = Object.hasOwn(sent, name) ? sent[name] : undefined;
+    if (typeof own === typeof value) return own;
+    // A parameter of the path is a text.
+    if (typeof value === "number" && /^\d+$/.test(String(own))) return Number(own);
+    if (isRead || !ID.test(name) || !/string|number/.test(typeof value)) return value;
+    const id = idLike(value);
+    ids[name === "id" ? "unshift" : "push"](id);
+    return id;
+  };
+  const filled = fitted(body);
+  const text = typeof filled === "string" && !type.includes("json") ? filled : JSON.stringify(filled);
+  const reply = { status, headers: { "content-type": type }, body: status === 204 ? "" : text };
+  return { result: "executed", id: String(ids[0] ?? newId("id")), reply };
+}
+
+function idLike(example: unknown): string | number {
+  if (typeof example === "string") return UUID.test(example) ? randomUUID() : newId("id");
+  lastNumber += 1;
+  return lastNumber;
+}
+
+function fieldsIn(value: unknown): Fields {
+  return typeof value === "object" && value !== null ? (value as Fields) : {};
+}
