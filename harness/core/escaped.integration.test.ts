@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { escapedCommand } from "./escaped.ts";
 import { shellWord } from "./shell-word.ts";
 
-test("an escaped command has one line and passes the same arguments", () => {
-  const body = '{\n\t"note": "it\'s \\n $HOME ##[error]"\n}';
+test.each(["bash", "sh"])("an escaped command has one line and passes the same arguments in %s", (shell) => {
+  const body = '{\n\t"note": "line\n\'s \\n 100% \u001b1\u2028 $HOME ##[error]"\n}\n\n';
   const command = escapedCommand(`printf %s ${shellWord(body)}`);
   expect(command).not.toContain("\n");
-  expect(execFileSync("bash", ["-c", command], { encoding: "utf8" })).toBe(body);
+  expect(execFileSync(shell, ["-c", command], { encoding: "utf8" })).toBe(body);
 });

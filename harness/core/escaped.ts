@@ -15,13 +15,24 @@ export function escapedLines(text: string): string {
   return text.replaceAll("\t", "    ").split(/\r?\n/).map(escaped).join("\n");
 }
 
-/** A shell command on one line. A quoted word that needs escapes becomes `$'…'`, so that it keeps its value. */
+/** A command for any POSIX shell, on one line. `printf` writes a quoted word that needs escapes, so that it keeps its value. */
 export function escapedCommand(command: string): string {
-  return escaped(
-    command.replace(/\\.|"[^"]*"|'[^']*'/g, (word) =>
-      word.startsWith("'") && escaped(word) !== word ? `$${word.replaceAll("\\", "\\\\")}` : word,
-    ),
-  );
+  let start = "";
+  const line = command.replace(/\\.|"[^"]*"|'[^']*'/g, (word) => {
+    if (!word.startsWith("'") || escaped(word) === word) return word;
+    // The shell drops line breaks at the end of what a command prints.
+    const text = word.slice(1, -1).replace(/\n+$/, "");
+    const breaks = "${nl%.}".repeat(word.length - 2 - text.length);
+    if (breaks !== "") start = "nl=$(printf '\\n.'); ";
+    const format = text.replaceAll("\\", "\\\\").replace(CONTROL, octalOf).replace(CI_COMMAND, octalOf);
+    return `"$(printf %b '${format}')${breaks}"`;
+  });
+  return escaped(start + line);
+}
+
+function octalOf(character: string): string {
+  const bytes = [...new TextEncoder().encode(character)];
+  return NAMED[character] ?? bytes.map((byte) => `\\0${byte.toString(8).padStart(3, "0")}`).join("");
 }
 
 function escapeOf(character: string): string {

@@ -17,7 +17,9 @@ export function curlOf({ request, caller, replica }: ShownAttempt, run: RunFacts
     own.has(name) ? `-H "${name}: $${variableOf(caller, name)}"` : `-H ${quoted(`${name}: ${value}`)}`,
   );
   const body = request.body === "" ? [] : [`--data-raw ${quoted(request.body)}`];
-  return [`curl -i -X ${request.method} ${quoted(base + request.path)}`, ...headers, ...body].join(" ");
+  // curl takes brackets and braces for a list of URLs.
+  const options = /[[{]/.test(base + request.path) ? "-ig" : "-i";
+  return [`curl ${options} -X ${request.method} ${quoted(base + request.path)}`, ...headers, ...body].join(" ");
 }
 
 function publishing({ path: queue, headers, body }: HttpRequest): string {

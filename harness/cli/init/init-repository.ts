@@ -7,6 +7,7 @@ import { shellWord } from "../../core/shell-word.ts";
 import type { Dialog } from "./init-dialog.ts";
 
 const IGNORED = [".idemproof/", "reports/"];
+const TOOLS = { uv: "pipx install", poetry: "pipx install", pipenv: "pipx install", pnpm: "npm install --global" };
 
 /** Resolves to what was written, or to how to get it. `isWanted`: `--ci`. `target`: the text of the target file. */
 export async function repositoryNotes(
@@ -46,16 +47,23 @@ function installCommand(): string {
   return existsSync("package-lock.json") ? "npm ci" : "npm install";
 }
 
-/** GitHub's runners have Python, Go, Java, and Docker. */
-function workflowText(folder: string, file: string, target: string): string {
+/** GitHub's runners have Python with pipx, Go, Java, Yarn, and Docker. */
+export function workflowText(folder: string, file: string, target: string): string {
   const variables = [...new Set(target.match(/(?<=\$\{env:)\w+/g))];
   const programs = [
     ...(target.includes("${redis") ? ["redis-server"] : []),
     ...(target.includes("${mysql") ? ["mariadb-server"] : []),
+    ...(target.includes("${amqp") ? ["rabbitmq-server"] : []),
   ];
+  const commands = target.replaceAll(/(^| )#.*/gm, "");
+  const tools = Object.entries(TOOLS).filter(([name]) =>
+    new RegExp(`(?<!--yes )\\b${name} (install|run|sync)\\b`).test(commands),
+  );
   const steps = [
     { uses: "actions/checkout@v5" },
-    { uses: "actions/setup-node@v5", with: { "node-version": 24 } },
+    // The cache would need pnpm before it is installed.
+    { uses: "actions/setup-node@v5", with: { "node-version": 24, "package-manager-cache": false } },
+    ...tools.map(([name, installer]) => ({ run: `${installer} ${name}` })),
     ...(programs.length === 0 ? [] : [{ run: `sudo apt-get update && sudo apt-get install -y ${programs.join(" ")}` }]),
     { name: "Install the packages, with idemproof among them", run: installCommand() },
     ...(/^ {2}compose:/m.test(target) ? [{ run: "npm install --no-save testcontainers@11.14" }] : []),

@@ -7,20 +7,25 @@ export interface Column {
   /** These two are written as SQL needs them. */
   readonly table: string;
   readonly name: string;
-  /** With its length or precision. */
+  /** With its length or precision. `enum` for any enum, and the base type for a domain. */
   readonly type: string;
   /** It refuses null, and has no default. */
   readonly isRequired: boolean;
   readonly isPrimary: boolean;
   /** The column that its foreign key names. Without a name, that is the primary key. */
   readonly parent?: { readonly table: string; readonly name: string } | undefined;
+  /** The sequence of PostgreSQL that numbers it. */
+  readonly sequence?: string | undefined;
   /** The first value of its enum or of its check. */
   readonly choice?: string | undefined;
 }
 
 const QUERIES: Readonly<Record<SqlKind, string>> = {
   postgres: `
-    select attrelid::regclass::text as owner, quote_ident(attname) as name, format_type(atttypid, atttypmod) as type,
+    select attrelid::regclass::text as owner, quote_ident(attname) as name,
+      case typtype when 'e' then 'enum' when 'd' then format_type(typbasetype, typtypmod)
+        else format_type(atttypid, atttypmod) end as type,
+      pg_get_serial_sequence(attrelid::regclass::text, attname) as sequence,
       (attnotnull and not atthasdef and attidentity = '')::int as required,
       (select count(*) from pg_constraint where conrelid = attrelid and contype = 'p' and attnum = any(conkey)) as prime,
       key.confrelid::regclass::text as parent,
@@ -29,7 +34,7 @@ const QUERIES: Readonly<Record<SqlKind, string>> = {
         (select quote_literal(enumlabel) from pg_enum where enumtypid = atttypid order by enumsortorder limit 1),
         (select pg_get_constraintdef(oid) from pg_constraint where conrelid = attrelid and contype = 'c'
           and conkey = array[attnum] and pg_get_constraintdef(oid) like '%ANY%' limit 1)) as choices
-    from pg_attribute join pg_class on pg_class.oid = attrelid
+    from pg_attribute join pg_class on pg_class.oid = attrelid join pg_type on pg_type.oid = atttypid
       left join pg_constraint key on key.conrelid = attrelid and key.contype = 'f' and key.conkey = array[attnum]
     where relkind in ('r', 'p') and not relispartition and attnum > 0 and not attisdropped and attgenerated = ''
       and relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'
@@ -53,14 +58,21 @@ const QUERIES: Readonly<Record<SqlKind, string>> = {
 
 export async function columnsOf(database: WatchedDatabase, kind: SqlKind): Promise<readonly Column[]> {
   return (await database.query(QUERIES[kind])).map(
-    ({ owner, name, type, required, prime, parent, target, choices }) => ({
+    ({ owner, name, type, required, prime, parent, target, choices, sequence }) => ({
       table: String(owner),
       name: String(name),
-      type: String(type),
+      type: String(type).replace(/^(enum|set)\(.*/s, "enum"),
       isRequired: Number(required) > 0,
       isPrimary: Number(prime) > 0,
       parent: parent ? { table: bare(String(parent)), name: String(target ?? "") } : undefined,
-      choice: /'([^']*)'/.exec(String(choices))?.[1],
+      sequence: sequence ? String(sequence) : undefined,
+      choice: firstTextIn(String(choices)),
     }),
   );
+}
+
+/** A name in double quotes may hold a single quote. */
+function firstTextIn(sql: string): string | undefined {
+  const texts = [...sql.matchAll(/"[^"]*"|'((?:[^']|'')*)'/g)].flatMap(([, text]) => text ?? []);
+  return texts[0]?.replaceAll("''", "'");
 }

@@ -72,7 +72,14 @@ export class NewRows {
       values.push(literal(column, cell));
     }
     const names = [...cells.keys()].map(({ name }) => name);
-    this.statements.push(`insert into ${table} (${names.join(", ")}) values (${values.join(", ")})`);
+    const numbered = [...cells.keys()].filter(({ sequence }) => sequence !== undefined);
+    const overriding = numbered.length === 0 ? "" : " overriding system value";
+    this.statements.push(`insert into ${table} (${names.join(", ")})${overriding} values (${values.join(", ")})`);
+    // PostgreSQL does not advance a sequence for a given value, so the service's next insert could get the same one.
+    for (const { name, sequence = "" } of numbered)
+      this.statements.push(
+        `select setval(${sqlText(sequence)}, greatest(max(${name}), nextval(${sqlText(sequence)}))) from ${table}`,
+      );
   }
 
   /** Rows of the sample data share a parent, such as a currency. A new one would lack the rows that belong to it. */

@@ -85,6 +85,21 @@ test("PostgreSQL gets the same rows", async () => {
   await expectSeeded("postgres", url, (sql) => session.query(sql));
 });
 
+test("a row of PostgreSQL gets a given id and the values of its enum and its check, and the next row gets another id", async () => {
+  const url = await started("postgres");
+  await using session = await PostgresSession.open(url);
+  await session.query(`create type mandate_status as enum ('it''s new', 'old');
+    create table mandates (id int generated always as identity primary key, status mandate_status not null,
+      "o'clock" text not null check ("o'clock" in ('one', 'two')))`);
+  await using database = await WatchedDatabase.open(url, signal);
+  const request = givenCandidate({ method: "POST", path: "/pay", headers: {}, body: '{"mandateId":1}' }, null);
+  const seed = await seedFor([request], database, "postgres");
+  for (const sql of seed?.command.split("\n").slice(1, -1) ?? []) await session.query(sql);
+  await session.query("insert into mandates values (default, 'old', 'two')");
+  const rows = await database.query("select * from mandates order by id");
+  expect(rows.map((row) => Object.values(row).join())).toEqual(["1,it's new,one", "2,old,two"]);
+});
+
 test("MySQL gets the same rows", { tags: "mysql", timeout: 180_000 }, async () => {
   const url = await started("mysql");
   await using session = await MysqlSession.open(url);

@@ -180,7 +180,7 @@ test("responses with ends of CDATA, control characters, or Markdown break no rep
   expect(junit.replace(/<!\[CDATA\[.*?\]\]>/gs, "")).not.toContain("]]>");
   const markdown = markdownReport(report);
   expect(markdown).toContain("\\`x\\` \\*\\*y\\*\\* \\[z](");
-  expect(markdown).toContain("curl --data-raw $'\\n```\\n'\n  ````\n");
+  expect(markdown).toContain("curl --data-raw \"$(printf %b '\\n```')${nl%.}\"\n  ````\n");
   for (const text of [junit, markdown, terminalReport(report, { color: false, callerHeaders: {} })]) {
     expect(text).not.toMatch(/[^\P{Cc}\n]/u);
   }

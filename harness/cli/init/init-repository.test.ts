@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { workflowText } from "./init-repository.ts";
+
+test("the workflow installs what the target needs and a runner lacks, and uses no cache of a package manager", () => {
+  const target = 'start:\n  install: uv sync # or poetry install\n  env: { BROKER: "${amqp}" }';
+  const { steps } = parse(workflowText("", "target.yaml", target)).jobs.idemproof;
+  expect(steps[1].with).toMatchObject({ "package-manager-cache": false });
+  expect(steps.slice(2, 4)).toEqual([
+    { run: "pipx install uv" },
+    { run: expect.stringMatching(/-y rabbitmq-server$/) },
+  ]);
+});
