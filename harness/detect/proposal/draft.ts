@@ -112,6 +112,7 @@ async function accepted(
     session.for(draftTarget(given, one, key, { ...more, ...own }));
   const keys = [...forms];
   let refused: Exchange | undefined;
+  let asked: KeyForm | undefined;
   for (const key of keys) {
     const first = await clientWith(key)(withoutKey(sample, key.placement)).send();
     const otherPlaces = keyPlacesFor(sample, key.placement, given.keyNames);
@@ -128,15 +129,18 @@ async function accepted(
       return refusedWith(refused ?? first);
     if (isKeyAssumed && refused === undefined) {
       const named = placeNamedIn(first.answer.body.text, sample.body.startsWith("{"));
-      if (named !== null && placeInWords(named) !== placeInWords(key.placement))
-        keys.splice(1, 0, { placement: named });
+      if (named !== null && placeInWords(named) !== placeInWords(key.placement)) {
+        asked = { placement: named };
+        keys.splice(1, 0, asked);
+      }
       // An earlier request may have used up the value that the sample has in its key.
       const fields = otherPlaces.filter(
         (one) => "body" in one && isLikelyKey(one.body) && withoutKey(sample, one) !== sample,
       );
       keys.push(...fields.slice(0, LIKELY_FIELDS_MAX).map((one) => ({ placement: one })));
     }
-    refused ??= first;
+    // A refusal that only asked for the key says less than the next one.
+    if (refused === undefined || key === asked) refused = first;
   }
   return refusedWith(refused);
 }
