@@ -126,7 +126,7 @@ async function accepted(
     });
     if (first.isSuccess) return withKey(key);
     if (![400, 422, 428, ...(isKeyAssumed ? [409] : [])].includes(first.answer.status))
-      return refusedWith(refused ?? first);
+      return refusedWith(key === asked ? first : (refused ?? first));
     if (isKeyAssumed && refused === undefined) {
       const named = placeNamedIn(first.answer.body.text, sample.body.startsWith("{"));
       if (named !== null && placeInWords(named) !== placeInWords(key.placement)) {
