@@ -6,7 +6,7 @@ import { withForwardPorts } from "../environment/start-names.ts";
 const stripe = { preset: "stripe" };
 
 test.each([
-  [{ mail: {} }, undefined, "expected `preset`, `respond`, or `forward`"],
+  [{ mail: {} }, undefined, "expected `preset`, `respond`, `openapi`, or `forward`"],
   [{ stripe: { ...stripe, forward: "http://127.0.0.1:1" } }, undefined, "expected one of them"],
   [{ mail: { preset: "smtp", host: "a.test" } }, undefined, "only for a dependency that speaks HTTP"],
   [{ stripe: { ...stripe, host: "https://a.test" } }, undefined, "without scheme or port"],

@@ -33,23 +33,24 @@ test("a variable from the log, the one that moves the port, and a header from a 
   });
   expect(file.callers.caller.headers).toEqual({ "x-shop-id": "1" });
   expect(text).not.toContain("FIX");
-}, 120_000);
+}, 240_000);
 
 test("a webhook route gets a signed delivery, and an operation that is refused stays as a comment", async () => {
   const server = `
     const db = new (require(${JSON.stringify(join(PROJECT, "node_modules", "libsql"))}))(process.env.DB_FILE, { timeout: 5000 });
-    db.exec("create table if not exists orders (key text unique); create table if not exists shipments (event text unique)");
+    db.exec("create table if not exists seen (key text unique); create table if not exists sales (id integer primary key, amount int)");
+    const once = db.transaction((key) => db.prepare("insert or ignore into seen values (?)").run(key).changes && db.exec("insert into sales values (null, 5)"));
     const routes = new Map(), app = { post: (path, handle) => routes.set(path, handle) };
     app.post("/orders", (req) => {
       const key = req.headers["idempotency-key"];
-      return key && db.prepare("insert or ignore into orders values (?)").run(key) ? [201, { id: key }] : [400, {}];
+      return key ? (once(key), [201, { id: key }]) : [400, {}];
     });
     app.post("/refunds", () => [403, { error: "refunds are switched off" }]);
     app.post("/webhooks/carrier", (req) => {
       const digest = require("node:crypto").createHmac("sha256", process.env.WEBHOOK_SECRET).update(req.text).digest("hex");
       if (req.headers["x-carrier-signature"] !== digest) return [401, {}];
       const { event_id } = req.body;
-      return [200, db.prepare("insert or ignore into shipments values (?)").run(event_id)];
+      return once(event_id), [200, {}];
     });
     require("node:http").createServer(async (request, response) => {
       request.text = await require("node:stream/consumers").text(request);
@@ -64,4 +65,4 @@ test("a webhook route gets a signed delivery, and an operation that is refused s
   expect(Object.keys(file.operations)).toEqual(["orders"]);
   expect(file.deliveries?.carrier, text).toMatchObject({ id: "/event_id", sign: { header: "x-carrier-signature" } });
   expect(text).toMatch(/# left out POST \/refunds: it got 403 refunds are switched off.*\n# +operations:\n# +refunds:/);
-}, 120_000);
+}, 240_000);

@@ -22,7 +22,15 @@ export function keyPlacesFor({ body }: Sample, tried: KeyPlace, names: readonly 
       return isLikelyKey(pointer) || (ID.test(name) && !isLasting(name.replaceAll("-", "_")));
     });
   const fields = ranked(ids, (pointer) => Number(!isLikelyKey(pointer))).slice(0, FIELDS_MAX);
-  const all = [USUAL_PLACE, ...[...names, ...USUAL_NAMES].flatMap(named), ...fields.map((one) => ({ body: one }))];
+  const all = [
+    USUAL_PLACE,
+    ...[...names.filter(isUnusual), ...USUAL_NAMES].flatMap(named),
+    ...fields.map((one) => ({ body: one })),
+  ];
   const words = [tried, ...all].map(placeInWords);
   return all.filter((place, index) => words.indexOf(placeInWords(place)) === index + 1).slice(0, KEY_PLACES_MAX);
+}
+
+function isUnusual(name: string): boolean {
+  return !USUAL_NAMES.some((one) => one.toLowerCase() === name.toLowerCase());
 }

@@ -38,7 +38,7 @@ export function targetText(given: Given, proposal: Proposal, own = ""): string {
     ...tableLines(given, proposal.tables),
   ];
   const foot = [...linesOf(true), ...tableComments(proposal.tables), ...leftOutLines(proposal.leftOut)];
-  const head = [HEAD, ...findings.map((one) => `FOUND ${one}`), ...notes];
+  const head = [HEAD, ...findings.map((one) => `FOUND ${one}`), ...notes.filter((one) => !one.startsWith("left out "))];
   return `${lined(head.map(comment))}\n${completed(own, body)}${footText(foot)}`;
 }
 
