@@ -1,9 +1,9 @@
 /** Turns a recorded request into one for a fresh database: links take the place of its ids, tokens, and cookies. */
 import { hash } from "node:crypto";
 import { parseJson } from "../../core/json.ts";
+import { mapOf } from "../../environment/openapi/document.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
 import { isKeyField, isKeyHeader } from "../key-place.ts";
-import { mapOf } from "../../environment/openapi/document.ts";
 import type { Sample } from "../sample.ts";
 import { isId, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
 import { cookieSource } from "./offers.ts";

@@ -2,9 +2,9 @@
 import { unescape as percentDecoded } from "node:querystring";
 import { parseJson } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";
+import { literal } from "../../environment/openapi/document.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { type Cookies, cookiesSentIn } from "../../runner/sending/cookies.ts";
-import { literal } from "../../environment/openapi/document.ts";
 import type { Sample } from "../sample.ts";
 
 export interface Reply {
