@@ -103,7 +103,7 @@ async function tryWebhook(
     });
     found.requests += requests;
     const seen = typeof judgement === "string" ? null : writesSeen(judgement, () => line);
-    if (seen?.writes.some((one) => one.endsWith("(effect)"))) {
+    if (seen?.writes.some((one) => /\((effect|unclear)\)$/.test(one))) {
       found.lines.push(...delivery);
       found.routes.push(line);
       found.findings.push(...seen.findings);
