@@ -1,7 +1,12 @@
-/** The database crashes and recovers. Some operations were completed before, and one is still running. */
+/**
+ * The database crashes and recovers. Some operations were completed before, and one is still running. Of several
+ * databases, each first crashes alone.
+ */
 
-import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
+import type { FaultStep } from "../harness/model/run/fault.ts";
+import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, slowly, started } from "../harness/plan/attempts.ts";
+import { atEachDatabase } from "../harness/plan/each-database.ts";
 import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
 import { need } from "../harness/plan/need.ts";
 import { POSTGRES } from "../harness/plan/needs.ts";
@@ -29,36 +34,44 @@ const scenario: Scenario = {
     ),
   ],
 
-  plan(context) {
-    const { callers, endpoints, samples } = context;
-    const caller = callers[0];
-    const completed = endpoints.flatMap(({ name }) => numbered(samples, { operation: name, endpoint: name, caller }));
-    // Sent right before the crash: a commit that was acknowledged before it reached the disk is lost.
-    const lastResponded = numbered(LAST_RESPONDED, { operation: "last-answered", endpoint: endpoints[0].name, caller });
-    const before = [...completed, ...lastResponded];
-    const slow = slowEndpoint(context);
-    const running: readonly AttemptPlan[] =
-      slow === null ? [] : [{ operation: "at-work", endpoint: slow.name, caller }];
-    const held = slow?.phases.includes(PHASE) ? placedAt(PHASE, { fault: "delay", ms: LATE_MS }, running) : [];
-    return [
-      { do: "persist", attempts: completed },
-      ...underFaults(held, [
-        ...started(slowly(running)),
-        ...(held.length > 0 ? [{ do: "until-fired" } as const] : []),
-        ...(held.length === 0 && slow !== null ? [{ do: "wait", ms: Math.ceil(slow.slowMs / 2) } as const] : []),
-        { do: "send", attempts: lastResponded },
-        { do: "during", fault: { fault: "database-crash" }, steps: [] },
-        { do: "join" },
-      ]),
-      // Reads the database right after the recovery, before any client retries.
-      { do: "observe" },
-      { do: "persist", attempts: before },
-      { do: "send", attempts: before },
-      // This one comes last: its key may stay claimed for longer than the retention of the others.
-      ...(running.length > 0 ? [{ do: "persist", attempts: running } as const] : []),
-      { do: "observe" },
-    ];
-  },
+  plan: (context) => atEachDatabase(context, { fault: "database-crash" }, (fault, mark) => round(context, fault, mark)),
 };
+
+function round(context: PlanContext, fault: FaultStep, mark: string): readonly Step[] {
+  const { callers, endpoints, samples } = context;
+  const caller = callers[0];
+  const completed = endpoints.flatMap(({ name }) =>
+    numbered(samples, { operation: `${name}${mark}`, endpoint: name, caller }),
+  );
+  // Sent right before the crash: a commit that was acknowledged before it reached the disk is lost.
+  const lastResponded = numbered(LAST_RESPONDED, {
+    operation: `last-answered${mark}`,
+    endpoint: endpoints[0].name,
+    caller,
+  });
+  const before = [...completed, ...lastResponded];
+  const slow = slowEndpoint(context);
+  const running: readonly AttemptPlan[] =
+    slow === null ? [] : [{ operation: `at-work${mark}`, endpoint: slow.name, caller }];
+  const held = slow?.phases.includes(PHASE) ? placedAt(PHASE, { fault: "delay", ms: LATE_MS }, running) : [];
+  return [
+    { do: "persist", attempts: completed },
+    ...underFaults(held, [
+      ...started(slowly(running)),
+      ...(held.length > 0 ? [{ do: "until-fired" } as const] : []),
+      ...(held.length === 0 && slow !== null ? [{ do: "wait", ms: Math.ceil(slow.slowMs / 2) } as const] : []),
+      { do: "send", attempts: lastResponded },
+      { do: "during", fault, steps: [] },
+      { do: "join" },
+    ]),
+    // Reads the database right after the recovery, before any client retries.
+    { do: "observe" },
+    { do: "persist", attempts: before },
+    { do: "send", attempts: before },
+    // This one comes last: its key may stay claimed for longer than the retention of the others.
+    ...(running.length > 0 ? [{ do: "persist", attempts: running } as const] : []),
+    { do: "observe" },
+  ];
+}
 
 export default scenario;

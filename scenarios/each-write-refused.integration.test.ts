@@ -37,7 +37,7 @@ const TARGET = {
   },
 };
 
-test("a webhook that is acknowledged after a refused write is lost, at each write and at the commit", async () => {
+test("a webhook that is acknowledged after a refused write is lost, at each write, at the commit, and in a deadlock", async () => {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-swallow-"));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
   await writeFile(join(directory, "server.mjs"), SERVER);
@@ -47,5 +47,5 @@ test("a webhook that is acknowledged after a refused write is lost, at each writ
   expect(stdout, stderr).not.toBe("");
   const { verdict, causes, invariants }: Report = JSON.parse(stdout);
   expect([verdict, causes?.[0]?.harm]).toEqual(["fail", "lost"]);
-  expect(invariants.find(({ id }) => id === "acknowledged-message-has-its-effect")?.violations).toHaveLength(3);
+  expect(invariants.find(({ id }) => id === "acknowledged-message-has-its-effect")?.violations).toHaveLength(5);
 });

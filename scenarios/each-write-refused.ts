@@ -1,28 +1,44 @@
 /**
  * The database refuses each write and each commit of an operation in turn, with an error that the target does not retry
  * by itself. The target file does not have to say where transactions begin and end.
+ * Statements that take locks also end in a deadlock or a serialization failure, which many targets do retry.
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { conflictsAt } from "../harness/plan/at-statements.ts";
+import { either, need } from "../harness/plan/need.ts";
 import { REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
 import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
 import { withTwin } from "../harness/plan/stopping-clients.ts";
 
+const LOCKING_STATEMENTS = need(
+  "`${mysql}` for deadlocks",
+  (context) => context.endpoints.some((endpoint) => conflictsAt(context, endpoint).length > 0),
+  "the store proxy saw no statement that can end in a deadlock",
+);
+
 const scenario: Scenario = {
   id: "each-write-refused",
   title: "The database rejects each write and each commit in turn",
-  requirement: "If any write of an operation fails, the effect and the key record either both exist or are both absent",
+  requirement:
+    "If any write of an operation fails, also in a deadlock or a serialization failure, the effect and the key record either both exist or are both absent",
   exercises: ["atomic-record-and-effect"],
   yield: 9,
   faulty: true,
   isLong: true,
   // Without failpoints, only this reaches the writes between the first and the last one.
   isCore: ({ seesStatements, hasSqlite = false }) => seesStatements || hasSqlite,
-  needs: [REFUSABLE_WRITES, SHORT_LEASE],
+  needs: [either(REFUSABLE_WRITES, LOCKING_STATEMENTS), SHORT_LEASE],
 
   /** The twins retry after any response. One endpoint at a time, so that no key outlives its retention. */
   plan(context) {
-    return context.endpoints.flatMap((endpoint) => refusedInTurn(context, endpoint, retried, { clientsOf: withTwin }));
+    return context.endpoints.flatMap((endpoint) => {
+      const also = conflictsAt(context, endpoint);
+      // In a quick run they take the place of a twin: the refusal of the first write leaves the least behind.
+      const isShort = context.isCoreOnly && also.length > 0;
+      const clientsOf = (attempt: AttemptPlan, moment = 0) => (isShort && moment === 1 ? [attempt] : withTwin(attempt));
+      return refusedInTurn(context, endpoint, retried, { clientsOf, also });
+    });
   },
 };
 

@@ -10,10 +10,11 @@ import {
   poorTarget,
   richTarget,
   smallTarget,
+  type TargetFacts,
 } from "../harness/dev/testing/plan-contexts.ts";
 import { mistakesIn } from "../harness/dev/testing/plan-mistakes.ts";
 import { planText } from "../harness/dev/testing/plan-text.ts";
-import { requestsIn } from "../harness/model/run/recipe.ts";
+import { allSteps, requestsIn } from "../harness/model/run/recipe.ts";
 import { planIfPossible } from "../harness/plan/need.ts";
 
 const PLANS = join(PROJECT, "scenarios", "plans");
@@ -81,6 +82,35 @@ test("an operation that writes nothing gets none of the errors that the database
   };
   expect(faultsOf(false)).toContain("serialization-failure");
   expect(faultsOf(true)).toEqual(["connections-exhausted"]);
+});
+
+const { severalStores } = poorerTargets;
+
+/** The faults that the store proxy injects, or that hit one database, each once. */
+function aimedFaults(id: string, facts: Partial<TargetFacts>): readonly string[] {
+  const scenario = scenarios.find((one) => one.id === id) ?? expect.fail();
+  const plan = planIfPossible(scenario, contextFor({ ...severalStores, ...facts }, scenario));
+  const faults = allSteps(Array.isArray(plan) ? plan : []).flatMap((step) => (step.do === "during" ? step.fault : []));
+  return [...new Set(faults.map(({ fault, statement, database }) => `${fault} ${statement ?? database ?? "*"}`))];
+}
+
+test("each statement gets the faults that it can have, and a quick run aborts a transaction only at its end", () => {
+  const refused = ["write-refused *", "write-refused 1", "write-refused 5"];
+  const quick = ["deadlock 3", "serialization-failure 4"];
+  expect(aimedFaults("each-write-refused", {})).toEqual([...refused, "deadlock 2", ...quick]);
+  expect(aimedFaults("each-write-refused", { isCoreOnly: true })).toEqual([...refused, ...quick]);
+  expect(aimedFaults("each-reply-lost", { isCoreOnly: true })).toEqual(["reply-lost 1", "reply-lost 5"]);
+});
+
+test("with two SQL databases the store proxy refuses the writes of all, and with MySQL alone only deadlocks come", () => {
+  expect(aimedFaults("each-write-refused", { databases: ["postgres", "mysql", "redis"] }).slice(0, 5)).toEqual(
+    [1, 2, 3, 4, 5].map((number) => `write-refused ${number}`),
+  );
+  expect(aimedFaults("each-write-refused", { databases: ["mysql"], hasDatabase: false })[0]).toBe("deadlock 2");
+});
+
+test.each(["store-evicts", "store-restarts"])("%s hits each of two servers alone, and then both", (id) => {
+  expect(aimedFaults(id, { isCoreOnly: true })).toEqual([`${id} redis.keys`, `${id} redis.sums`, `${id} *`]);
 });
 
 test("no record is left of a scenario that is gone", async () => {

@@ -109,7 +109,8 @@ function placesWithout(operations: readonly string[], plan: readonly Step[]): re
   const hits = allSteps(plan).flatMap((step) => {
     if (step.do !== "during") return [];
     const victim = victimOf(step.fault);
-    const isAimed = victim !== undefined || step.fault.fault === "write-refused" || "link" in step.fault;
+    const isAimed =
+      victim !== undefined || step.fault.fault === "write-refused" || "statement" in step.fault || "link" in step.fault;
     return requestsIn(isAimed ? step.steps : plan)
       .filter(({ operation }) => operation === (victim ?? operation) && !operation.startsWith("warm-up"))
       .map(({ operation, endpoint }) => ({ operation, place: `${isAimed ? endpoint : "any"} ${placeOf(step.fault)}` }));
@@ -120,6 +121,7 @@ function placesWithout(operations: readonly string[], plan: readonly Step[]): re
 
 function placeOf(fault: FaultStep): string {
   if (fault.at !== undefined) return fault.at.phase;
+  if (fault.statement !== undefined) return `write at statement ${fault.statement}, ${fault.fault}`;
   if (fault.fault === "write-refused") return `write ${fault.moment}`;
   return fault.fault === "processor" ? `call ${fault.call ?? ""} ${fault.nth ?? ""}`.trim() : fault.fault;
 }

@@ -51,6 +51,6 @@ export function controlsOver(
           },
         }),
     ...((processor ?? dependencies) && { instruct: async (...instruction) => callFaults.instruct(...instruction) }),
-    ...controlsOverStores(databases.map(({ server }) => server)),
+    ...controlsOverStores(databases),
   };
 }

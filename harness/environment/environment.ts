@@ -203,6 +203,7 @@ async function startTarget(
   if (scratch !== undefined) await reaper.removeAtEnd(socketOf(scratch));
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
   const sqlite = sqliteFile && (await options.sqliteControls?.(filledIn(sqliteFile.path, names), sqliteFile.isGuess));
+  const statements = storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused);
   return {
     ...given,
     ...(stack === null && {
@@ -221,11 +222,17 @@ async function startTarget(
     ...(servers.dependencies && { dependencies: servers.dependencies }),
     failpoints: servers.failpoints,
     broker: servers.broker,
-    statements: storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused),
+    statements,
     workers,
     commands,
     restarts,
-    controls: { ...controls, workers, killCommand: (replica) => commands.kill(replica), ...(sqlite && { sqlite }) },
+    controls: {
+      ...controls,
+      workers,
+      killCommand: (replica) => commands.kill(replica),
+      ...(sqlite && { sqlite }),
+      ...(statements && { atStatement: statements.atStatement }),
+    },
     ...(scratch !== undefined && { pauses: await servePauses(scratch, running) }),
     supervision: new Supervision(replicas, options.signal),
     baselineUrls: baseline.map(({ url }) => url),

@@ -1,6 +1,7 @@
 /** Compares the statements that passed during two requests, and finds those that every request of the operation sends. */
 
 import type { WrittenTables } from "../model/run/controls.ts";
+import type { LearnedPlace, StatementFault } from "../model/run/statement-fault.ts";
 import type { SeenStatement } from "../store-proxy/moments.ts";
 import { shortName } from "../store-proxy/statement-watch.ts";
 
@@ -14,6 +15,15 @@ export interface Sighting extends SeenStatement {
   readonly whose: "named" | "inferred" | "other" | "unknown";
   /** Equal for the statements of one connection. */
   readonly session?: object;
+  readonly facts?: StatementFacts;
+}
+
+/** What the store proxy knows of a statement beyond its text. */
+interface StatementFacts {
+  readonly database: string;
+  readonly faults: readonly StatementFault[];
+  /** An earlier statement has opened its transaction. */
+  readonly isInTransaction: boolean;
 }
 
 export interface Sightings {
@@ -30,6 +40,8 @@ export interface Habits {
   readonly unrecognised: string | null;
   /** The service read a table meanwhile. */
   readonly readsTables: boolean;
+  /** Where a fault can be injected. */
+  readonly places?: readonly LearnedPlace[];
 }
 
 export function isOwn({ whose }: Sighting): boolean {

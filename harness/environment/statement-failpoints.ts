@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Controls } from "../model/run/controls.ts";
 import type { Directive } from "../model/run/injection.ts";
 import { namesOfKey } from "../model/target/key-forms.ts";
 import type { Condition } from "../model/target/operation.ts";
@@ -16,6 +17,7 @@ import type { Habits, Sighting } from "./own-statements.ts";
 import { RefusalLimit } from "./refusal-limit.ts";
 import { ownerIn, RequestNames, type Sender } from "./request-names.ts";
 import { SlowStatements } from "./slow-statements.ts";
+import { StatementStrike } from "./statement-strike.ts";
 
 /** After it has failed, a request may try for so long to undo what it did. */
 const UNDOING_MS = 200;
@@ -56,9 +58,12 @@ export class StatementFailpoints {
   readonly #failing = new Map<string, { readonly until: number; readonly isOnce: boolean }>();
   /** What happens to requests after a commit that they did not ask for. */
   readonly #afterCommit = new WeakMap<Passing, () => Promise<Decision>>();
+  readonly #proxies: readonly StoreProxy[];
+  #strike: StatementStrike | null = null;
   #record: ((passing: Passing) => void) | null = null;
 
   constructor(storeProxies: readonly StoreProxy[], paused: ReadonlySet<number> = new Set()) {
+    this.#proxies = storeProxies;
     this.slow = new SlowStatements(paused);
     this.#watch = new StatementWatch(storeProxies, {
       ownerOf: (values) => this.#names.ownerOf(values),
@@ -105,6 +110,7 @@ export class StatementFailpoints {
   expect(sender: Sender, condition: Condition | null = null): () => void {
     const owner = ownerIn(sender);
     const forget = this.#names.expect(sender);
+    this.#strike?.aimAt(owner, this.habits.get(sender.endpoint)?.places ?? []);
     if (condition === null) return forget;
     this.#count(owner, condition, 1);
     const stop = this.#watch.begin();
@@ -130,14 +136,15 @@ export class StatementFailpoints {
   async statementsOf({ key, reference }: Sender, send: () => Promise<unknown>): Promise<readonly Sighting[]> {
     const seen: Sighting[] = [];
     const names = key === null ? [] : namesOfKey(key);
-    this.#record = ({ owner, name, step: { statement, identity, publishes, isSplitCommit, session } }) => {
+    this.#record = ({ owner, name, step: { statement, identity, publishes, isSplitCommit, session, faults = [] } }) => {
       const ours = this.#names.ownerOf(identity) === null ? "inferred" : "named";
       const whose = owner === null ? "unknown" : owner === (key ?? reference) ? ours : "other";
       const hasKey = mentions(identity, names);
       // A function that is called by itself, such as for a lock, is not known to write.
       const tables = isSplitCommit ? publishes.filter((table) => table !== "*") : publishes;
       const isPublished = tables.length > 0 && statement.kind !== "rollback";
-      seen.push({ name, statement, hasKey, isPublished, isSplitCommit, whose, session });
+      const facts = { database: session.database, faults, isInTransaction: session.isInTransaction };
+      seen.push({ name, statement, hasKey, isPublished, isSplitCommit, whose, session, facts });
     };
     const stop = this.#watch.begin();
     try {
@@ -166,11 +173,25 @@ export class StatementFailpoints {
     };
   }
 
+  readonly atStatement: NonNullable<Controls["atStatement"]> = (fault, number) => {
+    const strike = new StatementStrike(fault, number, this.#proxies);
+    this.#strike = strike;
+    const stop = this.#watch.begin();
+    return async () => {
+      const injection = await strike.end();
+      if (this.#strike === strike) this.#strike = null;
+      stop();
+      return injection;
+    };
+  };
+
   #decide(passing: Passing, position: Position): Promise<Decision> | null {
     const { owner } = passing;
     if (position === "before") this.#record?.(passing);
     const stillToDo = position === "after" ? this.#afterCommit.get(passing) : undefined;
     if (stillToDo !== undefined) return stillToDo();
+    const struck = this.#strike?.decide(passing, position);
+    if (struck) return Promise.resolve(struck);
     if (owner === null) return null;
     // A transaction that failed can always be rolled back.
     const canBeRefused = position === "before" && passing.step.statement.kind !== "rollback";

@@ -1,20 +1,32 @@
-/** The faults of all databases of a target as one set. Any of them may hold the keys, so a fault reaches each that supports it. */
+/**
+ * The faults of all databases of a target as one set. Any of them may hold the keys, so a fault reaches each that supports it,
+ * unless its step names one.
+ */
 import { settleAll } from "../core/settle-all.ts";
 import type { Controls, Cure, DatabaseControls, Injection, StoreControls } from "../model/run/controls.ts";
-import type { RunningServer } from "./server.ts";
+import type { StartedDatabase } from "./databases.ts";
 
-export function controlsOverStores(servers: readonly RunningServer[]): Pick<Controls, "database" | "store"> {
+export function controlsOverStores(
+  started: readonly StartedDatabase[],
+): Pick<Controls, "database" | "store" | "alone"> {
+  const servers = started.map(({ server }) => server);
   const databases = servers.flatMap(({ controls }) => controls ?? []);
   const stores = servers.flatMap(({ store }) => store ?? []);
   const [first] = databases;
   return {
     ...(first && { database: allDatabases(first, databases) }),
     ...(stores.length > 0 && { store: allStores(stores) }),
+    alone: Object.fromEntries(
+      started.map(({ name, server: { controls, store } }) => [
+        name,
+        { ...(controls && { database: controls }), ...(store && { store }) },
+      ]),
+    ),
   };
 }
 
 /**
- * Failing writes and table locks reach only the first database. Exactly one write must fail, and locks in two servers can
+ * Triggers and table locks reach only the first database. Exactly one write must fail, and locks in two servers can
  * deadlock with the target where neither server detects it.
  */
 function allDatabases(first: DatabaseControls, all: readonly DatabaseControls[]): DatabaseControls {

@@ -17,10 +17,12 @@ import { killReplica } from "./kill-replica.ts";
 import { killWorker } from "./kill-worker.ts";
 import { latency } from "./latency.ts";
 import { linkDown } from "./link-down.ts";
+import { atNamedDatabase } from "./one-database.ts";
 import { pauseReplica } from "./pause-replica.ts";
 import { pauseWorker } from "./pause-worker.ts";
 import { processor } from "./processor.ts";
 import { redeploy } from "./redeploy.ts";
+import { replyLost } from "./reply-lost.ts";
 import { resetAfterExecution } from "./reset-after-execution.ts";
 import { resetBeforeArrival } from "./reset-before-arrival.ts";
 import { serializationFailure } from "./serialization-failure.ts";
@@ -56,13 +58,14 @@ const faults: { readonly [Name in FaultStep["fault"]]: Fault<StepOf<Name>> } = {
   "pause-worker": pauseWorker,
   processor,
   "sessions-ended": sessionsEnded,
-  "database-crash": databaseCrash,
+  "database-crash": atNamedDatabase(databaseCrash),
   "serialization-failure": serializationFailure,
   deadlock,
   "statement-timeout": statementTimeout,
-  "store-evicts": storeEvicts,
-  "store-restarts": storeRestarts,
-  "store-fails-over": storeFailsOver,
+  "reply-lost": replyLost,
+  "store-evicts": atNamedDatabase(storeEvicts),
+  "store-restarts": atNamedDatabase(storeRestarts),
+  "store-fails-over": atNamedDatabase(storeFailsOver),
   "write-refused": writeRefused,
   "connections-exhausted": connectionsExhausted,
   undisturbed,

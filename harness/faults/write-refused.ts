@@ -6,6 +6,7 @@
 import type { DatabaseError } from "../model/run/controls.ts";
 import type { StepOf } from "../model/run/fault.ts";
 import { type Fault, healedBy } from "../model/run/injection.ts";
+import { atStatement } from "./at-statement.ts";
 import { databaseControls } from "./database-controls.ts";
 
 const DISK_FULL: DatabaseError = { sqlState: "53100", message: "could not extend file: No space left on device" };
@@ -18,7 +19,8 @@ export const writeRefused: Fault<StepOf<"write-refused">> = {
     return databaseControls(surroundings).readyToFail(DISK_FULL, surroundings.ownWrites);
   },
 
-  async inject({ moment, at }, surroundings) {
+  async inject({ moment, at, statement }, surroundings) {
+    if (statement !== undefined) return atStatement("write-refused", statement, surroundings);
     if (moment === undefined) return { directive: { do: "throw" }, heal: healedBy() };
     // Several of these faults share one preparation, each for its own request.
     const own = at === undefined ? surroundings.ownWrites : undefined;

@@ -8,6 +8,7 @@ export function faultNotes(load: RunningLoad): readonly string[] {
   const { plan, faults, triedFaults, aims, hits, measured, stage } = load;
   if (faults.length === 0) return [];
   const { work, operations, dependencies } = measured.target.file;
+  const databases = Object.keys(stage.running.databases);
   const untried = faults.filter((id) => !triedFaults.has(id));
   const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id) && !isOfJobs(id)) : [];
   const hasJobs =
@@ -36,6 +37,8 @@ export function faultNotes(load: RunningLoad): readonly string[] {
     impossible.length > 0 && `this target does not allow the faults ${impossible.join(", ")}`,
     notAtJobs.length > 0 &&
       `its jobs did not get the faults ${notAtJobs.join(", ")}, because the samples showed no such step: \`idemproof run\` also sees statements`,
+    databases.length > 0 &&
+      `a load injects no ${databases.length > 1 ? "fault of one database alone, " : ""}deadlock, serialization failure, or lost reply of Redis: \`idemproof run\` does`,
     dependencies !== undefined &&
       "a load fails no call that a request or a webhook waits for, and throttles no call: `idemproof run` does",
   ];

@@ -4,6 +4,7 @@ import { hasLongLease, LEASE_MS_MAX } from "../model/run/retry-policy.ts";
 import type { Need } from "../model/run/scenario.ts";
 import { everyPlaceAt, noCalls, noFailure, noPlaceAt } from "./failpoints.ts";
 import { both, endpointNeed, need } from "./need.ts";
+import { refusedByProxy } from "./refused-in-turn.ts";
 
 export const PAUSE = need(
   "`start`",
@@ -49,8 +50,11 @@ export const POSTGRES = need(
 );
 
 const DATABASE = need(
-  "`${postgres}`, or SQLite in `${scratch}`",
-  ({ hasDatabase, hasSqlite = false }) => hasDatabase || hasSqlite,
+  "`${postgres}`, SQLite in `${scratch}`, or several databases",
+  (context) =>
+    context.hasDatabase ||
+    !!context.hasSqlite ||
+    context.endpoints.some((one) => refusedByProxy(context, one).length > 0),
   "the target does not use Idemproof's database (${postgres}), or a SQLite file in ${scratch}",
   "no-postgres",
 );

@@ -50,7 +50,8 @@ export function tidied(steps: readonly Step[]): readonly Step[] {
   const operations = new Set(requestsIn(steps).map(({ operation }) => operation));
   const isVain = ({ fault, steps: within }: Extract<Step, { do: "during" }>): boolean => {
     const victim = victimOf(fault);
-    const needsRequest = victim !== undefined || fault.fault === "write-refused" || "link" in fault;
+    const needsRequest =
+      victim !== undefined || fault.fault === "write-refused" || "statement" in fault || "link" in fault;
     return (victim !== undefined && !operations.has(victim)) || (needsRequest && within.length === 0);
   };
   const rest = edited(steps, { step: (step) => (step.do === "during" && isVain(step) ? unwrapped(step) : [step]) });

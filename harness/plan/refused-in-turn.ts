@@ -2,11 +2,18 @@
  * Finds writes that should be atomic but are not. The database refuses the first write or commit of one operation, the
  * second of the next operation, and so on, until an operation makes no more. This finds a record that is stored outside
  * the effect's transaction, without knowing where the transactions begin and end.
+ *
+ * Triggers refuse the writes of one PostgreSQL database or SQLite file. If the target has several databases, the store
+ * proxy refuses the writes of the others, each in one database alone.
  */
 
+import { kindOf } from "../core/placeholder.ts";
 import { requestsIn } from "../model/run/recipe.ts";
 import type { AttemptPlan, Endpoint, PlanContext, Step } from "../model/run/scenario.ts";
+import { atStatements, type NumberedPlace, placesFor } from "./at-statements.ts";
 import { times } from "./attempts.ts";
+
+type During = Extract<Step, { do: "during" }>;
 
 /** Each row that is written counts. A first use rarely makes so many, and the report says if it may make more. */
 const MOMENTS_MAX = 24;
@@ -14,8 +21,10 @@ const MOMENTS_MAX = 24;
 interface Refusals {
   /** Keeps the operation names of several calls distinct. */
   readonly word?: string;
-  /** The operations that get the refusal of one write, one after another. Default: one. */
-  readonly clientsOf?: (attempt: AttemptPlan) => readonly AttemptPlan[];
+  /** The operations that get the refusal of one write, one after another. Default: one. `moment`: only with triggers. */
+  readonly clientsOf?: (attempt: AttemptPlan, moment?: number) => readonly AttemptPlan[];
+  /** Further faults at statements, whose clients retry with the others. */
+  readonly also?: readonly During[];
 }
 
 /**
@@ -23,19 +32,49 @@ interface Refusals {
  * each write that may be refused, and some are never sent.
  */
 export function refusedInTurn(
-  { callers }: PlanContext,
-  { name: endpoint, writesNothing }: Endpoint,
+  context: PlanContext,
+  endpoint: Endpoint,
   retried: (attempts: readonly AttemptPlan[]) => readonly Step[],
-  { word = "refused", clientsOf = (attempt) => [attempt] }: Refusals = {},
+  { word = "refused", clientsOf = (attempt) => [attempt], also = [] }: Refusals = {},
 ): readonly Step[] {
+  const { name, writesNothing } = endpoint;
   if (writesNothing) return [];
-  const injections = times(MOMENTS_MAX, (moment) =>
-    clientsOf({ operation: `${endpoint}: ${word} at moment ${moment}`, endpoint, caller: callers[0] }).map((plan) => ({
-      do: "during" as const,
-      fault: { fault: "write-refused" as const, moment, isLastTried: moment === MOMENTS_MAX },
-      steps: [{ do: "send" as const, attempts: [plan] }],
-    })),
+  const byTriggers = times(usesTriggers(context, endpoint) ? MOMENTS_MAX : 0, (moment) =>
+    clientsOf(
+      { operation: `${name}: ${word} at moment ${moment}`, endpoint: name, caller: context.callers[0] },
+      moment,
+    ).map(
+      (plan): During => ({
+        do: "during",
+        fault: { fault: "write-refused", moment, isLastTried: moment === MOMENTS_MAX },
+        steps: [{ do: "send", attempts: [plan] }],
+      }),
+    ),
   ).flat();
-  const retries = retried(requestsIn(injections));
-  return [{ do: "while-fired", injections, inTime: retries }, ...retries];
+  const byProxy = atStatements(context, endpoint, "write-refused", refusedByProxy(context, endpoint), {
+    word,
+    clientsOf,
+  });
+  const rounds = [byTriggers, [...byProxy, ...also]].filter((injections) => injections.length > 0);
+  if (rounds.length === 0) return [];
+  const retries = retried(requestsIn(rounds.flat()));
+  return [...rounds.map((injections): Step => ({ do: "while-fired", injections, inTime: retries })), ...retries];
+}
+
+/** The writes of a target with several databases that no trigger refuses. */
+export function refusedByProxy(context: PlanContext, endpoint: Endpoint): readonly NumberedPlace[] {
+  const { databases = [], hasSqlite = false } = context;
+  if (databases.length + Number(hasSqlite) < 2) return [];
+  const hasTriggers = usesTriggers(context, endpoint);
+  return placesFor(endpoint, "write-refused").filter(({ database }) => !hasTriggers || kindOf(database) !== "postgres");
+}
+
+/** With two SQL databases, a request may never write to the one with the triggers. */
+export function usesTriggers(
+  { hasDatabase, hasSqlite = false, databases = [] }: PlanContext,
+  endpoint: Endpoint,
+): boolean {
+  const isSql = (name: string): boolean => kindOf(name) !== "redis";
+  const isSeen = placesFor(endpoint, "write-refused").some(({ database }) => isSql(database));
+  return hasSqlite || (hasDatabase && !(isSeen && databases.filter(isSql).length > 1));
 }

@@ -75,12 +75,14 @@ function dealt(sequences: readonly Sequence[], laneCount: number): readonly (rea
 
 /** A stored sequence can outlive a part of its target. Without its fault it would pass, and prove nothing. */
 function lacksOf({ endpoints, replicas, links }: PlanContext, { endpoint, steps }: Sequence): readonly string[] {
-  const phases = endpoints.find(({ name }) => name === endpoint)?.phases;
+  const { phases, statements = [] } = endpoints.find(({ name }) => name === endpoint) ?? {};
   if (phases === undefined) return [`the operation ${endpoint}`];
   return steps.flatMap((step) => {
     const fault = faultOf(step);
     if (fault && "phase" in fault && !phases.includes(fault.phase)) return [`the phase ${fault.phase}`];
     if (fault?.kind === "lose-response" && links.client !== "there") return ["Toxiproxy"];
+    if (fault?.kind === "at-statement" && !statements[fault.number - 1]?.faults.includes(fault.fault))
+      return [`statement ${fault.number}`];
     const used = "replica" in step ? [step] : requestsOf(step);
     return used.filter(({ replica }) => replica >= replicas).map(({ replica }) => `replica ${replica}`);
   });

@@ -2,7 +2,10 @@
 import { hasLongLease, LEASE_MS_MAX } from "../model/run/retry-policy.ts";
 import type { Endpoint, PlanContext } from "../model/run/scenario.ts";
 import { CALL_FAULTS, type SequenceFault, type SequenceRequest } from "../model/run/sequence.ts";
+import type { StatementFault } from "../model/run/statement-fault.ts";
+import { placesFor } from "./at-statements.ts";
 import { times } from "./attempts.ts";
+import { refusedByProxy, usesTriggers } from "./refused-in-turn.ts";
 
 /** Faults of one kind. */
 export type Family = readonly SequenceFault[];
@@ -47,23 +50,39 @@ export function ownFaults({ contract, hasProcessor }: PlanContext, endpoint: End
 }
 
 /** Faults that would affect other sequences. */
-export function sharedFaults({ canKill, hasDatabase, links }: PlanContext, endpoint: Endpoint): readonly Family[] {
+export function sharedFaults(context: PlanContext, endpoint: Endpoint): readonly Family[] {
+  const { canKill, links } = context;
+  const atStatements = (fault: StatementFault, places = placesFor(endpoint, fault)): Family =>
+    places.map(({ number }) => ({ kind: "at-statement", fault, number }));
   const families: Family[] = [
     ...(canKill ? atPhases(endpoint, "kill", "kill") : []),
     canKill && endpoint.phases.length === 0 ? momentsOf(endpoint).map((ms) => ({ kind: "kill-after", ms })) : [],
-    hasDatabase && !endpoint.writesNothing ? times(WRITES_MAX, (number) => ({ kind: "refuse-write", number })) : [],
+    context.hasDatabase && usesTriggers(context, endpoint) && !endpoint.writesNothing
+      ? times(WRITES_MAX, (number) => ({ kind: "refuse-write", number }))
+      : [],
     links.client === "there" && endpoint.delivery !== "queue" ? [{ kind: "lose-response" }] : [],
+    atStatements("write-refused", refusedByProxy(context, endpoint)),
+    [...atStatements("deadlock"), ...atStatements("serialization-failure")],
+    atStatements("reply-lost"),
   ];
   return families.filter((family) => family.length > 0);
 }
 
 /** What a pass of this target does not cover, with the key that would add it. */
-export function leftOutOf({ canKill, contract, endpoints, links }: PlanContext): readonly string[] {
+export function leftOutOf({
+  canKill,
+  canCrashDatabase,
+  canRestartStore,
+  contract,
+  endpoints,
+  links,
+}: PlanContext): readonly string[] {
   const unseen = endpoints.filter(({ phases }) => phases.length === 0).map(({ name }) => name);
   return [
     ...(canKill ? [] : ["kills and restarts (start)"]),
     ...(unseen.length > 0 ? [`faults at the statements of ${unseen.join(", ")} (name its store in start.env)`] : []),
     ...(unseen.length > 0 && links.client !== "there" ? ["lost responses"] : []),
+    ...(canCrashDatabase || canRestartStore ? ["crashes and evictions of stores (`idemproof run` has them)"] : []),
     ...(hasLongLease(contract) ? [`ends of leases (contract.leaseMs of at most ${LEASE_MS_MAX})`] : []),
   ];
 }

@@ -90,6 +90,8 @@ function faultSteps(lane: Lane, request: SequenceRequest, fault: SequenceFault, 
       const refusal: FaultStep = { fault: "write-refused", moment: fault.number, isLastTried: false };
       return [during(refusal, send(attempt), wait(SLOW_MS)), ...rest];
     }
+    case "at-statement":
+      return [during({ fault: fault.fault, statement: fault.number }, send(attempt)), ...rest];
     case "call": {
       const call: FaultStep = {
         fault: "processor",

@@ -2,6 +2,7 @@
 import type { FaultStep } from "../model/run/fault.ts";
 import type { AttemptPlan, PlanContext, Step } from "../model/run/scenario.ts";
 import { numbered, slowly, started } from "./attempts.ts";
+import { atEachDatabase } from "./each-database.ts";
 import { need } from "./need.ts";
 import { slowEndpoint } from "./slow-endpoint.ts";
 
@@ -11,25 +12,29 @@ export const needsEffectsElsewhere = need(
   "Redis holds all effects, so it must lose no key: give it persistence and `maxmemory-policy noeviction`",
 );
 
-export function storeFaultSteps(context: PlanContext, fault: FaultStep): readonly Step[] {
-  const { completed, running, begin } = operationsOf(context);
-  return [
-    { do: "persist", attempts: completed },
-    ...begin,
-    { do: "during", fault, steps: [] },
-    ...askedAgain([...completed, ...running]),
-  ];
+export function storeFaultSteps(context: PlanContext, step: FaultStep): readonly Step[] {
+  return atEachDatabase(context, step, (fault, mark) => {
+    const { completed, running, begin } = operationsOf(context, mark);
+    return [
+      { do: "persist", attempts: completed },
+      ...begin,
+      { do: "during", fault, steps: [] },
+      ...askedAgain([...completed, ...running]),
+    ];
+  });
 }
 
 /** The same for a failover, which happens when the fault is healed. Writes during the fault are lost. */
-export function failoverSteps(context: PlanContext, fault: FaultStep): readonly Step[] {
-  const { completed, running, begin } = operationsOf(context);
-  const late = completed.map((attempt) => ({ ...attempt, operation: `late-${attempt.operation}` }));
-  return [
-    { do: "persist", attempts: completed },
-    { do: "during", fault, steps: [{ do: "persist", attempts: late }, ...begin] },
-    ...askedAgain([...completed, ...late, ...running]),
-  ];
+export function failoverSteps(context: PlanContext, step: FaultStep): readonly Step[] {
+  return atEachDatabase(context, step, (fault, mark) => {
+    const { completed, running, begin } = operationsOf(context, mark);
+    const late = completed.map((attempt) => ({ ...attempt, operation: `late-${attempt.operation}` }));
+    return [
+      { do: "persist", attempts: completed },
+      { do: "during", fault, steps: [{ do: "persist", attempts: late }, ...begin] },
+      ...askedAgain([...completed, ...late, ...running]),
+    ];
+  });
 }
 
 interface Operations {
@@ -39,13 +44,15 @@ interface Operations {
   readonly begin: readonly Step[];
 }
 
-function operationsOf(context: PlanContext): Operations {
+function operationsOf(context: PlanContext, mark: string): Operations {
   const { callers, endpoints, samples } = context;
   const caller = callers[0];
-  const completed = endpoints.flatMap(({ name }) => numbered(samples, { operation: name, endpoint: name, caller }));
+  const completed = endpoints.flatMap(({ name }) =>
+    numbered(samples, { operation: `${name}${mark}`, endpoint: name, caller }),
+  );
   const slow = slowEndpoint(context);
   if (slow === null) return { completed, running: [], begin: [] };
-  const running: readonly AttemptPlan[] = [{ operation: "at-work", endpoint: slow.name, caller }];
+  const running: readonly AttemptPlan[] = [{ operation: `at-work${mark}`, endpoint: slow.name, caller }];
   return { completed, running, begin: [...started(slowly(running)), { do: "wait", ms: Math.ceil(slow.slowMs / 2) }] };
 }
 

@@ -1,5 +1,6 @@
 /** A planned fault as a clause, such as "it gets an error after the commit". */
 import type { FaultStep, ProcessorBehaviour } from "../model/run/fault.ts";
+import { statementClause } from "../model/run/fault-name.ts";
 import { isPhaseOfWork } from "../model/run/work.ts";
 import { faultWords } from "./fault-words.ts";
 import { CALLS, PHASES } from "./sequence-words.ts";
@@ -40,6 +41,8 @@ const WORDS: Readonly<Record<string, string>> = {
 /** `struck`: the statement that the fault hit in a trial. It replaces the number of the step. */
 export function faultClause(fault: FaultStep, struck?: string): string {
   const phase = fault.at?.phase;
+  if (fault.statement !== undefined) return statementClause(fault.fault, struck ?? `statement ${fault.statement}`);
+  if (fault.database !== undefined) return whatOf(fault).replace(/^the (store|database)/, `only ${fault.database}`);
   if (struck !== undefined && fault.fault === "write-refused") return `the database refuses ${struck}`;
   if (struck !== undefined && fault.fault === "commit-refused")
     return `the store refuses ${struck.replace(/^before /, "")}`;

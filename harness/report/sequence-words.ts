@@ -1,5 +1,7 @@
 /** The steps of a generated sequence, in words. */
+
 import { grouped } from "../core/grouped.ts";
+import { statementClause } from "../model/run/fault-name.ts";
 import type { Sequence, SequenceFault, SequenceRequest, SequenceStep } from "../model/run/sequence.ts";
 
 export const PHASES: Readonly<Record<string, string>> = {
@@ -81,6 +83,8 @@ function faultWords(fault: SequenceFault): string {
       return "the response is lost";
     case "refuse-write":
       return `the database refuses write or commit number ${fault.number}`;
+    case "at-statement":
+      return statementClause(fault.fault, `statement ${fault.number}`);
     case "call":
       return `the provider ${CALLS[fault.behaviour]}`;
   }

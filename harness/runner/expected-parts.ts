@@ -1,6 +1,7 @@
 /** The environment as a run would start it for a target file. Plans only check which parts it has. */
 
 import { WITHOUT_TOXIPROXY } from "../environment/network.ts";
+import type { Habits } from "../environment/own-statements.ts";
 import { linkedDatabase } from "../environment/routes.ts";
 import { alreadyRunning } from "../environment/running-target.ts";
 import { databasesOf, hasDependencies, namesInStart } from "../environment/servers.ts";
@@ -8,17 +9,17 @@ import { skewedClock } from "../environment/skewed-clock.ts";
 import { sqliteFileOf } from "../environment/sqlite-file.ts";
 import { type Database, databasesIn } from "../environment/store.ts";
 import type { Controls } from "../model/run/controls.ts";
+import type { LearnedPlace } from "../model/run/statement-fault.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import { STORES } from "../stores/list.ts";
 import { usualCallPlan } from "./call-facts.ts";
 import type { EnvironmentParts } from "./plan-context.ts";
 
 /** A run learns this from the statements of a request. Here it is what most services show. */
-const USUAL_STATEMENTS: EnvironmentParts["statements"] = {
+const USUAL_STATEMENTS = {
   phasesOf: () => ["before-claim", "claimed", "before-effect", "before-commit", "committed", "replaying"],
   slowMsOf: () => 250,
   canFail: () => true,
-  habits: new Map(),
 };
 
 export function expectedParts(file: TargetFile): EnvironmentParts {
@@ -39,7 +40,7 @@ export function expectedParts(file: TargetFile): EnvironmentParts {
     databases,
     storeProxies: isProxied ? urls : [],
     failpoints: names.has("failpoints") ? {} : null,
-    statements: isProxied ? USUAL_STATEMENTS : null,
+    statements: isProxied ? { ...USUAL_STATEMENTS, habits: usualHabits(file, stores) } : null,
     links: {
       client: link,
       database: linkedDatabase(stores) === null ? "absent" : link,
@@ -48,6 +49,16 @@ export function expectedParts(file: TargetFile): EnvironmentParts {
     ...(hasDependencies(file) && { dependencies: { plans: { of: () => usualCallPlan(file) } } }),
     controls: expectedControls(file, stores),
   };
+}
+
+/** Each request writes once to each database. */
+function usualHabits({ operations }: TargetFile, databases: readonly Database[]): Map<string, Habits> {
+  const places = databases.map(({ name, store }, transaction): LearnedPlace => {
+    const faults = ["write-refused", store.faults.store?.includes("evict") ? "reply-lost" : "deadlock"] as const;
+    return { database: name, faults, transaction, isOwn: true, name: "", pass: 1 };
+  });
+  const habits = { tables: null, unrecognised: null, readsTables: true, places };
+  return new Map(Object.keys(operations).map((name) => [name, habits]));
 }
 
 function expectedControls(file: TargetFile, databases: readonly Database[]): Controls {
@@ -63,6 +74,15 @@ function expectedControls(file: TargetFile, databases: readonly Database[]): Con
     ...(database.length === 0 &&
       sqliteFileOf(file) && { sqlite: placeholders(["learnWrites", "chooseWrite", "failOnce"]) }),
     ...(store.length > 0 && { store: placeholders(store) }),
+    alone: Object.fromEntries(
+      databases.map(({ name, store: { faults } }) => [
+        name,
+        {
+          ...(faults.database && { database: placeholders(faults.database) }),
+          ...(faults.store && { store: placeholders(faults.store) }),
+        },
+      ]),
+    ),
   };
 }
 

@@ -7,6 +7,7 @@ import type { CallPlans } from "../environment/dependencies/call-plans.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { StatementFailpoints } from "../environment/statement-failpoints.ts";
 import type { Workers } from "../environment/work/workers.ts";
+import type { Controls } from "../model/run/controls.ts";
 import type { Barrier } from "../model/run/event.ts";
 import { FLOOR_MS_MAX, type InterleavingLimits } from "../model/run/interleaving.ts";
 import type { LoadLimits } from "../model/run/load.ts";
@@ -88,6 +89,13 @@ export function planContextOf(
     hasDatabase: running.controls.database !== undefined,
     hasSqlite: running.controls.sqlite !== undefined,
     canCrashDatabase: running.controls.database?.crash !== undefined,
+    databases: Object.keys(running.databases),
+    canHit: {
+      "database-crash": namesWith(running.controls, ({ database }) => database?.crash),
+      "store-restarts": namesWith(running.controls, ({ store }) => store?.restart),
+      "store-evicts": namesWith(running.controls, ({ store }) => store?.evict),
+      "store-fails-over": namesWith(running.controls, ({ store }) => store?.fallBehind),
+    },
     canRestartStore: running.controls.store !== undefined,
     canEvict: running.controls.store?.evict !== undefined,
     canFailOver: running.controls.store?.fallBehind !== undefined,
@@ -122,6 +130,10 @@ export function planContextOf(
     contract,
     ...(target.isRelated && { groups: groupOutlinesOf(file).map(({ kind }) => kind) }),
   };
+}
+
+function namesWith({ alone = {} }: Controls, control: (one: Controls) => unknown): readonly string[] {
+  return Object.entries(alone).flatMap(([name, one]) => (control(one) === undefined ? [] : name));
 }
 
 function wayOf({ deliveries }: Target["file"], name: string): Endpoint["delivery"] {
@@ -203,6 +215,7 @@ function endpointOf(
         : failpoints === null
           ? []
           : operation.failpoints.phases,
+    statements: statements?.habits.get(name)?.places,
     isDownstream: operation.downstream,
     work: workers?.workOf(name),
   };

@@ -2,6 +2,7 @@
  * What a session needs to know of a store's protocol. The session decides what is held, and the dialect reads and
  * writes the bytes.
  */
+import type { Refusal, StatementFault } from "../model/run/statement-fault.ts";
 import type { StepResult } from "./held-session.ts";
 import type { Statement } from "./statement.ts";
 import type { Wire } from "./wire.ts";
@@ -11,6 +12,8 @@ export interface Part {
   readonly statement: Statement;
   /** Its text with its values. */
   readonly identity: string;
+  /** What the real store can do to it. Default: nothing. */
+  readonly faults?: readonly StatementFault[];
   /** Tables or keys that it would change for others at once, with no commit as a step of its own. */
   publishes(): readonly string[];
   /** Resolves when the store has responded. A write outside of a transaction stays uncommitted. */
@@ -25,8 +28,8 @@ export interface Command extends Part {
   pass(onResult?: (result: StepResult) => void): void;
   /** What the scheduler executes instead, such as the first part of a batch, which sets `nextPart`. Null: the command itself. */
   split?(): Part | null;
-  /** The client gets an error instead. A refused commit ends its transaction. */
-  refuse(): Promise<StepResult>;
+  /** The client gets an error instead. A refused commit ends its transaction. Default: there is no space left. */
+  refuse(refusal?: Refusal): Promise<StepResult>;
 }
 
 export interface Dialect {

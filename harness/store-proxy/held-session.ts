@@ -1,4 +1,5 @@
 /** One connection of a replica to a store, as the scheduler sees it: it holds a step, releases it, and delivers its response. */
+import type { Refusal, StatementFault } from "../model/run/statement-fault.ts";
 import type { Statement } from "./statement.ts";
 
 /** The statement that a session holds. */
@@ -17,6 +18,8 @@ export interface Step {
   readonly whole?: string | undefined;
   /** It can fix what its transaction reads from then on. `by-default`: only if the database is set up that way. */
   readonly snapshot?: "taken" | "by-default" | undefined;
+  /** What the real store can do to it. */
+  readonly faults?: readonly StatementFault[] | undefined;
   /** Since when it is held, on the clock of `performance.now()`. */
   readonly heldAt: number;
 }
@@ -48,8 +51,8 @@ export interface HeldSession {
   readonly isInTransaction: boolean;
   /** Sends the held step to the store. Resolves when the store has responded; the response is kept until `deliver`. */
   release(): Promise<StepResult>;
-  /** The store refuses the held step, as if it had no space left. The error is kept until `deliver`. */
-  refuse(): Promise<StepResult>;
+  /** The store refuses the held step, by default as if it had no space left. The error is kept until `deliver`. */
+  refuse(refusal?: Refusal): Promise<StepResult>;
   /** Gives the client its response. */
   deliver(): void;
   /** Releases everything that is held, and delivers the kept responses. A running step is delivered when it ends. */
@@ -74,6 +77,8 @@ export interface SessionEvents {
   readonly isClosed: () => boolean;
   /** Is each statement of a batch a step of its own? */
   readonly splitsBatches: () => boolean;
+  /** Do the replies to commands that came together go back together, so that a cut loses all of them? */
+  readonly joinsReplies: () => boolean;
   readonly tap: () => StatementTap | undefined;
   readonly onHeld: (step: Step) => void;
   /** `isLost`: the store ended it by itself, as after a long idle time, or the client stopped waiting for a step. */

@@ -4,6 +4,7 @@
  */
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
+import type { Refusal } from "../model/run/statement-fault.ts";
 import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
 import type { HeldSession, SentStatement, SessionEvents, Step, StepResult } from "./held-session.ts";
 import { COMMIT, isEnd, lockedBy } from "./statement.ts";
@@ -87,8 +88,8 @@ export class ProxiedSession implements HeldSession {
     return this.#await(step, this.#some(part ?? whole).execute());
   }
 
-  refuse(): Promise<StepResult> {
-    return this.#await(this.#some(this.#held), this.#some(this.#takeHeld()).refuse());
+  refuse(refusal?: Refusal): Promise<StepResult> {
+    return this.#await(this.#some(this.#held), this.#some(this.#takeHeld()).refuse(refusal));
   }
 
   /** Gives the client its response. If the proxy has split the command, it holds the next part instead. */
@@ -136,10 +137,13 @@ export class ProxiedSession implements HeldSession {
   }
 
   #clientSent(bytes: Buffer): void {
+    const sent: Command[] = [];
     for (const command of this.#dialect.clientSent(bytes)) {
+      sent.push(command);
       this.#waiting.push(command);
       this.#advance();
     }
+    if (this.#events.joinsReplies() && isPipeline(sent)) this.#wire.join();
   }
 
   #storeSent(bytes: Buffer): void {
@@ -159,13 +163,17 @@ export class ProxiedSession implements HeldSession {
   #advance(): void {
     while (this.#held === null && !this.#wire.isKeeping && !this.#isEnded) {
       const [next] = this.#waiting;
-      if (next === undefined) return;
+      if (next === undefined) {
+        if (this.#dialect.isQuiet) this.#wire.sendJoined();
+        return;
+      }
       const isDecision = this.#isDecision(next);
       if (isDecision && this.#events.isClosed()) {
         if (this.#dialect.isQuiet) this.#holdPart((this.#events.splitsBatches() && next.split?.()) || next, false);
         return;
       }
       this.#waiting.shift();
+      if (next.statement.waitsInStore) this.#wire.sendJoined();
       if (isDecision) this.#lock(next);
       next.pass(this.#events.tap()?.sent(this, next));
     }
@@ -185,11 +193,20 @@ export class ProxiedSession implements HeldSession {
   }
 
   #holdPart(part: Part, isPart: boolean): void {
-    const { statement, identity } = part;
+    const { statement, identity, faults } = part;
     const publishes = isEnd(statement) ? [...this.#locked, ...lockedBy(statement)] : part.publishes();
     const snapshot = this.#snapshotOf(part);
     this.#heldPart = part;
-    this.#hold({ statement, identity, publishes, isSplitCommit: false, isPart, snapshot, whole: part.whole?.() });
+    this.#hold({
+      statement,
+      identity,
+      publishes,
+      isSplitCommit: false,
+      isPart,
+      snapshot,
+      faults,
+      whole: part.whole?.(),
+    });
   }
 
   #snapshotOf({ statement }: Part): Step["snapshot"] {
@@ -240,4 +257,10 @@ export class ProxiedSession implements HeldSession {
       });
     });
   }
+}
+
+/** Redis executes such commands in one go and replies in one packet. A client that lacks all replies sends all again. */
+function isPipeline(sent: readonly Command[]): boolean {
+  const losesReply = sent.some(({ faults }) => faults?.includes("reply-lost"));
+  return sent.length > 1 && losesReply && !sent.some(({ statement }) => statement.waitsInStore);
 }

@@ -3,6 +3,7 @@
  * name are at the same position in an operation, no matter which request sends them.
  */
 
+import type { Refusal } from "../model/run/statement-fault.ts";
 import type { HeldSession, Step, StepResult } from "./held-session.ts";
 import type { StoreProxy } from "./store-proxy.ts";
 
@@ -18,8 +19,8 @@ export interface Passing {
 
 export type Position = "before" | "after";
 
-/** What happens to a statement, or to its response. */
-export type Decision = "go" | "cut" | "refuse";
+/** What happens to a statement, or to its response. `refuse` is the same as `write-refused`. */
+export type Decision = "go" | "cut" | "refuse" | Refusal;
 
 export interface WatchHooks {
   /** The request whose key or marker is among these values. */
@@ -76,7 +77,9 @@ export class StatementWatch {
       session.cut();
       return;
     }
-    const result = await (decision === "refuse" ? session.refuse() : session.release());
+    const result = await (decision === "go"
+      ? session.release()
+      : session.refuse(decision === "refuse" ? undefined : decision));
     if (!result.hasFailed) {
       // What was executed can no longer be refused.
       const after = (await this.#hooks.decide(passing, "after", result)) ?? "go";

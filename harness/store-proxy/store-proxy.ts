@@ -11,6 +11,8 @@ import type { Statement } from "./statement.ts";
 export class StoreProxy implements AsyncDisposable {
   /** Set while a trace is recorded. */
   tap: StatementTap | undefined;
+  /** Set while a reply is to be lost. */
+  joinsReplies = false;
   readonly #listeners: Server[] = [];
   readonly #sessions = new Set<HeldSession>();
   /** Statements that the replica sends by itself, such as a cleanup on a timer. A closed proxy does not hold them. */
@@ -35,6 +37,7 @@ export class StoreProxy implements AsyncDisposable {
         isBackground: (statement, identity) => this.#isBackground(statement, identity),
         isClosed: () => this.#isClosed,
         splitsBatches: () => this.#splitsBatches,
+        joinsReplies: () => this.joinsReplies,
         tap: () => this.tap,
         onHeld: (step) => {
           this.#watcher?.(step);

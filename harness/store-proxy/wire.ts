@@ -25,6 +25,8 @@ export class Wire {
   readonly #options: WireOptions;
   /** Null: responses pass at once. */
   #kept: Buffer[] | null = null;
+  /** Responses that have passed, and wait for the rest of their pipeline. */
+  #joined: Buffer[] | null = null;
 
   constructor(client: Socket, upstream: Upstream, options: WireOptions) {
     const { clientSent, storeSent, ended } = options;
@@ -70,7 +72,7 @@ export class Wire {
   }
 
   toClient(bytes: Buffer): void {
-    if (this.#kept === null) this.#client.write(bytes);
+    if (this.#kept === null) this.#write(bytes);
     else this.#kept.push(bytes);
   }
 
@@ -87,7 +89,18 @@ export class Wire {
   flush(): void {
     const kept = this.takeKept();
     this.#kept = null;
-    if (kept.length > 0) this.#client.write(Buffer.concat(kept));
+    if (kept.length > 0) this.#write(Buffer.concat(kept));
+  }
+
+  /** The client gets no response until `sendJoined`. */
+  join(): void {
+    this.#joined ??= [];
+  }
+
+  sendJoined(): void {
+    const joined = this.#joined ?? [];
+    this.#joined = null;
+    if (joined.length > 0) this.#client.write(Buffer.concat(joined));
   }
 
   /** What was kept back is lost. */
@@ -96,5 +109,10 @@ export class Wire {
     this.#client.uncork();
     this.#client.destroy();
     this.#store.destroy();
+  }
+
+  #write(bytes: Buffer): void {
+    if (this.#joined === null) this.#client.write(bytes);
+    else this.#joined.push(bytes);
   }
 }

@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { during } from "../dev/testing/fault-tests.ts";
 import { misbehaving, writeTargetFolder } from "../dev/testing/target-folder.ts";
 import { Environment } from "../environment/environment.ts";
 import { expectedParts } from "../runner/expected-parts.ts";
@@ -30,6 +31,8 @@ test("each Redis of a target evicts and restarts, as a dry run expects", { tags:
   const askBoth = (...commands: string[]) => Promise.all(Object.values(databases).map((url) => ask(url, commands)));
   const sizes = async () => (await askBoth("DBSIZE")).map((text) => Number.parseInt(text.slice(1), 10));
   await askBoth("SET kept 1", "SET expiring 1 EX 600");
+  const alone = await during({ fault: "store-evicts", database: "redis.b" }, { controls }, () => undefined);
+  expect([alone.place, await sizes()]).toEqual(["1 keys, only in redis.b", [2, 1]]);
   await controls.store?.evict?.();
   expect(await sizes()).toEqual([1, 1]);
   expect(await controls.store?.evict?.()).toEqual({ hasFired: false, impossible: expect.stringContaining("no key") });
@@ -48,6 +51,8 @@ test("each PostgreSQL of a target crashes, and is ready after the recovery", asy
       }),
     );
   expect(await countBoth("create unlogged table lost as select 1 as one")).toEqual([1, 1]);
+  await during({ fault: "database-crash", database: "postgres.b" }, { controls }, () => undefined);
+  await expect.poll(() => countBoth("select from lost"), { timeout: 30_000 }).toEqual([1, 0]);
   const recovered = await controls.database?.crash?.();
   await recovered?.();
   expect(await countBoth("select from lost")).toEqual([0, 0]);

@@ -155,6 +155,21 @@ test.each(zooFiles.filter(({ id }) => id in OF_STORES))(
   },
 );
 
+/** Their defects show under the faults that the store proxy injects at statements. */
+const OF_STATEMENTS: Readonly<Record<string, string>> = {
+  "redis-write-resent": "redis-wallet",
+  "second-database-skipped": "two-databases",
+  "statement-retried-alone": "deadlock-retry",
+};
+
+test.each(Object.entries(OF_STATEMENTS))(
+  "the file of %s differs from that of %s only in its name",
+  async (id, twin) => {
+    const correct = (await readTarget(join(TARGETS, "stores", twin))).file;
+    expect((await readTarget(join(TARGETS, "zoo", id))).file).toEqual({ ...correct, name: id });
+  },
+);
+
 /** The example of each target with a job, and the process that has its defect. */
 const OF_JOBS: Readonly<Record<string, readonly [example: string, process: string]>> = {
   "consumer-without-inbox": ["kafka", "consumer"],
@@ -217,6 +232,7 @@ test.each(
       !isKeyless(one) &&
       !hasDependencies(one) &&
       !(one.id in OF_STORES) &&
+      !(one.id in OF_STATEMENTS) &&
       !(one.id in OF_JOBS) &&
       one.id !== "claim-lasts-a-day" &&
       !FOR_FUZZ.includes(one.id),

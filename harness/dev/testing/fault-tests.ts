@@ -3,9 +3,10 @@ import { inject, prepare } from "../../faults/list.ts";
 import type { Controls, Injection } from "../../model/run/controls.ts";
 import type { DatabaseFault, FaultStep, NetworkFault } from "../../model/run/fault.ts";
 import type { Injected } from "../../model/run/injection.ts";
+import type { StatementFault } from "../../model/run/statement-fault.ts";
 
 export type StoreFault = DatabaseFault | "write-refused" | "store-evicts" | "store-restarts" | "store-fails-over";
-export type ProcessFault = Exclude<FaultStep["fault"], StoreFault | NetworkFault>;
+export type ProcessFault = Exclude<FaultStep["fault"], StoreFault | StatementFault | NetworkFault>;
 
 /** Prepares and injects a fault, does `meanwhile`, and heals it. Returns whether the fault says that it has fired. */
 export async function during(

@@ -218,5 +218,18 @@ export const poorerTargets = {
   noFailingHandler: withEndpoints({ canFail: false }),
   noFields: withEndpoints({ fields: [], variations: [], pairs: 0 }),
   noInvalidPayload: withEndpoints({ hasInvalid: false }),
+  severalStores: {
+    ...withEndpoints({
+      statements: [
+        { database: "redis.keys", faults: ["write-refused", "reply-lost"], transaction: 0, isOwn: true },
+        { database: "postgres", faults: ["write-refused", "deadlock"], transaction: 1, isOwn: true },
+        { database: "postgres", faults: ["write-refused", "deadlock"], transaction: 1, isOwn: true },
+        { database: "postgres", faults: ["write-refused", "serialization-failure"], transaction: 1, isOwn: true },
+        { database: "redis.sums", faults: ["write-refused", "reply-lost"], transaction: 4, isOwn: false },
+      ],
+    }),
+    databases: ["postgres", "redis.keys", "redis.sums"],
+    canHit: { "store-evicts": ["redis.keys", "redis.sums"], "store-restarts": ["redis.keys", "redis.sums"] },
+  },
   silentContract: { ...richTarget, contract: ietf07 },
 } satisfies Readonly<Record<string, TargetFacts>>;

@@ -161,6 +161,7 @@ function phasesOf({ phases, calls = [] }: Endpoint): readonly string[] {
 
 function canInject(step: FaultStep, facts: TargetFacts): boolean {
   if ((step.replica ?? 0) >= facts.replicas) return false;
+  if (step.statement !== undefined) return facts.endpoints.some(({ statements }) => statements !== undefined);
   if ("link" in step) return facts.links[step.link] === "there";
   switch (step.fault) {
     case "pause-replica":

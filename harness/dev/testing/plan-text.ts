@@ -112,6 +112,8 @@ function faultText(step: FaultStep): string {
     step.fault,
     "ms" in step && `${step.ms} ms`,
     "moment" in step && `moment ${step.moment}`,
+    step.statement !== undefined && `at statement ${step.statement}`,
+    step.database !== undefined && `at ${step.database}`,
     "link" in step && `on the ${step.link} link`,
     behaviours.map((one) => ("ms" in one ? `${one.do} ${one.ms} ms` : one.do)).join(", then "),
     step.replica !== undefined && `on replica ${step.replica}`,

@@ -27,11 +27,13 @@ export function fromTotals(history: History, use: ReferenceUse): readonly Tally[
       const found = columns[site] ?? "";
       const count = isSameTotal(found, expected) ? 1 : isNothing(found) ? 0 : use.requests + 1;
       // Without a retry or a fault, another total shows that the query is wrong.
+      const isTouched = attempts.some((one) => faultReach(history).lastTouching(one) !== null);
       const isProof =
         count === 1 ||
         (attempts.length > 1 && (isKnown || count === 0)) ||
-        (count === 0 &&
-          attempts.some((one) => isRejected(history, one) || faultReach(history).lastTouching(one) !== null));
+        (count === 0 && (isTouched || attempts.some((one) => isRejected(history, one)))) ||
+        // The service, or a library in it, has repeated the write by itself.
+        (isTouched && isKnown && isSameTotal(found, String(2 * Number(expected))));
       const amounts = { what: site, expected, found: found || "none" };
       return {
         source: "total",

@@ -3,6 +3,7 @@
  * it needs.
  */
 import type { LinkName, ProcessorBehaviour } from "./fault.ts";
+import type { StatementFault } from "./statement-fault.ts";
 import type { Toxic } from "./toxic.ts";
 
 export interface Controls {
@@ -37,6 +38,10 @@ export interface Controls {
   readonly sqlite?: SqliteControls;
   /** The store in which a target keeps its keys, where that is not PostgreSQL. */
   readonly store?: StoreControls;
+  /** `database` and `store` reach all databases at once. These reach one, by its name in the target file. */
+  readonly alone?: Readonly<Record<string, Pick<Controls, "database" | "store">>>;
+  /** The next request gets the fault at this one of its operation's statements, from 1. The cure says what it hit. */
+  readonly atStatement?: (fault: StatementFault, statement: number) => () => Promise<Injection>;
 }
 
 /** For the processes beside the replicas, by their names. */

@@ -23,6 +23,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   "write-refused": "a write that the database refuses",
   "sessions-ended": "the end of all database sessions",
   "database-crash": "a crash of the database",
+  "reply-lost": "a lost reply of Redis",
   "store-evicts": "an eviction of keys from the store",
   "store-restarts": "a restart of the store",
   "store-fails-over": "a failover of the store",
@@ -41,6 +42,12 @@ const FAULTS: Readonly<Record<string, string>> = {
   "black-hole-answer": "a lost response",
   "link-down": "a connection that is down",
 };
+
+/** Such as "`insert into orders` in mysql ends in a deadlock". */
+export function statementClause(fault: string, place: string): string {
+  if (fault === "write-refused") return `the database refuses ${place}`;
+  return fault === "reply-lost" ? `the reply to ${place} is lost` : `${place} ends in ${faultName(fault)}`;
+}
 
 export function faultName(id: string): string {
   return FAULTS[id] ?? `the fault ${id}`;

@@ -75,6 +75,7 @@ export const FAULT_NATURES: Readonly<Record<FaultName, FaultNature>> = {
   deadlock: DATABASE,
   "statement-timeout": DATABASE,
   "connections-exhausted": DATABASE,
+  "reply-lost": { ...DATABASE, cutsConnections: true },
   "store-evicts": DATABASE,
   "store-restarts": { ...DATABASE, cutsConnections: true },
   "store-fails-over": { ...DATABASE, cutsConnections: true },

@@ -117,6 +117,8 @@ export type FaultStep = (
    */
   | { readonly fault: "write-refused"; readonly moment?: number; readonly isLastTried?: boolean }
   | { readonly fault: DatabaseFault }
+  /** Redis executes a write, and the connection closes before its reply. */
+  | { readonly fault: "reply-lost"; readonly statement: number }
   /** The store of the keys, such as Redis, removes them early, or is killed and started again. */
   | { readonly fault: "store-evicts" }
   | { readonly fault: "store-restarts" }
@@ -128,6 +130,10 @@ export type FaultStep = (
   readonly replica?: number;
   /** Without a placement the fault fires at once. */
   readonly at?: Placement;
+  /** Only for `STATEMENT_FAULTS`: the store proxy injects it at this one of `Endpoint.statements`, from 1. */
+  readonly statement?: number;
+  /** Only for a crash, a restart, an eviction, or a failover: the one database that it hits. Default: all. */
+  readonly database?: string;
 };
 
 /**

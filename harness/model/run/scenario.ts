@@ -18,6 +18,7 @@ import type { LoadLimits } from "./load.ts";
 import type { CallPoint, CallSite } from "./outbound.ts";
 import type { Batch } from "./sequence.ts";
 import type { Skip } from "./skip-kind.ts";
+import type { StatementPlace } from "./statement-fault.ts";
 import type { GroupSearch, TrialPlan } from "./trial-plan.ts";
 import type { Work } from "./work.ts";
 
@@ -107,6 +108,10 @@ export interface PlanContext extends LoadLimits {
   /** Instead of that, a SQLite file can refuse writes. */
   readonly hasSqlite?: boolean;
   readonly canCrashDatabase: boolean;
+  /** The names of its databases in the target file, such as `postgres.eu`. */
+  readonly databases?: readonly string[];
+  /** The databases that each of these faults can hit alone. */
+  readonly canHit?: Readonly<Partial<Record<FaultStep["fault"], readonly string[]>>>;
   /** The target keeps its keys in a store that the environment started, such as Redis or MySQL. */
   readonly canRestartStore: boolean;
   /** That store removes keys when its memory is full. */
@@ -182,6 +187,8 @@ export interface Endpoint {
   readonly hasLarge: boolean;
   /** Phases at which faults can be placed, in order. */
   readonly phases: readonly string[];
+  /** The statements of its plain requests at which the store proxy can inject a fault, in order. */
+  readonly statements?: readonly StatementPlace[] | undefined;
   /** It calls the processor or a dependency. */
   readonly isDownstream: boolean;
   /** Its calls to dependencies at which faults can be placed. Left out if there are none. */
@@ -261,7 +268,8 @@ export type Step =
    * Injects faults of one kind, one after another, until one does not fire. The first one must fire. The target decides
    * how many faults that takes, so later steps leave out the rest with `only`. `begun`: operations that were attempted.
    * `unanswered`: those of them without a final response. `inTime`: these steps also run between two faults when the
-   * first operations would soon outlive their retention, after which a retry proves nothing.
+   * first operations would soon outlive their retention, after which a retry proves nothing. Faults with a `statement`
+   * are known in advance, so all of them are injected, and each must fire unless it has `mayMiss`.
    */
   | { readonly do: "while-fired"; readonly injections: readonly During[]; readonly inTime?: readonly Step[] }
   /** `sinceFault`: the time counts from the last injection, so that the steps since then are a part of it. */

@@ -1,5 +1,6 @@
 /** A generated sequence as data. Histories and reports store it, so a replay needs neither the seed nor the generator. */
 import { z } from "zod";
+import { STATEMENT_FAULTS } from "./statement-fault.ts";
 
 /** How a request differs from the plain request with its key. */
 export const VARIANTS = ["plain", "other-payload", "other-caller", "invalid"] as const;
@@ -26,6 +27,7 @@ const fault = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.enum(["abort-after", "kill-after"]), ms }),
   z.strictObject({ kind: z.enum(["handler-fails", "lose-response"]) }),
   z.strictObject({ kind: z.literal("refuse-write"), number: z.int().min(1) }),
+  z.strictObject({ kind: z.literal("at-statement"), fault: z.enum(STATEMENT_FAULTS), number: z.int().min(1) }),
   z.strictObject({ kind: z.literal("call"), behaviour: z.enum(CALL_FAULTS) }),
 ]);
 
@@ -70,7 +72,7 @@ export function faultOf(one: SequenceStep): SequenceFault | undefined {
   return one.do === "send" ? one.fault : undefined;
 }
 
-const SHARED: readonly string[] = ["kill", "restart", "kill-after", "lose-response", "refuse-write"];
+const SHARED: readonly string[] = ["kill", "restart", "kill-after", "lose-response", "refuse-write", "at-statement"];
 
 /** Would this step affect other sequences? */
 export function isShared(one: SequenceStep): boolean {

@@ -22,11 +22,15 @@ const REQUESTS_MAX = 5;
 const FAULTS_MAX = 6;
 /** A worker finishes its job within this time after the last step that names the request. */
 const JOB_MICROS = 200_000;
+const REFUSALS = ["write-refused", "deadlock", "serialization-failure"];
 /** They hit one moment, so their end says nothing. */
 const MOMENTARY = new Set([
   "throw",
   "processor",
   "write-refused",
+  "deadlock",
+  "serialization-failure",
+  "reply-lost",
   "sessions-ended",
   "lost-holder",
   "commit-refused",
@@ -119,7 +123,7 @@ function momentOf({ fault, from, until }: FaultWindow, deeds: readonly Deed[]): 
   const isHit = ({ step }: Deed): boolean =>
     step.type === "call"
       ? fault === "processor" && step.response?.startsWith("2") === false
-      : fault === "write-refused" && "result" in step && step.hasFailed === true && !/duplicate/i.test(step.result);
+      : REFUSALS.includes(fault) && "result" in step && step.hasFailed === true && !/duplicate/i.test(step.result);
   return deeds.find((deed) => deed.step.at >= from && deed.step.at <= until && isHit(deed))?.step.at ?? from;
 }
 

@@ -15,6 +15,7 @@ import {
   withUnnamedStart,
 } from "../../environment/own-statements.ts";
 import type { StatementFailpoints } from "../../environment/statement-failpoints.ts";
+import { placesOf } from "../../environment/statement-places.ts";
 import { stretchedMs } from "../../model/run/load.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import { assumedLeaseMs, isFinal, isToldToWait } from "../../model/run/retry-policy.ts";
@@ -187,7 +188,7 @@ class Lesson {
     const tables =
       effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : await this.#sampledTables();
     this.#uses = {
-      habits: habitsOf(sightings, ofTimers),
+      habits: { ...habitsOf(sightings, ofTimers), places: placesOf(sightings) },
       writes: plainWritesOf(sightings.second.filter(isOwn), tables),
       isCommitLate: [sightings.first, sightings.second].some((one) => leavesEffectOpen(withUnnamedStart(one), tables)),
     };

@@ -1,15 +1,18 @@
 /** Reads from the statements of one fault-free request which of its writes commit together. */
 
+import type { Sighting } from "../../environment/own-statements.ts";
 import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { SeenStatement } from "../../store-proxy/moments.ts";
+
+type Seen = SeenStatement & Pick<Sighting, "facts">;
 
 /** Enough to recognise a statement. */
 const TEXT_CHARACTERS = 120;
 
 /** In the order of their commits. Empty if the statements do not show which commit belongs to which write. */
-export function plainWritesOf(seen: readonly SeenStatement[], effectTables: readonly string[]): readonly PlainWrite[] {
-  const commits: SeenStatement[][] = [];
-  const open: SeenStatement[] = [];
+export function plainWritesOf(seen: readonly Seen[], effectTables: readonly string[]): readonly PlainWrite[] {
+  const commits: Seen[][] = [];
+  const open: Seen[] = [];
   for (const [index, one] of seen.entries()) {
     const { kind } = one.statement;
     if (kind === "write" && (one.isPublished || seen[index + 1]?.isSplitCommit)) commits.push([one]);
@@ -22,12 +25,14 @@ export function plainWritesOf(seen: readonly SeenStatement[], effectTables: read
     }
   }
   if (open.length > 0) return [];
+  const hasSeveral = new Set(seen.map(({ facts }) => facts?.database)).size > 1;
   return commits.flatMap((writes, index) =>
-    writes.map(({ name, statement, hasKey }) => ({
+    writes.map(({ name, statement, hasKey, facts }) => ({
       text: name.slice(0, TEXT_CHARACTERS),
       commit: index + 1,
       hasKey,
       isEffect: statement.writes.some((table) => effectTables.includes(table)),
+      ...(hasSeveral && facts && { database: facts.database }),
     })),
   );
 }

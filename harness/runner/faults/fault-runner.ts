@@ -70,12 +70,15 @@ export class FaultRunner {
     const { now, target } = this.#parts.stage;
     const { retentionMs } = target.contract;
     const turnMicros = retentionMs === "undocumented" ? Infinity : retentionMs * 1000 * INJECTIONS_SHARE;
-    await learnSqliteWrites(this.#parts.stage, `${this.#parts.scenario}-${this.#count}`, first.steps);
+    if (first.fault.statement === undefined)
+      await learnSqliteWrites(this.#parts.stage, `${this.#parts.scenario}-${this.#count}`, first.steps);
     let since = now();
     const takeBack = await PlacedFault.prepare(this.#placedFaultBy(first));
     try {
       for (const inject of injections) {
-        if (!(await this.during(inject, { isPrepared: true, mayMiss: inject !== first }))) return;
+        const isKnown = inject.fault.statement !== undefined;
+        const mayMiss = isKnown ? (inject.mayMiss ?? false) : inject !== first;
+        if (!(await this.during(inject, { isPrepared: true, mayMiss })) && !isKnown) return;
         if (now() - since < turnMicros) continue;
         await this.#parts.run(inTime);
         since = now();

@@ -6,6 +6,7 @@
 import { isStep, together, wholeOf } from "../../store-proxy/batch.ts";
 import type { Command, Dialect, Part } from "../../store-proxy/dialect.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
+import { sqlFaults } from "../../store-proxy/possible-faults.ts";
 import { lockedBy, type Statement } from "../../store-proxy/statement.ts";
 import { readText } from "../../store-proxy/unreadable.ts";
 import type { Wire } from "../../store-proxy/wire.ts";
@@ -46,7 +47,12 @@ const MULTI_STATEMENTS = 0x1_0000;
 /** At these levels a plain read takes locks, or sees what is not committed. */
 const SEES_WRITES = /\b(serializable|read.uncommitted)\b/i;
 
-const TABLE_FULL = { code: 1114, message: "The table is full" };
+const TABLE_FULL = { code: 1114, sqlState: "HY000", message: "The table is full" };
+const DEADLOCK = {
+  code: 1213,
+  sqlState: "40001",
+  message: "Deadlock found when trying to get lock; try restarting transaction",
+};
 
 interface Request {
   readonly bytes: Buffer;
@@ -125,6 +131,8 @@ export class MysqlDialect implements Dialect {
     return {
       statement,
       identity,
+      // A session that has locked its tables waits for no row.
+      faults: sqlFaults(statement).filter((fault) => fault !== "deadlock" || !this.#hasTableLocks),
       publishes: () => (mayPublish && this.#commitsAtOnce && !this.#canSplit(request) ? lockedBy(statement) : []),
       whole: () => {
         const isCommitted = this.#commitsAtOnce && statement.writes.length > 0 && readsRowCount(statement.text);
@@ -133,9 +141,13 @@ export class MysqlDialect implements Dialect {
       split: () => this.#split(request),
       pass: (onResult) => this.#send(request, onResult ?? null),
       execute: () => this.#execute(request),
-      // No server refuses to unlock tables. The locks would stay on a pooled connection and block every request.
-      refuse: () =>
-        /^unlock tables?$/.test(statement.text) ? this.#execute(request) : this.#refuse(statement.kind === "commit"),
+      refuse: (refusal) => {
+        // InnoDB rolls the whole transaction back. With autocommit, each later statement then commits by itself.
+        if (refusal === "deadlock") return this.#refuse(true, DEADLOCK);
+        // No server refuses to unlock tables. The locks would stay on a pooled connection and block every request.
+        if (/^unlock tables?$/.test(statement.text)) return this.#execute(request);
+        return this.#refuse(statement.kind === "commit");
+      },
     };
   }
 
@@ -215,12 +227,12 @@ export class MysqlDialect implements Dialect {
     return found;
   }
 
-  async #refuse(isCommit: boolean): Promise<StepResult> {
-    if (isCommit) await this.#end("rollback");
+  async #refuse(rollsBack: boolean, { code, sqlState, message } = TABLE_FULL): Promise<StepResult> {
+    if (rollsBack) await this.#end("rollback");
     this.#splitResponse = null;
     this.#wire.takeKept();
-    this.#wire.toClient(errorPacket(TABLE_FULL.code, TABLE_FULL.message));
-    return { result: `error ${TABLE_FULL.code} ${TABLE_FULL.message}`, hasFailed: true };
+    this.#wire.toClient(errorPacket(code, message, sqlState));
+    return { result: `error ${code} ${message}`, hasFailed: true };
   }
 
   #end(how: "commit" | "rollback"): Promise<StepResult> {

@@ -59,9 +59,9 @@ export function queryPacket(sql: string): Buffer {
   return packet(0, Buffer.from(`\u0003${sql}`));
 }
 
-export function errorPacket(code: number, message: string): Buffer {
+export function errorPacket(code: number, message: string, sqlState = "HY000"): Buffer {
   const head = Buffer.from([0xff, code & 0xff, code >> 8]);
-  return packet(1, Buffer.concat([head, Buffer.from(`#HY000${message}`)]));
+  return packet(1, Buffer.concat([head, Buffer.from(`#${sqlState}${message}`)]));
 }
 
 /**

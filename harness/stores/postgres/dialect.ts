@@ -2,15 +2,18 @@
  * The protocol of PostgreSQL. Outside of a transaction a write is two steps, executed and committed: its Sync is sent
  * later, or, for a simple query, the proxy puts `begin` and `commit` around it. A batch is split in the same way.
  */
+import type { Refusal } from "../../model/run/statement-fault.ts";
 import { wholeOf } from "../../store-proxy/batch.ts";
 import type { Command, Dialect, Part } from "../../store-proxy/dialect.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
+import { sqlFaults } from "../../store-proxy/possible-faults.ts";
 import { COMMIT, isEnd, lockedBy, NOTHING, type Statement } from "../../store-proxy/statement.ts";
 import type { Wire } from "../../store-proxy/wire.ts";
 import { type Batch, batchOf } from "./batch.ts";
 import { CHANGE_PROBE, hasOnlyLocked, mayBeUnchanged, ProbeResponse } from "./change-probe.ts";
 import { answerEncryption } from "./encryption.ts";
 import { bytesOf, type Group, GroupReader, SYNC, withoutCommit } from "./group.ts";
+import { Isolation } from "./isolation.ts";
 import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
 import { PassedResponses } from "./passed-responses.ts";
 import { type Expectation, PostgresResponse } from "./response.ts";
@@ -19,10 +22,13 @@ import { DATA_STATEMENTS } from "./statements.ts";
 const CANCEL_REQUEST = 80_877_102;
 
 /** Clients of a database do not repeat a transaction by themselves after this error. */
-const DISK_FULL = message(
-  "Q",
-  "do $$ begin raise exception 'could not extend file: No space left on device' using errcode = '53100'; end $$",
-);
+const DISK_FULL = raising("53100", "could not extend file: No space left on device");
+/** The server raises the error itself, so it also aborts the transaction, and savepoints work. */
+const ERRORS: Readonly<Record<Refusal, Buffer>> = {
+  "write-refused": DISK_FULL,
+  deadlock: raising("40P01", "deadlock detected"),
+  "serialization-failure": raising("40001", "could not serialize access due to concurrent update"),
+};
 /** The first bytes of these messages. */
 const COMMAND_COMPLETE = "C".charCodeAt(0);
 const READY_FOR_QUERY = "Z".charCodeAt(0);
@@ -39,6 +45,7 @@ export class PostgresDialect implements Dialect {
   readonly #fromClient = new MessageReader(false);
   readonly #fromStore = new MessageReader(true);
   readonly #passed = new PassedResponses();
+  readonly #isolation = new Isolation();
   readonly #groups = new GroupReader();
   /**
    * ReadyForQuery's transaction state: I (idle), T (in a transaction), E (in a failed one). Null: the login is not
@@ -97,6 +104,7 @@ export class PostgresDialect implements Dialect {
     if (answerEncryption(one.bytes, this.#wire)) return;
     const code = new BodyReader(one).int32();
     this.usesSnapshots = SNAPSHOT_LEVELS.test(one.bytes.toString("latin1"));
+    this.#isolation.login(one.bytes.toString("latin1"));
     if (code !== CANCEL_REQUEST) this.#fromClient.beginTyped();
     this.#wire.toStore(one.bytes);
   }
@@ -127,6 +135,7 @@ export class PostgresDialect implements Dialect {
     const command: Command = {
       statement,
       identity,
+      faults: sqlFaults(statement, this.#isolation.levelOf(statement, group.parameters)),
       whole: () => wholeOf(group.statements.map((one) => one.statement)),
       split: () => {
         if (this.#canSplit(group)) return { ...command, execute: () => this.#executeAndProbe(group) };
@@ -138,8 +147,10 @@ export class PostgresDialect implements Dialect {
       pass: (onResult) => this.#pass(group, onResult),
       execute: () => (this.#canSplit(group) ? this.#executeUncommitted(group) : this.#execute(group)),
       // After a Flush the client does not expect a ReadyForQuery yet.
-      refuse: () =>
-        isEnd(group.statement) ? this.#refuseBlock() : this.#ask([DISK_FULL], { own: group.end === "H" ? ["Z"] : [] }),
+      refuse: (refusal = "write-refused") =>
+        isEnd(group.statement)
+          ? this.#refuseBlock(ERRORS[refusal])
+          : this.#ask([ERRORS[refusal]], { own: group.end === "H" ? ["Z"] : [] }),
     };
     return command;
   }
@@ -245,8 +256,8 @@ export class PostgresDialect implements Dialect {
     return isInBlock ? this.#refuseBlock() : this.#ask([DISK_FULL], {});
   }
 
-  #refuseBlock(): Promise<StepResult> {
-    return this.#ask([DISK_FULL, message("Q", "rollback")], { own: ["Z", "C"] });
+  #refuseBlock(error = DISK_FULL): Promise<StepResult> {
+    return this.#ask([error, message("Q", "rollback")], { own: ["Z", "C"] });
   }
 
   #ask(messages: readonly Buffer[], expectation: Expectation | PostgresResponse): Promise<StepResult> {
@@ -256,4 +267,8 @@ export class PostgresDialect implements Dialect {
       this.#wire.toStore(Buffer.concat(messages));
     });
   }
+}
+
+function raising(sqlState: string, text: string): Buffer {
+  return message("Q", `do $$ begin raise exception '${text}' using errcode = '${sqlState}'; end $$`);
 }

@@ -1,4 +1,5 @@
 /** What a Redis command does, in the same words as an SQL statement: which keys it reads and writes. */
+import type { StatementFault } from "../../model/run/statement-fault.ts";
 import { NOTHING, type Statement } from "../../store-proxy/statement.ts";
 
 /** These commands set up a connection, and affect no other request. */
@@ -27,6 +28,8 @@ const TWO_KEYS = new Set("rename renamenx copy smove lmove rpoplpush".split(" ")
 const SCRIPTS = new Set("eval evalsha eval_ro evalsha_ro fcall fcall_ro".split(" "));
 const ANY_KEY = new Set("dbsize flushall flushdb keys scan script function publish".split(" "));
 const WAITING = new Set("blpop brpop blmove brpoplpush blmpop bzpopmin bzpopmax bzmpop".split(" "));
+/** A Redis whose memory is full still executes these writes. */
+const FREES_MEMORY = /^(del|unlink|getdel|touch|persist|p?expire(at)?|[hx]del|[lrsz]pop\w*|[lsz]rem\w*|[lx]trim|xack)$/;
 const SUBSCRIPTIONS = /^([ps]?(un)?subscribe|monitor)$/;
 
 export function readCommand(words: readonly string[]): Statement {
@@ -40,6 +43,14 @@ export function readCommand(words: readonly string[]): Statement {
   const waits = WAITING.has(name) || (name.startsWith("xread") && rest.some((word) => /^block$/i.test(word)));
   const write = { ...nothing, kind: "write", writes: keys, locks: true, touchesAll: !WRITES.has(name) } as const;
   return waits ? { ...write, waitsInStore: true } : write;
+}
+
+/** What can happen to a command. A worker's wait for a job is no write of a request. */
+export function faultsOf({ kind, text, waitsInStore }: Statement): readonly StatementFault[] {
+  if (kind !== "write" || waitsInStore) return [];
+  const [name = ""] = text.split(/[ ;]/, 1);
+  const needsMemory = name === "multi" || SCRIPTS.has(name) || (WRITES.has(name) && !FREES_MEMORY.test(name));
+  return needsMemory ? ["write-refused", "reply-lost"] : ["reply-lost"];
 }
 
 /** Redis confirms these commands with messages instead of one reply. */

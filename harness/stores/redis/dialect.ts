@@ -3,7 +3,7 @@ import type { Command, Dialect } from "../../store-proxy/dialect.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
 import { lockedBy, type Statement } from "../../store-proxy/statement.ts";
 import type { Wire } from "../../store-proxy/wire.ts";
-import { isSubscription, readCommand, transaction } from "./command.ts";
+import { faultsOf, isSubscription, readCommand, transaction } from "./command.ts";
 import { RespReader, replyText, wordsOf } from "./resp.ts";
 
 /** Messages of a subscription reply to no command. RESP3 gives them a type, and in RESP2 they begin with their name. */
@@ -60,6 +60,7 @@ export class RedisDialect implements Dialect {
     return {
       statement,
       identity: words.join(" "),
+      faults: faultsOf(statement),
       publishes: () => lockedBy(statement),
       pass: (onResult) => (isReplied ? this.#send(bytes, onResult ?? null) : this.#wire.toStore(bytes)),
       execute: () => new Promise((resolve) => this.#send(bytes, resolve)),

@@ -14,7 +14,7 @@ import {
 import { keyPerOperation, noCallOnReplay, recordBeforeCall, recordEachCall, sameProviderPayload } from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { expectEarlyEvents } from "./early-events.ts";
-import { commitWritesTogether } from "./footprints.ts";
+import { commitWritesTogether, finishInEachDatabase } from "./footprints.ts";
 import {
   durableKeys,
   keepKeysLonger,
@@ -46,6 +46,7 @@ import {
   skipWhatIsDone,
   updateInPlace,
 } from "./keyless.ts";
+import { repeatableRedisWrite, restartTransaction } from "./library-retries.ts";
 import { guardInOwnStore } from "./other-stores.ts";
 import { keepKeysUnderOverload } from "./overload.ts";
 import { countOnce, keepThePromise, parkPoisonMessages } from "./promises.ts";
@@ -73,6 +74,8 @@ import { claimJobOnce, enqueueWithCommit, finishJobLast, makeJobRepeatable } fro
 
 const WORK = [enqueueWithCommit, finishJobLast, claimJobOnce, makeJobRepeatable];
 const DUPLICATED = [
+  restartTransaction,
+  repeatableRedisWrite,
   ...WORK,
   keepKeysUnderOverload,
   releaseOwnClaim,
@@ -98,6 +101,7 @@ const SCOPES = [scopeByCaller, scopeByEndpoint, scopeByResource];
 const PAYLOADS = [compareExactNumbers, comparePayloads];
 const KEYS = [caseSensitiveKeys, storeWholeKeys, separateKeySuffixes];
 const LOST = [
+  restartTransaction,
   ...WORK,
   ...SCOPES,
   ...PAYLOADS,
@@ -105,6 +109,7 @@ const LOST = [
   compareBeforeTakeover,
   ...KEYS,
   confirmOnlyCharges,
+  finishInEachDatabase,
   commitKeyWithEffect,
   commitWritesTogether,
   resumeAfterFailure,
@@ -134,16 +139,20 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "equal-times-same-state": [fetchTheObject],
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [
+    restartTransaction,
+    repeatableRedisWrite,
     ...WORK,
     guardInOwnStore,
     findEarlierEffect,
     recogniseRetries,
     countOnce,
+    finishInEachDatabase,
     commitWritesTogether,
     confirmAfterCommit,
   ],
   "acknowledged-effect-exists": LOST,
   "no-effect-without-acceptance": [
+    restartTransaction,
     sameProviderPayload,
     refusalLeavesNothing,
     compareBeforeTakeover,
@@ -156,8 +165,8 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "one-downstream-operation": [...CALLS, ...PROVIDER],
   "no-blind-reexecution": PROVIDER,
   "failure-is-refunded": [refundOnce, chargeOnceBeforeRefund, refundUntilDone, refundTheCharge],
-  "atomic-record-and-effect": [storeWholeKeys, commitKeyWithEffect],
-  "replay-is-identical": [replayFirstResponse],
+  "atomic-record-and-effect": [restartTransaction, storeWholeKeys, commitKeyWithEffect],
+  "replay-is-identical": [restartTransaction, replayFirstResponse],
   "replay-is-marked": [keepThePromise],
   "no-replay-across-mismatch": [...PAYLOADS, refusalKeepsRecord],
   "equal-requests-replay": [canonicalPayloads],

@@ -1,0 +1,34 @@
+/** What an SQL database can do to a statement. A fault that no server causes there would test code that never runs. */
+import type { StatementFault } from "../model/run/statement-fault.ts";
+import type { Statement } from "./statement.ts";
+
+/** The levels at which PostgreSQL reports a serialization failure. */
+export type SnapshotLevel = "repeatable read" | "serializable";
+
+const WAITS_FOR_ROWS = /\b(for (no key |key )?(update|share)|lock in share mode)\b(?!.*\b(skip locked|nowait)\b)/;
+const WAITS_FOR_ADVISORY_LOCK = /\bpg_advisory_(xact_)?lock(_shared)?\(/;
+/** Functions of the server that write no table. */
+const WRITES_NO_TABLE = /^pg_|_lock$|_locks$|^(set_config|nextval|setval)$/;
+
+export function sqlFaults(statement: Statement, level?: SnapshotLevel): readonly StatementFault[] {
+  const { kind, text } = statement;
+  // The error would come after the `begin` of this batch, which the proxy cannot send alone.
+  if (/^(begin|start)\b/.test(text)) return [];
+  if (kind === "commit")
+    return level === "serializable" ? ["write-refused", "serialization-failure"] : ["write-refused"];
+  const writes = mayWrite(statement);
+  const waitsForRows = writes || WAITS_FOR_ROWS.test(text);
+  // At `repeatable read` only a row that another transaction has changed causes it, and a plain insert meets none.
+  const meetsRows = waitsForRows && (!text.startsWith("insert") || text.includes("on conflict"));
+  const usesTables = writes || statement.reads.length > 0;
+  const faults = {
+    "write-refused": writes,
+    deadlock: waitsForRows || WAITS_FOR_ADVISORY_LOCK.test(text),
+    "serialization-failure": level === "serializable" ? usesTables : level !== undefined && meetsRows,
+  };
+  return (["write-refused", "deadlock", "serialization-failure"] as const).filter((fault) => faults[fault]);
+}
+
+function mayWrite({ writes, text, calls = [] }: Statement): boolean {
+  return writes.length > 0 || text.startsWith("call ") || calls.some((name) => !WRITES_NO_TABLE.test(name));
+}

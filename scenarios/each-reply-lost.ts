@@ -1,0 +1,46 @@
+/**
+ * Redis executes a write, and the connection closes before its reply, at each write of an operation in turn. Some
+ * clients of Redis then send the write again by themselves, and others report an error.
+ */
+
+import { requestsIn } from "../harness/model/run/recipe.ts";
+import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { atStatements, placesFor } from "../harness/plan/at-statements.ts";
+import { endpointNeed } from "../harness/plan/need.ts";
+import { SHORT_LEASE } from "../harness/plan/needs.ts";
+
+const scenario: Scenario = {
+  id: "each-reply-lost",
+  title: "The reply to each Redis write is lost in turn",
+  requirement: "If Redis executes a write and its reply is lost, the operation still takes effect once",
+  exercises: ["at-most-one-effect", "every-key-resolves"],
+  yield: 5,
+  faulty: true,
+  needs: [
+    endpointNeed(
+      "a request that writes to `${redis}`",
+      (endpoint) => placesFor(endpoint, "reply-lost").length > 0,
+      "the store proxy saw no request write to ${redis}, so no reply can be lost",
+      "no-redis",
+    ),
+    SHORT_LEASE,
+  ],
+
+  /** The first attempts of all endpoints come first, so that their clients wait for one lease together. */
+  plan(context) {
+    // A quick run has only clients that stop at their success: a write that is sent again needs no retry to do harm.
+    const trials = context.isCoreOnly ? { clientsOf: (one: AttemptPlan) => [{ ...one, stopsAtSuccess: true }] } : {};
+    const injections = context.endpoints.flatMap((endpoint) =>
+      atStatements(context, endpoint, "reply-lost", placesFor(endpoint, "reply-lost"), trials),
+    );
+    const attempts = requestsIn(injections);
+    const retries: readonly Step[] = [
+      { do: "observe" },
+      { do: "persist", attempts, only: "begun" },
+      { do: "send", attempts, only: "begun" },
+    ];
+    return [{ do: "while-fired", injections, inTime: retries }, ...retries];
+  },
+};
+
+export default scenario;

@@ -1,0 +1,15 @@
+# yaml-language-server: $schema=../../../harness/target.schema.json
+name: second-database-skipped
+start:
+  command: exec node server.mjs
+  env: { PORT: "${port}", SHOP_URL: "${postgres.shop}", BOOKS_URL: "${postgres.books}" }
+  ready: GET /health
+  sandbox: true
+operations:
+  pay:
+    request: { method: POST, path: /payments, body: { amount: 1999, reference: "${operation}" } }
+    success: [201]
+    outcome: { /amount: 2999 }
+    invalid: { amount: -1 }
+contract: { extends: neutral }
+tables: { count: [payments, bookings] }
