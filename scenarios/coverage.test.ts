@@ -115,7 +115,9 @@ test.each(runs)(
       NEED_A_PROMISE.includes(id) || JSON.stringify(plan) === JSON.stringify(silent[id]) ? [] : id,
     );
     // Which keys differ depends on the promises about case and length. A slow commit is shorter than the lease.
-    expect(changed.filter((id) => id !== "work-slow-commit")).toEqual(["look-alike-keys"]);
+    // Without a lease, the kill after the commit also ends a request that holds only its claim.
+    const byLease = ["work-slow-commit", "fault-after-commit"];
+    expect(changed.filter((id) => !byLease.includes(id))).toEqual(["look-alike-keys"]);
     expect(silent).toHaveProperty("look-alike-keys");
   },
 );

@@ -1,9 +1,9 @@
 /**
  * The operation is executed and recorded, and the client has no response. A retry must get the stored response and
- * execute nothing.
+ * execute nothing. Without a documented lease, the same kill also ends a request that holds only its claim.
  */
 
-import { errorAndCrash } from "../harness/plan/core-faults.ts";
+import { CLAIM_HELD, crashWithClaim, errorAndCrash } from "../harness/plan/core-faults.ts";
 import { EFFECT_COMMITTED } from "../harness/plan/failpoints.ts";
 import { localCells } from "../harness/plan/fault-cells.ts";
 import { faultsAt } from "../harness/plan/fault-grid.ts";
@@ -13,6 +13,6 @@ export default faultsAt({
   phases: ["committed"],
   when: "after the commit and before the response",
   cells: localCells,
-  corePhases: [EFFECT_COMMITTED],
-  core: errorAndCrash,
+  corePhases: [EFFECT_COMMITTED, CLAIM_HELD],
+  core: (place, context) => (place.phase === CLAIM_HELD ? crashWithClaim : errorAndCrash)(place, context),
 });

@@ -22,6 +22,18 @@ export function errorAndOneCrash(place: Place, context: PlanContext): readonly C
   return place.endpoint === (callers[0] ?? endpoints[0]) ? errorAndCrash(place, context) : [failing];
 }
 
+export const CLAIM_HELD = "claimed";
+
+/**
+ * Only a crash leaves a claim that no `finally` frees. Without a lease, a holder that hangs resumes before its clients give
+ * up, so it shows no stuck key. One operation is enough, and it shares the kill of another phase.
+ */
+export function crashWithClaim({ endpoint }: Place, context: PlanContext): readonly Cell[] {
+  if (context.contract.leaseMs !== "undocumented" || !context.seesStatements) return [];
+  const first = everyPlaceAt(context, [CLAIM_HELD]).find((place) => place.endpoint.canFail);
+  return first?.endpoint === endpoint && endpoint.phases.includes("committed") ? [killed] : [];
+}
+
 /** Without a phase after the effect, the core falls back on faults that need no phase. */
 export function hasNoPhaseAfterEffect(context: PlanContext): boolean {
   return everyPlaceAt(context, ["before-completion", "before-commit", "committed"]).length === 0;

@@ -38,6 +38,21 @@ async function opened(user = "root"): Promise<ChangeLog> {
   return log;
 }
 
+test("a row can be rewritten only in the run's own database", async () => {
+  await run("create table claims (`key` varchar(9) primary key, at timestamp(3))");
+  await using foreign = await opened();
+  expect(foreign.rewrite).toBeUndefined();
+  const own = await openChangeLog(server.url, { signal, isOwnDatabase: true, isOwnServer: true });
+  if (typeof own === "string") throw new Error(own);
+  await using log = own;
+  await run("insert into claims values ('a\\\\b', now())");
+  const [inserted] = (await commitsIn(log)).flatMap(({ changes }) => changes);
+  if (!inserted?.after) throw new Error("the log has the insert");
+  const at = "2026-01-02 03:04:05.678";
+  await log.rewrite?.({ table: inserted.table, values: inserted.after }, { at });
+  expect(await changesIn(log)).toEqual([["claims", inserted.after, { key: "a\\b", at }]]);
+});
+
 describe.each([
   ["the binary log", "root"],
   ["a comparison, for a user who may not replicate,", "reader"],

@@ -30,6 +30,18 @@ async function opened(path: string, isOwn = true): Promise<ChangeLog> {
   return log;
 }
 
+test("a row of the run's own file can be rewritten, and its number stays a number", async () => {
+  const { path, run } = await service("create table claims (key text primary key, at integer)");
+  await using log = await opened(path);
+  run("insert into claims values ('a''b', 1700), ('c', 1700)");
+  const [table] = log.tables();
+  if (table === undefined) throw new Error("the file has a table");
+  await changesIn(log);
+  await log.rewrite?.({ table, values: { key: "a'b", at: "1700" } }, { at: "1100" });
+  run("delete from claims where typeof(at) <> 'integer'");
+  expect(await changesIn(log)).toEqual([["claims", { key: "a'b", at: "1700" }, { key: "a'b", at: "1100" }]]);
+});
+
 describe.each([
   ["triggers", true, "delete"],
   ["triggers", true, "wal"],
