@@ -377,3 +377,9 @@ test("a rate limit that lets a waiting client through is working, and is no viol
     .attempt(client, 2_020, 2_030, throttled);
   expect(check(busy)).toEqual({ result: "pass", checked: 1 });
 });
+
+test("a success after an error shows that the key is free, also if its client stops there", () => {
+  const failed = () => sketch().attempt({}, 0, 5, answer(500));
+  expect(check(failed().attempt({}, 10, 20))).toMatchObject({ result: "pass", checked: 1 });
+  expect(check(failed().attempt({}, 10, 20, conflict)).result).not.toBe("pass");
+});

@@ -23,7 +23,7 @@ import { explanationOf } from "../evidence/explanation.ts";
 import { type FaultReach, faultReach } from "../evidence/fault-reach.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { outlastedLeases } from "../evidence/outlasted-lease.ts";
-import { endpointOf, isConflict, isServerError, name } from "../evidence/responses.ts";
+import { endpointOf, isConflict, isServerError, isSuccess, name } from "../evidence/responses.ts";
 import { throttledPermanently } from "../evidence/throttled.ts";
 import { isInLastTry } from "../evidence/tries.ts";
 
@@ -41,7 +41,10 @@ export const everyKeyResolves = {
     const slowed: Recorded[] = [];
     let checked = violations.length;
     for (const operation of history.operations) {
-      if (!operation.kinds.some(({ persistent }) => persistent)) continue;
+      if (!operation.kinds.some(({ persistent }) => persistent)) {
+        if (succeededAfterError(history, operation)) checked += 1;
+        continue;
+      }
       const tries = triesOf(history, operation);
       const last = tries.at(-1);
       if (last === undefined) continue;
@@ -89,6 +92,12 @@ export const everyKeyResolves = {
     return verdictOf(checked, violations, "no client retried a request until it had a final response");
   },
 } as const satisfies Invariant;
+
+/** A client that stops at its first success needs no further retries to show that its key is free. */
+function succeededAfterError(history: History, { attempts: [first, ...later] }: OperationRecord): boolean {
+  if (first === undefined || !isServerError(first)) return false;
+  return later.some((one) => one.invokedAt > first.completedAt && isSuccess(history, one));
+}
 
 /** For an asynchronous operation, the end of its job counts as the final response. */
 function endlessJobs(history: History): Violation[] {

@@ -22,4 +22,4 @@ operations:
     outcome: { /amount: 2999 }
     invalid: { amount: -1 }
 contract: { extends: neutral, leaseMs: 2000 } # idle_in_transaction_session_timeout
-tables: { undecided: inconclusive }
+tables: { undecided: inconclusive, ignore: ["redis:bull:mail:*"] } # a job may be sent again
