@@ -53,12 +53,15 @@ export function placesOf({ tables: all, dependencies, queries }: Watched): reado
 export function watchedLines({ watched, watching }: LoadReport): readonly string[] {
   if (watched === undefined) return [];
   const places = namedPlaces(watched);
+  const [tables, files] = tablesAndFiles(watched.tables);
+  const took =
+    tables.length === 0 && files.length > 0 ? "changes of files took" : "changed rows took a database session";
   const seconds = ((watching?.readMs ?? 0) / 1000).toFixed(1);
   return [
     places.length > 0 ? `watched ${places.join("; ")}` : "watched no effects: this load judged responses only",
     ...(watching?.changes
       ? [
-          `watching lowers the capacity: reading ${countText(watching.changes)} changed rows took a database session up to ${seconds} s. --no-watch measures without it`,
+          `watching lowers the capacity: reading ${countText(watching.changes)} ${took} up to ${seconds} s. --no-watch measures without it`,
         ]
       : []),
   ];

@@ -123,6 +123,7 @@ function isLog(measure: Facts): boolean {
   const { traits, kind, isPerAttempt, isByOthers } = measure;
   if (isResult(measure) || (kind === "sum" && traits.has("amount"))) return false;
   if (isByOthers && (isPerAttempt || measure.isOptional)) return true;
+  if (isPerAttempt && measure.isWrittenByRefused && isNamedAsSideFile(measure)) return true;
   return (
     traits.has("request") &&
     (isPerAttempt || isFile(measure.table) || !(traits.has("with-key") || traits.has("marker")))

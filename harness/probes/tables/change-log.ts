@@ -74,6 +74,13 @@ export const MESSAGE_TABLE = "message:";
 
 /** In the entry of a file: where that file is. */
 export const PATH_COLUMN = "(path)";
+/** In the entry of a file that is no JSON: its line, or its beginning. */
+export const TEXT_COLUMN = "(text)";
+
+/** The columns that the watch adds to the fields of an entry are in brackets. */
+export function isAddedColumn(column: string): boolean {
+  return column.startsWith("(");
+}
 
 /** Distinguishes a row from the other rows of its database. A row without a primary key is known by all its values. */
 export function identityOf({ name, primaryKey }: TableShape, values: Values): string {

@@ -4,7 +4,16 @@ import { isFile, REDIS_TABLE, type Trait } from "../../model/run/writes.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";
 import type { Attempt, Responded } from "../../model/target/operation.ts";
 import { cellsOf, documentOf } from "./cell-values.ts";
-import { type OwnedChange, PATH_COLUMN, type RowChange, type TableShape } from "./change-log.ts";
+import {
+  isAddedColumn,
+  type OwnedChange,
+  PATH_COLUMN,
+  type RowChange,
+  type TableShape,
+  TEXT_COLUMN,
+  type Values,
+} from "./change-log.ts";
+import { isNow } from "./differences.ts";
 import { idsIn, type OperationNames } from "./operation-names.ts";
 
 export interface SentSample {
@@ -67,7 +76,7 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChan
     ),
     link: isLinked,
     quantity: cells.some(isQuantity),
-    ...(isFile(table.name) && traitsOfEntry(change, sample, hasKey)),
+    ...(isFile(table.name) && traitsOfEntry({ change, commit, isLinked }, sample, hasKey)),
   };
   return Object.entries(found).flatMap(([trait, isThere]) => (isThere ? [trait as Trait] : []));
 }
@@ -79,7 +88,7 @@ function idsOf(id: string, { name }: TableShape): readonly string[] {
 
 /** A file has no columns. The response names it by an id in its path, or the request does, as that of an upload does. */
 function traitsOfEntry(
-  { table, after }: RowChange,
+  { change: { table, after }, commit }: OwnedChange,
   { attempt, response }: SentSample,
   hasKey: (text: string) => boolean,
 ) {
@@ -88,12 +97,30 @@ function traitsOfEntry(
   const isNamed = (id: string): boolean =>
     isInResponse(id, response, marker) || (marker && attempt.request.path.split(/[/?]/).includes(id));
   const ids = hasKey(path) ? [] : [...idsIn(path), ...(path.match(UUID_OR_NUMBER) ?? [])];
+  // A line of a log has words of its own. A record has the id of the response, and only values of its operation.
+  const fields = fieldsOfEntry(after ?? {}).filter((text) => !hasKey(text) && !isNow(text, commit.atMs));
+  const own = new Set([...valuesIn(attempt.request.body), ...valuesIn(response.body.text)]);
+  const isRecord =
+    idsIn(path).length === 0 &&
+    fields.length > 1 &&
+    fields.every((text) => own.has(text)) &&
+    fields.some((text) => !attempt.request.body.includes(text) && isInResponse(text, response, marker));
   return {
     marker,
-    "in-response": ids.some(isNamed),
+    "in-response": isRecord || ids.some(isNamed),
     "shared-folder": table.sharing !== undefined,
     "shared-file": table.sharing === "files",
   };
+}
+
+function fieldsOfEntry(values: Values): readonly string[] {
+  const line = values[TEXT_COLUMN];
+  if (line) return line.split(/[,;\t|]/).map((field) => field.trim().replace(/^"|"$/g, ""));
+  return [...cellsOf(values)].flatMap(([column, text]) => (isAddedColumn(column) || text === null ? [] : text));
+}
+
+function valuesIn(body: string): readonly (string | null)[] {
+  return [...cellsOf({ body }).values()];
 }
 
 function isResponse(text: string, { body }: Responded): boolean {

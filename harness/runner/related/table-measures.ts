@@ -1,8 +1,9 @@
 /** Measures what the tables hold of each object: its own rows as they are in the end, and what it added to shared rows. */
 
 import { grouped } from "../../core/grouped.ts";
+import { isFile } from "../../model/run/writes.ts";
 import { cellsOf } from "../../probes/tables/cell-values.ts";
-import type { Commit, RowChange, Values } from "../../probes/tables/change-log.ts";
+import { type Commit, isAddedColumn, type RowChange, type Values } from "../../probes/tables/change-log.ts";
 import { differencesOf } from "../../probes/tables/differences.ts";
 import { livesIn } from "../../probes/tables/row-lives.ts";
 import type { BookedChange, Bookings } from "./bookings.ts";
@@ -66,7 +67,8 @@ function measureSteps(booked: BookedChange, measures: Measures, overwritten: Set
 
 function cellsIn({ table }: RowChange, values: Values, reader: CellReader): ReadonlyMap<string, Cell> {
   const cells = [...cellsOf(values)].flatMap(([path, text]) => {
-    if (text === null) return [];
+    // The whole text of an entry may have a time in it, which differs between trials only now and then.
+    if (text === null || (isFile(table.name) && isAddedColumn(path))) return [];
     const [column = ""] = path.split("/");
     const cell = reader.read(path, text, column in table.references);
     const isSerial = table.primaryKey.join() === column && typeof cell.value === "number";

@@ -122,11 +122,11 @@ test("a file that cannot be followed is named, and the others are still read", a
   const { log, after, append } = watched();
   expect(await after(append("store.bin", "\0\0\0"), append("out/1", A))).toEqual({ "file:out/* rows": 1 });
   expect(log.lost).toEqual(["file:store.bin"]);
-  expect(log.omitted).toEqual(["writes to file:store.bin are not judged, because it is no text"]);
+  expect(log.omitted).toEqual(["writes to file:store.bin are not judged, because the content is no text"]);
 });
 
 test("a service without a database gets a log only if it has written a file since it was ready", async () => {
-  const { root } = folderWith({ "server.js": "" });
+  const { root } = folderWith({ "orders.txt": "" });
   const open = (readyMs: number) => {
     const folder = { path: root, logs: join(root, "reports", "logs"), readyMs };
     return openFileLog({ folder, scratch: undefined, ignored: [], isWanted: false, isEndless: false });

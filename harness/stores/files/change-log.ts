@@ -2,8 +2,10 @@
  * The changes of the files of one environment. Each entry of a file is a commit of its own, because files have no
  * transactions. It never throws: after an error it names all files as lost, so that the databases are still judged.
  */
+
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
+import { grouped } from "../../core/grouped.ts";
 import { FILE_TABLE } from "../../model/run/writes.ts";
 import { bytesIn, CHANGED_BYTES_MAX, CHANGES_MAX } from "../../probes/tables/change-limits.ts";
 import type { ChangeLog, Commit, RowChange, TableShape } from "../../probes/tables/change-log.ts";
@@ -12,6 +14,7 @@ import { FILE_CLOCK_MS, type FileChange, type FolderOptions, WatchedFolder } fro
 const LOOK_EVERY_MS = 10;
 /** The share of the limits for changes that files may use. The rest is left to the databases. */
 const SHARE = 0.25;
+const NAMES_MAX = 3;
 const ALL = `${FILE_TABLE}*`;
 
 export class FileLog implements ChangeLog {
@@ -49,9 +52,11 @@ export class FileLog implements ChangeLog {
     const leftOut = this.#folders.flatMap((folder) => folder.leftOut ?? []);
     return [
       ...leftOut.map((folder) => `the service has so many files that ${folder} and deeper folders are not watched`),
-      ...[...this.#allLost()].map(
-        ([name, why]) => `${name === ALL ? "writes to files" : `writes to ${name}`} are not judged, because ${why}`,
-      ),
+      ...[...grouped([...this.#allLost()], ([, why]) => why)].map(([why, same]) => {
+        const names = same.map(([name]) => (name === ALL ? "files" : name));
+        const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
+        return `writes to ${names.slice(0, NAMES_MAX).join(", ")}${more} are not judged, because ${why}`;
+      }),
     ];
   }
 

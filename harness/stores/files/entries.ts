@@ -4,7 +4,7 @@
  */
 import { hash } from "node:crypto";
 import { documentOf, placeIn } from "../../probes/tables/cell-values.ts";
-import type { Values } from "../../probes/tables/change-log.ts";
+import { TEXT_COLUMN, type Values } from "../../probes/tables/change-log.ts";
 import { ANY_MARKER } from "../../probes/tables/operation-names.ts";
 
 export interface Entry {
@@ -36,7 +36,7 @@ export function textEntries(text: string): Entry[] {
     const end = text.indexOf("\n", index);
     const line = text.slice(text.lastIndexOf("\n", index) + 1, end < 0 ? undefined : end);
     const isAlone = isOfOne || line.match(ANY_MARKER)?.every((one) => one === marker);
-    const context = isOfOne ? { "(text)": bounded(text) } : {};
+    const context = isOfOne ? { [TEXT_COLUMN]: bounded(text) } : {};
     return { key: marker, values: { ...(isAlone && valuesOfLine(line)), ...context, "(marker)": marker } };
   });
 }
@@ -94,7 +94,7 @@ function valuesOfLine(whole: string): Values {
   const numbers = line
     .split(/[,;\t|]/, FIELDS_MAX)
     .flatMap((field, index) => (NUMBER.test(field) ? [[`field${index + 1}`, field.trim()]] : []));
-  return { ...Object.fromEntries(numbers), "(text)": line };
+  return { ...Object.fromEntries(numbers), [TEXT_COLUMN]: line };
 }
 
 /** A name that may be data, such as an id, must not become the name of a column: a history has those. */

@@ -32,7 +32,7 @@ test("a service whose only store is its own folder passes without a question abo
   expect([report.verdict, report.weakEvidence, report.watched?.omitted]).toEqual(["pass", undefined, []]);
   expect(Object.fromEntries(report.watched?.footprints?.map(({ name, role }) => [name, role]) ?? [])).toEqual({
     "file:data/orders/*.json": "effect",
-    "file:data/ledger.ndjson": "unclear",
+    "file:data/ledger.ndjson": "effect",
     "file:data/app.log": "log",
   });
   expect(await readFile(join(directory, "out", "history.ndjson"), "utf8")).not.toContain("POST /orders 201");
@@ -41,7 +41,7 @@ test("a service whose only store is its own folder passes without a question abo
 test("a second file for a retry fails the run, although the response is replayed", async () => {
   const { report } = await runAt("/again", { DATA: "${scratch}" });
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
-  expect([report.verdict, violations[0]?.actual]).toEqual(["fail", expect.stringMatching(/effects in file:orders/)]);
+  expect([report.verdict, violations[0]?.actual]).toEqual(["fail", expect.stringMatching(/effects in file:/)]);
 });
 
 test("a server in a variable and the service's own memory are named, without the address", async () => {

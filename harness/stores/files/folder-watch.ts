@@ -10,6 +10,8 @@ const FOREIGN =
   /^(node_modules|bower_components|vendor|site-packages|__pycache__|\.(git|hg|svn|idea|vscode|gradle|next|nuxt|turbo|yarn|pnpm-store|tox))$/;
 /** They mark a virtualenv, the cache of a tool, and a report of Idemproof. */
 const FOREIGN_SIGNS = ["pyvenv.cfg", "CACHEDIR.TAG", "history.ndjson"];
+/** Most files of a project. The first walk saves the time to look at them. */
+const CODE = /\.([cm]?[jt]sx?|map|py|rb|go|rs|java|class|kt|cs|php|vue|s?css)$/;
 /** Limits for the first walk, which takes the highest folders first. */
 const FIRST_FOLDERS_MAX = 1_000;
 const FIRST_FILES_MAX = 10_000;
@@ -38,7 +40,7 @@ export class FolderWatch implements Disposable {
     this.#skipped = skipped;
   }
 
-  /** Returns the files that are there. */
+  /** Returns the files that are there, without code. */
   begin(): readonly string[] {
     return this.#walk(this.#root, true);
   }
@@ -75,10 +77,10 @@ export class FolderWatch implements Disposable {
       // The watcher comes first, so that no file falls between it and the listing.
       this.#open(folder);
       for (const entry of entriesOf(folder)) {
-        const path = join(folder, entry.name);
+        const path = `${folder}${sep}${entry.name}`;
         if (this.#skipped.includes(path)) continue;
         if (entry.isDirectory()) folders.push(path);
-        else if (entry.isFile()) files.push(path);
+        else if (entry.isFile() && !(isFirst && CODE.test(entry.name))) files.push(path);
       }
     }
     return files;

@@ -29,7 +29,7 @@ export class LineFile implements FileReader {
     const counter = file.size < ANCHOR_BYTES ? numberEntry(bytesOf(file).toString()) : null;
     if (counter !== null) return this.#rest.replaceBy([counter]);
     if (file.size === 0) return [];
-    if (isBinary(bytes)) return "it is no text";
+    if (isBinary(bytes)) return "the content is no text";
     const hasGrown = file.size >= this.#offset && bytes.subarray(0, this.#anchor.length).equals(this.#anchor);
     if (file.size - (hasGrown ? from : 0) > READ_BYTES_MAX) return "it changes by too much at once";
     if (!hasGrown) return this.#readAgain(bytesOf(file));

@@ -1,5 +1,7 @@
 /** A file that is read whole after each change: one with an id in its name, or a JSON document. */
+
 import { documentOf } from "../../probes/tables/cell-values.ts";
+import { TEXT_COLUMN } from "../../probes/tables/change-log.ts";
 import { ANY_MARKER } from "../../probes/tables/operation-names.ts";
 import { binaryEntries, documentEntry, type Entry, listEntries, textEntries } from "./entries.ts";
 import { bytesOf, type FileReader, isBinary, type OpenFile } from "./file-reader.ts";
@@ -66,5 +68,5 @@ export class WholeFile implements FileReader {
 }
 
 function largeEntry(bytes: Buffer): Entry {
-  return { key: "large", values: isBinary(bytes) ? {} : { "(text)": bytes.toString("utf8", 0, HEAD_BYTES) } };
+  return { key: "large", values: isBinary(bytes) ? {} : { [TEXT_COLUMN]: bytes.toString("utf8", 0, HEAD_BYTES) } };
 }
