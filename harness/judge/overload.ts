@@ -26,8 +26,15 @@ const WITH_KEYS: readonly string[] = [
   "every-key-resolves",
 ] satisfies readonly InvariantId[];
 
-/** No contract says how a failure by design is stored or replayed. */
+/**
+ * No contract says how a failure by design is stored or replayed. The first four read the ledger, which has only the
+ * other operations of such a scenario, as those that check its recovery.
+ */
 const OF_FAILURES: readonly string[] = [
+  "at-most-one-effect",
+  "totals-count-once",
+  "acknowledged-effect-exists",
+  "one-downstream-operation",
   "failure-is-refunded",
   "every-key-resolves",
   "service-recovers",

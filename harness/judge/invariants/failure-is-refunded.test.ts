@@ -3,7 +3,9 @@ import { CHARGE, callAt, withOutbound } from "../../dev/testing/call-history.ts"
 import { answer, HistorySketch } from "../../dev/testing/history-builder.ts";
 import type { OutboundCall } from "../../model/run/outbound.ts";
 import { ledgerOf } from "../ledger/ledger.ts";
+import { invariantsFor } from "../overload.ts";
 import { failureIsRefunded, refundNotes } from "./failure-is-refunded.ts";
+import { invariants } from "./list.ts";
 
 const REFUND = { dependency: "pay", route: "POST /refunds", noun: "refund" };
 const point = { nth: 1, of: 1, isAwaited: true, isNamed: true };
@@ -47,4 +49,10 @@ test("without keys, only a lost response excuses a second refund, and a note say
 
 test("the ledger does not take the charge of such a request for the effect of a refusal", () => {
   expect(ledgerOf(historyOf([callAt(5), refund(9)]))).toEqual([]);
+});
+
+test("beside such a request, a plain one is still checked for its effect", () => {
+  const ids = invariantsFor(historyOf([]), invariants).map(({ id }) => id);
+  expect(ids).toEqual(expect.arrayContaining(["acknowledged-effect-exists", "one-downstream-operation"]));
+  expect(ids).not.toContain("replay-is-identical");
 });
