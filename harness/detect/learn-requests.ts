@@ -78,7 +78,9 @@ function samplesOf(write: Write, { documented, hasLimits }: Hints): readonly Sam
       .replace(/\/$/, "")}/?$`,
   );
   const plain = requestFor(write, bodiesOf(write)[0] ?? "{}", new Map(), true);
-  const shown = documented.filter(({ path }) => shape.test(path)).slice(0, 1);
+  // A README often leaves out the prefix of its paths.
+  const isShort = ({ path }: Documented): boolean => path.length > 1 && write.path.endsWith(path);
+  const shown = [...documented.filter(({ path }) => shape.test(path)), ...documented.filter(isShort)].slice(0, 1);
   const samples = shown.map(({ headers, body }) => ({
     ...plain,
     headers: { ...plain.headers, ...ownHeaders(headers) },

@@ -32,6 +32,7 @@ export function askedVariables(log: string, known: readonly string[], { files, s
   const drivers = stack ?? { libraries: "" };
   const [certain = [], likely = []] = [named, meant].map((all) => all.filter((name) => !known.includes(name)));
   return [...new Set(certain.length > 0 ? certain : likely)].map((name) => {
+    if (/(^|_)(DB|DATABASE|SQLITE)_(FILE|PATH)$/.test(name)) return { name, value: "${scratch}/app.db" };
     const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);
     const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
     return { name, value: usual?.value ?? kind ?? (NUMBER.test(name) ? "3600" : madeUpValue(name, "")) };

@@ -93,6 +93,11 @@ test("a place that was not seen to work is not written", async () => {
   expect(text).toContain("No header and no field was seen to stop a retry");
 }, 30_000);
 
+test("a field that the service only sends back is not taken for the key", async () => {
+  const { key } = await withKeyFound(await (await explored([(body) => [200, body]], { order_no: "1" })).draft(), null);
+  expect(key.placement).toEqual(HEADER);
+}, 30_000);
+
 test("the value of a setup is the one of its response that the service accepts", async () => {
   const handle: Handler = (body, _, path) => {
     made += 1;

@@ -6,7 +6,8 @@ import { Identity } from "../identity.ts";
 import { sendSettled } from "../promises/settled.ts";
 import type { Draft } from "./draft.ts";
 
-export const RETRY_REQUESTS = 3;
+export const RETRY_REQUESTS = 4;
+const TIME = /\d\d:\d\d:[\d.]+|\b1\d{9}\b/g;
 
 interface Retried {
   readonly first: Exchange;
@@ -18,16 +19,17 @@ interface Retried {
 export async function retryAt(draft: Draft, database: WatchedDatabase | null, replica = 0): Promise<Retried> {
   const client = draft.clientFor(draft.sample);
   const rows = async (): Promise<number> => (await database?.changes())?.length ?? 0;
+  const other = await sendSettled(client);
   await rows();
   const first = await sendSettled(client);
   const written = await rows();
-  if (!first.isSuccess) return { first, retry: "unknown" };
+  if (!first.isSuccess || !other.isSuccess) return { first, retry: "unknown" };
   const retry = await sendSettled(client, { operation: first.operation, replica });
   const writtenAgain = await rows();
   if (!retry.isSuccess) return { first, retry: await failureOf(client, first, retry) };
-  const identity = new Identity(first, draft.first);
+  const identity = new Identity(first, other);
   // A response without an id may still differ for each operation, as a balance does.
-  const isVisible = identity.isVisible || !identity.isSame(first, draft.first);
+  const isVisible = identity.isVisible || withoutEcho(first) !== withoutEcho(other);
   if (
     (isVisible && identity.isSame(first, retry)) ||
     (written > 0 && writtenAgain === 0 && !hasNewId(identity, first, retry))
@@ -37,6 +39,11 @@ export async function retryAt(draft: Draft, database: WatchedDatabase | null, re
     first,
     retry: hasNewId(identity, first, retry) || (written > 0 && writtenAgain >= written) ? "executed" : "unknown",
   };
+}
+
+/** A service may send back any field of the request, also one that it does not read. A time may differ by chance. */
+function withoutEcho({ answer, key, reference }: Exchange): string {
+  return answer.body.text.replaceAll(key, "").replaceAll(reference, "").replaceAll(TIME, "");
 }
 
 /** A replay in another form has none of the ids. */
