@@ -96,14 +96,21 @@ export class StatementWatch {
     this.#transactions.set(session, transaction);
     transaction.owner = this.#hooks.ownerOf(identity) ?? transaction.owner ?? this.#hooks.likelyOwnerOf(identity);
     const { kind } = statement;
-    // A Redis command has values behind its key.
-    const text = SQL.test(statement.text) ? statement.text : statement.text.split(" ", 2).join(" ");
+    const text = SQL.test(statement.text) ? statement.text : commandName(statement.text);
     const name = kind === "commit" ? `${COMMIT_OF}${transaction.lastWrite ?? ""}` : text;
     // A function, such as that of a lock, says less about a transaction than a table does.
     if (kind === "write" && (statement.writes.length > 0 || transaction.lastWrite === null))
       transaction.lastWrite = text;
     return { step, replica, name, owner: transaction.owner };
   }
+}
+
+/** A Redis command has values behind its key. A client sends a script whole on a new connection, and later by its hash. */
+function commandName(text: string): string {
+  return text
+    .replace(/^evalsha /, "eval ")
+    .split(" ", 2)
+    .join(" ");
 }
 
 const COMMIT_OF = "commit of ";
