@@ -120,10 +120,11 @@ function isHousekeeping(deed: Deed, { deeds, own, violation }: Case): boolean {
 
 /** Some faults are set up before the request, and wait for their step. They stand before that step. */
 function momentOf({ fault, from, until }: FaultWindow, deeds: readonly Deed[]): number {
-  const isHit = ({ step }: Deed): boolean =>
-    step.type === "call"
-      ? fault === "processor" && step.response?.startsWith("2") === false
-      : REFUSALS.includes(fault) && "result" in step && step.hasFailed === true && !/duplicate/i.test(step.result);
+  const isHit = ({ step }: Deed): boolean => {
+    if (step.type === "call") return fault === "processor" && step.response?.startsWith("2") === false;
+    if (step.type === "disconnect") return fault === "reply-lost";
+    return REFUSALS.includes(fault) && "result" in step && step.hasFailed === true && !/duplicate/i.test(step.result);
+  };
   return deeds.find((deed) => deed.step.at >= from && deed.step.at <= until && isHit(deed))?.step.at ?? from;
 }
 
