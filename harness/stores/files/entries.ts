@@ -74,7 +74,7 @@ export function listEntries(document: object, list = "", depth = 0): Entry[] {
   return rest.length === 0 ? items : [...items, { ...documentEntry(Object.fromEntries(rest), list), list }];
 }
 
-export function digestOf(text: string): string {
+function digestOf(text: string): string {
   return hash("sha1", text, "base64url").slice(0, 12);
 }
 

@@ -13,7 +13,7 @@ const BYTES_MAX = 1_000_000;
 const NEW_ENTRIES_MAX = 200;
 const HEAD_BYTES = 4_000;
 
-export interface WholeFileOptions {
+interface WholeFileOptions {
   /** It has a fixed name, so its lists hold the entries of many operations. */
   readonly isDatabase: boolean;
   readonly isJson: boolean;
