@@ -3,7 +3,6 @@
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { assumedLeaseMs, hasLongLease, isFinal, isToldToWait } from "../../model/run/retry-policy.ts";
-import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { PATIENCE_MS } from "../../model/run/tolerances.ts";
 import { outlooksIn } from "./blocked-keys.ts";
 import { isSuccess, name } from "./responses.ts";
@@ -18,11 +17,10 @@ export function abandonedNotes(history: History): readonly string[] {
   const waited = Math.max(...abandoned.map(({ tries }) => waitedFor(tries)));
   if (waited >= (isLong ? assumedLeaseMs(contract) : (run.patienceMs ?? PATIENCE_MS)) * 1000) return [];
   const why = isLong ? "The lease is longer than that" : "The target file does not say how long that may take";
-  const ofLoad = isUnderLoad(scenario) && !isLong ? ". Only `run` and `fuzz` read the expiry of a claim" : "";
   return [
     `${scenario.id}: ${counted(abandoned.length, "key")} had no final response when the clients stopped after up ` +
       `to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not ` +
-      `decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}${ofLoad}`,
+      `decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}`,
   ];
 }
 
