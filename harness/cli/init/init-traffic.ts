@@ -4,6 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
+import { routesIn } from "../../detect/project/routes.ts";
 import { hasLimits } from "../../detect/project/seed.ts";
 import { ANY_REQUEST, draftTarget } from "../../detect/proposal/draft.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
@@ -71,6 +72,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
       requests: choices.requests,
       maySeed: valueIn(given.own, ["start", "seed"]) === undefined,
       hasLimits: hasLimits(files),
+      routes: routesIn(files).flatMap(({ path, otherPaths }) => [path, ...otherPaths]),
       signUps: async () => signUpsIn(files, (await servedDocument(urls[0] as URL, [], {}, signal))?.root),
     });
   });

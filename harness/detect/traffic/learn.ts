@@ -2,19 +2,22 @@
 import type { Headers } from "../../model/target/operation.ts";
 import type { Moved } from "../curl/credentials.ts";
 import { type KeyPlace, placeInWords } from "../key-place.ts";
-import { isDestructive, onlyReads, rankOf } from "../openapi/meaning.ts";
+import { onlyReads, rankOf } from "../openapi/meaning.ts";
 import { needlessByMethod } from "../proposal/key-need.ts";
 import { type Candidate, ranked, type Sample } from "../sample.ts";
 import type { Traffic } from "../traffic.ts";
 import { callerOf, type RecordedCaller } from "./caller.ts";
 import { type Chain, chainOf, neededBy } from "./chain.ts";
-import { Linking } from "./linking.ts";
+import { described, operationsIn, worthSending } from "./chosen-requests.ts";
+import { parseJson, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
+import { type Slot, slotsOf } from "./slots.ts";
 import { Player } from "./player.ts";
 import type { Recorded, Recording } from "./recorded.ts";
 import { candidateOf, withNewValues, withSmallAmounts } from "./recorded-candidate.ts";
 import { type Refused, Replay } from "./replay.ts";
 import { rolesOf } from "./roles.ts";
-import { endsSession, isAboutAccount, isLogin, isWrite, lineOf, pathOf } from "./routes.ts";
+import { isAboutAccount, isLogin, isRequestId, isWrite, lineOf } from "./routes.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Linked, Step } from "./step.ts";
 import { ChainWriter } from "./written-chain.ts";
@@ -27,6 +30,8 @@ export interface Wishes {
   readonly requests: readonly Pick<Sample, "method" | "path">[];
   readonly maySeed: boolean;
   readonly hasLimits: boolean;
+  /** The paths that the code seems to have. */
+  readonly routes: readonly string[];
   readonly signUps: () => Promise<readonly Recorded[]>;
 }
 
@@ -41,9 +46,6 @@ export interface Learned {
 
 /** Each operation that is tried costs about 70 requests, and makes a run longer. */
 const TRIED_MAX = 8;
-/** A test suite sends one operation many times, and the first few show all that it needs. */
-const PER_LINE_MAX = 6;
-const REPLAYED_MAX = 300;
 const CREDENTIALS = "record the registration and the login too, or give --header 'authorization: Bearer ${env:NAME}'";
 
 export async function learnTraffic(
@@ -53,17 +55,17 @@ export async function learnTraffic(
   wishes: Wishes,
 ): Promise<Learned> {
   const player = new Player(traffic, wishes.headers);
-  const replay = new Replay(player, secrets, recording.defaults ?? {});
-  const all = recording.requests.map((one) => withoutHeaders(one, wishes.headers));
+  const replay = new Replay(player, secrets, recording.defaults ?? {}, wishes.routes);
+  const all = recording.requests.map((one) => withWishes(one, wishes));
   await replay.run(worthSending(all), wishes.signUps);
   const roles = await rolesOf(replay.steps, player);
   const plainOf = (one: Linked, sample = one.request): Candidate =>
     candidateOf(one.recorded.request, sample, wishes.key);
   const writes = operationsIn(all, replay).filter((one) => isWanted(one, wishes));
-  const needless = writes.filter((one) => !hasKey(one) && (needlessByMethod(one.request) || onlyReads(described(one))));
+  const needless = writes.filter((one) => !hasKey(one) && (needlessByMethod(one.request) || onlyReads(described(one.recorded.request))));
   const offered = ranked(
     writes.filter((one) => !needless.includes(one) && (hasKey(one) || !isAboutAccount(one.request))),
-    (one) => 1000 * Number("reason" in one) + 100 * Number(!hasKey(one)) + rankOf(described(one)),
+    (one) => 1000 * Number(!hasKey(one)) + 100 * Number("reason" in one) + rankOf(described(one.recorded.request)),
   );
   const open = offered.filter((one) => !("reason" in one) || one.lacks === "data");
   const place = open[0] && placeInWords(plainOf(open[0]).key);
@@ -108,66 +110,22 @@ export async function learnTraffic(
   };
 }
 
-/** A request that failed when it was recorded is a test of a refusal, unless its route has no other. */
-function worthSending(all: readonly Recorded[]): readonly Recorded[] {
-  const hasFailed = ({ reply }: Recorded): boolean => (reply?.status ?? 0) >= 400;
-  const working = new Set(all.filter((one) => !hasFailed(one)).map(({ request }) => lineOf(request)));
-  const counts = new Map<string, number>();
-  const sent = all.filter((one) => {
-    const { request, problem } = one;
-    const line = lineOf(request);
-    if (problem !== undefined || request.method === "DELETE" || endsSession(request)) return false;
-    if (hasFailed(one) && working.has(line)) return false;
-    counts.set(line, (counts.get(line) ?? 0) + 1);
-    return (counts.get(line) ?? 0) <= PER_LINE_MAX;
-  });
-  const kept = new Set(ranked(sent, ({ request }) => Number(!isWrite(request))).slice(0, REPLAYED_MAX));
-  // Only traffic that really happened shows that later requests survive a cancellation.
-  const isHarmful = (one: Recorded): boolean =>
-    one.captures !== undefined && isWrite(one.request) && isDestructive(described(one));
-  return ranked(
-    sent.filter((one) => kept.has(one)),
-    (one) => Number(isHarmful(one)),
-  );
-}
-
-/** One request for each line: the first that worked. */
-function operationsIn(all: readonly Recorded[], replay: Replay): readonly (Step | Refused)[] {
-  const unsent = all
-    .filter((one) => !replay.refused.has(one))
-    .map((one): Refused => {
-      const { request, links } = new Linking(one, replay, {});
-      return {
-        recorded: one,
-        request,
-        links,
-        lacks: "value",
-        reason: one.problem ?? "init does not send it, because later requests may need what it removes",
-      };
-    });
-  const steps = replay.steps.filter(({ recorded }) => all.includes(recorded));
-  const each = [...steps, ...replay.refused.values(), ...unsent];
-  const firsts = new Map(each.toReversed().map((one) => [lineOf(one.recorded.request), one]));
-  return each.filter(
-    (one) => firsts.get(lineOf(one.recorded.request)) === one && isWrite(one.request) && !endsSession(one.request),
-  );
-}
-
 function isWanted({ recorded }: Linked, { requests }: Wishes): boolean {
   const lines = requests.map((one) => lineOf({ ...one, headers: {}, body: "" }));
   return lines.length === 0 || lines.includes(lineOf({ ...recorded.request, body: "" }));
 }
 
+/** The user's headers replace the recorded ones, and the user's place of the key gets a new key each time. */
+function withWishes(recorded: Recorded, { headers: given, key }: Wishes): Recorded {
+  const { request } = recorded;
+  const own = Object.entries(request.headers).filter(([name]) => !(name in given));
+  const inHeader = key !== null && "header" in key && isWrite(request) && { [key.header.toLowerCase()]: "${key}" };
+  const isInBody = key !== null && "body" in key && valueAt(parseJson(request.body), key.body) !== undefined;
+  const body = isInBody ? withValue(request.body, key.body, "${key}") : request.body;
+  return { ...recorded, request: { ...request, headers: { ...Object.fromEntries(own), ...inHeader }, body } };
+}
+
 function hasKey({ request }: Linked): boolean {
-  return !isLogin(request) && JSON.stringify(request).includes("${key}");
-}
-
-function described(one: Recorded | Linked): Parameters<typeof rankOf>[0] {
-  const { request } = "recorded" in one ? one.recorded : one;
-  return { method: request.method, ownPath: pathOf({ path: lineOf(request).replace(/^\w+ /, "") }), operation: {} };
-}
-
-function withoutHeaders(recorded: Recorded, given: Headers): Recorded {
-  const own = Object.entries(recorded.request.headers).filter(([name]) => !(name in given));
-  return { ...recorded, request: { ...recorded.request, headers: Object.fromEntries(own) } };
+  const isKey = ({ kind, name, value }: Slot): boolean => value.includes("${key}") && (kind !== "header" || !isRequestId(name));
+  return !isLogin(request) && slotsOf(request).some(isKey);
 }

@@ -5,10 +5,11 @@ import { mapOf } from "../../environment/openapi/document.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
 import { isKeyField, isKeyHeader } from "../key-place.ts";
 import type { Sample } from "../sample.ts";
+import { type Base, rebased } from "./base-path.ts";
 import { isId, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
 import { cookieSource } from "./offers.ts";
 import type { Recorded } from "./recorded.ts";
-import { isAboutAccount } from "./routes.ts";
+import { isAboutAccount, isRequestId } from "./routes.ts";
 import { isSecretSlot, type Secrets } from "./secrets.ts";
 import { type Slot, withSlots } from "./slots.ts";
 import type { Link, Linked, Step } from "./step.ts";
@@ -19,6 +20,8 @@ export interface Known {
   readonly steps: readonly Step[];
   readonly secrets: Secrets;
   readonly defaults: Variables;
+  /** That of the requests that worked. */
+  readonly base: Base;
   /** The ids and variables that their names have linked, in requests that worked. */
   readonly guesses: ReadonlyMap<string, Link>;
 }
@@ -33,6 +36,7 @@ export interface Way {
   /** Ids that no response explains get those of the replay, by their names. */
   readonly guessesIds?: boolean;
   readonly isMultipart?: boolean;
+  readonly base?: Base;
 }
 
 const BOUNDARY = "idemproof-boundary";
@@ -59,7 +63,8 @@ export class Linking implements Linked {
     const own = recorded.request.headers;
     const carrier = Object.keys(own).find((name) => /auth|(?<![cx]srf-?)token|api-?key/.test(name)) ?? "authorization";
     const headers = { ...(way.token && { [carrier]: "Bearer token" }), ...own };
-    const request = withSlots({ ...recorded.request, headers }, (slot) =>
+    const path = rebased(recorded.request.path, way.base ?? known.base);
+    const request = withSlots({ ...recorded.request, path, headers }, (slot) =>
       way.token && slot.kind === "header" && slot.name === carrier ? this.#use(way.token) : this.#ofSlot(slot),
     );
     const hasToken = /\$\{(?!env:)/.test(request.headers[carrier] ?? "");
@@ -74,8 +79,8 @@ export class Linking implements Linked {
   }
 
   #ofSlot(slot: Slot): string | undefined {
-    if (slot.kind === "header" ? isKeyHeader(slot.name) : isKeyField(slot.name))
-      return slot.value.startsWith('"') ? '"${key}"' : "${key}";
+    const isKey = slot.kind === "header" ? isKeyHeader(slot.name) || isRequestId(slot.name) : isKeyField(slot.name);
+    if (isKey || slot.value === "${key}") return slot.value.startsWith('"') ? '"${key}"' : "${key}";
     if (slot.value.match(VARIABLE) === null) return this.#ofValue(slot);
     const text = this.#known.secrets.hiddenInside(slot, this.#way.hasRecordedSecrets) ?? slot.value;
     return text.replaceAll(VARIABLE, (_, name: string) => this.#ofVariable(name, slot));

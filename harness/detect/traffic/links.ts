@@ -4,7 +4,7 @@ import { operationName, ranked } from "../sample.ts";
 import type { Offer } from "./offers.ts";
 import { valueIn } from "./offers.ts";
 import type { Source } from "./recorded.ts";
-import { isAboutAccount, isWrite, nameOf } from "./routes.ts";
+import { isAboutAccount, isLogin, isWrite, nameOf } from "./routes.ts";
 import { type Slot, slotsOf } from "./slots.ts";
 import type { Link, Step } from "./step.ts";
 
@@ -42,10 +42,9 @@ export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefine
     return offers.map((offer) => ({ step, offer })).filter(isLive);
   });
   const fitting = all.filter((one) => isUnique || (isId(one.offer.name) && fitOf(slot, one) !== null));
-  const [best] = ranked(
-    fitting,
-    (one) => (isUnique ? 0 : 2 * (fitOf(slot, one) ?? 0)) + Number(!isWrite(one.step.request)),
-  );
+  // A login can be sent again for its values, and a registration cannot.
+  const sourceRank = ({ request }: Step): number => (isLogin(request) ? 0 : isWrite(request) ? 1 : 2);
+  const [best] = ranked(fitting, (one) => (isUnique ? 0 : 3 * (fitOf(slot, one) ?? 0)) + sourceRank(one.step));
   return best && linkTo(best.step, best.offer.source);
 }
 

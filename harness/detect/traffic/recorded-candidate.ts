@@ -6,13 +6,15 @@ import { type Candidate, leavesIn, type Sample } from "../sample.ts";
 import { isId } from "./links.ts";
 import type { Player } from "./player.ts";
 import { isRepeatable, type Role } from "./roles.ts";
-import { lineOf, nameOf } from "./routes.ts";
+import { isRequestId, lineOf, nameOf } from "./routes.ts";
 import { slotName, withSlots } from "./slots.ts";
 import type { Step } from "./step.ts";
 import { marksOf, withTexts } from "./unique-values.ts";
 
 /** `recorded`: the request as it was recorded, which names the operation. `place`: what the user says. */
-export function candidateOf(recorded: Sample, sample: Sample, place: KeyPlace | null): Candidate {
+export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace | null): Candidate {
+  const ids = Object.keys(written.headers).flatMap((name) => (isRequestId(name) ? [[name, randomUUID()]] : []));
+  const sample = { ...written, headers: { ...written.headers, ...Object.fromEntries(ids) } };
   // Only the headers and the fields matter here, and the body may be any text.
   const plain = { ...sample, headers: { "content-type": "application/json", ...sample.headers } };
   const { key: found, isKeyAssumed } = givenCandidate(

@@ -5,6 +5,7 @@
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { shownReason } from "../client.ts";
 import { ranked } from "../sample.ts";
+import { basesFor, SAME_BASE } from "./base-path.ts";
 import { type Known, Linking, type Way } from "./linking.ts";
 import { tokenLinks } from "./links.ts";
 import { offersIn } from "./offers.ts";
@@ -32,11 +33,14 @@ export class Replay implements Known {
   readonly refused = new Map<Recorded, Refused>();
   readonly secrets: Secrets;
   readonly defaults: Variables;
+  base = SAME_BASE;
+  readonly #routes: readonly string[];
   readonly #player: Player;
   readonly #names = new Names();
   readonly #copied = new Set<Step>();
 
-  constructor(player: Player, secrets: Secrets, defaults: Variables) {
+  constructor(player: Player, secrets: Secrets, defaults: Variables, routes: readonly string[]) {
+    this.#routes = routes;
     this.#player = player;
     this.secrets = secrets;
     this.defaults = defaults;
@@ -76,7 +80,10 @@ export class Replay implements Known {
       const { request, links, open } = linking;
       if (sent.size === WAYS_MAX || sent.size === sent.add(JSON.stringify(request)).size) continue;
       const reply = open.length > 0 && !isLast ? null : await this.#player.send(linking);
-      if (reply !== null && hasWorked(request, reply)) return this.#keep(linking, reply);
+      if (reply !== null && hasWorked(request, reply)) {
+        this.base = way.base ?? this.base;
+        return this.#keep(linking, reply);
+      }
       refusals.push({ recorded, request, links, ...this.#reasonOf(linking, reply) });
       if (reply !== null) ways.push(...this.#waysAfter(reply, recorded, isLast).map((more) => ({ ...way, ...more })));
     }
@@ -105,7 +112,10 @@ export class Replay implements Known {
 
   #waysAfter(reply: Reply, { request, isMultipart }: Recorded, isLast: boolean): readonly Way[] {
     const tokens = refusesCaller(reply) && !isLogin(request) ? tokenLinks(this.steps).slice(0, TOKENS_MAX) : [];
+    // Once a write has worked, a 404 is about the thing, and not about the route.
+    const isLost = [404, 405].includes(reply.status) && !this.steps.some((step) => isWrite(step.request));
     return [
+      ...(isLost ? basesFor(request.path, this.#routes) : []).map((base) => ({ base })),
       { hasCookies: true },
       ...tokens.map((token) => ({ token })),
       { guessesIds: true },

@@ -4,6 +4,7 @@
  */
 import { isLasting } from "../openapi/setup-plan.ts";
 import type { Sample } from "../sample.ts";
+import { isId } from "./links.ts";
 import { offersIn } from "./offers.ts";
 import { hasWorked, type Player } from "./player.ts";
 import { isAboutAccount, isLogin, isWrite, nameOf } from "./routes.ts";
@@ -31,7 +32,7 @@ export async function rolesOf(steps: readonly Step[], player: Player): Promise<R
   for (const step of steps) {
     const hasOwnParent = parentsOf(step, roles).some((one) => !roles.get(one)?.isShared);
     const role = await roleOf(step, steps.slice(steps.indexOf(step) + 1), hasOwnParent, player);
-    roles.set(step, { ...role, isShared: role.isShared || credentials.includes(step) });
+    roles.set(step, credentials.includes(step) ? { ...role, marks: NO_MARKS, isShared: true } : role);
   }
   for (const step of steps.toReversed())
     for (const parent of roles.get(step)?.isShared ? parentsOf(step, roles) : [])
@@ -50,11 +51,19 @@ export function parentsOf(step: Linked, roles: Roles): readonly Step[] {
 
 /** Does the service take it as a new request, with these texts? */
 export async function isRepeatable(step: Step, texts: Texts, player: Player): Promise<boolean> {
+  return (await repeated(step, texts, player)) === "new";
+}
+
+/** `odd`: it worked, but the response may be that to a duplicate. */
+async function repeated(step: Step, texts: Texts, player: Player): Promise<"new" | "odd" | "unfunded" | "refused"> {
   const reply = await player.send({ request: withTexts(step.request, texts), links: step.links });
-  const sent = step.links.flatMap((link) => link.step.offers.map(({ value }) => value));
-  const made = step.offers.find(({ name, value }) => /^((data|result) )?id$/.test(name) && !sent.includes(value));
-  const isOld = offersIn(reply).some(({ name, value }) => name === made?.name && value === made.value);
-  return hasWorked(step.request, reply) && !isOld;
+  if (!hasWorked(step.request, reply)) return reply.status === 402 || /insufficient/i.test(reply.body) ? "unfunded" : "refused";
+  const sent = [...step.links.flatMap((link) => link.step.offers.map(({ value }) => value)), ...valuesOf(step.request)];
+  const made = step.offers.filter(({ name, value }) => isId(name) && !sent.includes(value));
+  const again = offersIn(reply);
+  const old = made.filter(({ name, value }) => again.some((one) => one.name === name && one.value === value));
+  if (old.some(({ name }) => /^((data|result) )?id$/.test(name))) return "refused";
+  return reply.status !== step.reply.status || (made.length > 0 && old.length === made.length) ? "odd" : "new";
 }
 
 async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean, player: Player): Promise<Role> {
@@ -63,9 +72,10 @@ async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean,
     return { unique: isLogin(request) ? [] : uniqueValuesOf(request), marks: NO_MARKS, isShared: true };
   const plain = { unique: [], marks: NO_MARKS, isShared: !hasOwnParent };
   if (!isWrite(request)) return plain;
-  if (await isRepeatable(step, NO_MARKS, player)) return { ...plain, isShared: false };
+  const again = await repeated(step, NO_MARKS, player);
+  if (again === "new" || again === "unfunded") return { ...plain, isShared: false };
   const unique = await uniqueIn(step, player);
-  if (unique.length === 0) return plain;
+  if (unique.length === 0) return { ...plain, isShared: plain.isShared && again === "refused" };
   const isNamedLater = later.some(
     (one) => nameOf(one.request) !== nameOf(request) && valuesOf(one.request).some((value) => unique.includes(value)),
   );

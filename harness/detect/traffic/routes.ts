@@ -1,5 +1,6 @@
 /** What a recorded request is for, by its method, its path, and its fields. */
 import { parseJson } from "../../core/json.ts";
+import { isKeyHeader } from "../key-place.ts";
 import { leavesIn, nameAt, operationName, type Sample } from "../sample.ts";
 import { textAt } from "./har.ts";
 
@@ -26,6 +27,11 @@ export function isLogin(request: Sample): boolean {
   );
 }
 
+/** A header that may be the key, or only an id for tracing. */
+export function isRequestId(header: string): boolean {
+  return /request-?id$/.test(header) && !isKeyHeader(header);
+}
+
 export function endsSession(request: Sample): boolean {
   return ENDS_A_SESSION.test(pathOf(request)) && !isLogin(request);
 }
@@ -33,7 +39,7 @@ export function endsSession(request: Sample): boolean {
 /** Such as `POST /wallets/{id}/deposits`. Requests with one line are one operation. */
 export function lineOf(request: Sample): string {
   const segments = pathOf(request).split("/");
-  const path = segments.map((one) => (/[{@]|^(?!v\d+$|\D+\d$).*\d/.test(one) ? "{id}" : one)).join("/");
+  const path = segments.map((one) => (/[{@]|.{32}|^(?!v\d+$|\D+\d$).*\d/.test(one) ? "{id}" : one)).join("/");
   return [request.method, path, mutationOf(request)].filter(Boolean).join(" ");
 }
 

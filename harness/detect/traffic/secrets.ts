@@ -18,12 +18,16 @@ const PRIVATE_FIELD =
 const SECRET_SHAPE = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|\b(?:[sr]k_(?:live|test)|whsec|gh[pos]|xox[bp])[_-][\w-]{8,}/g;
 /** A shorter text, or a plain word, is also a part of other values. */
 const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;
+/** Test users are often `admin` with the password `admin`. */
+const NAMES_A_USER = /user|login|name|role/i;
 const TEST_CARD = "4242424242424242";
 const OURS = [TEST_SECRET, TEST_PASSWORD, TEST_CARD];
 
 export class Secrets {
   /** Those that are secret wherever they stand, the longest first. */
   readonly #distinct: readonly string[];
+  /** A form may ask for one twice, under any name. */
+  readonly #passwords: ReadonlySet<string>;
   readonly #moved = new Map<string, Moved>();
   /** The service has refused our own value for these, and accepted the recorded one. */
   readonly #needed = new Set<string>();
@@ -39,12 +43,16 @@ export class Secrets {
     ]);
     const distinct = [...new Set([...secrets, ...found])].filter((one) => DISTINCT.test(one) && !OURS.includes(one));
     this.#distinct = distinct.sort((one, other) => other.length - one.length);
+    const slots = requests.flatMap(({ request }) => slotsOf(request));
+    this.#passwords = new Set(slots.filter(({ name, value }) => PASSWORD_FIELD.test(name) && value !== "").map(({ value }) => value));
     keepSecret(this.#distinct);
   }
 
   /** The value of the slot without a secret. Undefined: it has none. `asRecorded`: variables instead of our own values. */
   hidden(slot: Slot, asRecorded = false): string | undefined {
-    return isSecretSlot(slot) ? this.#standIn(slot, asRecorded) : this.hiddenInside(slot, asRecorded);
+    if (isSecretSlot(slot)) return this.#standIn(slot, asRecorded);
+    const isRepeated = slot.kind === "field" && this.#passwords.has(slot.value) && !NAMES_A_USER.test(slot.name);
+    return isRepeated ? this.#standIn({ ...slot, name: "password" }, asRecorded) : this.hiddenInside(slot, asRecorded);
   }
 
   /** The same for secrets that are only a part of the value. */
@@ -90,7 +98,7 @@ export function isSecretSlot({ kind, name }: Slot): boolean {
   if (kind === "header") return isCredentialHeader(name);
   const snake = name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, "_");
   const isField = isSecretField(name) || PASSWORD_FIELD.test(name) || PRIVATE_FIELD.test(snake);
-  return kind !== "path" && (isField || (kind === "query" && SECRET_PARAMETER.test(name)));
+  return kind !== "path" && (isField || (kind === "query" && (SECRET_PARAMETER.test(name) || /token$/i.test(name))));
 }
 
 function isUsable(value: string): boolean {

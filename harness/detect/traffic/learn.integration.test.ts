@@ -1,0 +1,147 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { expect, onTestFinished, test } from "vitest";
+import { WALLETS_IN_MEMORY } from "../../dev/testing/wallet-service.ts";
+import { TEST_PASSWORD } from "../sign-up.ts";
+import { trafficTo } from "../traffic.ts";
+import { httpRecording } from "./http-file.ts";
+import { type Learned, learnTraffic, type Wishes } from "./learn.ts";
+import { type Recorded, type Recording, recorded } from "./recorded.ts";
+import { Secrets } from "./secrets.ts";
+
+const USER = { email: "mia@shop.example", password: "hunter2-Secret" };
+const TOKEN = "9f8e7d6c5b4a39281706f5e4d3c2b1a0";
+const BEARER = { authorization: `Bearer ${TOKEN}` };
+const WALLET = { request: { method: "POST", path: "/wallets" }, value: "/id" };
+const LOGIN = { method: "POST", path: "/login", body: { ...USER, password: TEST_PASSWORD } };
+
+async function learned(recording: Recording, env = {}, wishes: Partial<Wishes> = {}): Promise<Learned> {
+  const service = spawn(process.execPath, ["-e", WALLETS_IN_MEMORY], { env: { PORT: "0", ...env } });
+  onTestFinished(() => void service.kill());
+  const url = new URL(`http://127.0.0.1:${parseInt(String(await once(service.stdout, "data")), 10)}`);
+  const usual = { headers: {}, key: null, requests: [], maySeed: true, hasLimits: false, routes: [] };
+  const traffic = trafficTo([url], new AbortController().signal);
+  const found = await learnTraffic(traffic, recording, new Secrets(recording), { ...usual, signUps: async () => [], ...wishes });
+  const written = JSON.stringify([found.candidates, found.unfinished, found.caller?.written, found.caller?.seed?.command]);
+  for (const secret of [TOKEN, USER.password]) expect(written).not.toContain(secret);
+  return found;
+}
+
+function post(url: string, body: object | null, headers = {}, answer: object = {}, set = {}): Recorded {
+  const reply = { status: 200, headers: set, body: JSON.stringify(answer) };
+  return recorded({ method: "POST", url, headers: Object.entries(headers), body: body ? JSON.stringify(body) : "", reply });
+}
+
+/** With the ids of another database. */
+function transferWith(headers: object): readonly Recorded[] {
+  return [
+    post("/wallets", null, headers, { id: 71 }),
+    post("/wallets", null, headers, { id: 72 }),
+    post("/wallets/71/deposits", { amount: 72 }, headers, { id: 71 }),
+    post("/transfers", { from: 71, to: 72, amount: 60 }, { ...headers, "Idempotency-Key": "k1" }, { id: 73 }),
+  ];
+}
+
+function expectTransfer({ candidates: [first] }: Learned): void {
+  expect(first).toMatchObject({ samples: { 0: { path: "/transfers" } }, key: { header: "Idempotency-Key" }, isKeyAssumed: false });
+  const { body, headers, ownSetup = {} } = first?.samples[0] ?? {};
+  const [from, to] = Object.keys(ownSetup);
+  expect(JSON.parse(body ?? "")).toEqual({ from: `\${${from}}`, to: `\${${to}}`, amount: 1 });
+  expect(headers).toEqual({});
+  expect(Object.values(ownSetup)).toEqual([
+    WALLET,
+    WALLET,
+    { request: { method: "POST", path: `/wallets/\${${from}}/deposits`, body: { amount: 72 } } },
+  ]);
+}
+
+const SIGN_UP = post("/register", USER, {}, { id: 71 });
+const LOG_IN = post("/login", USER, {}, { data: { accessToken: TOKEN }, user: { id: 71 } });
+
+test("a registration gets our own password, ids become steps, and a deposit that gives no value is found", async () => {
+  const found = await learned({ requests: [SIGN_UP, LOG_IN, ...transferWith(BEARER)] });
+  expectTransfer(found);
+  expect(found.caller?.written).toEqual({ headers: {}, login: { request: LOGIN, token: "/data/accessToken" } });
+  expect(found.caller?.seed?.command).toContain(`/register -H 'content-type: application/json' -d '${JSON.stringify(LOGIN.body)}'`);
+  expect(found.variables).toEqual([]);
+});
+
+test("an export without credentials and responses, as Chrome sanitizes it, gets the token of the replay", async () => {
+  const requests = [SIGN_UP, LOG_IN, ...transferWith({})].map((one) => ({ ...one, reply: undefined }));
+  expectTransfer(await learned({ requests }));
+});
+
+test("a session cookie becomes login.cookie, and other cookies are dropped", async () => {
+  const login = post("/login", USER, {}, {}, { "set-cookie": `sid=${TOKEN}; HttpOnly` });
+  const requests = [SIGN_UP, login, ...transferWith({ cookie: `_ga=GA1.2.33445566; sid=${TOKEN}` })];
+  const found = await learned({ requests }, { COOKIES: "1" });
+  expectTransfer(found);
+  expect(found.caller?.written).toEqual({ headers: {}, login: { request: LOGIN, cookie: "sid" } });
+});
+
+test("the password of a user that exists already becomes a variable", async () => {
+  const found = await learned({ requests: [LOG_IN, ...transferWith(BEARER)] }, { SEEDED: `${USER.email}:${USER.password}` });
+  onTestFinished(() => void delete process.env["IDEMPROOF_AUTH_PASSWORD"]);
+  expectTransfer(found);
+  expect(found.variables.map(({ name }) => name)).toEqual(["IDEMPROOF_AUTH_PASSWORD"]);
+  expect(found.caller?.written).toMatchObject({ login: { request: { body: { password: "${env:IDEMPROOF_AUTH_PASSWORD}" } } } });
+});
+
+test("traffic that begins after the login gets a new user, and says why if there can be none", async () => {
+  const requests = transferWith(BEARER);
+  const own = { email: "alice@example.com", password: TEST_PASSWORD };
+  const found = await learned({ requests }, {}, { signUps: async () => [post("/register", own), post("/login", own)] });
+  expectTransfer(found);
+  expect(found.caller?.seed?.command).toContain("alice@example.com");
+  const { candidates, unfinished } = await learned({ requests });
+  expect(candidates).toEqual([]);
+  expect(unfinished[0]?.reason).toMatch(/^it got 401 log in first, expected a 2xx: record the registration and the login/);
+});
+
+test("with a seed of the user, the registration and the login are steps of the caller", async () => {
+  const { candidates, caller } = await learned({ requests: [SIGN_UP, LOG_IN, ...transferWith(BEARER)] }, {}, { maySeed: false });
+  expect(caller?.written).toEqual({ headers: {} });
+  expect(candidates[0]?.samples[0]).toMatchObject({
+    headers: { authorization: "Bearer ${access_token}" },
+    setup: { register: { request: { path: "/register" } }, access_token: { request: LOGIN, value: "/data/accessToken" } },
+  });
+});
+
+test("a file without scripts, in another order, with one wallet and a gateway's prefix, is linked by names", async () => {
+  const text = `
+POST {{base}}/api/transfers
+Authorization: Bearer {{token}}
+Idempotency-Key: {{$guid}}
+
+{"from": {{walletId}}, "to": {{otherWalletId}}, "amount": 60}
+###
+POST {{base}}/api/login
+
+${JSON.stringify(USER)}
+###
+POST {{base}}/api/register
+
+${JSON.stringify(USER)}
+###
+POST {{base}}/api/wallets
+Authorization: Bearer {{token}}
+###
+POST {{base}}/api/wallets/{{walletId}}/deposits
+Authorization: Bearer {{token}}
+
+{"amount": 72}
+###
+POST {{base}}/api/cards/{{cardId}}/charges
+Authorization: Bearer {{token}}
+###
+POST {{base}}/api/receipts
+Content-Type: image/png
+
+< /etc/receipt.png`;
+  const found = await learned(httpRecording(text, {}, () => null), {}, { routes: ["/login", "/register", "/wallets"] });
+  expectTransfer(found);
+  expect(found.unfinished.map(({ line, reason }) => `${line}: ${reason}`)).toEqual([
+    "POST /api/cards/{id}/charges: no response and no environment gives a value for {{cardId}}",
+    "POST /api/receipts: its body is in /etc/receipt.png, which is no text file in the project",
+  ]);
+});
