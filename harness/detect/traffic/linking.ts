@@ -105,7 +105,8 @@ export class Linking implements Linked {
     if (scripted !== undefined) return scripted;
     const secret = [slot, { ...slot, kind: "field", name } as const].find(isSecretSlot);
     if (secret !== undefined) {
-      const token = slot.kind === "header" && !this.#way.hasRecordedSecrets ? tokenLinks(steps)[0] : undefined;
+      const takesToken = slot.kind === "header" && !isAboutAccount(this.recorded.request);
+      const token = takesToken && !this.#way.hasRecordedSecrets ? tokenLinks(steps)[0] : undefined;
       const value = saved || `{{${name}}}`;
       return this.#use(token) ?? secrets.hidden({ ...secret, value }, this.#way.hasRecordedSecrets) ?? "";
     }

@@ -48,7 +48,7 @@ export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefine
   return best && linkTo(best.step, best.offer.source);
 }
 
-/** The ids of the replay that fit the name of the slot, the likeliest first. */
+/** The ids of the replay that fit the name of the slot best, those of writes first. */
 export function linksByName(slot: Slot, steps: readonly Step[]): readonly Link[] {
   const all = steps.flatMap((step) => {
     const sent = new Set(step.links.map(({ step: from, source }) => valueIn(from.reply, source)));
@@ -57,7 +57,9 @@ export function linksByName(slot: Slot, steps: readonly Step[]): readonly Link[]
     const made = own.filter(({ name, value }) => !sent.has(value) || name === "id");
     return made.map((offer) => ({ step, offer })).filter((one) => fitOf(slot, one) !== null);
   });
-  const best = ranked(all, (one) => 2 * (fitOf(slot, one) ?? 0) + Number(!isWrite(one.step.request)));
+  const fit = all.reduce((least, one) => Math.min(least, fitOf(slot, one) ?? least), Number.POSITIVE_INFINITY);
+  const fitting = all.filter((one) => fitOf(slot, one) === fit);
+  const best = ranked(fitting, (one) => Number(!isWrite(one.step.request)));
   const distinct = best.filter(
     ({ offer }, index) => best.findIndex((one) => one.offer.value === offer.value) === index,
   );

@@ -29,7 +29,8 @@ export function ownRequests(
     .replace(/^\w+:\/\/|\/.*/g, "")
     .replace("127.0.0.1", "localhost");
   const named = hosts.filter((host) => wanted === undefined || [host, host.replace(/:\d+$/, "")].includes(wanted));
-  const [host] = ranked(named, (one) => -(scores.get(one) ?? 0));
+  // A request without a host is the service's in any case. Beside it, another host needs more than its number of requests.
+  const [host] = ranked(named, (one) => (one === "" ? -1 : -(scores.get(one) ?? 0)));
   if (host === undefined)
     throw new Failure("usage", `--recorded-host: found no request to ${chosen}, expected one of ${hosts.join(", ")}`);
   const own = all.filter((one) => one.host === host || one.host === "");
