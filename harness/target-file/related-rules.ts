@@ -86,10 +86,11 @@ function problemOfName(name: string, known: readonly string[], isRepeated: boole
 function objectRules(file: Json, group: string): readonly Mistake[] {
   const steps = setupOfGroup(file, group);
   const shared = [MARKER, ...Object.keys(steps)];
-  const ofCallers = Object.keys(mapIn(file, ["callers"])).flatMap((name) =>
-    Object.keys(mapIn(file, ["callers", name, "setup"])),
-  );
-  const known = [...shared, ...ofCallers, "key", "message"];
+  const ofCallers = Object.keys(mapIn(file, ["callers"])).map((name) => mapIn(file, ["callers", name, "setup"]));
+  const values = [steps, ...ofCallers]
+    .flatMap((setup) => Object.entries(setup))
+    .flatMap(([name, step]) => [name, ...Object.keys(mapIn(step, ["more"]))]);
+  const known = [MARKER, ...values, "key", "message"];
   const list = shared.map((name) => `\${${name}}`).join(" or ");
   const paths = [...new Set(membersOf(file, group))].flatMap((member) => [pathOfMember(file, member) ?? []]);
   const read = ["related", group, "read"];

@@ -100,7 +100,7 @@ async function callerHeadersOf(target: Target, url: URL | undefined, signal: Abo
   return Object.fromEntries(headers.map(([name, value]) => [name.toLowerCase(), value]));
 }
 
-function sourceOf({ candidates, caller, unfinished, needless, variables }: Learned, choices: InitChoices): InitSource {
+function sourceOf({ candidates, caller, second, unfinished, needless, variables }: Learned, choices: InitChoices): InitSource {
   const written = { ...caller?.written, headers: { ...mapIn(caller?.written, ["headers"]), ...choices.headers } };
   const [first] = unfinished;
   const none =
@@ -113,7 +113,7 @@ function sourceOf({ candidates, caller, unfinished, needless, variables }: Learn
     candidates,
     caller: written,
     origin: null,
-    ...(caller?.seed && { users: { seed: caller.seed.command, callers: { caller: {} } } }),
+    ...(caller?.seed && { users: { seed: [caller.seed.command, second?.seed].filter(Boolean).join(" &&\n"), callers: { caller: {}, ...(second && { second: second.written }) } } }),
     unfinished: unfinished.map(({ name, line, samples, reason }) => ({
       name,
       line,

@@ -1,4 +1,9 @@
 /** The caller of a file from recorded traffic: its `login`, and the registration that must come before it. */
+import { randomUUID } from "node:crypto";
+import { mapOf } from "../openapi/document.ts";
+import { hasWorked, type Player } from "./player.ts";
+import { slotsOf } from "./slots.ts";
+import { variantsOf, withTexts } from "./unique-values.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { BEARER_HEADER } from "../../model/target/caller.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
@@ -8,7 +13,7 @@ import { type Sample, type Written, writtenRequest } from "../sample.ts";
 import { signUpCommand } from "../sign-up.ts";
 import { neededBy } from "./chain.ts";
 import type { Roles } from "./roles.ts";
-import { isLogin } from "./routes.ts";
+import { isLogin, isWrite } from "./routes.ts";
 import type { Link, Linked, Step } from "./step.ts";
 
 export interface RecordedCaller {
@@ -20,36 +25,66 @@ export interface RecordedCaller {
   readonly login?: Step;
 }
 
-/** With the number of its request at the end. */
-const SEED_KEY = "00000000-0000-4000-8000-00000000000";
+interface May {
+  /** The user has no `start.seed`. */
+  readonly seed: boolean;
+  /** The user gave no headers, which a login and a seed would lack. */
+  readonly logIn: boolean;
+}
 
 /**
  * A `login` is renewed when its token expires. If the file cannot say it as one, the token is a value of `setup`.
- * `all`: every request of the file. `maySeed`: the user has no `start.seed`.
+ * `all`: every request of the file.
  */
-export function callerOf(first: Linked, all: readonly Linked[], roles: Roles, maySeed: boolean): RecordedCaller {
+export function callerOf(first: Linked, all: readonly Linked[], roles: Roles, may: May): RecordedCaller {
   const credentials = Object.entries(first.request.headers).filter(([name]) => isCredentialHeader(name));
   const fixed = Object.fromEntries(credentials.filter(([, value]) => namesIn(value).length === 0));
   const plain = { written: { headers: fixed }, headers: fixed };
   const linked = credentials.filter(([name]) => !(name in fixed));
   const links = first.links.filter(({ name }) => linked.some(([, value]) => namesIn(value).includes(name)));
   const login = links[0]?.step;
-  if (login === undefined || !isLogin(login.request) || links.some(({ step }) => step !== login)) return plain;
+  if (!may.logIn || login === undefined || !isLogin(login.request) || links.some(({ step }) => step !== login)) return plain;
   const token = tokenOf(linked, links);
   const steps = neededBy([login], roles);
   const isUsed = all.some((one) => one.links.some(({ step }) => steps.includes(step)));
   const isPlain = (one: Step): boolean => !JSON.stringify(withoutKeyHeader(one.request)).includes("${");
-  const isSeedable = steps.length === 0 || (maySeed && !isUsed && steps.every(isPlain));
+  const isSeedable = steps.length === 0 || (may.seed && !isUsed && steps.every(isPlain));
   if (token === null || login.links.length > 0 || login.request.body.includes("${key}") || !isSeedable) return plain;
-  const commands = steps.map(({ request }, index) =>
-    signUpCommand(requestOf(writtenRequest(request) as SetupRequest, {}, { key: SEED_KEY + index })),
-  );
   return {
     written: { headers: fixed, login: { request: writtenRequest(withoutKeyHeader(login.request)), ...token } },
-    ...(steps.length > 0 && { seed: { command: commands.join(" &&\n"), steps } }),
+    ...(steps.length > 0 && { seed: { command: seedOf(steps.map(({ request }) => request)), steps } }),
     headers: Object.fromEntries(credentials),
     login,
   };
+}
+
+/** A second user lets a run check that callers do not share keys. Null: the steps of the file belong to the first. */
+export async function secondUserOf(
+  { written, seed, login, headers }: RecordedCaller,
+  all: readonly Linked[],
+  roles: Roles,
+  player: Player,
+): Promise<{ readonly written: Written; readonly seed: string } | null> {
+  if (seed === undefined || login === undefined) return null;
+  const texts = variantsOf(seed.steps.flatMap((step) => roles.get(step)?.unique ?? []));
+  const isOfFirst = (one: Linked): boolean =>
+    slotsOf(one.request).some(({ kind, value }) => texts.has(value) || (kind !== "header" && takesFrom(login, one, value))) ||
+    Object.values(one.request.headers).some((value) => !Object.values(headers).includes(value) && takesFrom(login, one, value)) ||
+    (roles.get(one as Step)?.isShared === true && isWrite(one.request));
+  if (all.filter((one) => ![login, ...seed.steps].some((step) => step === one)).some(isOfFirst)) return null;
+  const signUps = seed.steps.map(({ request }) => withTexts(request, texts));
+  const logIn = withTexts(withoutKeyHeader(login.request), texts);
+  for (const request of [...signUps, logIn]) if (!hasWorked(request, await player.send({ request, links: [] }))) return null;
+  return { written: { ...written, login: { ...mapOf(written["login"]), request: writtenRequest(logIn) } }, seed: seedOf(signUps) };
+}
+
+function takesFrom(login: Step, { links }: Linked, text: string): boolean {
+  return links.some(({ step, name }) => step === login && namesIn(text).includes(name));
+}
+
+function seedOf(requests: readonly Sample[]): string {
+  const commands = requests.map((request) => signUpCommand(requestOf(writtenRequest(request) as SetupRequest, {}, { key: randomUUID() })));
+  return commands.join(" &&\n");
 }
 
 /** The keys of a `login` that say where its token is, and where it goes. Null: one token is not enough. */

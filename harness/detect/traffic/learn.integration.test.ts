@@ -45,14 +45,14 @@ function transferWith(headers: object): readonly Recorded[] {
 function expectTransfer({ candidates: [first] }: Learned): void {
   expect(first).toMatchObject({ samples: { 0: { path: "/transfers" } }, key: { header: "Idempotency-Key" }, isKeyAssumed: false });
   const { body, headers, ownSetup = {} } = first?.samples[0] ?? {};
-  const [from, to] = Object.keys(ownSetup);
+  const [from, to] = ["wallet_id", "wallet_id_2"];
   expect(JSON.parse(body ?? "")).toEqual({ from: `\${${from}}`, to: `\${${to}}`, amount: 1 });
   expect(headers).toEqual({});
-  expect(Object.values(ownSetup)).toEqual([
-    WALLET,
-    WALLET,
-    { request: { method: "POST", path: `/wallets/\${${from}}/deposits`, body: { amount: 72 } } },
-  ]);
+  expect(ownSetup).toEqual({
+    [from]: WALLET,
+    [to]: WALLET,
+    deposits: { request: { method: "POST", path: `/wallets/\${${from}}/deposits`, body: { amount: 72 } } },
+  });
 }
 
 const SIGN_UP = post("/register", USER, {}, { id: 71 });
@@ -64,6 +64,8 @@ test("a registration gets our own password, ids become steps, and a deposit that
   expect(found.caller?.written).toEqual({ headers: {}, login: { request: LOGIN, token: "/data/accessToken" } });
   expect(found.caller?.seed?.command).toContain(`/register -H 'content-type: application/json' -d '${JSON.stringify(LOGIN.body)}'`);
   expect(found.variables).toEqual([]);
+  const [email] = /mia\w{4}@shop\.example/.exec(found.second?.seed ?? "") ?? [];
+  expect(found.second?.written).toMatchObject({ login: { request: { body: { email, password: TEST_PASSWORD } } } });
 });
 
 test("an export without credentials and responses, as Chrome sanitizes it, gets the token of the replay", async () => {

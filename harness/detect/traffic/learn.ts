@@ -6,7 +6,7 @@ import { onlyReads, rankOf } from "../openapi/meaning.ts";
 import { needlessByMethod } from "../proposal/key-need.ts";
 import { type Candidate, ranked, type Sample } from "../sample.ts";
 import type { Traffic } from "../traffic.ts";
-import { callerOf, type RecordedCaller } from "./caller.ts";
+import { callerOf, type RecordedCaller, secondUserOf } from "./caller.ts";
 import { type Chain, chainOf, neededBy } from "./chain.ts";
 import { described, operationsIn, worthSending } from "./chosen-requests.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
@@ -38,6 +38,7 @@ export interface Wishes {
 export interface Learned {
   readonly candidates: readonly Candidate[];
   readonly caller: RecordedCaller | null;
+  readonly second: Awaited<ReturnType<typeof secondUserOf>>;
   readonly unfinished: readonly (Candidate & { readonly reason: string })[];
   /** The lines of the writes that need no key. */
   readonly needless: readonly string[];
@@ -76,7 +77,8 @@ export async function learnTraffic(
     chains.set(one, isTried ? await chainOf(one, roles, player) : { steps: neededBy([one], roles), isPrepared: false });
   }
   const inFile = chosen.flatMap((one) => [one, ...(chains.get(one)?.steps ?? [])]);
-  const caller = chosen[0] === undefined ? null : callerOf(chosen[0], inFile, roles, wishes.maySeed);
+  const may = { seed: wishes.maySeed, logIn: Object.keys(wishes.headers).length === 0 };
+  const caller = chosen[0] === undefined ? null : callerOf(chosen[0], inFile, roles, may);
   const writer = new ChainWriter(roles, caller ?? { written: {}, headers: {} }, inFile);
   const writtenOf = (one: Linked): Candidate => plainOf(one, writer.sampleOf(one, chains.get(one)?.steps ?? []));
   const candidates: Candidate[] = [];
@@ -101,6 +103,7 @@ export async function learnTraffic(
   return {
     candidates,
     caller,
+    second: caller && (await secondUserOf(caller, inFile, roles, player)),
     unfinished: [...failedLogins, ...offered.filter((one) => !chosen.includes(one))].map((one) => ({
       ...writtenOf(one),
       reason: reasonOf(one),

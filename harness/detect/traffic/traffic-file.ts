@@ -15,7 +15,7 @@ import type { Variables } from "./variables.ts";
 /** A HAR file holds every script and picture of its pages. Node.js has no text of twice this size. */
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
 const BY_NAME = /\.(har|http|rest)$|postman_(collection|environment|globals)[^/]*\.json$/i;
-const BY_CONTENT = /"_postman_(id|variable_scope)"|schema\.(get)?postman\.com|^\s*\{\s*"log"\s*:\s*\{/;
+const BY_CONTENT = /"_postman_(id|variable_scope)"|schema\.(get)?postman\.com|^\s*\{\s*"log"\s*:\s*\{.*"entries"/s;
 const EXPECTED = "a HAR file, a Postman collection (v2.0 or v2.1), or an .http file";
 
 export function isTrafficFile(path: string): boolean {
@@ -105,7 +105,8 @@ function httpFile(path: string, text: string): Recording {
 }
 
 function isEnvironment(value: unknown): boolean {
-  return valueAt(value, "/values/0/key") !== undefined || valueAt(value, "/_postman_variable_scope") !== undefined;
+  const isBare = Object.keys(mapOf(value)).every((name) => /^(id|name|values|timestamp)$/.test(name));
+  return "_postman_variable_scope" in mapOf(value) || (isBare && valueAt(value, "/values/0/key") !== undefined);
 }
 
 /** Null: there is no such file, or it is no text. */

@@ -49,6 +49,12 @@ test("a step may end with a redirect, and later steps get none of its cookies", 
   expect(await run(setup, pages)).toEqual({ values: { id: "7", pay: "p9" }, seen: ["POST /cart", "POST /cart"] });
 });
 
+test("one response can give several values", async () => {
+  const pages = { "/cart": { status: "303", location: "/orders/7", "set-cookie": "cart=1" } };
+  const setup = { id: step({ header: "location", more: { cart: { header: "set-cookie", value: "cart=(\\d)" } } }) };
+  expect(await run(setup, pages)).toEqual({ values: { id: "7", cart: "1" }, seen: ["POST /cart"] });
+});
+
 test("a step follows redirects with their cookies, and has the last location", async () => {
   const { values, seen } = await run(
     { id: step({ follow: true, header: "location" }) },
