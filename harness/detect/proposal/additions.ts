@@ -6,7 +6,7 @@ const NAMED = 3;
 
 /** Returns the three additions that add the most checks. */
 export function additionsTo(
-  { place, own = {} }: Given,
+  { place, own = {}, callers }: Given,
   { effects, operations, contract }: Proposal,
 ): readonly string[] {
   // All of them are about keys.
@@ -24,7 +24,7 @@ export function additionsTo(
     ) && "`outcome`: a run then sends other payloads with a used key",
     !isStarted &&
       "`start` instead of `urls`: a run then kills replicas, injects database faults, and runs interleavings of statements",
-    Object.keys(mapIn(own, ["callers"])).length < 2 &&
+    Object.keys(callers ?? mapIn(own, ["callers"])).length < 2 &&
       "a second caller: a run then checks that callers do not share keys",
     isStarted &&
       // A service that holds a duplicate back has no claim that could outlive a request.

@@ -75,7 +75,7 @@ export async function secondUserOf(
   const signUps = seed.steps.map(({ request }) => withTexts(request, texts));
   const logIn = withTexts(withoutKeyHeader(login.request), texts);
   for (const request of [...signUps, logIn]) if (!hasWorked(request, await player.send({ request, links: [] }))) return null;
-  return { written: { ...written, login: { ...mapOf(written["login"]), request: writtenRequest(logIn) } }, seed: seedOf(signUps) };
+  return { written: { login: { ...mapOf(written["login"]), request: writtenRequest(logIn) } }, seed: seedOf(signUps) };
 }
 
 function takesFrom(login: Step, { links }: Linked, text: string): boolean {
