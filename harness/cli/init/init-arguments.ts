@@ -29,7 +29,9 @@ export async function argumentsOf(all: readonly string[], options: InitOptions):
   const curlAt = all.findIndex(isCurl);
   const paths = curlAt < 0 ? all : all.slice(0, curlAt);
   const recorded = paths.filter(isTrafficFile);
-  const saved = paths.filter((path) => !recorded.includes(path) && isPayload(new ProjectFiles(path.startsWith("/") ? "/" : ".").text(path)));
+  const saved = paths.filter(
+    (path) => !recorded.includes(path) && isPayload(new ProjectFiles(path.startsWith("/") ? "/" : ".").text(path)),
+  );
   const payloads = [...saved, ...(options.webhook ?? [])];
   const { partial, words } = await partialIn(
     all.filter((word) => !saved.includes(word) && !recorded.includes(word)),

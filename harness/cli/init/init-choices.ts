@@ -1,6 +1,6 @@
 /** What the options of `init` say about the requests, and what becomes of it together with a document or a curl command. */
 import type { KeyPlace } from "../../detect/key-place.ts";
-import type { KeylessOperation, LeftOut } from "../../detect/proposal/proposal.ts";
+import type { LeftOut } from "../../detect/proposal/proposal.ts";
 import type { Candidate, Sample, Written } from "../../detect/sample.ts";
 import type { SignedUp } from "../../detect/sign-up.ts";
 import type { Headers } from "../../model/target/operation.ts";
@@ -30,8 +30,6 @@ export interface InitSource {
   readonly askedCaller?: Written | undefined;
   /** `init` found the operations by itself: in a document, or as a guess from the code. */
   readonly found?: "served" | "guessed";
-  /** Recorded requests that stay in the file as comments. */
-  readonly unfinished?: readonly KeylessOperation[];
   readonly users?: SignedUp | null;
   /** Why nothing can be tried. The candidates are then only for a draft. */
   readonly problem?: string;

@@ -42,7 +42,6 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const found = isTried ? await withCredentials(trial, source, session) : untried(trial);
   const keyless: KeylessOperation[] = [];
   for (const operation of found.proposal.keyless) keyless.push(await dialog.once(operation));
-  keyless.push(...(source.unfinished ?? []));
   const remarks = keyless.flatMap(({ line, note, whyOff }) => [
     ...(note === undefined ? [] : [`${line}: ${note}`]),
     ...(whyOff === undefined ? [] : [`${line} is a comment in the file: ${whyOff}`]),

@@ -35,12 +35,22 @@ async function otherHost(): Promise<{ readonly url: string; readonly paths: read
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, paths };
 }
 
-test("a HAR file and a recording give a file without their secrets, and no other host is copied or called", { timeout: 240_000 }, async () => {
+test("a HAR file and a recording give a file without their secrets, and no other host is copied or called", {
+  timeout: 240_000,
+}, async () => {
   const [other, recordedService] = [await otherHost(), await otherHost()];
   const entry = (url: string, body: object) => ({
-    request: { method: "POST", url, headers: [{ name: "Cookie", value: `sid=${COOKIE}` }], postData: { text: JSON.stringify(body) } },
+    request: {
+      method: "POST",
+      url,
+      headers: [{ name: "Cookie", value: `sid=${COOKIE}` }],
+      postData: { text: JSON.stringify(body) },
+    },
   });
-  const entries = [entry(`${other.url}/collect`, { seen: "analytics" }), entry(`${recordedService.url}/exports`, { to: `${recordedService.url}/moved` })];
+  const entries = [
+    entry(`${other.url}/collect`, { seen: "analytics" }),
+    entry(`${recordedService.url}/exports`, { to: `${recordedService.url}/moved` }),
+  ];
   const directory = await temporaryFiles({
     "package.json": "{}",
     "server.js": walletsInPostgres(join(PROJECT, "node_modules", "pg")),
@@ -58,8 +68,9 @@ test("a HAR file and a recording give a file without their secrets, and no other
   expect(Object.keys(operations)).toEqual(["transfers"]);
   expect(Object.keys(operations.transfers.setup)).toEqual(["wallet_id", "wallet_id_2", "deposits"]);
   expect(operations.transfers.request.body).toMatchObject({ from: "${wallet_id}", note: "${operation}" });
-  expect(text).toMatch(/POST \/exports.*it got 307[\s\S]*# exports:/);
-  for (const hidden of [PASSWORD, COOKIE, "analytics", "/collect", other.url]) expect(text + stdout + stderr).not.toContain(hidden);
+  expect(text).toMatch(/POST \/exports.*it got 307[\s\S]*# +exports:/);
+  for (const hidden of [PASSWORD, COOKIE, "analytics", "/collect", other.url])
+    expect(text + stdout + stderr).not.toContain(hidden);
   expect([other.paths, recordedService.paths]).toEqual([[], []]);
 });
 
@@ -74,7 +85,8 @@ test("traffic is never sent to a service that runs already", async () => {
 test("the recording proxy refuses a request for another host", async () => {
   const [service, other] = [await otherHost(), await otherHost()];
   await using proxy = await RecordingProxy.open(new URL(service.url), 0);
-  const statusOf = async (path: string) => (await once(get(proxy.url, { path, agent: false }), "response"))[0].statusCode;
+  const statusOf = async (path: string) =>
+    (await once(get(proxy.url, { path, agent: false }), "response"))[0].statusCode;
   expect([await statusOf(`${other.url}/collect`), await statusOf("/orders")]).toEqual([421, 200]);
   expect([service.paths, other.paths]).toEqual([["/orders"], []]);
 });

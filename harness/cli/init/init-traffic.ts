@@ -29,6 +29,9 @@ import { databaseOf, type InitOptions } from "./init-options.ts";
 import { record } from "./init-record.ts";
 import { withStart } from "./init-trial.ts";
 
+/** The terminal names this many of the requests that were left out. */
+const NAMED_MAX = 5;
+
 interface Session {
   readonly options: InitOptions;
   readonly choices: InitChoices;
@@ -100,7 +103,10 @@ async function callerHeadersOf(target: Target, url: URL | undefined, signal: Abo
   return Object.fromEntries(headers.map(([name, value]) => [name.toLowerCase(), value]));
 }
 
-function sourceOf({ candidates, caller, second, unfinished, needless, variables }: Learned, choices: InitChoices): InitSource {
+function sourceOf(
+  { candidates, caller, second, unfinished, needless, variables }: Learned,
+  choices: InitChoices,
+): InitSource {
   const written = { ...caller?.written, headers: { ...mapIn(caller?.written, ["headers"]), ...choices.headers } };
   const [first] = unfinished;
   const none =
@@ -113,15 +119,25 @@ function sourceOf({ candidates, caller, second, unfinished, needless, variables 
     candidates,
     caller: written,
     origin: null,
-    ...(caller?.seed && { users: { seed: [caller.seed.command, second?.seed].filter(Boolean).join(" &&\n"), callers: { caller: {}, ...(second && { second: second.written }) } } }),
-    unfinished: unfinished.map(({ name, line, samples, reason }) => ({
-      name,
+    ...(caller?.seed && {
+      users: {
+        seed: [caller.seed.command, second?.seed].filter(Boolean).join(" &&\n"),
+        callers: { caller: {}, ...(second && { second: second.written }) },
+      },
+    }),
+    leftOut: unfinished.map(({ name, line, samples: [sample], reason }) => ({
       line,
-      sample: samples[0],
-      lines: {},
-      whyOff: reason,
+      why: reason,
+      draft: { name, sample },
     })),
     notes: [
+      ...unfinished
+        .slice(candidates.length === 0 ? 1 : 0, NAMED_MAX)
+        .map(({ line, reason }) => `left out ${line}: ${reason}`),
+      ...(unfinished.length > NAMED_MAX
+        ? [`left out ${unfinished.length - NAMED_MAX} more: the file has them as comments`]
+        : []),
+      ...(candidates.length === 0 ? ["the draft does not name the traffic, so give that to init again too"] : []),
       ...variables.map(({ name, place }) => `the file holds no credentials: set ${name} to ${place} before a run`),
       ...(needless.length === 0
         ? []

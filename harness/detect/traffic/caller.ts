@@ -1,10 +1,7 @@
 /** The caller of a file from recorded traffic: its `login`, and the registration that must come before it. */
 import { randomUUID } from "node:crypto";
-import { mapOf } from "../openapi/document.ts";
-import { hasWorked, type Player } from "./player.ts";
-import { slotsOf } from "./slots.ts";
-import { variantsOf, withTexts } from "./unique-values.ts";
 import { namesIn } from "../../core/placeholder.ts";
+import { mapOf } from "../../environment/openapi/document.ts";
 import { BEARER_HEADER } from "../../model/target/caller.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
 import { requestOf } from "../../runner/sending/caller-request.ts";
@@ -12,9 +9,12 @@ import { isCredentialHeader, isKeyHeader } from "../key-place.ts";
 import { type Sample, type Written, writtenRequest } from "../sample.ts";
 import { signUpCommand } from "../sign-up.ts";
 import { neededBy } from "./chain.ts";
+import { hasWorked, type Player } from "./player.ts";
 import type { Roles } from "./roles.ts";
 import { isLogin, isWrite } from "./routes.ts";
+import { slotsOf } from "./slots.ts";
 import type { Link, Linked, Step } from "./step.ts";
+import { variantsOf, withTexts } from "./unique-values.ts";
 
 export interface RecordedCaller {
   readonly written: Written;
@@ -43,7 +43,8 @@ export function callerOf(first: Linked, all: readonly Linked[], roles: Roles, ma
   const linked = credentials.filter(([name]) => !(name in fixed));
   const links = first.links.filter(({ name }) => linked.some(([, value]) => namesIn(value).includes(name)));
   const login = links[0]?.step;
-  if (!may.logIn || login === undefined || !isLogin(login.request) || links.some(({ step }) => step !== login)) return plain;
+  if (!may.logIn || login === undefined || !isLogin(login.request) || links.some(({ step }) => step !== login))
+    return plain;
   const token = tokenOf(linked, links);
   const steps = neededBy([login], roles);
   const isUsed = all.some((one) => one.links.some(({ step }) => steps.includes(step)));
@@ -68,13 +69,18 @@ export async function secondUserOf(
   if (seed === undefined || login === undefined) return null;
   const texts = variantsOf(seed.steps.flatMap((step) => roles.get(step)?.unique ?? []));
   const isOfFirst = (one: Linked): boolean =>
-    slotsOf(one.request).some(({ kind, value }) => texts.has(value) || (kind !== "header" && takesFrom(login, one, value))) ||
-    Object.values(one.request.headers).some((value) => !Object.values(headers).includes(value) && takesFrom(login, one, value)) ||
+    slotsOf(one.request).some(
+      ({ kind, value }) => texts.has(value) || (kind !== "header" && takesFrom(login, one, value)),
+    ) ||
+    Object.values(one.request.headers).some(
+      (value) => !Object.values(headers).includes(value) && takesFrom(login, one, value),
+    ) ||
     (roles.get(one as Step)?.isShared === true && isWrite(one.request));
   if (all.filter((one) => ![login, ...seed.steps].some((step) => step === one)).some(isOfFirst)) return null;
   const signUps = seed.steps.map(({ request }) => withTexts(request, texts));
   const logIn = withTexts(withoutKeyHeader(login.request), texts);
-  for (const request of [...signUps, logIn]) if (!hasWorked(request, await player.send({ request, links: [] }))) return null;
+  for (const request of [...signUps, logIn])
+    if (!hasWorked(request, await player.send({ request, links: [] }))) return null;
   return { written: { login: { ...mapOf(written["login"]), request: writtenRequest(logIn) } }, seed: seedOf(signUps) };
 }
 
@@ -83,7 +89,9 @@ function takesFrom(login: Step, { links }: Linked, text: string): boolean {
 }
 
 function seedOf(requests: readonly Sample[]): string {
-  const commands = requests.map((request) => signUpCommand(requestOf(writtenRequest(request) as SetupRequest, {}, { key: randomUUID() })));
+  const commands = requests.map((request) =>
+    signUpCommand(requestOf(writtenRequest(request) as SetupRequest, {}, { key: randomUUID() })),
+  );
   return commands.join(" &&\n");
 }
 

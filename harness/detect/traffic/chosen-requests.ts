@@ -10,7 +10,7 @@ import type { Step } from "./step.ts";
 /** A test suite sends one operation many times, and the first few show all that it needs. */
 const PER_LINE_MAX = 6;
 const REPLAYED_MAX = 300;
-const REMOVES = "init does not send it, because later requests may need what it removes";
+const REMOVES = "init does not send it, because later requests may need what it ends or removes";
 
 /** A request that failed when it was recorded is a test of a refusal, unless its route has no other. */
 export function worthSending(all: readonly Recorded[]): readonly Recorded[] {
@@ -46,15 +46,17 @@ export function operationsIn(all: readonly Recorded[], replay: Replay): readonly
         request,
         links,
         lacks: "value",
-        reason: one.problem ?? (request.method === "DELETE" ? REMOVES : `init replays only ${REPLAYED_MAX} requests`),
+        reason:
+          one.problem ??
+          (request.method === "DELETE" || endsSession(request)
+            ? REMOVES
+            : `init replays only ${REPLAYED_MAX} requests`),
       };
     });
   const steps = replay.steps.filter(({ recorded }) => all.includes(recorded));
   const each = [...steps, ...replay.refused.values(), ...unsent];
   const firsts = new Map(each.toReversed().map((one) => [lineOf(one.recorded.request), one]));
-  return each.filter(
-    (one) => firsts.get(lineOf(one.recorded.request)) === one && isWrite(one.request) && !endsSession(one.request),
-  );
+  return each.filter((one) => firsts.get(lineOf(one.recorded.request)) === one && isWrite(one.request));
 }
 
 /** As an operation of a document. */

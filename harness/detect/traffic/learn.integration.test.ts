@@ -21,15 +21,30 @@ async function learned(recording: Recording, env = {}, wishes: Partial<Wishes> =
   const url = new URL(`http://127.0.0.1:${parseInt(String(await once(service.stdout, "data")), 10)}`);
   const usual = { headers: {}, key: null, requests: [], maySeed: true, hasLimits: false, routes: [] };
   const traffic = trafficTo([url], new AbortController().signal);
-  const found = await learnTraffic(traffic, recording, new Secrets(recording), { ...usual, signUps: async () => [], ...wishes });
-  const written = JSON.stringify([found.candidates, found.unfinished, found.caller?.written, found.caller?.seed?.command]);
+  const found = await learnTraffic(traffic, recording, new Secrets(recording), {
+    ...usual,
+    signUps: async () => [],
+    ...wishes,
+  });
+  const written = JSON.stringify([
+    found.candidates,
+    found.unfinished,
+    found.caller?.written,
+    found.caller?.seed?.command,
+  ]);
   for (const secret of [TOKEN, USER.password]) expect(written).not.toContain(secret);
   return found;
 }
 
 function post(url: string, body: object | null, headers = {}, answer: object = {}, set = {}): Recorded {
   const reply = { status: 200, headers: set, body: JSON.stringify(answer) };
-  return recorded({ method: "POST", url, headers: Object.entries(headers), body: body ? JSON.stringify(body) : "", reply });
+  return recorded({
+    method: "POST",
+    url,
+    headers: Object.entries(headers),
+    body: body ? JSON.stringify(body) : "",
+    reply,
+  });
 }
 
 /** With the ids of another database. */
@@ -43,7 +58,11 @@ function transferWith(headers: object): readonly Recorded[] {
 }
 
 function expectTransfer({ candidates: [first] }: Learned): void {
-  expect(first).toMatchObject({ samples: { 0: { path: "/transfers" } }, key: { header: "Idempotency-Key" }, isKeyAssumed: false });
+  expect(first).toMatchObject({
+    samples: { 0: { path: "/transfers" } },
+    key: { header: "Idempotency-Key" },
+    isKeyAssumed: false,
+  });
   const { body, headers, ownSetup = {} } = first?.samples[0] ?? {};
   const [from, to] = ["wallet_id", "wallet_id_2"];
   expect(JSON.parse(body ?? "")).toEqual({ from: `\${${from}}`, to: `\${${to}}`, amount: 1 });
@@ -62,7 +81,9 @@ test("a registration gets our own password, ids become steps, and a deposit that
   const found = await learned({ requests: [SIGN_UP, LOG_IN, ...transferWith(BEARER)] });
   expectTransfer(found);
   expect(found.caller?.written).toEqual({ headers: {}, login: { request: LOGIN, token: "/data/accessToken" } });
-  expect(found.caller?.seed?.command).toContain(`/register -H 'content-type: application/json' -d '${JSON.stringify(LOGIN.body)}'`);
+  expect(found.caller?.seed?.command).toContain(
+    `/register -H 'content-type: application/json' -d '${JSON.stringify(LOGIN.body)}'`,
+  );
   expect(found.variables).toEqual([]);
   const [email] = /mia\w{4}@shop\.example/.exec(found.second?.seed ?? "") ?? [];
   expect(found.second?.written).toMatchObject({ login: { request: { body: { email, password: TEST_PASSWORD } } } });
@@ -82,11 +103,16 @@ test("a session cookie becomes login.cookie, and other cookies are dropped", asy
 });
 
 test("the password of a user that exists already becomes a variable", async () => {
-  const found = await learned({ requests: [LOG_IN, ...transferWith(BEARER)] }, { SEEDED: `${USER.email}:${USER.password}` });
+  const found = await learned(
+    { requests: [LOG_IN, ...transferWith(BEARER)] },
+    { SEEDED: `${USER.email}:${USER.password}` },
+  );
   onTestFinished(() => void delete process.env["IDEMPROOF_AUTH_PASSWORD"]);
   expectTransfer(found);
   expect(found.variables.map(({ name }) => name)).toEqual(["IDEMPROOF_AUTH_PASSWORD"]);
-  expect(found.caller?.written).toMatchObject({ login: { request: { body: { password: "${env:IDEMPROOF_AUTH_PASSWORD}" } } } });
+  expect(found.caller?.written).toMatchObject({
+    login: { request: { body: { password: "${env:IDEMPROOF_AUTH_PASSWORD}" } } },
+  });
 });
 
 test("traffic that begins after the login gets a new user, and says why if there can be none", async () => {
@@ -97,15 +123,24 @@ test("traffic that begins after the login gets a new user, and says why if there
   expect(found.caller?.seed?.command).toContain("alice@example.com");
   const { candidates, unfinished } = await learned({ requests });
   expect(candidates).toEqual([]);
-  expect(unfinished[0]?.reason).toMatch(/^it got 401 log in first, expected a 2xx: record the registration and the login/);
+  expect(unfinished[0]?.reason).toMatch(
+    /^it got 401 log in first, expected a 2xx: record the registration and the login/,
+  );
 });
 
 test("with a seed of the user, the registration and the login are steps of the caller", async () => {
-  const { candidates, caller } = await learned({ requests: [SIGN_UP, LOG_IN, ...transferWith(BEARER)] }, {}, { maySeed: false });
+  const { candidates, caller } = await learned(
+    { requests: [SIGN_UP, LOG_IN, ...transferWith(BEARER)] },
+    {},
+    { maySeed: false },
+  );
   expect(caller?.written).toEqual({ headers: {} });
   expect(candidates[0]?.samples[0]).toMatchObject({
     headers: { authorization: "Bearer ${access_token}" },
-    setup: { register: { request: { path: "/register" } }, access_token: { request: LOGIN, value: "/data/accessToken" } },
+    setup: {
+      register: { request: { path: "/register" } },
+      access_token: { request: LOGIN, value: "/data/accessToken" },
+    },
   });
 });
 
@@ -140,7 +175,11 @@ POST {{base}}/api/receipts
 Content-Type: image/png
 
 < /etc/receipt.png`;
-  const found = await learned(httpRecording(text, {}, () => null), {}, { routes: ["/login", "/register", "/wallets"] });
+  const found = await learned(
+    httpRecording(text, {}, () => null),
+    {},
+    { routes: ["/login", "/register", "/wallets"] },
+  );
   expectTransfer(found);
   expect(found.unfinished.map(({ line, reason }) => `${line}: ${reason}`)).toEqual([
     "POST /api/cards/{id}/charges: no response and no environment gives a value for {{cardId}}",

@@ -1,4 +1,7 @@
 /** Learns operations, their chains, and the login from recorded requests, at a service whose data is thrown away. */
+
+import { parseJson, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { Moved } from "../curl/credentials.ts";
 import { type KeyPlace, placeInWords } from "../key-place.ts";
@@ -9,9 +12,6 @@ import type { Traffic } from "../traffic.ts";
 import { callerOf, type RecordedCaller, secondUserOf } from "./caller.ts";
 import { type Chain, chainOf, neededBy } from "./chain.ts";
 import { described, operationsIn, worthSending } from "./chosen-requests.ts";
-import { parseJson, valueAt } from "../../core/json.ts";
-import { withValue } from "../../core/payload-text.ts";
-import { type Slot, slotsOf } from "./slots.ts";
 import { Player } from "./player.ts";
 import type { Recorded, Recording } from "./recorded.ts";
 import { candidateOf, withNewValues, withSmallAmounts } from "./recorded-candidate.ts";
@@ -19,6 +19,7 @@ import { type Refused, Replay } from "./replay.ts";
 import { rolesOf } from "./roles.ts";
 import { isAboutAccount, isLogin, isRequestId, isWrite, lineOf } from "./routes.ts";
 import type { Secrets } from "./secrets.ts";
+import { type Slot, slotsOf } from "./slots.ts";
 import type { Linked, Step } from "./step.ts";
 import { ChainWriter } from "./written-chain.ts";
 
@@ -63,7 +64,9 @@ export async function learnTraffic(
   const plainOf = (one: Linked, sample = one.request): Candidate =>
     candidateOf(one.recorded.request, sample, wishes.key);
   const writes = operationsIn(all, replay).filter((one) => isWanted(one, wishes));
-  const needless = writes.filter((one) => !hasKey(one) && (needlessByMethod(one.request) || onlyReads(described(one.recorded.request))));
+  const needless = writes.filter(
+    (one) => !hasKey(one) && (needlessByMethod(one.request) || onlyReads(described(one.recorded.request))),
+  );
   const offered = ranked(
     writes.filter((one) => !needless.includes(one) && (hasKey(one) || !isAboutAccount(one.request))),
     (one) => 1000 * Number(!hasKey(one)) + 100 * Number("reason" in one) + rankOf(described(one.recorded.request)),
@@ -129,6 +132,7 @@ function withWishes(recorded: Recorded, { headers: given, key }: Wishes): Record
 }
 
 function hasKey({ request }: Linked): boolean {
-  const isKey = ({ kind, name, value }: Slot): boolean => value.includes("${key}") && (kind !== "header" || !isRequestId(name));
+  const isKey = ({ kind, name, value }: Slot): boolean =>
+    value.includes("${key}") && (kind !== "header" || !isRequestId(name));
   return !isLogin(request) && slotsOf(request).some(isKey);
 }

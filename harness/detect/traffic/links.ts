@@ -116,7 +116,8 @@ function fitOf({ kind, name }: Slot, { step, offer }: Offered): number | null {
   if (isVague || (isReference && nouns.some(isLasting) && theirs.some(isLasting)))
     return (theirs.some(isLasting) ? 4 : 6) + penalty + Number(theirs.includes("user"));
   // An action such as `/pay/7` does not name what it acts on.
-  return kind === "path" && isWrite(step.request) ? 8 + penalty : null;
+  const isAction = kind === "path" && !isId(name) && !name.endsWith("s");
+  return isAction && isWrite(step.request) ? 8 + penalty : null;
 }
 
 /** What kind of thing a value names: by its own name, or else by the request. */

@@ -57,7 +57,8 @@ export async function isRepeatable(step: Step, texts: Texts, player: Player): Pr
 /** `odd`: it worked, but the response may be that to a duplicate. */
 async function repeated(step: Step, texts: Texts, player: Player): Promise<"new" | "odd" | "unfunded" | "refused"> {
   const reply = await player.send({ request: withTexts(step.request, texts), links: step.links });
-  if (!hasWorked(step.request, reply)) return reply.status === 402 || /insufficient/i.test(reply.body) ? "unfunded" : "refused";
+  if (!hasWorked(step.request, reply))
+    return reply.status === 402 || /insufficient/i.test(reply.body) ? "unfunded" : "refused";
   const sent = [...step.links.flatMap((link) => link.step.offers.map(({ value }) => value)), ...valuesOf(step.request)];
   const made = step.offers.filter(({ name, value }) => isId(name) && !sent.includes(value));
   const again = offersIn(reply);

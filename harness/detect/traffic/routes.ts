@@ -15,8 +15,9 @@ export function isWrite(request: Sample): boolean {
 
 /** It signs a user up, or logs one in. */
 export function isAboutAccount(request: Sample): boolean {
-  const hasPassword = leavesIn(request.body).some(({ pointer }) => PASSWORD_FIELD.test(nameAt(pointer)));
-  return request.method === "POST" && (hasPassword || isLogin(request));
+  const has = (name: RegExp): boolean => leavesIn(request.body).some(({ pointer }) => name.test(nameAt(pointer)));
+  // A payment may ask for the password too.
+  return request.method === "POST" && ((has(PASSWORD_FIELD) && !has(/amount/i)) || isLogin(request));
 }
 
 export function isLogin(request: Sample): boolean {

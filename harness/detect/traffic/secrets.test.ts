@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { Linking } from "./linking.ts";
 import { SAME_BASE } from "./base-path.ts";
+import { Linking } from "./linking.ts";
 import { basic, type RawRequest, recorded } from "./recorded.ts";
 import { Secrets } from "./secrets.ts";
 
@@ -23,11 +23,23 @@ test.each<[string, Partial<RawRequest>]>([
   ["XML", { headers: XML, body: `<a><w:Password type="x">${SECRET}</w:Password></a>` }],
   ["a GraphQL query", { body: JSON.stringify({ query: `mutation { login(password: "${SECRET}") { id } }` }) }],
   ["broken JSON", { body: `{"password": ${SECRET}` }],
-  ["a token that a response gave", { body: JSON.stringify({ t: SECRET }), reply: { status: 200, headers: {}, body: JSON.stringify({ token: SECRET }) } }],
+  [
+    "a token that a response gave",
+    {
+      body: JSON.stringify({ t: SECRET }),
+      reply: { status: 200, headers: {}, body: JSON.stringify({ token: SECRET }) },
+    },
+  ],
   ["the key of a provider", { body: JSON.stringify({ note: `sk_live_${SECRET}` }) }],
 ])("the secret in %s is in no request that is written", (_, raw) => {
   const one = recorded({ method: "POST", url: "/orders", headers: [], body: "", ...raw });
-  const known = { steps: [], secrets: new Secrets({ requests: [one] }), defaults: {}, guesses: new Map(), base: SAME_BASE };
+  const known = {
+    steps: [],
+    secrets: new Secrets({ requests: [one] }),
+    defaults: {},
+    guesses: new Map(),
+    base: SAME_BASE,
+  };
   for (const hasRecordedSecrets of [false, true]) {
     const text = JSON.stringify(new Linking(one, known, { hasRecordedSecrets }).request);
     for (const secret of [SECRET, "letmein", basic(`ann:${SECRET}`).slice(6)]) expect(text).not.toContain(secret);
@@ -37,6 +49,12 @@ test.each<[string, Partial<RawRequest>]>([
 test("a card token, a key, and a plain word stay as they are", () => {
   const body = JSON.stringify({ token: "tok_visa", user: "admin", shipping: "pin board", spinner: "x" });
   const one = recorded({ method: "POST", url: "/orders?page=2", headers: [["X-Tenant", "acme"]], body });
-  const known = { steps: [], secrets: new Secrets({ requests: [one] }), defaults: {}, guesses: new Map(), base: SAME_BASE };
+  const known = {
+    steps: [],
+    secrets: new Secrets({ requests: [one] }),
+    defaults: {},
+    guesses: new Map(),
+    base: SAME_BASE,
+  };
   expect(new Linking(one, known, {}).request).toEqual(one.request);
 });

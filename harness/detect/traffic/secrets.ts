@@ -44,7 +44,9 @@ export class Secrets {
     const distinct = [...new Set([...secrets, ...found])].filter((one) => DISTINCT.test(one) && !OURS.includes(one));
     this.#distinct = distinct.sort((one, other) => other.length - one.length);
     const slots = requests.flatMap(({ request }) => slotsOf(request));
-    this.#passwords = new Set(slots.filter(({ name, value }) => PASSWORD_FIELD.test(name) && value !== "").map(({ value }) => value));
+    this.#passwords = new Set(
+      slots.filter(({ name, value }) => PASSWORD_FIELD.test(name) && value !== "").map(({ value }) => value),
+    );
     keepSecret(this.#distinct);
   }
 

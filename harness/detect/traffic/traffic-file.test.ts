@@ -25,8 +25,19 @@ test("a HAR file loses its mark, pseudo-headers, preflights, assets, and other h
     entry("GET", "data:image/png;base64,AAAA"),
     entry("OPTIONS", "https://shop.example/orders"),
     ...["a", "b", "c"].map((one) => entry("POST", `https://stats.example/${one}`)),
-    entry("POST", "https://shop.example/orders?x=1#top", headers, { mimeType: "application/json", text: '{ "n": 1.0, "t": "${env:HOME}" }' }, { encoding: "base64", text: btoa('{"id":7}') }),
-    entry("POST", "https://shop.example/login", {}, { mimeType: "application/x-www-form-urlencoded", params: [{ name: "user", value: "a%40b" }] }),
+    entry(
+      "POST",
+      "https://shop.example/orders?x=1#top",
+      headers,
+      { mimeType: "application/json", text: '{ "n": 1.0, "t": "${env:HOME}" }' },
+      { encoding: "base64", text: btoa('{"id":7}') },
+    ),
+    entry(
+      "POST",
+      "https://shop.example/login",
+      {},
+      { mimeType: "application/x-www-form-urlencoded", params: [{ name: "user", value: "a%40b" }] },
+    ),
   ];
   const { requests } = await read({ "export.json": `\ufeff${JSON.stringify({ log: { entries } })}` });
   const own = ownRequests(requests, (path) => path === "/orders");
@@ -41,16 +52,26 @@ test("a HAR file loses its mark, pseudo-headers, preflights, assets, and other h
 });
 
 test("a collection inherits its auth, takes its environment, and shows what its scripts save", async () => {
-  const exec = ["const { data } = pm.response.json();", 'pm.environment.set("order", data.items[0].id);', "process.exit(1)"];
+  const exec = [
+    "const { data } = pm.response.json();",
+    'pm.environment.set("order", data.items[0].id);',
+    "process.exit(1)",
+  ];
   const order = {
     event: [{ listen: "test", script: { exec } }],
     request: {
       method: "POST",
       url: { host: ["{{base}}"], path: ["shops", ":shop", "orders"], variable: [{ key: "shop", value: "s1" }] },
-      header: [{ key: "X-Off", value: "1", disabled: true }, { key: "X-Id", value: "{{$guid}}" }],
+      header: [
+        { key: "X-Off", value: "1", disabled: true },
+        { key: "X-Id", value: "{{$guid}}" },
+      ],
       body: { mode: "raw", raw: '{\r\n "n": {{count}}, // how many\r\n "of": {{order}},\r\n}' },
     },
-    response: [{ code: 400, body: "{}" }, { code: 201, body: '{"id":1}' }],
+    response: [
+      { code: 400, body: "{}" },
+      { code: 201, body: '{"id":1}' },
+    ],
   };
   const form = (mode: string, more: object[] = []) => ({
     method: "POST",
@@ -60,19 +81,27 @@ test("a collection inherits its auth, takes its environment, and shows what its 
   const collection = {
     info: { _postman_id: "1" },
     auth: { type: "bearer", bearer: [{ key: "token", value: "{{token}}" }] },
-    variable: [{ key: "count", value: 1 }, { key: "order", value: "stale" }],
+    variable: [
+      { key: "count", value: 1 },
+      { key: "order", value: "stale" },
+    ],
     item: [
       { item: [order] },
       { auth: { type: "basic", basic: { username: "u", password: "p" } }, item: [{ request: form("urlencoded") }] },
       { request: { ...form("formdata", [{ key: "f", type: "file", src: "a.png" }]), auth: { type: "noauth" } } },
     ],
   };
-  const values = [{ key: "base", value: "http://127.0.0.1:3000/v1" }, { key: "count", value: "2", type: "secret" }];
+  const values = [
+    { key: "base", value: "http://127.0.0.1:3000/v1" },
+    { key: "count", value: "2", type: "secret" },
+  ];
   const { requests, secrets } = await read({ "api.json": collection, "local.json": { values } });
   expect(secrets).toEqual(["2"]);
   expect(requests).toMatchObject([
     { host: "localhost:3000", captures: { order: { value: "/data/items/0/id" } }, reply: { status: 201 } },
-    { request: { path: "/v1/pay/{{order}}", headers: { authorization: basic("u:p") }, body: '{"a":"2"}', isForm: true } },
+    {
+      request: { path: "/v1/pay/{{order}}", headers: { authorization: basic("u:p") }, body: '{"a":"2"}', isForm: true },
+    },
     { isMultipart: true, problem: "it uploads a file, which a target file cannot do" },
   ]);
   expect(requests[0]?.request).toEqual({
@@ -115,10 +144,17 @@ POST {{host}}/files
   const files = { "a.http": text, "login.json": { user: "ann" }, "http-client.env.json": environments };
   const reference = "login.response.body.$.data.token";
   expect((await read(files, ["a.http"])).requests).toMatchObject([
-    { request: { headers: { authorization: basic("ann:pass") }, body: '{"user":"ann"}' }, captures: { [reference]: { value: "/data/token" } } },
+    {
+      request: { headers: { authorization: basic("ann:pass") }, body: '{"user":"ann"}' },
+      captures: { [reference]: { value: "/data/token" } },
+    },
     {
       host: "localhost:3000",
-      request: { path: "/orders?draft=false", headers: { authorization: `Bearer {{${reference}}}` }, body: '{"note":"# kept"}' },
+      request: {
+        path: "/orders?draft=false",
+        headers: { authorization: `Bearer {{${reference}}}` },
+        body: '{"note":"# kept"}',
+      },
       captures: { order: { value: "/id" } },
     },
     { request: { body: "" }, problem: expect.stringContaining("no text file in the project") },
@@ -127,7 +163,11 @@ POST {{host}}/files
 
 test.each([
   ["a.har", "", /a\.har: found an empty file/],
-  ["a.har", '{"log": {\n"token": "s3cret" "x"', /a\.har:2: found JSON that is broken or cut off, expected .*: export it again$/],
+  [
+    "a.har",
+    '{"log": {\n"token": "s3cret" "x"',
+    /a\.har:2: found JSON that is broken or cut off, expected .*: export it again$/,
+  ],
   ["a.har", "PK\u0003\u0004\0\0\0", /found nothing that can be read as text/],
   ["a.har", { log: { entries: [] } }, /found no request/],
   ["a.har", [1], /found JSON without `log.entries` or `item`/],
