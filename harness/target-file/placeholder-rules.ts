@@ -26,16 +26,20 @@ export function unknownInHeaders(file: Json): readonly Mistake[] {
 }
 
 function namesForHeaders(file: Json, [section, operation = "", part]: Path): readonly string[] {
-  const own = section === "operations" && part === "request" ? stepsOf(file, operation) : [];
-  return own.length === 0 ? [] : [...stepsOfCallers(file), ...own];
+  return section === "operations" && part === "request" ? [...stepsOfCallers(file), ...stepsOf(file, operation)] : [];
 }
 
 function stepsOf(file: unknown, operation: Path[number]): readonly string[] {
-  return [...Object.keys(mapIn(file, ["operations", operation, "setup"])), ...sharedStepsOf(file, String(operation))];
+  return [...namesOfSetup(file, ["operations", operation]), ...sharedStepsOf(file, String(operation))];
 }
 
 function stepsOfCallers(file: unknown): readonly string[] {
-  return Object.keys(mapIn(file, ["callers"])).flatMap((name) => Object.keys(mapIn(file, ["callers", name, "setup"])));
+  return Object.keys(mapIn(file, ["callers"])).flatMap((name) => namesOfSetup(file, ["callers", name]));
+}
+
+function namesOfSetup(file: unknown, owner: Path): readonly string[] {
+  const steps = Object.entries(mapIn(file, [...owner, "setup"]));
+  return steps.flatMap(([name, step]) => [name, ...Object.keys(mapIn(step, ["more"]))]);
 }
 
 /** In a body or a path the text may be meant, so this is only a warning. */

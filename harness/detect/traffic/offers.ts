@@ -26,7 +26,8 @@ export function offersIn({ headers, body }: Reply): readonly Offer[] {
     ...Object.entries(headers)
       .filter(([name]) => !OF_EVERY_RESPONSE.test(name))
       .map(([name, text]) => ({ name, source: { header: name, ...(/^Bearer /.test(text) && { value: " (.+)" }) } })),
-    { name: "id", source: { header: "location" } },
+    // A redirect to `/login` names no thing.
+    ...(/\d[^/]*\/?$/.test(headers["location"] ?? "") ? [{ name: "id", source: { header: "location" } }] : []),
     ...[...cookiesIn(headers).keys()].map((name) => ({ name, source: cookieSource(name) })),
     ...(fields.length === 0 ? inPage(body) : []),
   ].map((one) => ({ ...one, value: valueIn({ status: 0, headers, body }, one.source) ?? "" }));

@@ -13,7 +13,9 @@ import { marksOf, withTexts } from "./unique-values.ts";
 
 /** `recorded`: the request as it was recorded, which names the operation. `place`: what the user says. */
 export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace | null): Candidate {
-  const ids = Object.keys(written.headers).flatMap((name) => (isRequestId(name) ? [[name, randomUUID()]] : []));
+  const ids = Object.keys(written.headers).flatMap((name) =>
+    isRequestId(name) ? [[name, randomUUID()] as const] : [],
+  );
   const sample = { ...written, headers: { ...written.headers, ...Object.fromEntries(ids) } };
   // Only the headers and the fields matter here, and the body may be any text.
   const plain = { ...sample, headers: { "content-type": "application/json", ...sample.headers } };
@@ -43,8 +45,7 @@ export async function withNewValues(candidate: Candidate, step: Step, role: Role
   if (field === undefined) return candidate;
   if (candidate.isKeyAssumed && second === undefined && isId(slotName(field.pointer))) {
     const key = { body: field.pointer };
-    if (await isRepeatable(step, marksOf(role.unique, "${key}"), player))
-      return { ...candidate, key, samples: [withoutKey(sample, key)] };
+    if (await isRepeatable(step, marksOf(role.unique, "${key}"), player)) return { ...candidate, key };
   }
   const marked = withTexts(sample, marksOf(role.unique, "${operation}"));
   return { ...candidate, samples: [marked, sample] };

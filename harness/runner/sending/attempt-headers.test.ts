@@ -1,10 +1,14 @@
 import { expect, test } from "vitest";
 import { strict } from "../../contracts/strict.ts";
+import { Failure } from "../../core/fail.ts";
 import { sessionsFor } from "../../dev/testing/sessions.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { targetSchema } from "../../model/target/target.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+import { AttemptBuilder } from "./attempt-builder.ts";
 import { AttemptHeaders, type SentAndRecorded } from "./attempt-headers.ts";
+import { SentNames } from "./sent-names.ts";
 
 const FILE = targetSchema.parse({
   name: "orders",
@@ -49,3 +53,25 @@ function headersOf(parts: Partial<AttemptPlan>): SentAndRecorded {
   const plan = { operation: "one", endpoint: "create", caller: "alice", ...parts };
   return headers.of({ plan, key: null, phases: [], hasBody: false });
 }
+
+test("a header of an operation without a setup can use every value of its caller's setup", () => {
+  const setup = { user: { request: { path: "/users" }, value: "/id", more: { token: { value: "/token" } } } };
+  const request = { method: "POST", path: "/orders", headers: { authorization: "Bearer ${token}" } };
+  const file = {
+    name: "orders",
+    urls: ["http://localhost"],
+    callers: { alice: { setup } },
+    operations: { create: { request } },
+  };
+  const target = parseTarget(file, ".", (mistakes) => new Failure("usage", JSON.stringify(mistakes)));
+  const sessions = {
+    setups: sessionsFor(target).setups,
+    version: 0,
+    headersOf: () => ({}),
+    tokenFor: () => null,
+    valuesOf: () => ({ token: "t-1" }),
+  };
+  const stage = { runId: "r", target, secrets: [], keys: new SentNames(), sessions, running: { urls: [] } };
+  const built = new AttemptBuilder(stage, "one").build({ operation: "one", endpoint: "create", caller: "alice" });
+  expect(built.request.headers["authorization"]).toBe("Bearer t-1");
+});
