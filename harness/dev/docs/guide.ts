@@ -11,8 +11,6 @@ import { basename, join } from "node:path";
 import { PROJECT } from "../testing/command.ts";
 
 const GUIDES = join(PROJECT, "docs", "guides");
-/** These pages are still lists of rules. */
-const WITHOUT_TASK = ["dependencies", "effects", "faults"];
 const BLOCK = /^(?:<!-- (save|from): (\S+) -->\n\n?)?```(\w*)\n([\s\S]*?)^```/gm;
 
 export interface Block {
@@ -37,9 +35,7 @@ export interface Shown extends Block {
 }
 
 export function guideNames(): readonly string[] {
-  return readdirSync(GUIDES)
-    .flatMap((file) => (file.endsWith(".md") ? basename(file, ".md") : []))
-    .filter((name) => !WITHOUT_TASK.includes(name));
+  return readdirSync(GUIDES).flatMap((file) => (file.endsWith(".md") ? basename(file, ".md") : []));
 }
 
 export function readGuide(name: string): Guide {
