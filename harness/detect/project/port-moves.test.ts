@@ -1,5 +1,8 @@
+import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { freePort } from "../../environment/port.ts";
+import { mapIn } from "../../target-file/file-value.ts";
 import { askedHeaders, askedVariables } from "./asked-for.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
 import { projectAt } from "./project.ts";
@@ -15,6 +18,15 @@ test.each<[string, string, object]>([
 ])("for %j with the code %j, the first move is the one that the code suggests", async (command, code, start) => {
   const files = new ProjectFiles(await temporaryFiles({ "main.go": code }));
   expect(portMoves({ command }, "8123", files)[0]?.start).toMatchObject(start);
+});
+
+test.each(["8123", '"8123", "localhost"', "{ port: 8123 }"])("the file for Node.js moves listen(%s)", async (at) => {
+  const [move] = portMoves({ command: "node main.js" }, "8123", new ProjectFiles(await temporaryFiles()));
+  const script = `${mapIn(move?.start, ["files"])["port.cjs"]}
+    net.createServer().listen(${at}, function () { console.log(JSON.stringify(this.address())); this.close(); })`;
+  const port = await freePort();
+  const shown = execFileSync(process.execPath, ["-e", script], { env: { PORT: String(port) }, encoding: "utf8" });
+  expect(JSON.parse(shown)).toMatchObject({ address: "127.0.0.1", port });
 });
 
 test("of the usual variables, only the one whose port the service took stays", async () => {
