@@ -39,6 +39,15 @@ test("a missing refund is undecided while its request or the wait for it goes on
   expect(found([callAt(5), untied])).toBe("inconclusive");
 });
 
+test("Redis can lose the job of a refund only before the refund is overdue", () => {
+  const withEviction = (ms: number) => {
+    const sketch = new HistorySketch().attempt({ payload: { kind: "compensated" } }, 0, 20, answer(410));
+    const outbound = { calls: [callAt(5), failed], compensation: { undoings, waitedMs: 6_000 } };
+    return failureIsRefunded.check(withOutbound(sketch.fault("store-evicts", {}, ms, ms + 1), outbound)).result;
+  };
+  expect([5_000, 7_000].map(withEviction)).toEqual(["inconclusive", "fail"]);
+});
+
 test("without keys, only a lost response excuses a second refund, and a note says so", () => {
   const calls = [callAt(5), refund(6, { cut: "after" }), refund(9)];
   expect(found(calls, { honoursKeys: false })).toBe("pass");

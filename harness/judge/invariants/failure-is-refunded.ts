@@ -7,7 +7,13 @@ import { jobOf } from "../evidence/jobs.ts";
 import { isCompensated } from "../evidence/reference-use.ts";
 import { names } from "../evidence/responses.ts";
 import { HOW_TO_TIE } from "../ledger/call-questions.ts";
-import { type RefundAccount, type RefundState, refundAccounts } from "../ledger/call-refunds.ts";
+import {
+  type OddRefund,
+  oddRefunds,
+  type RefundAccount,
+  type RefundState,
+  refundAccounts,
+} from "../ledger/call-refunds.ts";
 
 export const failureIsRefunded = {
   id: "failure-is-refunded",
@@ -19,7 +25,11 @@ export const failureIsRefunded = {
     if (!history.operations.some(isCompensated)) return verdictOf(0, [], nothing);
     if (!history.calls.known) return withoutGroundTruth(history.calls);
     const inState = (...states: RefundState[]) => refundAccounts(history).filter((one) => states.includes(one.state));
-    const violations = [...inState("never").map((one) => never(history, one)), ...inState("twice").map(twice)];
+    const violations = [
+      ...inState("never").map((one) => never(history, one)),
+      ...inState("twice").map(twice),
+      ...oddRefunds(history).map(odd),
+    ];
     const [open] = inState("untied", "unfinished");
     if (violations.length === 0 && open !== undefined) return { result: "inconclusive", reason: whyOpen(open) };
     return verdictOf(inState("even", "never", "twice", "unavoidable").length, violations, nothing);
@@ -71,6 +81,16 @@ function twice({ operation: { reference, attempts }, undoing, charges, undos, du
     message: `${reference} was refunded ${often} by ${siteOf(undos[0] ?? undoing.charge)} for ${counted(charges.length, "charge")}, after ${counted(attempts.length, "attempt")}`,
     expected: counted(due, "refund"),
     actual: counted(undos.length, "refund"),
+  });
+}
+
+function odd({ account: { operation, undoing, undos }, found, usual }: OddRefund): Violation {
+  return violation(operation.attempts, {
+    harm: "wrong-answer",
+    kind: "wrong-amount",
+    message: `${operation.reference} got back ${found} by ${siteOf(undos[0] ?? undoing.charge)}, and equal requests with an equal charge got back ${usual}`,
+    expected: usual,
+    actual: found,
   });
 }
 

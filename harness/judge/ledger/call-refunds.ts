@@ -1,7 +1,9 @@
 /** Compares the charges of each request that fails by design with the calls that take them back. */
+import { grouped } from "../../core/grouped.ts";
 import { type Balance, balanceOf } from "../../model/run/compensation.ts";
+import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
-import { type OutboundCall, siteOf, type Undoing } from "../../model/run/outbound.ts";
+import { type OutboundCall, siteOf, totalOfCalls, totalText, type Undoing } from "../../model/run/outbound.ts";
 import { isFinal, isThrottled } from "../../model/run/retry-policy.ts";
 import { THROTTLED_TRIES_MIN } from "../../model/run/tolerances.ts";
 import { dependencyCallsOf } from "../evidence/calls-of.ts";
@@ -9,7 +11,7 @@ import { jobOf } from "../evidence/jobs.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { isCompensated } from "../evidence/reference-use.ts";
 import { isServerError } from "../evidence/responses.ts";
-import { doubtAbout } from "../evidence/work-doubt.ts";
+import { doubtAbout, faultsNear } from "../evidence/work-doubt.ts";
 
 /**
  * `unavoidable`: a fault hid the outcome of a call without a key, so the service had to guess. `unfinished`: the operation
@@ -38,6 +40,30 @@ export const refundAccounts = oncePerHistory((history): readonly RefundAccount[]
   }),
 );
 
+export interface OddRefund {
+  readonly account: RefundAccount;
+  readonly found: string;
+  readonly usual: string;
+}
+
+/** A service may keep a fee, so no amount is wrong by itself. But equal requests with equal charges get equal refunds. */
+export function oddRefunds(history: History): readonly OddRefund[] {
+  const all = refundAccounts(history).flatMap((account) => {
+    const { state, charges, undos, undoing, operation } = account;
+    const [charged, refunded] = [totalOfCalls(charges), totalOfCalls(undos)];
+    if (state !== "even" || charged === null || refunded === null) return [];
+    const { endpoint, caller } = operation.attempts[0]?.attempt ?? {};
+    const kind = [endpoint, caller, siteOf(undoing.charge), charges.length, totalText(charged)].join();
+    return { account, kind, found: totalText(refunded) };
+  });
+  return [...grouped(all, ({ kind }) => kind).values()].flatMap((equal) => {
+    const [{ found: usual }] = [...grouped(equal, ({ found }) => found).values()].reduce((most, same) =>
+      same.length > most.length ? same : most,
+    );
+    return equal.flatMap(({ account, found }) => (found === usual ? [] : { account, found, usual }));
+  });
+}
+
 function stateOf(history: History, account: Omit<RefundAccount, "state">): RefundState {
   const { charges, undos, due, undoing, operation } = account;
   if (undos.length === due) return "even";
@@ -50,8 +76,18 @@ function stateOf(history: History, account: Omit<RefundAccount, "state">): Refun
   if (undos.length > 0 && isRepeatUnavoidable(history, charges, undos.length)) return "unavoidable";
   if (undoing.undo && hasUntied(siteOf(undoing.undo))) return "untied";
   const isWaitOver = history.outbound?.compensation?.waitedMs !== undefined;
-  const isStoreLost = doubtAbout(history, { attempts: operation.attempts, isOvertaken: true }) === "store-lost";
-  return isWaitOver && !isStoreLost && hasEnded(history, operation.attempts) ? "never" : "unfinished";
+  return isWaitOver && !mayBeEvicted(history, account) && hasEnded(history, operation.attempts)
+    ? "never"
+    : "unfinished";
+}
+
+/** Redis may have lost the job of its refund. A loss after the refund was overdue excuses nothing. */
+export function mayBeEvicted(history: History, { operation, calls }: Omit<RefundAccount, "state">): boolean {
+  const { attempts, lastAt } = operation;
+  if (doubtAbout(history, { attempts, isOvertaken: true }) !== "store-lost") return false;
+  const waitedMs = history.outbound?.compensation?.waitedMs ?? Infinity;
+  const dueAt = Math.max(lastAt, ...calls.map(({ at }) => at)) + waitedMs * 1000;
+  return faultsNear(history, attempts).some(({ fault, from }) => STORE_LOSSES.includes(fault) && from <= dueAt);
 }
 
 /** Each call that is too many follows one whose response a fault took away, or repeats a key that may be honoured. */

@@ -6,12 +6,14 @@ import { callPlaces } from "./call-places.ts";
 import { groupPlaces } from "./group-places.ts";
 import type { Place, PlaceFinder } from "./place.ts";
 import { queryPlaces } from "./query-places.ts";
+import { refundPlaces } from "./refund-places.ts";
 import { tablePlaces } from "./table-places.ts";
 
 export function placesOf(recorded: RunHistory, tallied: RunHistory, memory: Memory): readonly Place[] {
   const finders: readonly PlaceFinder[] = [
     queryPlaces,
     callPlaces,
+    refundPlaces,
     (history) => tablePlaces(history, memory),
     groupPlaces,
   ];

@@ -41,7 +41,9 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "failure-is-refunded": ({ kind }) =>
     kind === "refunded-twice"
       ? "A failed request was refunded twice"
-      : "A failed request was charged and never refunded",
+      : kind === "wrong-amount"
+        ? "A failed request got back another amount than equal requests"
+        : "A failed request was charged and never refunded",
   "atomic-record-and-effect": ({ kind }, { thing }) =>
     kind === "record-without-effect"
       ? `A key was completed while its ${thing} did not exist`
