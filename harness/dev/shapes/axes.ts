@@ -10,6 +10,19 @@ export const WORK_DEFECTS = [
   "lease-without-fencing",
 ] as const;
 
+/** Most of these show only under one fault: a lost reply, a deadlock, a refused write, a 429, a failed refund, or a kill. */
+export const FAULT_DEFECTS = [
+  "second-on-replay",
+  "write-resent",
+  "statement-retried",
+  "second-swallowed",
+  "throttle-repeats-calls",
+  "refund-lost",
+  "refund-twice",
+  "claim-for-a-day",
+  "claim-for-ever",
+] as const;
+
 export const AXES = {
   STORE: ["postgres", "mysql", "sqlite"],
   MECHANISM: ["unique", "lease", "advisory", "column", "none"],
@@ -39,6 +52,18 @@ export const AXES = {
   NOISE: ["none", "audit", "request-log", "last-seen", "invoice", "sweep", "interest", "stamp"],
   RESPONSE: ["echo", "id", "empty", "envelope"],
   WORKER: ["none", "replicas", "beside"],
+  SECOND: [
+    "none",
+    "redis-counter",
+    "redis-list",
+    "redis-stream",
+    "redis-hash",
+    "redis-multi",
+    "file",
+    "database",
+    "provider",
+  ],
+  CLUTTER: ["none", "cache", "rate-limit", "lock", "log-file"],
   DEFECT: [
     "none",
     "check-then-act",
@@ -50,6 +75,7 @@ export const AXES = {
     "respond-before-commit",
     "no-keys",
     ...WORK_DEFECTS,
+    ...FAULT_DEFECTS,
   ],
 } as const;
 

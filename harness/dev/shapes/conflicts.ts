@@ -6,6 +6,8 @@ type Values = { readonly [Name in Axis]?: readonly Axes[Name][] };
 /** Shapes whose row is deleted, or that have no row. */
 const FLEETING = ["voucher", "outbox", "message", "redeem"] as const;
 const OTHER_STORES = ["mysql", "sqlite"] as const;
+const PROVIDER_DEFECTS = ["throttle-repeats-calls", "refund-lost", "refund-twice"] as const;
+const SCRIPTS = ["redis-counter", "redis-list", "redis-stream"] as const;
 
 /** A rule forbids the services that match all of `when`, unless they match any of `unless`. */
 const RULES: readonly { readonly when: Values; readonly unless?: Values; readonly reason: string }[] = [
@@ -46,11 +48,48 @@ const RULES: readonly { readonly when: Values; readonly unless?: Values; readonl
   { when: { NOISE: ["sweep"], SHAPE: ["voucher", "status"] }, reason: "the sweep would rewrite the whole stock" },
   { when: { NOISE: ["stamp"], SHAPE: FLEETING }, reason: "there is no lasting row to stamp" },
   { when: { NOISE: ["interest"] }, unless: { SHAPE: ["balance"], SIDE: ["points"] }, reason: "there is no balance" },
+  {
+    when: { DEFECT: ["second-on-replay"], SECOND: ["none", "provider"] },
+    reason: "this defect needs a write after the commit",
+  },
+  { when: { DEFECT: ["write-resent"] }, unless: { SECOND: SCRIPTS }, reason: "only a write that adds can count twice" },
+  {
+    when: { DEFECT: ["statement-retried"] },
+    unless: { STORE: ["mysql"] },
+    reason: "only MySQL accepts statements after a deadlock",
+  },
+  {
+    when: { DEFECT: ["second-swallowed"] },
+    unless: { SECOND: ["database"] },
+    reason: "this defect needs two databases",
+  },
+  { when: { DEFECT: PROVIDER_DEFECTS }, unless: { SECOND: ["provider"] }, reason: "this defect needs a provider" },
+  {
+    when: { SHAPE: ["capture", "redeem"], SECOND: ["provider"] },
+    reason: "a resource that is gone would need a refund",
+  },
+  { when: { SHAPE: ["capture", "redeem"], DEFECT: PROVIDER_DEFECTS }, reason: "this shape cannot have a provider" },
+  {
+    when: { DEFECT: ["claim-for-a-day", "claim-for-ever"] },
+    unless: { MECHANISM: ["lease"] },
+    reason: "only this mechanism commits a claim",
+  },
+  {
+    when: { DEFECT: ["claim-for-a-day", "claim-for-ever"], STORE: ["sqlite"] },
+    reason: "without the store proxy, no kill is certain to follow a claim",
+  },
+  {
+    when: { DEFECT: ["respond-before-commit"] },
+    unless: { SECOND: ["none", "provider"] },
+    reason: "the response would come before the second write too",
+  },
 ];
 
 /** Why a combination makes no sense, or undefined. A rule applies only when all its axes have a value. */
 export function conflictOf(axes: Partial<Axes>): string | undefined {
   if (axes.RELATED !== undefined && (axes.DEFECT ?? "none") !== "none") return "a run of related messages sends no key";
+  const isOutside = [axes.SECOND, axes.CLUTTER].some((value = "none") => value !== "none");
+  if (isOutside && (axes.RELATED ?? axes.KEYLESS) !== undefined) return "only an order writes outside the database";
   if (axes.RELATED === "page-race" && axes.STORE === "sqlite") return "SQLite runs one transaction at a time";
   if (axes.KEYLESS !== undefined) {
     if ((axes.DEFECT ?? "none") !== "none" || axes.MECHANISM === "none" || axes.RELATED !== undefined)

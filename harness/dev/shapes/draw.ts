@@ -1,15 +1,18 @@
 /** Draws services from a seed. A larger count only adds services to those of a smaller one. */
 import { type Random, randomOf } from "../../core/random.ts";
-import { AXES, type Axes, type Axis, axesInWords, WORK_DEFECTS } from "./axes.ts";
+import { AXES, type Axes, type Axis, axesInWords, FAULT_DEFECTS, WORK_DEFECTS } from "./axes.ts";
 import { conflictOf } from "./conflicts.ts";
 
 /** Each deck is shuffled and dealt to its end, so that a dozen services already have about these shares. */
 const STORES = [...Array(6).fill("postgres"), ...Array(3).fill("mysql"), "sqlite"] as Axes["STORE"][];
-const BROKEN = AXES.DEFECT.filter((defect) => defect !== "none" && !WORK_DEFECTS.some((one) => one === defect));
+const LATER: readonly string[] = ["WORKER", "SECOND", "CLUTTER", ...WORK_DEFECTS, ...FAULT_DEFECTS];
+const BROKEN = AXES.DEFECT.filter((defect) => defect !== "none" && !LATER.includes(defect));
 const DEFECTS = [...BROKEN, ...Array(Math.round((BROKEN.length * 2) / 3)).fill("none")] as Axes["DEFECT"][];
 const WORKERS = [...Array(4).fill("none"), "replicas", "beside"] as Axes["WORKER"][];
 /** Most conflicts involve the shape. If it came later, the shapes with many conflicts would be rare. */
-const ORDER = [...new Set(["SHAPE", ...Object.keys(AXES)])].filter((axis) => axis !== "WORKER") as Axis[];
+const ORDER = [...new Set(["SHAPE", ...Object.keys(AXES)])].filter((axis) => !LATER.includes(axis)) as Axis[];
+/** CI runs so many services, and has no time for the scenarios of further stores. */
+const PLAIN_SERVICES = 12;
 
 export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): readonly Axes[] {
   const random = randomOf(seed);
@@ -21,7 +24,8 @@ export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): re
   function valuesOf(axis: Axis, { DEFECT }: Partial<Axes>): readonly string[] {
     const usesOf = (value: string): number =>
       drawn.filter((axes) => axes.DEFECT === DEFECT && axes[axis] === value).length;
-    const ranked = AXES[axis].map((value) => ({ value, rank: (1 + usesOf(value)) ** 3 * random.next() }));
+    const values = AXES[axis].filter((value) => !FAULT_DEFECTS.some((one) => one === value));
+    const ranked = values.map((value) => ({ value, rank: (1 + usesOf(value)) ** 3 * random.next() }));
     return ranked.sort((one, other) => one.rank - other.rank).map(({ value }) => value);
   }
 
@@ -29,8 +33,7 @@ export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): re
   function completed(choices: readonly Partial<Axes>[]): Axes | undefined {
     for (const axes of choices.filter((choice) => conflictOf(choice) === undefined)) {
       const axis = ORDER.find((name) => axes[name] === undefined);
-      // The spread puts the axes in their usual order.
-      if (axis === undefined) return { ...AXES, ...axes } as Axes;
+      if (axis === undefined) return axes as Axes;
       const found = completed(valuesOf(axis, axes).map((value) => ({ ...axes, [axis]: value })));
       if (found) return found;
     }
@@ -44,7 +47,30 @@ export function draw(seed: number, count: number, fixed: Partial<Axes> = {}): re
     if (!axes) throw new Error(`no service has ${axesInWords(fixed)}: ${conflictOf(fixed) ?? "these values conflict"}`);
     drawn.push(axes);
   }
-  return withWorkers(drawn, randomOf(seed).fork("workers"), fixed);
+  const all = withOutside(drawn, randomOf(seed).fork("outside"), fixed);
+  return withWorkers(all, randomOf(seed).fork("workers"), fixed);
+}
+
+/** After the first dozen, gives every second service writes outside its database, and a defect of theirs if one fits. */
+function withOutside(drawn: readonly Axes[], random: Random, fixed: Partial<Axes>): readonly Axes[] {
+  const seconds = dealer(AXES.SECOND, random);
+  const clutters = dealer(AXES.CLUTTER, random);
+  const defects = dealer(FAULT_DEFECTS, random);
+  // A dealt defect waits for the next broken service that it fits.
+  let due = defects();
+  return drawn.map((axes, index) => {
+    const isPlain = index < PLAIN_SERVICES || index % 2 === 1;
+    const [dealt, CLUTTER] = isPlain ? (["none", "none"] as const) : [seconds(), clutters()];
+    const others = [dealt, ...AXES.SECOND.slice(random.below(AXES.SECOND.length)), ...AXES.SECOND];
+    const choices = (isPlain || axes.DEFECT === "none" ? [axes.DEFECT] : [due, axes.DEFECT]).flatMap((DEFECT) =>
+      others.map((SECOND) => ({ DEFECT, SECOND, CLUTTER })),
+    );
+    const service = [...choices, { SECOND: "none", CLUTTER: "none" } as const]
+      .map((choice) => ({ ...axes, ...choice, ...fixed }))
+      .find((one) => conflictOf(one) === undefined) as Axes;
+    if (service.DEFECT === due) due = defects();
+    return service;
+  });
 }
 
 /**
@@ -56,7 +82,8 @@ function withWorkers(drawn: readonly Axes[], random: Random, fixed: Partial<Axes
   const defects = dealer([...WORK_DEFECTS, undefined], random);
   return drawn.map((axes) => {
     const choices = [workers(), random.pick(["replicas", "beside"] as const), "none" as const];
-    const services = choices.map((WORKER) => ({ ...axes, WORKER, ...fixed }));
+    // The spread of AXES puts the axes in their usual order.
+    const services = choices.map((WORKER) => ({ ...AXES, ...axes, WORKER, ...fixed }));
     const service = services.find((one) => conflictOf(one) === undefined) as Axes;
     if (service.WORKER === "none" || service.DEFECT === "none") return service;
     const moved = { ...service, DEFECT: defects() ?? service.DEFECT, ...fixed };

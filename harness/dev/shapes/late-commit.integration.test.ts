@@ -9,6 +9,8 @@ import { runTrial } from "./trial.ts";
 const axes = {
   ...{ STORE: "postgres", MECHANISM: "lease", SHAPE: "voucher", SIDE: "none", MONEY: "integer", IDS: "serial" },
   ...{ LINKS: "none", FAILURES: "none", NAMES: "english", NOISE: "none", RESPONSE: "empty", WORKER: "none" },
+  SECOND: "none",
+  CLUTTER: "none",
   DEFECT: "respond-before-commit",
 } as Axes;
 

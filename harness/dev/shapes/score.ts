@@ -24,6 +24,15 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "done-before-work": ["finish-job-last"],
   "retry-repeats-steps": ["make-job-repeatable"],
   "lease-without-fencing": ["make-job-repeatable"],
+  "second-on-replay": ["guard-in-own-store", "count-once"],
+  "write-resent": ["repeatable-redis-write"],
+  "statement-retried": ["restart-transaction"],
+  "second-swallowed": ["finish-in-each-database", "confirm-after-commit"],
+  "throttle-repeats-calls": ["retry-throttled-call", "stable-provider-key"],
+  "refund-lost": ["refund-until-done"],
+  "refund-twice": ["refund-once"],
+  "claim-for-a-day": ["shorten-claims"],
+  "claim-for-ever": ["expire-claims"],
 };
 
 const RELATED_REPAIRS: Record<NonNullable<Axes["RELATED"]>, readonly string[]> = {

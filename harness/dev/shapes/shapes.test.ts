@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { answersTo, questionsOf, withAnswers } from "./answers.ts";
-import { AXES, type Axes, type Axis, axesInWords, parseAxes } from "./axes.ts";
+import { AXES, type Axes, type Axis, axesInWords, FAULT_DEFECTS, parseAxes } from "./axes.ts";
 import { conflictOf } from "./conflicts.ts";
 import { draw } from "./draw.ts";
 import { totalsOf } from "./lines.ts";
@@ -19,10 +19,11 @@ describe("drawing", () => {
     expect(draw(6, 12)).not.toEqual(hundred.slice(0, 12));
   });
 
-  test("a hundred services have no conflict, and every value of every axis", () => {
-    expect(hundred.flatMap((axes) => conflictOf(axes) ?? [])).toEqual([]);
+  test("two hundred services have no conflict, and every value of every axis", () => {
+    const many = draw(5, 200);
+    expect(many.flatMap((axes) => conflictOf(axes) ?? [])).toEqual([]);
     for (const [axis, values] of Object.entries(AXES)) {
-      expect(new Set(hundred.map((axes) => axes[axis as Axis]))).toEqual(new Set(values));
+      expect(new Set(many.map((axes) => axes[axis as Axis]))).toEqual(new Set(values));
     }
   });
 
@@ -35,6 +36,12 @@ describe("drawing", () => {
     const others = ({ WORKER: _, DEFECT, ...axes }: Axes) => ({ ...axes, isCorrect: DEFECT === "none" });
     expect(draw(5, 100, { WORKER: "none" }).map(others)).toEqual(hundred.map(others));
     expect(draw(1, 6, { DEFECT: "done-before-work" }).map(({ WORKER }) => WORKER)).not.toContain("none");
+  });
+
+  test("the first dozen write only to their database, unless a fixed defect needs more", () => {
+    for (const axes of hundred.slice(0, 12)) expect(axes).toMatchObject({ SECOND: "none", CLUTTER: "none" });
+    for (const DEFECT of FAULT_DEFECTS)
+      for (const axes of draw(1, 30, { DEFECT })) expect([axes.DEFECT, conflictOf(axes)]).toEqual([DEFECT, undefined]);
   });
 
   test("a service without a key is drawn only on request, and then has no other defect and no worker", () => {
@@ -81,6 +88,24 @@ describe("the tally", () => {
   ])("names the harm of %s", (_, parts, harms) => {
     const job = parts.flatMap((part, index) => write(`job-${index}`, part, "committed"));
     expect(tallyOf([[...once, ...job]], true).harms).toEqual(harms);
+  });
+
+  const made = (what: string, id = "1", operation = "a"): Note => ({ kind: "made", operation, what, id });
+  const [refused, blocked] = (["refused", "blocked"] as const).map((kind) => ({ kind, operation: "a" })) as [
+    Note,
+    Note,
+  ];
+
+  test.each<[string, Note[], Tally["harms"]]>([
+    ["a second write that is confirmed twice", [...once, made("second"), made("second")], {}],
+    ["two second writes", [...once, made("second"), made("second", "2")], { secondExtra: 1 }],
+    ["a success without its second write", [...once, made("second", "1", "b")], { secondLost: 1 }],
+    ["a refunded charge", [made("charges"), made("refunds"), refused], {}],
+    ["a refusal that keeps its charge", [made("charges"), refused], { refundLost: 1 }],
+    ["a wait that ends", [blocked, ...once], {}],
+    ["a wait that does not end", [blocked], { blocked: 1 }],
+  ])("names the harm of %s", (_, notes, harms) => {
+    expect(tallyOf([notes], true).harms).toEqual(harms);
   });
 });
 

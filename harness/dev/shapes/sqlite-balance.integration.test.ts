@@ -9,6 +9,8 @@ import { runTrial } from "./trial.ts";
 const axes = {
   ...{ STORE: "sqlite", MECHANISM: "unique", SHAPE: "balance", SIDE: "none", MONEY: "integer", IDS: "serial" },
   ...{ LINKS: "none", FAILURES: "none", NAMES: "english", NOISE: "none", RESPONSE: "echo", WORKER: "none" },
+  SECOND: "none",
+  CLUTTER: "none",
   DEFECT: "none",
 } as Axes;
 

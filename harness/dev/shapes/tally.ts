@@ -27,7 +27,9 @@ export type Note =
     }
   | { readonly kind: "ended"; readonly transaction: string; readonly outcome: Outcome }
   | { readonly kind: "acknowledged"; readonly operation: string; readonly id?: string }
-  | { readonly kind: "refused"; readonly operation: string };
+  | { readonly kind: "refused" | "blocked"; readonly operation: string }
+  /** A store or a provider has confirmed a write outside the database. Equal ids mean the same write. */
+  | { readonly kind: "made"; readonly operation: string; readonly what: string; readonly id: string };
 
 /** All that happened to one operation: a caller, a key, and a payload. */
 interface Fate {
@@ -40,6 +42,10 @@ interface Fate {
   /** The id in each success. Undefined for a success without one. */
   readonly told: readonly (string | undefined)[];
   readonly isRefused: boolean;
+  /** It has waited for a claim that does not end in time. */
+  readonly isBlocked: boolean;
+  /** How many writes outside the database it has made, by their kind. */
+  readonly made: ReadonlyMap<string, number>;
   /** The outcome of one of its transactions is unknown. */
   readonly isInDoubt: boolean;
 }
@@ -58,7 +64,11 @@ const HARMS = {
   /** A job that still waits in the queue when the run ends is not lost. */
   jobLost: ({ main, job, told, isInDoubt }, _, hasJobs) =>
     hasJobs && !isInDoubt && told.length > 0 && (job.enqueued < main.length || (job.done > 0 && job.steps.includes(0))),
-} satisfies Record<string, (fate: Fate, hasSide: boolean, hasJobs: boolean) => boolean>;
+  secondExtra: ({ made }) => [...made.values()].some((count) => count > 1),
+  secondLost: ({ made, told }, _, __, hasSecond) => hasSecond && told.length > 0 && made.size === 0,
+  refundLost: ({ made, isRefused }) => isRefused && made.has("charges") && !made.has("refunds"),
+  blocked: ({ isBlocked, told }) => isBlocked && told.length === 0,
+} satisfies Record<string, (fate: Fate, hasSide: boolean, hasJobs: boolean, hasSecond: boolean) => boolean>;
 
 export interface Tally {
   readonly operations: number;
@@ -90,8 +100,10 @@ export function readTally(folder: string, hasSide: boolean): Tally {
 export function tallyOf(environments: readonly (readonly Note[])[], hasSide: boolean): Tally {
   const fates = environments.flatMap(fatesOf);
   const hasJobs = fates.some(({ job }) => job.enqueued > 0);
+  const hasSecond = fates.some(({ made }) => made.size > 0);
   const counts = Object.entries(HARMS).map(
-    ([harm, isSuffered]) => [harm, fates.filter((fate) => isSuffered(fate, hasSide, hasJobs)).length] as const,
+    ([harm, isSuffered]) =>
+      [harm, fates.filter((fate) => isSuffered(fate, hasSide, hasJobs, hasSecond)).length] as const,
   );
   return {
     operations: fates.length,
@@ -124,10 +136,14 @@ function fatesOf(notes: readonly Note[]): readonly Fate[] {
       ? note.writes.map((write) => ({ ...write, kind: outcomes.get(note.transaction) ?? "unknown" }))
       : [],
   );
-  const responses = notes.filter((note) => note.kind === "acknowledged" || note.kind === "refused");
+  const responses = notes.filter((note) => note.kind !== "committing" && note.kind !== "ended");
   return [...grouped([...writes, ...responses], ({ operation }) => operation).values()].map((facts) => {
     const committed = facts.flatMap((fact) => (fact.kind === "committed" ? [fact] : []));
     const countOf = (part: BusinessWrite["part"]): number => committed.filter((write) => write.part === part).length;
+    const made = grouped(
+      facts.filter((fact) => fact.kind === "made"),
+      ({ what }) => what,
+    );
     return {
       main: committed.filter(({ part }) => part === "main"),
       sides: countOf("side"),
@@ -135,6 +151,8 @@ function fatesOf(notes: readonly Note[]): readonly Fate[] {
       job: { enqueued: countOf("enqueued"), done: countOf("done"), steps: [countOf("parcel"), countOf("invoice")] },
       told: facts.flatMap((fact) => (fact.kind === "acknowledged" ? [fact.id] : [])),
       isRefused: facts.some(({ kind }) => kind === "refused"),
+      isBlocked: facts.some(({ kind }) => kind === "blocked"),
+      made: new Map([...made].map(([what, same]) => [what, new Set(same.map(({ id }) => id)).size])),
       isInDoubt: facts.some(({ kind }) => kind === "unknown"),
     };
   });

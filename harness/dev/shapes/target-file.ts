@@ -5,6 +5,7 @@ import { type Axes, axesInWords } from "./axes.ts";
 import { keylessLines } from "./keyless-lines.ts";
 import { RELATED_LINES, RETURN_PAGE } from "./related-lines.ts";
 import { blueprintOf } from "./service/blueprint.ts";
+import { SOLD_OUT } from "./service/parts/provider.ts";
 
 const placeholder = (name: string): string => `\${${name}}`;
 
@@ -17,11 +18,20 @@ const DATABASES: Record<Axes["STORE"], string> = {
 /** The lease of a task, its next poll, and the restart of a process. */
 const COMES_BACK_MS = 3000;
 
+const MADE = { status: 201, body: { id: placeholder("id") } };
+const PROVIDER = {
+  key: { header: "Idempotency-Key" },
+  required: ["POST /charges"],
+  respond: { "POST /charges": MADE, "POST /receipts": MADE, "POST /refunds": MADE },
+};
+
 /** `knows`: does the build under test accept this key? */
 export function targetFileOf(name: string, axes: Axes, tallyFolder: string, knows: (key: string) => boolean): string {
   const reference = placeholder("operation");
   const { resource } = blueprintOf(axes).shape;
   const isBeside = axes.WORKER === "beside";
+  const hasProvider = axes.SECOND === "provider";
+  const hasRedis = axes.SECOND.startsWith("redis") || ["cache", "rate-limit", "lock"].includes(axes.CLUTTER);
   const path = resource ? `${resource.path}/${placeholder("resource")}/${resource.action}` : "/orders";
   return stringify({
     name,
@@ -36,9 +46,13 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string, know
         DATABASE: DATABASES[axes.STORE],
         ENVIRONMENT: placeholder("scratch"),
         TALLY: tallyFolder,
+        ...(hasRedis && { REDIS: placeholder("redis") }),
+        ...(axes.SECOND === "database" && { BOOKS: placeholder("postgres.books") }),
+        ...(hasProvider && { PROVIDER: placeholder("dependency.pay") }),
       },
       ready: "GET /health",
     },
+    ...(hasProvider && { dependencies: { pay: PROVIDER } }),
     callers: {
       alice: { headers: { authorization: "Bearer alice-token" } },
       bob: { headers: { authorization: "Bearer bob-token" } },
@@ -51,12 +65,14 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string, know
         request: { method: "POST", path, body: { amount: 1999, currency: "usd", reference } },
         success: [201, 204],
         outcome: ["/amount"],
+        ...(hasProvider && { compensated: SOLD_OUT }),
       },
       ...(axes.RELATED && { "return-page": RETURN_PAGE }),
     },
     ...(axes.RELATED && RELATED_LINES),
     ...(axes.KEYLESS && keylessLines(axes)),
-    contract: "neutral",
+    // The owner's answer to the question whether anything frees a claim.
+    contract: axes.DEFECT === "claim-for-ever" ? { extends: "neutral", leaseMs: "never" } : "neutral",
     ...(axes.WORKER !== "none" &&
       knows("comesBackMs") && { work: { comesBackMs: COMES_BACK_MS, ...(isBeside && { several: ["worker"] }) } }),
     ...(knows("undecided") && { tables: { undecided: "inconclusive" } }),

@@ -2,10 +2,12 @@
 import type { Axes } from "../axes.ts";
 import type { Part } from "./part.ts";
 import { billsOf } from "./parts/bills.ts";
+import { CLUTTERS } from "./parts/clutters.ts";
 import { FAILURES } from "./parts/failures.ts";
 import { MECHANISMS } from "./parts/mechanisms.ts";
 import { NOISES } from "./parts/noises.ts";
 import { rareOf } from "./parts/rare.ts";
+import { SECONDS } from "./parts/seconds.ts";
 import { SHAPES } from "./parts/shapes.ts";
 import { SIDES } from "./parts/sides.ts";
 import { workerOf } from "./parts/workers.ts";
@@ -27,6 +29,7 @@ export function blueprintOf(axes: Axes) {
   const mechanism = MECHANISMS[axes.MECHANISM](tables, shape);
   const failures = FAILURES[axes.FAILURES](tables, shape);
   const noise = NOISES[axes.NOISE](tables, shape);
+  const second = SECONDS[axes.SECOND];
   const rare = rareOf(tables);
   const worker = workerOf(tables);
   const related = relatedOf(tables);
@@ -37,6 +40,7 @@ export function blueprintOf(axes: Axes) {
     mechanism,
     failures,
     noise,
+    second,
     rare,
     worker,
     related,
@@ -54,6 +58,8 @@ export function blueprintOf(axes: Axes) {
     rare,
     worker,
     related,
+    second,
+    clutter: CLUTTERS[axes.CLUTTER],
     parts,
   };
 }

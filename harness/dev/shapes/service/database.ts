@@ -7,7 +7,13 @@ import { type Database, KeyTaken, type Query } from "./part.ts";
 /** Duplicates that wait for a key can deadlock when its holder rolls back. One of them wins each time. */
 const MOST_DEADLOCKS = 20;
 
-export function databaseOf(driver: Driver, named: (sql: string) => string, note: (note: Note) => void): Database {
+/** `retriesStatement`: after a deadlock, it repeats only the statement, although the transaction is gone. */
+export function databaseOf(
+  driver: Driver,
+  named: (sql: string) => string,
+  note: (note: Note) => void,
+  retriesStatement = false,
+): Database {
   async function withConnection<Out>(work: (query: Query) => Promise<Out>, deadlocks = 0): Promise<Out> {
     const connection = await driver.connect();
     try {
@@ -28,9 +34,15 @@ export function databaseOf(driver: Driver, named: (sql: string) => string, note:
   return {
     query: (sql, ...values) => withConnection((query) => query(sql, ...values)),
     transaction: (work) =>
-      withConnection(async (query) => {
+      withConnection(async (once) => {
         const transaction = randomUUID();
         const writes: BusinessWrite[] = [];
+        const query: Query = (sql, ...values) =>
+          once(sql, ...values).catch((error) => {
+            if (!retriesStatement || driver.kindOf(error) !== "deadlock") throw error;
+            writes.length = 0;
+            return once(sql, ...values);
+          });
         await query(driver.begin);
         const result = await work(query, (write) => writes.push(write));
         if (writes.length > 0)

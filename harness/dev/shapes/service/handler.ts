@@ -1,7 +1,7 @@
 /** Handles one order. The defects are here, except for those of the mechanisms and of the worker. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BusinessWrite } from "../tally.ts";
-import { Gone, type Id, KeyTaken, type Order, type Query } from "./part.ts";
+import { Gone, type Id, KeyTaken, type Order, type Query, Refusal } from "./part.ts";
 import type { KeyRecord } from "./parts/mechanisms.ts";
 import type { Service } from "./service.ts";
 
@@ -22,6 +22,7 @@ export async function handle(service: Service, order: Order, respond: (response:
     return [500, { error: "internal error" }];
   });
   await noise.afterRequest?.(query, order, response[0]).catch(logError);
+  await service.clutter.afterRequest?.(service.outside, order, response[0]).catch(logError);
   respond(response);
 }
 
@@ -32,8 +33,11 @@ async function decide(service: Service, order: Order, respond: (response: Respon
   const record = await mechanism.find?.(query, order);
   if (record?.id !== undefined) return replay(service, order, record);
   try {
-    return success(service, order, await execute(service, order, respond));
+    if ((await service.clutter.admits?.(service.outside, order).catch(logError)) === false) throw new KeyTaken();
+    await service.second.prepare?.(service, order);
+    return await finish(service, order, await execute(service, order, respond));
   } catch (error) {
+    if (error instanceof Refusal) return [error.status, { error: error.message }];
     if (error instanceof KeyTaken) return replay(service, order, await mechanism.find?.(query, order));
     if (!(error instanceof Gone)) throw error;
     // A retry may have taken the key over, and used up the resource.
@@ -88,9 +92,23 @@ async function execute(service: Service, order: Order, respond: (response: Respo
 async function replay(service: Service, order: Order, record: KeyRecord | undefined): Promise<Response> {
   if (record && record.fingerprint !== order.fingerprint)
     return [422, { error: "this key was used for another request" }];
-  if (record?.id === undefined) return [409, { error: "in progress" }];
+  if (record?.id === undefined) {
+    if (service.axes.DEFECT.startsWith("claim-for")) service.note({ kind: "blocked", operation: order.operation });
+    return [409, { error: "in progress" }];
+  }
   if (service.axes.DEFECT === "side-on-replay") await commitSide(service, order, record.id);
-  return success(service, order, record.id);
+  return finish(service, order, record.id);
+}
+
+async function finish(service: Service, order: Order, id: Id): Promise<Response> {
+  const { DEFECT } = service.axes;
+  const name = DEFECT === "second-on-replay" ? order.attempt : order.operation;
+  const times = await service.second.finish?.(service, order, name).catch((error: Error) => {
+    if (DEFECT !== "second-swallowed") throw error;
+  });
+  for (let time = 0; time < Number(times ?? 0); time += 1)
+    service.note({ kind: "made", operation: order.operation, what: "second", id: `${name} ${time}` });
+  return success(service, order, id);
 }
 
 function success({ axes, note }: Service, order: Order, id: Id): Response {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { hashOf } from "../../../core/random.ts";
 import { type Axes, parseAxes } from "../axes.ts";
 import { addNote, followNotes, type Note } from "../tally.ts";
+import { openOutside } from "./outside.ts";
 import { serve, work } from "./server.ts";
 import { serviceOf } from "./service.ts";
 
@@ -19,11 +20,14 @@ const { AXES = "", DATABASE = "", ENVIRONMENT = "", TALLY = "", PORT } = process
 const axes = parseAxes(AXES) as Axes;
 const tallyFile = join(TALLY, `${hashOf(ENVIRONMENT)}.ndjson`);
 const driver = (await DRIVERS[axes.STORE]()).open(DATABASE);
-const service = serviceOf(axes, driver, (note) => addNote(tallyFile, note));
+const outside = ["migrate", "serve"].includes(process.argv[2] ?? "") ? await openOutside(process.env) : {};
+const service = serviceOf(axes, driver, (note) => addNote(tallyFile, note), outside);
 
 if (process.argv[2] === "migrate") {
   await service.migrate();
   await driver[Symbol.asyncDispose]();
+  // The connections to the other stores would keep the process alive.
+  process.exit();
 } else if (process.argv[2] === "settle") {
   let open: readonly Note[] = [];
   for await (const added of followNotes(tallyFile, SETTLE_MS)) open = await service.settle([...open, ...added]);

@@ -53,5 +53,15 @@ export interface Part {
 /** Another request holds the key, or has completed it. */
 export class KeyTaken extends Error {}
 
+/** The order ends with this response, and without an effect. */
+export class Refusal extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
 /** The resource in the path does not exist, or is used up. */
 export class Gone extends Error {}

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Reaper } from "../../../environment/process/reaper.ts";
 import { startMysql } from "../../../stores/mysql/mysql.ts";
 import { startPostgres } from "../../../stores/postgres/postgres.ts";
-import { type Axes, axesInWords, KEYLESS, keylessOf, WORK_DEFECTS } from "../axes.ts";
+import { type Axes, axesInWords, FAULT_DEFECTS, KEYLESS, keylessOf, WORK_DEFECTS } from "../axes.ts";
 import { draw } from "../draw.ts";
 import { type Note, outcomesOf, type Tally, tallyOf } from "../tally.ts";
 import type { Driver } from "./drivers/driver.ts";
@@ -77,7 +77,7 @@ async function emptied(driver: Driver, ...statements: readonly string[]): Promis
 
 async function checkServices(STORE: Axes["STORE"], openEmpty: () => Promise<Driver>): Promise<void> {
   const errors = vi.spyOn(console, "error").mockImplementation(() => {});
-  for (const axes of draw(1, SERVICES[STORE], { STORE })) {
+  for (const axes of draw(1, SERVICES[STORE], { STORE, SECOND: "none", CLUTTER: "none" })) {
     await using driver = await openEmpty();
     errors.mockClear();
     const { harms } = await provoke(axes, driver);
@@ -94,8 +94,9 @@ async function checkServices(STORE: Axes["STORE"], openEmpty: () => Promise<Driv
   errors.mockRestore();
 }
 
-/** A voucher can be redeemed only once. SQLite cannot tell what became of a commit that the test broke. */
+/** A voucher can be redeemed only once. SQLite cannot tell what became of a commit that the test broke. It causes no deadlock and no kill. */
 function mayStayHarmless({ SHAPE, STORE, DEFECT }: Axes): boolean {
+  if (FAULT_DEFECTS.some((one) => one === DEFECT)) return true;
   const isInWork = WORK_DEFECTS.some((one) => one === DEFECT);
   return (SHAPE === "redeem" && !isInWork) || (STORE === "sqlite" && DEFECT === "respond-before-commit");
 }

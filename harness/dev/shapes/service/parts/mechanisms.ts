@@ -46,7 +46,8 @@ export const MECHANISMS: Record<Axes["MECHANISM"], (tables: Tables, shape: Shape
 
   /** A claim that commits first. A retry takes it over after the lease, and the holder is fenced. */
   lease(tables) {
-    const { types, leaseEnd, now, unlessPresent } = tables.dialect;
+    const { types, now, unlessPresent } = tables.dialect;
+    const leaseEnd = leaseEndOf(tables);
     const insert =
       unlessPresent(`insert into {idempotency_keys} ({holder}, {idempotency_key}, {fingerprint}, {locked_until})
       values (?, ?, ?, ${leaseEnd})`);
@@ -91,6 +92,11 @@ export const MECHANISMS: Record<Axes["MECHANISM"], (tables: Tables, shape: Shape
 
   none: () => ({}),
 };
+
+function leaseEndOf({ axes, dialect }: Tables): string {
+  if (axes.DEFECT === "claim-for-ever") return "null";
+  return axes.DEFECT === "claim-for-a-day" ? `${dialect.now} + interval '24' hour` : dialect.leaseEnd;
+}
 
 function keyTable({ dialect: { types }, createdAt }: Tables, columns = ""): string {
   return `create table {idempotency_keys} ({idempotency_key} ${types.key} primary key, {fingerprint} text,

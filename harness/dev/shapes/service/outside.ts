@@ -1,0 +1,59 @@
+/** What a service uses beside its database. It opens only what its environment names. */
+import type { Axes } from "../axes.ts";
+import type { Note } from "../tally.ts";
+import { databaseOf } from "./database.ts";
+import type { Database, Order, Part } from "./part.ts";
+
+type Command = readonly string[];
+
+export interface Outside {
+  /** Several commands run in a `MULTI` block. */
+  readonly redis?: (...commands: readonly [Command, ...Command[]]) => Promise<unknown>;
+  readonly books?: Database;
+  readonly folder?: string | undefined;
+  readonly providerUrl?: string | undefined;
+}
+
+/** What a write outside the database needs of its service. */
+export interface Writer {
+  readonly axes: Axes;
+  readonly outside: Outside;
+  note(note: Note): void;
+}
+
+export interface Second extends Part {
+  /** Before the claim of the key. */
+  prepare?(service: Writer, order: Order): Promise<void>;
+  /** After the commit. Equal names mean the same write. Returns how often the store has made it. */
+  finish?(service: Writer, order: Order, name: string): Promise<unknown>;
+}
+
+const REDIS_TRIES = 3;
+
+export async function openOutside({ REDIS, BOOKS, PROVIDER, ENVIRONMENT }: NodeJS.ProcessEnv): Promise<Outside> {
+  return {
+    ...(REDIS && { redis: await openRedis(REDIS) }),
+    ...(BOOKS && { books: databaseOf((await import("./drivers/postgres.ts")).open(BOOKS), String, () => {}) }),
+    folder: ENVIRONMENT,
+    providerUrl: PROVIDER,
+  };
+}
+
+/** As ioredis does, it sends a command again if the connection closes before the reply. */
+async function openRedis(url: string): Promise<NonNullable<Outside["redis"]>> {
+  const { createClient, ErrorReply } = await import("@redis/client");
+  const client = createClient({ url, socket: { reconnectStrategy: 20 } });
+  await client.on("error", () => {}).connect();
+  return async (...commands) => {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        if (commands.length === 1) return await client.sendCommand(commands[0]);
+        const block = client.multi();
+        for (const command of commands) block.addCommand([...command]);
+        return await block.exec();
+      } catch (error) {
+        if (error instanceof ErrorReply || tries === REDIS_TRIES) throw error;
+      }
+    }
+  };
+}
