@@ -40,6 +40,13 @@ function written(transactions: readonly (readonly RowChange[])[], names = new Op
   );
 }
 
+test("a counter that Redis has lost does not belong to the operation that starts it again", () => {
+  const step = change("redis:credit:*", { id: "1", balance: "5" }, { id: "1", balance: "10" });
+  const again = [insert("redis:credit:*", { id: "1", balance: "5" }), insert("redis:done:*", { id: "2", note: A })];
+  expect(written([[{ ...step }], again, [{ ...step }]])[A]).toContain("balance 5");
+  expect(written([again, [step]])[A]).toContain("balance 10");
+});
+
 test("a transaction that names one operation belongs to it, and so does a later row that refers to its row", () => {
   const credit = change("accounts", { id: "1", balance: "0.1" }, { id: "1", balance: "0.3" });
   const found = written([

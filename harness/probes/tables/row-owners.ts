@@ -3,6 +3,7 @@
  * a row that it inserted, in this order of strength. If a transaction names one operation, all its changes belong to that one.
  * Time decides nothing here. The judge books the other changes to windows.
  */
+import { REDIS_TABLE } from "../../model/run/writes.ts";
 import { type Commit, identityOf, idIn, type OwnedChange, type RowChange, type Values } from "./change-log.ts";
 import { idsIn, type OperationNames } from "./operation-names.ts";
 
@@ -40,6 +41,8 @@ export class RowOwners {
   readonly #given: ReadonlyMap<string, string | null>;
   readonly #owners: Map<string, string>;
   readonly #mayOwn: (table: string) => boolean;
+  /** Keys that were written for no operation. If Redis loses such a key, the operation that writes it next does not own it. */
+  readonly #common = new Set<string>();
   #owned = new Map<string, OwnedChange[]>();
 
   /** `mayOwn`: a row of this table belongs to the operation that inserted it, until it turns out to be shared. */
@@ -68,12 +71,14 @@ export class RowOwners {
         const former = isBack ? moved.get(identityOf(change.table, change.after ?? {})) : undefined;
         const owner = former ?? this.#ownerOf(change, ofAll);
         if (owner !== undefined) this.#add(owner, change, commit);
+        if (change.table.name.startsWith(REDIS_TABLE)) this.#noteKey(change, owner);
       }
     }
     return this.#owned;
   }
 
   forget(isOld: (reference: string) => boolean): void {
+    this.#common.clear();
     for (const [row, owner] of this.#owners) if (isOld(owner) && this.#owners.delete(row)) this.#shared.delete(row);
   }
 
@@ -90,6 +95,13 @@ export class RowOwners {
     }
     if (new Set(owners.values()).size < 2) owners.clear();
     return owners;
+  }
+
+  #noteKey({ table, before, after }: RowChange, owner: string | undefined): void {
+    const row = identityOf(table, after ?? before ?? {});
+    if (after === null) this.#common.delete(row);
+    else if (owner === undefined) this.#common.add(row);
+    else if (this.#common.has(row)) this.#owners.delete(row);
   }
 
   /** A delete belongs to the operation that inserted the row, or else to the operation of its transaction. */
