@@ -33,6 +33,8 @@ interface Options {
   readonly rules?: Partial<TableRules>;
   readonly isRefused?: boolean;
   readonly plants?: boolean;
+  /** `a` has a scenario of its own. */
+  readonly isSplit?: boolean;
 }
 
 /** No change names an operation. `changes`: the times at which each amount was added to the balance. */
@@ -66,7 +68,15 @@ function judged(changes: Readonly<Record<number, readonly number[]>>, options: O
     if (event.type !== "run" || create === undefined) return event;
     return { ...event, run: { ...event.run, endpoints: { create }, undecided: "inconclusive" } };
   });
-  const recorded = historyOf([...events, { type: "written", at: 0, stage: "calm", reading }]);
+  const split = events.flatMap((event): readonly Event[] => {
+    if (event.type === "scenario") return [{ ...event, id: "first" }, event];
+    if (event.type !== "invoked" || event.attempt.operation !== "op-a") return [event];
+    return [{ ...event, attempt: { ...event.attempt, scenario: "first" } }];
+  });
+  const recorded = historyOf([
+    ...(options.isSplit ? split : events),
+    { type: "written", at: 0, stage: "calm", reading },
+  ]);
   const found = judge(recorded, invariants);
   const violations = found.invariants.flatMap((one) => one.violations.map(({ violation }) => violation));
   return {
@@ -116,6 +126,10 @@ test("a job with another step neither causes nor hides a duplicate", () => {
 test("a defect is planted into the change of an operation, not into that of a job just before it", () => {
   const changes = { 50: [2, 12, 42, 9002], 7: [1, 11, 31, 9001] };
   expect(judged(changes, { rules: { count: ["x1.x2"] }, plants: true }).proof).toEqual([["fails", "fails"]]);
+});
+
+test("a planted loss is noticed, also if it is booked to an operation of a later scenario", () => {
+  expect(judged({ 50: [2, 12, 42, 9002] }, { plants: true, isSplit: true }).proof?.[0]?.[1]).toBe("fails");
 });
 
 test("a job with the same step causes no violation, and the run cannot pass", () => {

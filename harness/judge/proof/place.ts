@@ -26,6 +26,8 @@ export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount">
   readonly victims: readonly Victim[];
   /** Its writes name no operation, so a defect may show in any scenario of the victim's environment. */
   readonly isShared?: boolean;
+  /** Its writes are booked by their time. A defect mostly shows in the victim's scenario, and else in a later one. */
+  readonly isBookedByTime?: boolean;
   /** A copy of the record in which each victim has the defect. Null: there is no such defect here. */
   plant(defect: Defect, victims: readonly Victim[]): RunHistory | null;
 }

@@ -33,10 +33,16 @@ export class Planter {
   outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null {
     const planted = place.plant(defect, victims);
     if (planted === null) return null;
-    const stageAt = (index: number) => planted.scenarios[index]?.scenario.stage;
-    const isHit = (_: unknown, index: number): boolean =>
-      victims.some(({ scenario }) => (place.isShared ? stageAt(scenario) === stageAt(index) : scenario === index));
     const tallied = withFootprints(planted, this.#memory);
+    const outcome = this.#outcomeIn(tallied, place, victims, place.isShared ?? false);
+    return outcome === "passes" && place.isBookedByTime ? this.#outcomeIn(tallied, place, victims, true) : outcome;
+  }
+
+  /** `isWide`: it judges all scenarios of the victims' environments. */
+  #outcomeIn(tallied: RunHistory, place: Place, victims: readonly Victim[], isWide: boolean): Outcome {
+    const stageAt = (index: number) => tallied.scenarios[index]?.scenario.stage;
+    const isHit = (_: unknown, index: number): boolean =>
+      victims.some(({ scenario }) => (isWide ? stageAt(scenario) === stageAt(index) : scenario === index));
     const invariants = this.#judgement.invariants.map(({ invariant }) => invariant);
     const before = this.#judgement.scenarios.filter(isHit);
     const after = judgeScenarios({ ...tallied, scenarios: tallied.scenarios.filter(isHit) }, invariants);

@@ -61,6 +61,7 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
     excuses,
     choices: choicesFor([part.name], rules, true),
     victims: [...byVictim.keys()],
+    isBookedByTime: isUntied,
     plant(defect, victims) {
       const hit = victims.flatMap((victim) => byVictim.get(victim) ?? []);
       const tables = new Map<StageName, TableReading>();
