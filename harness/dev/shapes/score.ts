@@ -32,7 +32,7 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "refund-lost": ["refund-until-done"],
   "refund-twice": ["refund-once"],
   "claim-for-a-day": ["shorten-claims"],
-  "claim-for-ever": ["expire-claims"],
+  "claim-for-ever": ["shorten-claims", "expire-claims"],
 };
 
 const RELATED_REPAIRS: Record<NonNullable<Axes["RELATED"]>, readonly string[]> = {
