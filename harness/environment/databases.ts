@@ -3,9 +3,11 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { kindOf } from "../core/placeholder.ts";
 import { settleAll } from "../core/settle-all.ts";
+import type { TargetFile } from "../model/target/target.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import type { Reaper } from "./process/reaper.ts";
 import type { RunningServer } from "./server.ts";
+import { hasHalfLogin } from "./start-names.ts";
 import type { Database } from "./store.ts";
 
 export interface StartedDatabase extends Database {
@@ -17,6 +19,7 @@ export async function startDatabases(
   names: readonly string[],
   reaper: Reaper,
   options: EnvironmentOptions,
+  { start }: TargetFile,
 ): Promise<readonly StartedDatabase[]> {
   const needed = options.stores.flatMap((store) =>
     names.filter((name) => kindOf(name) === store.id).map((name) => ({ name, store })),
@@ -27,7 +30,10 @@ export async function startDatabases(
   const starting = needed.map(async ({ name, store }) => {
     const logs = name.includes(".") ? join(options.logs, name) : options.logs;
     await mkdir(logs, { recursive: true });
-    const server = await store.start(reaper, logs, options);
+    const server = await store.start(reaper, logs, {
+      ...options,
+      hasHalfLogin: start !== undefined && hasHalfLogin(start, name),
+    });
     return { name, store, server, url: server.url, tls: server.tls };
   });
   return settleAll(starting);

@@ -10,6 +10,8 @@ export interface ServerOptions {
   readonly signal: AbortSignal;
   /** The server has a change stream, which shows the rows that a request wrote. */
   readonly showsChanges?: boolean;
+  /** The target takes the user without the password, or the reverse. So it gets a login that needs no password. */
+  readonly hasHalfLogin?: boolean;
 }
 
 export interface RunningServer {

@@ -47,7 +47,7 @@ export async function startServers(
   const callFaults = new CallFaults();
   const [network, own, processor, rabbitmq] = await settleAll([
     options.usesLinks ? networkOf(reaper, file, options) : NO_NETWORK,
-    startDatabases(missing, reaper, options),
+    startDatabases(missing, reaper, options, file),
     names.has("processor") ? startProcessor(reaper, file, callFaults, options) : null,
     usesBroker ? (stack?.servers.get("amqp") ?? startRabbitmq(reaper, options)) : null,
   ]);

@@ -11,17 +11,21 @@ import type { Names, TargetStart } from "./target-command.ts";
 const DEFAULT_PORTS: Names = { postgres: "5432", mysql: "3306", redis: "6379", amqps: "5671", amqp: "5672" };
 
 export function usedNames(start: TargetStart): ReadonlySet<string> {
-  const texts = [
-    migrationOf(start)?.command,
-    start.prepare,
-    start.command,
-    start.seed,
-    start.baseline?.command,
-    ...[start.beside, start.env, start.baseline?.env, start.redeploy?.env, templatesOf(start)].flatMap((map = {}) =>
-      Object.values(map),
-    ),
+  return withoutParts(namesByPart(start).flat());
+}
+
+/** Does a command, or a map of variables, have only one of the user and the password of this store? */
+export function hasHalfLogin(start: TargetStart, store: string): boolean {
+  return namesByPart(start).some((names) => names.includes(`${store}.user`) !== names.includes(`${store}.password`));
+}
+
+function namesByPart(start: TargetStart): readonly (readonly string[])[] {
+  const commands = [migrationOf(start)?.command, start.prepare, start.command, start.seed, start.baseline?.command];
+  const maps = [start.beside, start.env, start.baseline?.env, start.redeploy?.env, templatesOf(start)];
+  return [
+    ...commands.map((text = "") => namesIn(text)),
+    ...maps.map((map = {}) => Object.values(map).flatMap((text) => namesIn(text))),
   ];
-  return withoutParts(texts.flatMap((text = "") => namesIn(text)));
 }
 
 /** A free port for each name of this kind, such as `port.admin`. */

@@ -6,7 +6,7 @@ import type { SqlKind } from "./stack.ts";
 
 export const SQL_CLIENTS = {
   postgres: "psql '${postgres}' -q -v ON_ERROR_STOP=1",
-  mysql: "mysql -h ${mysql.host} -P ${mysql.port} -u ${mysql.user} ${mysql.database}",
+  mysql: "mysql -h ${mysql.host} -P ${mysql.port} -u ${mysql.user} --password=${mysql.password} ${mysql.database}",
 };
 const RUNS_THEM =
   /create table|["'`/][\w*.-]+\.sql\b|go:embed|AutoMigrate|migrate\.New|goose\.Up|create_all|synchronize: *true/i;

@@ -45,7 +45,7 @@ export async function startMysql(reaper: Reaper, logs: string, options: ServerOp
   const snapshots =
     installed && folderSnapshots(reaper, { ...installed, log, whileStopped: (work) => whileStopped("SIGTERM", work) });
   return {
-    url: urlAt(port),
+    url: options.hasHalfLogin ? `mysql://root@127.0.0.1:${port}/${DATABASE}` : urlAt(port),
     ended,
     store: { restart },
     ...(snapshots && { snapshots }),
