@@ -17,7 +17,7 @@ export interface StartedStore {
   readonly title: string;
   readonly faults: StoreFaults;
   /** `logs` is the folder for the server's log. */
-  start(reaper: Reaper, logs: string, options: ServerOptions): Promise<RunningServer>;
+  start(reaper: Reaper, logs: string, options: ServerOptions & StartOptions): Promise<RunningServer>;
   /** How to find and use this store in a compose file. */
   readonly compose?: () => Promise<ComposeStore>;
   endpointOf(url: string): StoreEndpoint;
