@@ -7,7 +7,7 @@ import type { Catalogue } from "../store-proxy/catalogue.ts";
 import type { DialectClass } from "../store-proxy/dialect.ts";
 import type { ComposeStore } from "./compose/compose-store.ts";
 import type { Reaper } from "./process/reaper.ts";
-import type { RunningServer, ServerTls } from "./server.ts";
+import type { RunningServer, ServerTls, ServerOptions as StartOptions } from "./server.ts";
 import type { ServerOptions } from "./server-options.ts";
 
 export interface StartedStore {

@@ -44,7 +44,9 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       part.role === "key record" &&
       part.kind === "rows" &&
       !part.isPerAttempt &&
+      // A lock is taken again after each failure.
       !part.isTemporary &&
+      !(part.isTransient && isInRedis(part)) &&
       !context.rules.records.includes(baseNameOf(part.table));
     // A rare write has its question already, unless retries or faults add to it.
     const isRare = part.isOptional && !part.isPerAttempt && !part.isExceeded;

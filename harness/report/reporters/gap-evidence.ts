@@ -1,4 +1,5 @@
 /** What a run saw the service do, as far as it tells which gap matters. A name only suggests: it changes no verdict. */
+import { isPattern } from "../../model/run/writes.ts";
 import type { Report } from "../report.ts";
 
 export type Evidence = Pick<Report, "watched" | "orders"> & {
@@ -10,7 +11,8 @@ const ACTING_ON_SOMETHING = /refund|capture|cancel|void|confirm|redeem|approve|r
 
 /** The table in which the service keeps its keys. */
 export function keyTableIn({ watched }: Evidence): string | undefined {
-  return watched?.footprints?.find(({ role, seen }) => role === "key record" && /\brows?\b/.test(seen))?.name;
+  const tables = watched?.footprints?.filter(({ name, seen }) => !isPattern(name) && /\brows?\b/.test(seen));
+  return tables?.find(({ role }) => role === "key record")?.name;
 }
 
 /** A name that suggests calls to a provider. */

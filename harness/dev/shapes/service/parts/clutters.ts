@@ -5,7 +5,7 @@ import type { Axes } from "../../axes.ts";
 import type { Outside } from "../outside.ts";
 import type { Order } from "../part.ts";
 
-interface Clutter {
+export interface Clutter {
   /** Before the claim of the key. False: another request is in flight. */
   admits?(outside: Outside, order: Order): Promise<boolean>;
   afterRequest?(outside: Outside, order: Order, status: number): Promise<unknown>;
