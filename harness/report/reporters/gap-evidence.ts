@@ -1,5 +1,4 @@
 /** What a run saw the service do, as far as it tells which gap matters. A name only suggests: it changes no verdict. */
-import { isPattern } from "../../model/run/writes.ts";
 import type { Report } from "../report.ts";
 
 export type Evidence = Pick<Report, "watched" | "orders"> & {
@@ -9,9 +8,11 @@ export type Evidence = Pick<Report, "watched" | "orders"> & {
 const CALLING = /stripe|paypal|adyen|provider|gateway|charge|payment|payout|mail|sms|notif/i;
 const ACTING_ON_SOMETHING = /refund|capture|cancel|void|confirm|redeem|approve|revers/i;
 
-/** The table in which the service keeps its keys. */
+/** The SQL table in which the service keeps its keys. */
 export function keyTableIn({ watched }: Evidence): string | undefined {
-  const tables = watched?.footprints?.filter(({ name, seen }) => !isPattern(name) && /\brows?\b/.test(seen));
+  const tables = watched?.footprints?.filter(
+    ({ name, seen }) => !/^(redis|file):/.test(name) && /\brows?\b/.test(seen),
+  );
   return tables?.find(({ role }) => role === "key record")?.name;
 }
 
