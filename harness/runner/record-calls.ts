@@ -24,6 +24,12 @@ export async function recordCalls(stage: Stage): Promise<void> {
   journal.record({ type: "calls", at: now(), stage: name, outbound });
 }
 
+/** Redis may hold the job of a missing refund. If it lost its keys before that refund is overdue, no verdict would be left. */
+export async function untilRefundsAreDue(stage: Stage): Promise<void> {
+  const { dependencies } = stage.running;
+  if (dependencies) await untilRefunded(stage, dependencies, () => callsSoFar(stage)?.calls ?? []);
+}
+
 /** The calls up to now. Null: this run judges no calls. */
 export function callsSoFar(stage: Stage): Outbound | null {
   const { dependencies } = stage.running;

@@ -6,12 +6,14 @@
 
 import { setMaxListeners } from "node:events";
 import { Failure } from "../core/fail.ts";
+import { STORE_LOSSES } from "../model/run/fault-nature.ts";
 import type { Plan, Scenario } from "../model/run/scenario.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { Budget, harmRankOf } from "./budget.ts";
 import { byYield, FaultyQueue, rankOf, rankOfWork, roleWithJobs, type Turn, urgencyOf } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
+import { untilRefundsAreDue } from "./record-calls.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage } from "./stage.ts";
@@ -137,6 +139,7 @@ async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budg
   if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, kind: "other", isLacking: true });
   stage.state.plans.set(scenario.id, { steps: plan, running: stage.running });
   try {
+    if (STORE_LOSSES.includes(scenario.id)) await untilRefundsAreDue(stage);
     using _ = overhear(stage, scenario.id, plan);
     stage.state.played.set(scenario.id, await play(stage, scenario, plan));
     // Requests of its last step may have been aborted.
