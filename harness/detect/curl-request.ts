@@ -24,7 +24,7 @@ const UNSUPPORTED: readonly (readonly [names: RegExp, advice: string])[] = [
 
 /** `words`: as a shell has split the command, or the whole command as one word. */
 export function curlRequest(words: readonly string[]): CurlRequest {
-  const options = optionsIn((words.length === 1 ? commandWords(words[0] ?? "") : words).slice(1));
+  const options = optionsOf(words);
   for (const { name } of options) {
     const [, advice] = UNSUPPORTED.find(([names]) => names.test(name)) ?? [];
     if (advice !== undefined) throw new Failure("usage", `found --${name} in the curl command, expected ${advice}`);
@@ -50,6 +50,15 @@ export function curlRequest(words: readonly string[]): CurlRequest {
       body: isGet ? "" : data.join(all(/^json$/).length > 0 ? "" : "&"),
     },
   };
+}
+
+/** It reads none of the files that the command names. */
+export function curlUrl(words: readonly string[]): URL {
+  return urlOf(optionsOf(words).filter(({ name }) => name === "url"));
+}
+
+function optionsOf(words: readonly string[]): readonly CurlOption[] {
+  return optionsIn((words.length === 1 ? commandWords(words[0] ?? "") : words).slice(1));
 }
 
 /** `-H` replaces what other options set. */

@@ -25,6 +25,7 @@ import { withWebhooksApart } from "./init-found-webhooks.ts";
 import { withObservation } from "./init-observation.ts";
 import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
+import { checkOrigin, isVacant } from "./init-origin.ts";
 import { Output } from "./init-output.ts";
 import { placeOf } from "./init-place.ts";
 import { type Service, serviceOf } from "./init-project.ts";
@@ -50,7 +51,8 @@ export function initCommand(): Command {
     const output = await Output.at(options.output, given.partial);
     using dialog = new Dialog(options.yes ?? false);
     // Without a terminal and without --yes, a request alone still gives a file that was not tried.
-    const maySearch = !given.namesService && (!given.namesRequest || given.traffic !== null || dialog.mayAllow);
+    const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
+    const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
     const service = await serviceOf(options, given.partial, output.path, maySearch);
     const found = await init(given, service, { options, output, dialog });
     const isDone = found.file !== null && found.operations.length > 0;
@@ -104,6 +106,10 @@ async function init(words: Arguments, service: Service | null, session: Session)
     await output.leaveDraft(given, drafted, notes);
     return { ...NOTHING_SEEN, file: output.path, notes, needsRequest: true };
   }
+  if (origin !== null && service?.title !== undefined)
+    process.stderr.write(`nothing listens at ${origin}, so init starts this project and sends the request to it\n`);
+  if (origin !== null && asked.candidates[0] && service === null && !(options.url ?? partial?.value["urls"]))
+    checkOrigin(given.name, origin, asked.candidates[0].line, options);
   if (service !== null) await confirmStart(given, service, drafted, { ...session, partial });
   const files = service?.project.files ?? new ProjectFiles(".");
   const isSqlUnlikely = isPostgresAssumed && sqlKindOf(service?.project.stack?.libraries ?? "") === null;
