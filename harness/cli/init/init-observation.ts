@@ -10,9 +10,9 @@ import type { Written } from "../../detect/sample.ts";
 import { takenPortIn } from "../../environment/likely-fix.ts";
 import { OtherPort } from "../../environment/other-port.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { namesVariable, retractions } from "./init-guesses.ts";
 import type { Output } from "./init-output.ts";
 import type { Service } from "./init-project.ts";
-import { blockNotes } from "./init-sandbox.ts";
 
 interface Change {
   readonly title: string;
@@ -65,7 +65,8 @@ export async function withObservation<Result>(
   }
 }
 
-function leadOf(failure: Failure, given: Given, { project, title }: Service): Lead | null {
+function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
+  const { project } = service;
   const start = mapIn(given.place, ["start"]);
   const [, cause = failure] = causesOf(failure);
   const text = cause.message.replace(/\nlikely fix: .*/, "");
@@ -101,15 +102,15 @@ function leadOf(failure: Failure, given: Given, { project, title }: Service): Le
     const change = changed(given, names, { ...start, env: { ...env, ...more } }, "the service asked for it");
     return { subject: names, changes: [hasStripeKey(variables) ? withStripe(change) : change] };
   }
-  // A migration that `init` has guessed may be out of use, because the service creates its tables by itself.
-  const { migrate, prepare, ...rest } = start;
-  const isGuess =
-    title !== undefined && valueIn(given.own, ["start", "migrate"]) === undefined && prepare === undefined;
-  const isAlone = isGuess && !String(migrate).includes("${scratch}") && blockNotes(given).length === 0;
-  if (!text.startsWith("start.migrate") || !isAlone) return null;
-  const note = `\`${migrate}\` failed, so the file has no start.migrate. Check that the service creates the same tables`;
-  const without = { ...given, place: { ...given.place, start: rest }, notes: [...(given.notes ?? []), note] };
-  return { subject: "migrate", changes: [{ title: "without the migration", given: without }] };
+  const changes = retractions(text, given, service);
+  const subject = changes[0]?.subject;
+  if (subject === undefined) return null;
+  // The service may need the variable, or may have named it by chance.
+  const isUnsolved = (next: Failure) =>
+    causesOf(next).some(
+      ({ message }) => message === cause.message || (subject in env && namesVariable(message, subject)),
+    );
+  return { subject: `guessed ${subject}`, changes, isUnsolved };
 }
 
 function causesOf(error: unknown): readonly Failure[] {

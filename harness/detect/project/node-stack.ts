@@ -16,6 +16,9 @@ const MANAGERS = [
   ["yarn.lock", "yarn install"],
   ["package-lock.json", "npm ci"],
 ] as const;
+const START_SCRIPTS = ["start:prod", "start", "serve", "dev"];
+/** A command that only runs a file. It names no env file, whose values `start.env` would have to replace. */
+const RUNS_FILE = /^(?!.*env)(node|node_modules\/\.bin\/\S+) /;
 const MIGRATES = /migrat|db[ :]push/;
 const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
 const WORKER_SCRIPT =
@@ -34,7 +37,7 @@ export function nodeStack(files: ProjectFiles): Stack | null {
   const isServer = framework !== undefined || (workspaces === undefined && files.find(/createServer\(|\.listen\(/));
   const entry = entryOf(files, String(main), ["server", "index", "app", "main"]);
   const script =
-    ["start:prod", "start", "serve", "dev"].find((name) => name in scripts) ??
+    START_SCRIPTS.find((name) => name in scripts) ??
     (entry === undefined
       ? Object.keys(scripts).find((name) => /server\.[cm]?[jt]s$/.test(scripts[name] ?? ""))
       : undefined);
@@ -73,6 +76,9 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     migrate: migration,
     seed: seed ? `npm run ${seed}` : hasPrismaSeed ? "npx prisma db seed" : undefined,
     command,
+    otherCommands: [
+      ...new Set([...START_SCRIPTS, "start:dev"].map((name) => onFreePort(stepsOf(name).at(-1) ?? ""))),
+    ].filter((other) => other !== command && RUNS_FILE.test(other)),
     workers: workersOf(files, scripts, stepsOf),
     env: {
       ...hook?.env,

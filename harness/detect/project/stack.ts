@@ -15,6 +15,8 @@ export interface Stack {
   /** The project's own command for sample data. */
   readonly seed?: string | undefined;
   readonly command: string;
+  /** To try if the file of `command` does not exist. */
+  readonly otherCommands?: readonly string[];
   readonly workers?: Readonly<Record<string, string>>;
   /** Variables that the framework reads. */
   readonly env?: Readonly<Record<string, string>>;

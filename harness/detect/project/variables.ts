@@ -97,6 +97,11 @@ export function variablesFor(
   return withDatabasesApart(variables, used);
 }
 
+/** An address that a service shows or compares, such as an origin, and does not call. */
+export function isShownAddress(name: string): boolean {
+  return SHOWN.test(name) && !name.includes("ISSUER");
+}
+
 export function hasStripeKey(variables: readonly Variable[]): boolean {
   return variables.some(({ value }) => value.startsWith("sk_test_"));
 }
