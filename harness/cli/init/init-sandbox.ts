@@ -1,6 +1,8 @@
 /** The sandbox of each start that `init` makes: its line in the file, and what it has blocked. */
 import { Failure } from "../../core/fail.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { upperName } from "../../detect/project/env-values.ts";
+import { isShownAddress } from "../../detect/project/variables.ts";
 import { ANY_REQUEST, draftTarget } from "../../detect/proposal/draft.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { sandboxNotes, withBlocks } from "../../environment/sandbox/blocks.ts";
@@ -16,14 +18,20 @@ const WITH_INIT =
 /** A guess at why the service failed, at the end of a first line. */
 const GUESS = /(got 5\d\d\b.*, expected a 2xx): .*/;
 
-/** The value of `start.sandbox`. `own`: that of a partial file. A mock on this machine that an option names is allowed. */
+/**
+ * The value of `start.sandbox`. `own`: that of a partial file. A mock on this machine that an option names is allowed.
+ * An origin is no mock: the developer's own server runs there.
+ */
 export function sandboxOf({ allow = [], env = [], start = "" }: InitOptions, own: unknown): unknown {
   const wrong = allow.find((entry) => allowedBy(entry) === null);
   if (wrong !== undefined) {
     const expected = "an address with a port such as localhost:9080, or a path with a slash such as ./test.db";
     throw new Failure("usage", `--allow: found ${wrong || "nothing"}, expected ${expected}`);
   }
-  const mocks = [...[...env, start].join(" ").matchAll(MOCK_URL)]
+  const called = [...env, ...start.split(/\s+/)].filter(
+    (word) => !isShownAddress(upperName(/^([\w-]+)=/.exec(word)?.[1] ?? "")),
+  );
+  const mocks = [...called.join(" ").matchAll(MOCK_URL)]
     .map(([, address = ""]) => address)
     .filter((address) => isLoopback(address.replaceAll(/:\d+$|[[\]]/g, "")));
   const added = [...allow, ...mocks];
