@@ -89,8 +89,12 @@ export async function tryOperation(
     if (typeof tried === "string") return tried;
     return withSporadicErrors(await withSecondOperation(tried, candidate), traffic);
   } catch (error) {
-    if (error instanceof PlainRequestFailed && error.exchange.isError) return failing(plain, error.exchange);
-    throw error;
+    if (!(error instanceof PlainRequestFailed)) throw error;
+    if (error.exchange.isError) return failing(plain, error.exchange);
+    // The caller puts the route before the message.
+    throw new Failure(error.code, error.message.replace(/^\S+ \S+/, "it succeeded at first, and then"), {
+      cause: error,
+    });
   }
 }
 
