@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { isListed, type Sample, type SampleWrite, type TableReading, type Trait } from "../../model/run/writes.ts";
-import { isStrayFile, samplesIn, unwrittenFiles } from "./files.ts";
+import { isStrayFile, samplesIn, unwrittenPatterns } from "./files.ts";
 
 const RULES = { count: [], ignore: [], queried: [], records: [] };
 
@@ -45,7 +45,8 @@ test("a file counts if it names a sample, or if every sample writes it", () => {
 
 test("a counted file that no request writes is named, with those that they write", () => {
   const places = [{ ...written("file:uploads/*"), traits: new Set<Trait>() }];
-  expect(unwrittenFiles({ ...RULES, count: ["file:upload/*", "file:uploads", "orders"] }, places)).toEqual([
+  expect(unwrittenPatterns({ ...RULES, count: ["file:upload/*", "file:uploads", "orders"] }, places)).toEqual([
     "tables.count: file:upload/* was not checked, because no request was seen to write it. They wrote file:uploads/*",
   ]);
+  expect(unwrittenPatterns({ ...RULES, count: ["redis:balnce:*"] }, places)).toHaveLength(1);
 });

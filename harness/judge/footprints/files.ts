@@ -2,6 +2,7 @@
 import {
   isFile,
   isListed,
+  isPattern,
   type Sample,
   type Site,
   type TableReading,
@@ -50,11 +51,11 @@ export function unnoticedLosses(judged: readonly Place[]): readonly string[] {
   return names.size === 0 ? [] : [`a missing write to ${[...names].join(", ")} is not noticed, because ${KEEP_APART}`];
 }
 
-/** No catalogue could show a typing error in these names before the run. */
-export function unwrittenFiles({ count }: TableRules, all: readonly Place[]): readonly string[] {
-  const written = [...new Set(all.flatMap(({ table }) => (isFile(table) ? table : [])))];
+/** No catalogue could show a typing error in the names of files or Redis keys before the run. */
+export function unwrittenPatterns({ count }: TableRules, all: readonly Place[]): readonly string[] {
+  const written = [...new Set(all.flatMap(({ table }) => (isPattern(table) ? table : [])))];
   const others = written.length === 0 ? "" : `. They wrote ${written.join(", ")}`;
   return count
-    .filter((name) => isFile(name) && !all.some((part) => isListed([name], part)))
+    .filter((name) => isPattern(name) && !all.some((part) => isListed([name], part)))
     .map((name) => `tables.count: ${name} was not checked, because no request was seen to write it${others}`);
 }

@@ -11,7 +11,7 @@ import {
   type TableReading,
   type TableRules,
 } from "../../model/run/writes.ts";
-import { sharingOf, unnoticedLosses, unwrittenFiles } from "./files.ts";
+import { sharingOf, unnoticedLosses, unwrittenPatterns } from "./files.ts";
 import type { Footprint, Part } from "./roles.ts";
 
 const JUDGED = ["effect", "unclear", "query"];
@@ -44,7 +44,7 @@ export function summaryOf(
       return `tables.count: ${name} was ${what}, because ${why}`;
     });
   const unwritten = hasStream
-    ? unwrittenFiles(
+    ? unwrittenPatterns(
         rules,
         all.map(({ part }) => part),
       )
