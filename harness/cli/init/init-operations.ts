@@ -24,6 +24,7 @@ import { NOTHING_SEEN, type Summary } from "./init-summary.ts";
 import { askPermission, type Findings, type Trial } from "./init-trial.ts";
 import { withWrites } from "./init-writes.ts";
 
+const ONLY_REDIS = "effects: a run watches Redis. If it finds no effect there, it exits with 3";
 const RESPONSES_ONLY =
   "a run that watches no effect cannot pass, and exits with 3. To judge the responses alone, set tables.undecided: warn";
 
@@ -130,6 +131,7 @@ function effectsNotes({ given, seesEffects }: Findings, { effects }: Proposal): 
   if (given.own?.["effects"] !== undefined) return [];
   if (effects === undefined) return ["effects: a run watches the tables, and needs no query"];
   if (!effects.isOff) return [`effects: ${effects.seen}`];
+  if (!seesEffects && JSON.stringify(given.place).includes("${redis")) return [ONLY_REDIS];
   const isUndecided = !seesEffects && valueIn(given.own, ["tables", "undecided"]) !== "warn";
   return [`no effects: ${effects.seen}`, ...(isUndecided ? [RESPONSES_ONLY] : [])];
 }

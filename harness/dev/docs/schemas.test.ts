@@ -1,5 +1,4 @@
-import { execFileSync } from "node:child_process";
-import { readFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
@@ -24,10 +23,18 @@ test.each(schemas)("$path is up to date", async ({ path, text }) => {
   expect(await readFile(join(PROJECT, path), "utf8"), "run `npm run schemas`").toBe(text);
 });
 
+/** Without installed packages, and without the reports of earlier runs. */
+async function yamlFilesIn(folder: string): Promise<string[]> {
+  const entries = await readdir(join(PROJECT, folder), { withFileTypes: true });
+  const own = entries.filter(({ name }) => !/^(\.|node_modules$|reports$)/.test(name));
+  const below = await Promise.all(own.flatMap((one) => (one.isDirectory() ? yamlFilesIn(join(folder, one.name)) : [])));
+  return [...own.flatMap(({ name }) => (/\.ya?ml$/.test(name) ? join(folder, name) : [])), ...below.flat()];
+}
+
 test("every target file and client file of the project is valid by its published schema", async () => {
-  const paths = execFileSync("git", ["ls-files", "*.yaml", "*.yml"], { cwd: PROJECT, encoding: "utf8" }).split("\n");
+  const paths = (await Promise.all(["targets", "harness", "deploy"].map(yamlFilesIn))).flat();
   const checked = { target: 0, client: 0 };
-  for (const path of paths.filter((one) => one !== "")) {
+  for (const path of paths) {
     const [first] = parseAllDocuments(await readFile(join(PROJECT, path), "utf8"), { merge: true });
     const file: unknown = first?.toJS();
     const kind = kindOfFile(file);

@@ -17,6 +17,8 @@ const SHOWN_MAX = 5;
 /** For the warning. A failure has the details. */
 const WAYS_ON = "Let the service take it from a variable in start.env, or add it to start.sandbox.allow.";
 const HTTPS_PORT = 443;
+const NAME_BY_PORT: Readonly<Record<number, string>> = { 3306: '"${mysql}"', 5672: '"${amqp}"', 6379: '"${redis}"' };
+const ANY_NAME = '"${postgres}" or "${dependency.NAME}"';
 const LIST = new Intl.ListFormat("en");
 
 /** By target, and then by what was blocked. */
@@ -95,7 +97,7 @@ function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host
         ? `the service tried to connect to ${entry}, which is no server of this run`
         : `the sandbox blocked a connection to ${entry}, which is no server of this run`;
   const thing = block.kind === "file" ? "path" : "address";
-  const example = block.kind === "file" ? '"${scratch}/test.db"' : '"${postgres}" or "${dependency.NAME}"';
+  const example = block.kind === "file" ? '"${scratch}/test.db"' : (NAME_BY_PORT[block.port] ?? ANY_NAME);
   return [
     `${found}. ${places.length === 0 ? `No file of the project seems to hold that ${thing}` : `That ${thing} is in ${LIST.format(places)}`}.`,
     `  Either change the project to take the ${thing} from a variable, and set that in start.env to a name such as ${example}.`,

@@ -67,6 +67,8 @@ export interface TableShape {
   readonly references: Readonly<Record<string, string>>;
   /** The service gives its rows an expiry, as it does for a cache, a lock, or a rate limit. A log may learn this late. */
   readonly isTemporary?: true;
+  /** The service cannot look its rows up by a value, as in a list. So they are no key records, whatever they hold. */
+  readonly isSequence?: true;
 }
 
 /** With the prefix of a logical message, the name of its table. No catalogue has that table. */

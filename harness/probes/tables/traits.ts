@@ -44,6 +44,7 @@ function traitsOfRow({ change, commit, isLinked }: OwnedChange, sample: WithChan
   const hasKey = (text: string): boolean => keys.some((one) => text.includes(one));
   const isOwnId = (id: string): boolean => !hasKey(id) && names.ownerOf(id) === reference;
   const isKeyRow = (one: RowChange): boolean =>
+    !one.table.isSequence &&
     Object.values(one.after ?? {}).some((text) => text !== null && (hasKey(text) || isResponse(text, sample.response)));
   // A key may have the path in front of it. A line of a log has the method too, and no other table has that line.
   const isScopedKey = (text: string): boolean =>

@@ -73,6 +73,7 @@ describe("the log of Redis", { tags: "redis" }, () => {
     await using log = await watched("SET lock:1 a", "SADD paid 7", "RPUSH recent a b c", "ZADD due 1 a");
     await send("SET lock:1 b NX", "SADD paid 7", "INCR lock:1", "DEL other", "LTRIM recent 0 0", "ZADD due NX 2 a");
     expect(await told(log)).toEqual([]);
+    expect(log.tables().flatMap(({ name, isSequence }) => (isSequence ? name : []))).toEqual(["redis:recent"]);
   });
 
   test("bounds the time of a commit, and says which tables expire", async () => {

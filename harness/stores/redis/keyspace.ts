@@ -153,14 +153,15 @@ export class Keyspace {
     const ofQueue = queueKeyOf(key, type);
     // The id of a job may be any word.
     const usual = ofQueue === "job" && type === "hash" ? key.replace(/(?<=^[^:]*:[^:]*:).*/s, "1") : key;
-    const table = ofQueue === "bookkeeping" ? null : this.#tableOf(this.patterns.patternOf(usual, type));
+    const table = ofQueue === "bookkeeping" ? null : this.#tableOf(this.patterns.patternOf(usual, type), type);
     return { key, type, table, hasJobs: ofQueue === "job", rows: new Map(), order: [], expiresAt: null };
   }
 
-  #tableOf(pattern: string): Table {
+  #tableOf(pattern: string, type: KeyType): Table {
     const name = `${REDIS_TABLE}${pattern}`;
     const columns = { key: "other", expires_at: "time" } as const;
-    const table = this.#tables.get(name) ?? { name, columns, primaryKey: ["key"], references: {} };
+    const kind = type === "list" || type === "stream" ? ({ isSequence: true } as const) : {};
+    const table = this.#tables.get(name) ?? { name, columns, primaryKey: ["key"], references: {}, ...kind };
     this.#tables.set(name, table);
     return table;
   }
