@@ -97,7 +97,8 @@ function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host
         ? `the service tried to connect to ${entry}, which is no server of this run`
         : `the sandbox blocked a connection to ${entry}, which is no server of this run`;
   const thing = block.kind === "file" ? "path" : "address";
-  const example = block.kind === "file" ? '"${scratch}/test.db"' : (NAME_BY_PORT[block.port] ?? ANY_NAME);
+  const usual = block.kind === "address" ? NAME_BY_PORT[block.port] : undefined;
+  const example = block.kind === "file" ? '"${scratch}/test.db"' : (usual ?? ANY_NAME);
   return [
     `${found}. ${places.length === 0 ? `No file of the project seems to hold that ${thing}` : `That ${thing} is in ${LIST.format(places)}`}.`,
     `  Either change the project to take the ${thing} from a variable, and set that in start.env to a name such as ${example}.`,
