@@ -85,6 +85,7 @@ export class Client {
       secrets: secretsOf(target.file),
       timeoutMs: TIMEOUT_MS.most,
       signal,
+      onThrottled: (response) => traffic.limit.allowWait(response),
     });
     await sessions.open();
     return new Client(traffic, target, Object.keys(target.file.operations)[0] ?? "", sessions);
@@ -158,12 +159,11 @@ export class Client {
       if (status !== 429 && !isExpired) return exchange;
       this.traffic.repeats += 1;
       if (this.traffic.repeats > REPEATS_MAX) {
-        throw new Failure(
-          "not-ready",
-          `${exchange.path} got ${exchange.shown} again and again: raise the limits of this caller for the test`,
-        );
+        const advice = isExpired ? "raise the limits of this caller for the test" : this.traffic.limit.advice;
+        throw new Failure("not-ready", `requests got ${exchange.shown} again and again: ${advice}`);
       }
       if (isExpired) await this.#sessions.renew(plan.caller);
+      else this.traffic.limit.allowWait(exchange.answer);
       await sleep(retryAfterMs(exchange.answer), undefined, { signal: this.traffic.signal });
     }
   }

@@ -4,6 +4,7 @@ import { Failure } from "../core/fail.ts";
 import type { HttpRequest, Outcome } from "../model/target/operation.ts";
 import type { Values } from "../model/target/payload-format.ts";
 import { newRunId } from "../runner/stage.ts";
+import { RateLimit } from "./rate-limit.ts";
 
 /** The first request may have to load much of an application. Later ones get a multiple of the slowest response. */
 export const TIMEOUT_MS = { least: 10_000, most: 60_000, timesSlowest: 20 };
@@ -14,6 +15,7 @@ export interface Traffic {
   urls: readonly URL[];
   readonly signal: AbortSignal;
   readonly runId: string;
+  readonly limit: RateLimit;
   sent: number;
   repeats: number;
   errorRepeats: number;
@@ -25,9 +27,9 @@ export interface Traffic {
   readonly madeByCallers: Map<string, Values>;
 }
 
-export function trafficTo(urls: readonly URL[], signal: AbortSignal): Traffic {
+export function trafficTo(urls: readonly URL[], signal: AbortSignal, limit = new RateLimit()): Traffic {
   const counts = { sent: 0, repeats: 0, errorRepeats: 0, slowestMs: 0 };
-  return { urls, signal, runId: newRunId(), ...counts, sporadicErrors: [], madeByCallers: new Map() };
+  return { urls, signal, limit, runId: newRunId(), ...counts, sporadicErrors: [], madeByCallers: new Map() };
 }
 
 export function timeoutOf({ slowestMs }: Traffic): number {

@@ -26,6 +26,7 @@ import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { servedDocument } from "./init-download.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
+import { rateLimitOf } from "./init-rate-limit.ts";
 import { withStart } from "./init-trial.ts";
 
 export interface Discovered extends ApiDocument {
@@ -61,7 +62,7 @@ export async function discovered(
   };
   const hasCallers = Object.keys(mapOf(given.own?.["callers"])).length > 0 || options.header !== undefined;
   return firstLook(target, environment, async ({ urls }, signal) => {
-    const traffic = trafficTo(urls, signal);
+    const traffic = trafficTo(urls, signal, rateLimitOf(files));
     const served = urls[0] && (await servedDocument(urls[0], documentPaths(files), {}, signal));
     const described = served ? { ...served, title: `GET ${served.path}` } : await inFolder(files, given);
     const documented = documentedRequests(files);

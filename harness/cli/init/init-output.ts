@@ -85,6 +85,14 @@ export class Output {
     );
   }
 
+  /** Leaves a draft after Ctrl-C, unless it would replace the user's file. Resolves to the same error. */
+  async interrupted(error: unknown, given: Given, source: InitSource): Promise<unknown> {
+    if (!(error instanceof Error) || error.name !== "AbortError" || this.#isPartial) return error;
+    await this.leaveDraft(given, source, ["init was interrupted", ...source.notes]);
+    process.stderr.write(`wrote a draft to ${this.path}. To go on: ${ownCommand("init")} ${shellWord(this.path)}\n`);
+    return error;
+  }
+
   /** Leaves a draft. Resolves to the failure, which then also says how to go on. */
   async failure(
     error: Failure,

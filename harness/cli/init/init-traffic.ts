@@ -26,6 +26,7 @@ import type { DatabaseCheck } from "./init-database-check.ts";
 import { servedDocument } from "./init-download.ts";
 import type { GivenTraffic } from "./init-given-traffic.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
+import { rateLimitOf } from "./init-rate-limit.ts";
 import { record } from "./init-record.ts";
 import { withStart } from "./init-trial.ts";
 
@@ -69,7 +70,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
   const target = targetOf(options.record ? withStart(alone, { install: undefined }) : alone);
   const learned = await firstLook(target, environment, async ({ urls }, signal, progress) => {
     progress.step("replaying the recorded requests");
-    return learnTraffic(trafficTo(urls, signal), recording, secrets, {
+    return learnTraffic(trafficTo(urls, signal, rateLimitOf(files)), recording, secrets, {
       headers: await callerHeadersOf(target, urls[0], signal),
       key: choices.key,
       requests: choices.requests,

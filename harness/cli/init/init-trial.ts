@@ -3,6 +3,7 @@
 import { checkHosts } from "../../api/hosts.ts";
 import { Failure } from "../../core/fail.ts";
 import { ALL_REPEATS_MAX } from "../../detect/client.ts";
+import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { acceptedDraft, draftTarget, keyFormsAt } from "../../detect/proposal/draft.ts";
 import { withoutGroundTruth } from "../../detect/proposal/ground-truth.ts";
 import type { Given, Proposal } from "../../detect/proposal/proposal.ts";
@@ -22,6 +23,7 @@ import { hasTables, type Looked, lookedDatabase } from "./init-database.ts";
 import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
+import { rateLimitOf } from "./init-rate-limit.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE } from "./init-run.ts";
 
 export interface Findings {
@@ -46,6 +48,7 @@ export interface Trial {
   readonly isInstalled: boolean;
   /** The code refuses requests for a lack of funds or stock. */
   readonly hasLimits: boolean;
+  readonly files: ProjectFiles;
   readonly check: DatabaseCheck;
   /** Called before the first operation is tried. It ends the trial if it throws. */
   readonly onStarted?: ((looked: Looked) => Promise<void>) | undefined;
@@ -110,7 +113,7 @@ function tryOnce(trial: Trial): Promise<Findings> {
   const sinceMs = Date.now();
   const started = trial.isInstalled ? withStart(given, { install: undefined }) : given;
   return firstLook(environmentTarget(started, candidates), environment, async (running, signal) => {
-    const traffic = trafficTo(running.urls, signal);
+    const traffic = trafficTo(running.urls, signal, rateLimitOf(trial.files));
     const ready = isReadyKnown ? {} : await readyRequest(traffic, candidates[0].samples[0].path, readyPaths);
     const known = withStart(given, { ...ready });
     // The trial of the operation meets the same failure, and reports it.

@@ -141,7 +141,9 @@ async function initRequests(given: Given, started: Started, { options, output, d
   const found = isAsked
     ? asked
     : await foundSource(given, files, words, { options, dialog, check }).catch(async (error: unknown) => {
-        throw error instanceof Failure ? await output.failure(error, given, drafted) : error;
+        throw error instanceof Failure
+          ? await output.failure(error, given, drafted)
+          : await output.interrupted(error, given, drafted);
       });
   const hooks = isAsked && !("dependencies" in given.place) ? [] : webhookPaths(files, "stripe");
   const source = withWebhooksApart({ ...found, notes: [...notes, ...found.notes] }, files);
@@ -164,9 +166,12 @@ async function initRequests(given: Given, started: Started, { options, output, d
     isPostgresAssumed,
     isInstalled: !isAsked,
     hasLimits: hasLimits(files),
+    files,
     check,
   };
-  return initOperations(trial, source, { output, dialog, files, isTried });
+  return initOperations(trial, source, { output, dialog, files, isTried }).catch(async (error: unknown) => {
+    throw await output.interrupted(error, known, source);
+  });
 }
 
 /** Only the other routes of the service show how to make what these requests act on. */

@@ -52,6 +52,7 @@ export class Player {
     const waitMs = Math.max(retryAfterMs(outcome), 500);
     if (outcome.status !== 429 || this.#waitedMs + waitMs > WAIT_MS_MAX)
       return { status: outcome.status, headers: outcome.headers, body: outcome.body.text };
+    this.traffic.limit.notice();
     this.#waitedMs += waitMs;
     await sleep(waitMs, undefined, { signal: this.traffic.signal });
     return this.send({ request, links }, replies, operation);

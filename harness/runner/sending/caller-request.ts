@@ -25,6 +25,8 @@ export interface AskOptions {
   readonly signal: AbortSignal;
   /** How often a request that fails is sent. */
   readonly tries?: number;
+  /** Called before each wait after a 429. It ends the request if it throws. */
+  readonly onThrottled?: (response: Responded) => void;
   /** Default: a 2xx. */
   readonly accepts?: (response: Responded) => boolean;
 }
@@ -77,6 +79,7 @@ export async function ask(
         { service: { at: "request" } },
       );
     }
+    if (isResponse && outcome.status === 429) options.onThrottled?.(outcome);
     await sleep(retryAfterMs(outcome), undefined, { signal });
   }
 }

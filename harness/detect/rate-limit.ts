@@ -1,0 +1,33 @@
+/** A rate limit of the service: says so at the first 429, and bounds the waits of all requests and setups together. */
+import { Failure } from "../core/fail.ts";
+import { retryAfterMs } from "../model/run/retry-policy.ts";
+import type { Responded } from "../model/target/operation.ts";
+
+/** Enough for a limit of one minute to end once. */
+const WAIT_MS_MAX = 65_000;
+
+export class RateLimit {
+  readonly advice: string;
+  #tell: ((line: string) => void) | undefined;
+  #waitedMs = 0;
+
+  /** `variables`: those of the service that may raise its limit. */
+  constructor(tell?: (line: string) => void, variables: readonly string[] = []) {
+    this.#tell = tell;
+    const how = variables.length === 0 ? "" : `, probably with ${variables.join(" or ")}`;
+    this.advice = `a run sends hundreds of requests, so raise the rate limit of the service for the test${how}`;
+  }
+
+  notice(): void {
+    this.#tell?.(`the service responds with 429, so init waits for at most ${WAIT_MS_MAX / 1000} s: ${this.advice}`);
+    this.#tell = undefined;
+  }
+
+  /** Call it before each wait after a 429. Throws if the time is used up. */
+  allowWait(response: Responded): void {
+    this.notice();
+    this.#waitedMs += retryAfterMs(response);
+    if (this.#waitedMs > WAIT_MS_MAX)
+      throw new Failure("not-ready", `requests got 429 again and again: ${this.advice}`);
+  }
+}
