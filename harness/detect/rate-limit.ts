@@ -18,6 +18,10 @@ export class RateLimit {
     this.advice = `a run sends hundreds of requests, so raise the rate limit of the service for the test${how}`;
   }
 
+  get isSpent(): boolean {
+    return this.#waitedMs > WAIT_MS_MAX;
+  }
+
   notice(): void {
     this.#tell?.(`the service responds with 429, so init waits for at most ${WAIT_MS_MAX / 1000} s: ${this.advice}`);
     this.#tell = undefined;
@@ -27,7 +31,6 @@ export class RateLimit {
   allowWait(response: Responded): void {
     this.notice();
     this.#waitedMs += retryAfterMs(response);
-    if (this.#waitedMs > WAIT_MS_MAX)
-      throw new Failure("not-ready", `requests got 429 again and again: ${this.advice}`);
+    if (this.isSpent) throw new Failure("not-ready", `requests got 429 again and again: ${this.advice}`);
   }
 }

@@ -137,7 +137,8 @@ function tryOnce(trial: Trial): Promise<Findings> {
     const isAlone = mayRunAlone && !isChosen && (await shareNothing(explored, candidates[0]));
     if (isAlone) traffic.urls = running.urls.slice(0, 1);
     const tried = await triedProposal(explored, candidates, looked?.on ?? "").finally(
-      () => looked && refused.length > 0 && trial.onRefused?.(refused, looked),
+      // Another start would only wait for the rate limit again.
+      () => looked && refused.length > 0 && !traffic.limit.isSpent && trial.onRefused?.(refused, looked),
     );
     const proposal = { ...tried, notes: [...(isAlone ? [SHARE_NOTHING] : []), ...tried.notes] };
     const isUnused = looked?.on.startsWith("sqlite") || (looked?.on === "postgres" && !(await hasTables(looked)));
