@@ -8,7 +8,7 @@ export interface Ran {
   readonly stderr: string;
 }
 
-const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
+export const MAIN = join(import.meta.dirname, "..", "..", "cli", "main.js");
 export const PROJECT = join(import.meta.dirname, "..", "..", "..", "..");
 
 export interface CommandOptions {
