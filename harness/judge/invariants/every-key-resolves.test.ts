@@ -310,6 +310,10 @@ test("agrees with a brute-force checker", () => {
       let checked = 0;
       let violated = 0;
       for (const operation of new Set(history.attempts.map(({ attempt }) => attempt.operation))) {
+        const own = history.attempts.filter(({ attempt }) => attempt.operation === operation);
+        const [first] = own;
+        const isFreed = own.some((one) => statusOf(one) === 201 && one.invokedAt > (first?.completedAt ?? 0));
+        if (first && statusOf(first) >= 500 && isFreed && !own.some(({ attempt }) => attempt.persistent)) checked += 1;
         const tries = history.attempts.filter((one) => {
           if (one.attempt.operation !== operation || !one.attempt.persistent || one.attempt.key === null) return false;
           if (isFinal(one) || isWaiting(one)) return true;

@@ -37,8 +37,9 @@ test("statements with inline values or a serial id are recognised, and backgroun
   const { report, places, writes } = await runAmongJobs("correct");
   expect(writes).toMatchObject([{ isEffect: true }, { hasKey: true }]);
   const refused = ["an insert into captures", "an insert into keys", "a commit, after a write to captures"];
-  // Each is refused to an operation and to its twin.
-  expect(places).toEqual(refused.flatMap((place) => [place, place]));
+  const deadlocked = ["`insert into captures` in postgres", "`insert into keys` in postgres"];
+  // Each hits an operation and its twin.
+  expect(places).toEqual([...refused, ...deadlocked].flatMap((place) => [place, place]));
   expect(report.verdict).toBe("pass");
 });
 
