@@ -19,7 +19,7 @@ export const restartTransaction: Repair = {
   title: "after a deadlock, restart the whole transaction",
   code: "on error 1213: rollback; begin; run every statement again",
   text: "MySQL rolls the whole transaction back in a deadlock. Its earlier writes are gone, and later statements are no longer a part of it. Do not repeat or skip the one statement: go back to `begin`, or respond with an error.",
-  requires: "MySQL ended a transaction in a deadlock, and its connection went on without a rollback or a new start",
+  requires: "MySQL ended a transaction in a deadlock, and the request went on without a rollback or a new start",
   explains: [
     commitKeyWithEffect,
     commitWritesTogether,
@@ -28,7 +28,7 @@ export const restartTransaction: Repair = {
     atomicClaim,
     replayFirstResponse,
   ],
-  evidence({ history, first, violation }) {
+  evidence({ history, first, successes, faults, violation }) {
     const steps = history.trace?.steps.filter((step) => step.type === "statement") ?? [];
     for (const failed of steps.filter(({ result }) => result.startsWith(MYSQL_DEADLOCK))) {
       const next = nextInSpiteOf(failed, steps);
@@ -42,7 +42,12 @@ export const restartTransaction: Repair = {
         attempts: [first],
       };
     }
-    return null;
+    // Without a trace, a success that lost its writes shows that the service went on.
+    const struck = faults.find(({ fault }) => fault === "deadlock")?.struck;
+    if (steps.length > 0 || violation.harm !== "lost" || !successes.includes(first)) return null;
+    if (struck === undefined || !/ in mysql(\.\w+)?$/.test(struck)) return null;
+    const fact = `${struck} ended in a deadlock, which rolled its transaction back. The request still succeeded.`;
+    return { facts: [fact, `${violation.message}.`], attempts: [first] };
   },
 };
 
