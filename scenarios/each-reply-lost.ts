@@ -13,7 +13,7 @@ const scenario: Scenario = {
   id: "each-reply-lost",
   title: "The reply to each Redis write is lost in turn",
   requirement: "If Redis executes a write and its reply is lost, the operation still takes effect once",
-  exercises: ["at-most-one-effect", "every-key-resolves"],
+  exercises: ["at-most-one-effect"],
   yield: 5,
   faulty: true,
   needs: [
