@@ -43,7 +43,9 @@ export default defineConfig(({ mode }) => {
       // Most failing runs are about something else than their recipes. A test of those sets "".
       env: { IDEMPROOF_TEST_SUITE: suite, IDEMPROOF_VERBOSE: "1", IDEMPROOF_NO_MINIMISE: "1" },
       tags: Object.keys(NEEDS).map((name) => (missing.has(name) ? { name, skip: true } : { name })),
-      setupFiles: [join(import.meta.dirname, "dist/harness/dev/ci/retry-guard.js")],
+      setupFiles: ["retry-guard", "fresh-secrets"].map((name) =>
+        join(import.meta.dirname, `dist/harness/dev/ci/${name}.js`),
+      ),
       reporters: ["default", closingReporter(missing, leftOut)],
       // Each file may bring up a database and a target; two cores carry three of them, since much of the time is waiting.
       maxWorkers: 3,

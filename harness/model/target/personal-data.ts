@@ -18,6 +18,10 @@ const REMEMBERED_MAX = 1_000;
 /** Values that were seen at a pointer. Logs and the ground truth may repeat them elsewhere. */
 const seen = new Map<string, string>();
 
+export function forgetSeen(): void {
+  seen.clear();
+}
+
 /** The text with a hash at each pointer, and in each match of a pattern. */
 export function withHashesAt(text: string, pointers: readonly string[]): string {
   if (pointers.length === 0) return text;

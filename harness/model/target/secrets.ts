@@ -9,11 +9,11 @@ import { parseJson } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import type { Login } from "./caller.ts";
 import type { Headers, Outcome } from "./operation.ts";
-import { hashed, withHashesAt, withoutSeen } from "./personal-data.ts";
+import { forgetSeen, hashed, withHashesAt, withoutSeen } from "./personal-data.ts";
 import { requestsOfGroups } from "./related.ts";
 import type { TargetFile } from "./target.ts";
 import { webhooksOf } from "./target-dependencies.ts";
-import { noteTokenNews, withoutTokens } from "./tokens.ts";
+import { forgetTokens, noteTokenNews, withoutTokens } from "./tokens.ts";
 
 /** Shorter texts also occur by chance, and would be replaced everywhere. */
 export const SECRET_CHARACTERS_MIN = 4;
@@ -43,6 +43,14 @@ hideInBugs((text) => redacted(text, longestFirst([...ofRuns, ...environmentSecre
 
 export function keepSecret(values: readonly string[]): void {
   for (const value of values) for (const part of [value, ...hostsIn(value)]) fromEnvironment.add(part);
+}
+
+/** For tests, which share a process: the secrets of one must not be redacted in the next. */
+export function forgetSecrets(): void {
+  fromEnvironment.clear();
+  ofRuns.clear();
+  forgetTokens();
+  forgetSeen();
 }
 
 /** Messages name the host of a URL alone. Everybody knows this machine. */

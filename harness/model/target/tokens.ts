@@ -26,6 +26,11 @@ export function knownTokens(): readonly string[] {
   return [...tokens];
 }
 
+export function forgetTokens(): void {
+  tokens.clear();
+  lengthsByBeginning.clear();
+}
+
 export function noteTokenNews(news: TokenNews): void {
   if ("token" in news) addToken(news.token);
   else if (news.isOver) {
