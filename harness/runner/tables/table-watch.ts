@@ -16,12 +16,13 @@ import {
 } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import type { Commit, RowChange } from "../../probes/tables/change-log.ts";
+import type { Commit } from "../../probes/tables/change-log.ts";
 import { type ClaimRow, claimRowsOf } from "../../probes/tables/claim-rows.ts";
 import { tableOfWork } from "../../probes/tables/lateness.ts";
 import type { NotedSample } from "../../probes/tables/samples.ts";
 import type { Lessons, TableCalibration, TableProbe } from "../../probes/tables/table-probe.ts";
 import type { StageParts } from "../stage-parts.ts";
+import { withoutExpiring } from "./expiring-rows.ts";
 import { checkRestarts, type UsualTables } from "./start-check.ts";
 import { StrayWork } from "./stray-work.ts";
 
@@ -196,11 +197,7 @@ export class TableWatch {
   async commits(): Promise<readonly (readonly Commit[])[]> {
     await this.#inTurn(() => this.#use((probe) => probe.collect()));
     const { probe, rules } = this.#parts;
-    const isKept = ({ table }: RowChange): boolean =>
-      !table.isTemporary || isListed(rules.count, { table: table.name });
-    const lasting = (commit: Commit): Commit =>
-      commit.changes.every(isKept) ? commit : { ...commit, changes: commit.changes.filter(isKept) };
-    return probe?.databases.map(({ commits }) => commits.map(lasting)) ?? [];
+    return probe?.databases.map(({ commits }) => withoutExpiring(commits, rules.count)) ?? [];
   }
 
   /** The rows that hold the key of this attempt now, or held it at that time of `Date.now()`. */

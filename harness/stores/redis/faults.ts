@@ -1,6 +1,7 @@
 /** What faults do to the keys of a Redis server that the environment started. */
 import { createConnection } from "node:net";
 import type { Injection, StoreControls } from "../../model/run/controls.ts";
+import { encoded } from "./connection.ts";
 
 const RESPONSE_MS = 5_000;
 /** Each try evicts some hundred keys. */
@@ -47,12 +48,11 @@ export function ask(url: string, commands: readonly (string | readonly string[])
     socket.once("timeout", () => socket.destroy(new Error("Redis did not respond in time")));
     socket.once("error", reject);
     socket.once("end", () => resolve(text));
-    socket.write([...login, ...commands, "QUIT"].map(encoded).join(""));
+    socket.write([...login, ...commands, "QUIT"].map(asSent).join(""));
   });
 }
 
 /** A text is an inline command. The words of a list can hold any text. */
-function encoded(command: string | readonly string[]): string {
-  if (typeof command === "string") return `${command}\r\n`;
-  return `*${command.length}\r\n${command.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`;
+function asSent(command: string | readonly string[]): string {
+  return typeof command === "string" ? `${command}\r\n` : encoded(command);
 }

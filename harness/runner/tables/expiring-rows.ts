@@ -1,0 +1,13 @@
+/** Rows that expire are caches, locks, or rate limits, unless the target file counts them. */
+
+import { isListed } from "../../model/run/writes.ts";
+import type { Commit, RowChange } from "../../probes/tables/change-log.ts";
+
+/** `counted`: the names of `tables.count`. The name of one column keeps its whole table. */
+export function withoutExpiring(commits: readonly Commit[], counted: readonly string[]): readonly Commit[] {
+  const isKept = ({ table: { name, isTemporary } }: RowChange): boolean =>
+    !isTemporary || isListed(counted, { table: name }) || counted.some((one) => one.startsWith(`${name}.`));
+  return commits.map((commit) =>
+    commit.changes.every(isKept) ? commit : { ...commit, changes: commit.changes.filter(isKept) },
+  );
+}
