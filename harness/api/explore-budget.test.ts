@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { contextFor, richTarget } from "../dev/testing/plan-contexts.ts";
+import { planOf } from "../runner/run-plan.ts";
 import { ViolationWatch } from "./early-stop.ts";
 import { ExploreBudget } from "./explore-budget.ts";
 import { loadScenarios } from "./scenarios.ts";
@@ -45,3 +46,19 @@ test("without time, the floor is lacking and names its budget, and other interle
     { skip: expect.any(String), kind: "no-time" },
   ]);
 });
+
+test.each([
+  [true, "no-time"],
+  [false, "no-work"],
+])(
+  "without time, a fault in a job is skipped for that reason only if there is a sign of a job: %s",
+  async (hasSign, kind) => {
+    const budget = new ExploreBudget(20_000, true, () => 30_000);
+    const plans = (await loadScenarios(["work-killed"])).map((one) => {
+      const context = contextFor(richTarget, one);
+      const [{ work: _, ...first }] = context.endpoints;
+      return planOf(budget.ifTimeIsLeft(one, hasSign), { ...context, endpoints: [first] });
+    });
+    expect(plans).toMatchObject([{ kind }]);
+  },
+);

@@ -65,10 +65,10 @@ export class ExploreBudget {
     };
   }
 
-  /** For a fault in a job. Without time, the run does not even look for jobs. */
-  ifTimeIsLeft(scenario: Scenario): Scenario {
-    const hasTime = this.searchEndsAt() - this.#now() >= JOBS_MS_MIN;
-    return hasTime ? scenario : { ...scenario, usesWork: false, needs: [], plan: () => NO_TIME };
+  /** For a fault in a job. Without time, the run does not even look for jobs. Without a sign of one, more time would not help. */
+  ifTimeIsLeft(scenario: Scenario, hasSignOfJobs: boolean): Scenario {
+    if (this.searchEndsAt() - this.#now() >= JOBS_MS_MIN) return scenario;
+    return { ...scenario, usesWork: false, ...(hasSignOfJobs && { needs: [], plan: () => NO_TIME }) };
   }
 
   /** Without `--budget`, the floor may take longer. The first call marks the end of the target's start. */

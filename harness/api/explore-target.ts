@@ -11,6 +11,7 @@ import { countOf } from "../report/replay.ts";
 import type { Report } from "../report/report.ts";
 import { divideInterleavings } from "../runner/division.ts";
 import { runAll } from "../runner/running-order.ts";
+import { endpointsWithSign } from "../runner/work/work-lesson.ts";
 import type { EnvironmentChoices } from "./backends.ts";
 import { ViolationWatch } from "./early-stop.ts";
 import { type RunOptions, run } from "./engine.ts";
@@ -120,7 +121,9 @@ async function exploreFirst(
         fitted,
         progress,
       );
-      const jobs = chosen.filter(({ usesWork }) => usesWork).map((one) => budget.ifTimeIsLeft(one));
+      const ofJobs = chosen.filter(({ usesWork }) => usesWork);
+      const hasSign = ofJobs.length > 0 && (await endpointsWithSign(stages[0])).length > 0;
+      const jobs = ofJobs.map((one) => budget.ifTimeIsLeft(one, hasSign));
       await runAll(stages, jobs, { ...fitted, scenariosUntil: budget.searchEndsAt() }, progress);
     },
   });

@@ -185,7 +185,7 @@ test("a bench whose target ends after its last answer is inconclusive, too", asy
   const directory = await writeTargetFolder(join(folder, "leaves"), { start: { command: misbehaving("leaves", 20) } });
   const report = await benchOf([await readTarget(directory)]);
   expect(report.reasons.join()).toContain("the target was lost in mid-run: replica 0 ended");
-  expect(benchTerminal(report, false)).toContain("but tested was sent no duplicate while its key was in flight");
+  expect(benchTerminal(report, false)).toContain("note: tested was sent no duplicate while its key was in flight");
 });
 
 test("a bench is inconclusive if no request of a class could be sent", async () => {

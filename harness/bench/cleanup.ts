@@ -62,7 +62,7 @@ export async function measureCleanup(target: LoadTarget, options: CleanupOptions
     if (expiry === null) {
       onStep("waiting until the records that expired too early are cleaned up");
       await cleanup.waitUntilGone();
-      return without("the records expired before all of them were added, because this machine is busy: run it again");
+      return without("the records expired before all of them were added: run it again, or lower --expired");
     }
     onStep(`measuring requests to ${stage.target.file.name} while ${expired} records expire`);
     return { report: await cleanup.measure(expiry) };

@@ -213,7 +213,6 @@ function judgeScenario(
     excuse: excuseOf(history, findings) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
     notes: [
       ...refusalNotes(history),
-      ...abandoned,
       ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
       ...forestalledNotes(history),
       ...endedNotes(history),

@@ -95,7 +95,7 @@ function repeats(scenarios: readonly History[]): readonly Warning[] {
     ),
   );
   return bySite(found).map((group) => ({
-    message: `after a fault, ${counted(group.length, "operation")} repeated ${siteOf(group[0])}, first in ${group[0].history.scenario.id}. Without keys, a call that a fault interrupts is either repeated or lost`,
+    message: `after a fault, ${counted(group.length, "operation")} repeated ${siteOf(group[0])}, first in ${group[0].history.scenario.id}. ${whyRepeated(group[0])}`,
     choices: [
       { when: "if a repeat is worse than a loss", line: dependencyLine(group[0].dependency, "atMostOnce: true") },
       ...(mayBeSafe(group[0])
@@ -103,6 +103,12 @@ function repeats(scenarios: readonly History[]): readonly Warning[] {
         : []),
     ],
   }));
+}
+
+function whyRepeated({ dependency, key, undeclaredKey }: OutboundCall): string {
+  return key === null && undeclaredKey === undefined
+    ? "Without keys, a call that a fault interrupts is either repeated or lost"
+    : `The call has a key, but the target file does not say that ${dependency} honours it`;
 }
 
 function retriedDeclines(scenarios: readonly History[]): readonly Warning[] {

@@ -123,7 +123,7 @@ test.each(Object.keys(CAUSES))("no format speaks of a client's key or of a contr
 test("a pass has no row for the harms of keys, and names the checks that it could add", async () => {
   const { brief } = await judged("guarded");
   expect(brief).not.toContain("not checked");
-  expect(brief).toMatch(/^one pay writes/m);
+  expect(brief).toMatch(/^writes of pay/m);
   expect(brief).toMatch(/1\. .* rules: .*\n.*2\. .* race: .*\n.*3\. .* idemproof load .*\nPASS {2}1 invariant holds,/);
 });
 
@@ -181,3 +181,9 @@ test.each([
     expect(repeats).toEqual([result]);
   },
 );
+
+test("a wrong number of rows cannot be permitted by ignoring their table", async () => {
+  const violations = (await judged("faults")).report.invariants.flatMap((one) => one.violations);
+  const permits = violations.flatMap(({ actual, permit }) => (actual.includes("rows in payments") ? [permit] : []));
+  expect(new Set(permits)).toEqual(new Set([undefined]));
+});

@@ -24,7 +24,9 @@ export function leadsIn(judgement: Judgement): Pick<Watched, "leads"> {
 function endlessRetries({ scenarios, history: { run } }: Judgement): readonly Lead[] {
   if (run?.contract.leaseMs !== "undocumented" || run.patienceMs !== undefined) return [];
   const lasts = scenarios.flatMap(({ abandoned, history }) =>
-    abandoned.length === 0 ? [] : abandonedIn(history).map(({ last }) => describe(last.outcome)),
+    abandoned.length === 0 || history.scenario.isCutShort
+      ? []
+      : abandonedIn(history).map(({ last }) => describe(last.outcome)),
   );
   if (lasts.length === 0) return [];
   const topic = `${counted(lasts.length, "key")} still got ${[...new Set(lasts)].join(" or ")} at the last retry`;

@@ -61,7 +61,7 @@ export function watchedLines({ watched, watching }: LoadReport): readonly string
     places.length > 0 ? `watched ${places.join("; ")}` : "watched no effects: this load judged responses only",
     ...(watching?.changes
       ? [
-          `watching lowers the capacity: reading ${countText(watching.changes)} ${took} up to ${seconds} s. --no-watch measures without it`,
+          `watching may lower the capacity: reading ${countText(watching.changes)} ${took} up to ${seconds} s. --no-watch measures without it`,
         ]
       : []),
   ];

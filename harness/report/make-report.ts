@@ -17,6 +17,7 @@ import { watchedIn } from "./make-watched.ts";
 import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
+import { fewNames } from "./reporters/few-names.ts";
 import { shardNote } from "./shard-report.ts";
 import { withTraces } from "./trace/with-traces.ts";
 
@@ -86,6 +87,7 @@ function withoutSummary(judgement: Judgement): Report {
       ...agedClaimNotes(history.scenarios),
       ...goneRowNotes(judgement.scenarios),
       ...history.damage,
+      ...abandonedNote(judgement),
       ...new Set(judgement.scenarios.flatMap(({ notes }) => notes)),
     ],
     command: run?.command ?? "",
@@ -139,4 +141,14 @@ const UNRESOLVED_LISTED_MAX = 100;
 function reconciledIn({ scenarios }: Judgement): Report["reconciliation"] {
   const { unresolved, ...rest } = together(scenarios.flatMap((scenario) => scenario.reconciliation ?? []));
   return { ...rest, unresolved: unresolved.slice(0, UNRESOLVED_LISTED_MAX).map((one) => ({ ...one })) };
+}
+
+/** One for the whole run. The summary says "not decided" also for a scenario that the run ended early. */
+function abandonedNote({ scenarios }: Judgement): readonly string[] {
+  const [first, ...others] = scenarios.filter(
+    ({ abandoned, history }) => abandoned.length > 0 && !history.scenario.isCutShort,
+  );
+  const likewise =
+    others.length === 0 ? "" : ` (likewise ${fewNames(others.map(({ history }) => history.scenario.id))})`;
+  return (first?.abandoned ?? []).map((text) => text + likewise);
 }

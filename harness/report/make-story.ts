@@ -71,8 +71,11 @@ function otherTableOf({ run, footprints }: History, { attempt }: Recorded, thing
     .get(attempt.reference)
     ?.find(({ isMain, source }) => isMain && source === "table");
   const table = /\b(?:into|update|from) ([\w$.]+)/.exec(queried)?.[1] ?? watched?.site;
+  if (table === undefined) return {};
+  // Neither `order_items` nor `orders.total` holds one row for each order.
+  const name = table.replaceAll("_", "").toLowerCase();
   const stem = thing.replaceAll(" ", "").replace(/y$/, "");
-  return table === undefined || table.replaceAll("_", "").toLowerCase().includes(stem) ? {} : { otherTable: table };
+  return ["", "s", "es", "y", "ies"].some((end) => name.endsWith(stem + end)) ? {} : { otherTable: table };
 }
 
 function known<Value>(truth: GroundTruth<Value>): Value | null {

@@ -15,19 +15,19 @@ export const TRIGGERS = [
 
 export type Trigger = (typeof TRIGGERS)[number];
 
-/** `action`: the kind of an action without a key. */
+/** `action`: the kind of an action without a key. Only the controls of a recipe can show that a defect needs no fault. */
 export function triggerText(trigger: Trigger, action: KeylessKind | undefined): string {
   const noun = action === "scheduled" ? "run" : "request";
-  if (action !== undefined && trigger === "plain") return `one ${noun} at a time, no injected fault`;
-  return trigger === "concurrent" ? `concurrent ${noun}s, no injected fault` : TRIGGER_WORDS[trigger];
+  if (action !== undefined && trigger === "plain") return `one ${noun} at a time`;
+  return trigger === "concurrent" ? `concurrent ${noun}s` : TRIGGER_WORDS[trigger];
 }
 
 const TRIGGER_WORDS: Readonly<Record<Exclude<Trigger, "concurrent">, string>> = {
-  plain: "one request at a time for this key, no injected fault",
+  plain: "one request at a time for this key",
   error: "an error, a network fault, or a lost response",
-  "other-request": "requests that differ, no injected fault",
+  "other-request": "requests that differ",
   crash: "a process that crashes or restarts",
   stall: "a request that stalls",
   "store-loss": "a store that evicts, restarts, or fails over",
-  load: "many requests at once, no injected fault",
+  load: "many requests at once",
 };

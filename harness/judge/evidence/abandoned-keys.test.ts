@@ -19,3 +19,14 @@ test("keys without a final response are noted where no lease is documented", () 
   expect(notes("undocumented", 201)).toEqual([]);
   expect(notes(1_000, 409)).toEqual([]);
 });
+
+test("the target file is not blamed if the run ended the scenario early", () => {
+  const history = new HistorySketch()
+    .contract({ leaseMs: "undocumented" })
+    .attempt({ persistent: true }, 0, 10, answer(500))
+    .build();
+  const cut = Object.create(history, { scenario: { value: { ...history.scenario, isCutShort: true } } });
+  expect(abandonedNotes(cut)).toEqual([
+    expect.stringMatching(/The run ended this scenario early, so this is not decided$/),
+  ]);
+});

@@ -16,12 +16,17 @@ export function abandonedNotes(history: History): readonly string[] {
   if (first === undefined) return [];
   const waited = Math.max(...abandoned.map(({ tries }) => waitedFor(tries)));
   if (waited >= (isLong ? assumedLeaseMs(contract) : (run.patienceMs ?? PATIENCE_MS)) * 1000) return [];
-  const why = isLong ? "The lease is longer than that" : "The target file does not say how long that may take";
   return [
     `${scenario.id}: ${counted(abandoned.length, "key")} had no final response when the clients stopped after up ` +
-      `to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${why}, so this is not ` +
-      `decided${isLong ? "" : ". To decide it, set patienceMs to the time that your clients wait"}`,
+      `to ${(waited / 1_000_000).toFixed(1)} s, such as ${name(first.last)}. ${whyUndecided(history)}`,
   ];
+}
+
+function whyUndecided({ contract, scenario, run }: History): string {
+  if (scenario.isCutShort) return "The run ended this scenario early, so this is not decided";
+  if (hasLongLease(contract)) return "The lease is longer than that, so this is not decided";
+  if (run.patienceMs !== undefined) return "patienceMs is longer than that, so this is not decided";
+  return "The target file does not say how long that may take, so this is not decided. To decide it, set patienceMs to the time that your clients wait";
 }
 
 /** The retries of each operation that got no final response, and about which the run knows no more. */

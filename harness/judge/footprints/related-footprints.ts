@@ -109,7 +109,7 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
     ...notesOn(evidence),
     ...repeated.map(
       (one) =>
-        `after a fault, a handler repeated ${evidence.siteOf(one).name}. Without keys, such a call is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,
+        `after a fault, a handler repeated ${evidence.siteOf(one).name}. The target file declares no key for it, and without one such a call is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,
     ),
     ...(kind === "inOrder" && ignoredFields === null && histories.length > 0
       ? [

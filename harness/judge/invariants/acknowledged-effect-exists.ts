@@ -4,11 +4,11 @@
  */
 
 import { counted } from "../../core/counted.ts";
-import type { History } from "../../model/run/history.ts";
+import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { name } from "../evidence/responses.ts";
+import { hasResponse, name } from "../evidence/responses.ts";
 import { isLost } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 import { nounOf, otherWritesOf, placeOf, windowText } from "../ledger/words.ts";
@@ -47,7 +47,7 @@ function missing({ scenario }: History, { use, witnesses, must, tallies }: Entry
     count: { noun, found: tally.most, due: must },
     harm: "lost",
     message:
-      `${use.reference} got a success response in ${witnesses.map(name).join(", ")}, but Idemproof found ` +
+      `${use.reference} ${successIn(witnesses)}, but Idemproof found ` +
       `${counted(tally.most, noun)} of it in ${where}${windowText(tally)}`,
     expected: counted(must, noun),
     actual: `${counted(tally.most, noun)} in ${place}`,
@@ -62,7 +62,7 @@ function missingLate({ use, witnesses }: Entry, tally: Tally, count: NonNullable
     count,
     harm: "lost",
     message:
-      `${use.reference} got a success response in ${witnesses.map(name).join(", ")}, but its work after the response ` +
+      `${use.reference} ${successIn(witnesses)}, but its work after the response ` +
       `made ${found} of ${counted(due, "call")} to ${tally.site}${windowText(tally)}`,
     expected: counted(due, noun),
     actual: `${counted(found, noun)} when all work had ended`,
@@ -76,8 +76,14 @@ function unstored({ use }: Entry, tally: Tally): Violation {
     kind: "missing-effect",
     count: { noun: "effect", found: 0, due: 1 },
     harm: "lost",
-    message: `${use.reference} got a success response in ${witnesses.map(name).join(", ")}, but no row in the database has the id of that response`,
+    message: `${use.reference} ${successIn(witnesses)}, but no row in ${tally.site} has the id of that response`,
     expected: "a row with the id of each success response",
-    actual: "no row with this id in the database",
+    actual: `no row with this id in ${tally.site}`,
   });
+}
+
+/** A refusal that means "already done" confirms the operation too. */
+function successIn(witnesses: readonly Recorded[]): string {
+  const isRefusal = witnesses.some((one) => hasResponse(one) && one.outcome.status >= 400);
+  return `got ${isRefusal ? "a response that counts as a success" : "a success response"} in ${witnesses.map(name).join(", ")}`;
 }

@@ -11,7 +11,6 @@ import {
   withoutGroundTruth,
 } from "../../model/run/invariant.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { isFile } from "../../model/run/writes.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import { nothingRemembered } from "../evidence/reference-use.ts";
 import { hasResponse, isServerError, isSuccess, name, names, withinRetention } from "../evidence/responses.ts";
@@ -19,7 +18,7 @@ import { isInLastTry } from "../evidence/tries.ts";
 import { isTwice } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
 import { severalPayloads } from "../ledger/several-payloads.ts";
-import { windowText } from "../ledger/words.ts";
+import { placeOf, windowText } from "../ledger/words.ts";
 
 type Inconclusive = Extract<Verdict, { result: "inconclusive" }>;
 
@@ -70,7 +69,7 @@ function perOperation(history: History, { use: { reference, attempts }, may }: E
     harm: "twice",
     message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${named}${windowText(tally)}`,
     expected: `at most ${counted(may, "effect")}`,
-    actual: `${found} effects in ${isFile(tally.site) ? tally.site : "the database"}`,
+    actual: `${found} effects in ${placeOf(tally)}`,
   });
 }
 
@@ -107,8 +106,8 @@ function retriedTooLate({ contract }: History, { use: { reference, attempts } }:
     result: "inconclusive",
     reason:
       `${found} effects of ${reference}, but ${last === undefined ? "a retry" : name(last)} came after the ` +
-      `retention of ${contract.retentionMs} ms, when a second effect is allowed: run again on a less busy machine, ` +
-      "or start the target with a longer retention and set `contract.retentionMs`",
+      `retention of ${contract.retentionMs} ms, when a second effect is allowed: ` +
+      "start the target with a longer retention and set `contract.retentionMs`",
   };
 }
 
@@ -125,7 +124,7 @@ function perKey(
     count: { noun: "effect", found, due: 1 },
     message: `${found} effects of ${references.join(" and ")}, which were all sent with the key ${key}: ${mostRelevant(history, attempts).map(name).join(", ")}`,
     expected: "at most 1 effect for the key",
-    actual: `${found} effects in the database`,
+    actual: `${found} effects in the stored data`,
   });
 }
 

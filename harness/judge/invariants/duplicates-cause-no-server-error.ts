@@ -66,7 +66,8 @@ function warningOf(history: History): string | null {
   const late = excused.filter(([, excuse]) => excuse !== "slow-machine" && isSlowness(excuse)).length;
   const { length: sent } = attemptsOfLastTry(history);
   if (late <= Math.max(SLOW_ERRORS_MAX, sent * SLOW_ERRORS_SHARE_MAX)) return null;
-  return `${late} of ${sent} attempts got a slow server error, which is too many to excuse: the target's log in the folder logs has the error. If it is a timeout, raise that timeout or use an idle machine`;
+  const ofMachine = excused.some(([, excuse]) => excuse === "busy-machine") ? " or use an idle machine" : "";
+  return `${late} of ${sent} attempts got a slow server error, which is too many to excuse: the target's log in the folder logs has the error. If it is a timeout, raise that timeout${ofMachine}`;
 }
 
 function accuse(failed: readonly Recorded[]): Violation {

@@ -25,7 +25,7 @@ test("a response whose values no effect has is a violation that shows both", () 
     violations: [
       {
         kind: "response-without-its-effect",
-        message: "a1 (201) returned amount 10, currency usd, but no effect of op in the database has these values",
+        message: "a1 (201) returned amount 10, currency usd, but no stored effect of op has these values",
         expected:
           "an effect with amount 10, currency usd (fields and columns are matched by name, unless `operations.*.answer` maps them)",
         actual: "amount 20, currency USD",

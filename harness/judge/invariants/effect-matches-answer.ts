@@ -15,7 +15,7 @@ import { endpointOf, isSuccess, name } from "../evidence/responses.ts";
 export const effectMatchesAnswer = {
   id: "effect-matches-answer",
   level: "must",
-  statement: "The values in a success response match the values stored in the database",
+  statement: "The values in a success response match the stored values",
 
   check(history: History) {
     if (history.footprints?.executions) {
@@ -105,9 +105,7 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
     if (index.holds(shown)) continue;
     const proof = {
       kind: "response-without-its-effect" as const,
-      message:
-        `${name(recorded)} returned ${words(shown)}, but no effect of ` +
-        `${reference} in the database has these values`,
+      message: `${name(recorded)} returned ${words(shown)}, but no stored effect of ` + `${reference} has these values`,
       expected: `an effect with ${words(shown)}${mapping === null ? SAME_NAMES : ""}`,
       actual: index.excerpt([...shown.keys()]),
     };

@@ -196,3 +196,11 @@ function bruteForce(history: History): string {
   }
   return resultOf(violated, checked);
 }
+
+test("if a key was reused and its response is not judged, the reason names that response", () => {
+  expect(check(after(answer(400)))).toMatchObject({
+    result: "skip",
+    reason: expect.stringMatching(/^a2 \(400\) reused a key with a different payload.*contract\.mismatch/),
+  });
+  expect(check(after(answer(500)))).toMatchObject({ reason: expect.stringMatching(/^a2 \(500\) reused .* compared$/) });
+});

@@ -47,6 +47,7 @@ export const noReplayAcrossMismatch = {
     const bodies = new DistinguishableBodies(history);
     const violations: Violation[] = [];
     let checked = 0;
+    let reused: Recorded | undefined;
     for (const group of history.groups) {
       // Attempts of one kind have one payload.
       if (group.kinds.length < 2 || !hasOrdinaryKey(group)) continue;
@@ -54,12 +55,21 @@ export const noReplayAcrossMismatch = {
       if (owner === null) continue;
       const result = judged(history, group, owner, bodies);
       checked += result.checked;
+      reused ??= result.unjudged;
       if (result.violation) violations.push(result.violation);
     }
     if (checked === 0 && mismatch === "undocumented") return undocumented("the response to a payload mismatch");
-    return verdictOf(checked, violations, "no key was reused with a different payload");
+    return verdictOf(checked, violations, nothingJudged(history, reused));
   },
 } as const satisfies Invariant;
+
+function nothingJudged(history: History, reused: Recorded | undefined): string {
+  if (reused === undefined) return "no valid request with a different payload got a response under a used key";
+  const found = `${name(reused)} reused a key with a different payload, but its response`;
+  return isValidationError(history, reused)
+    ? `${found} is that of an invalid request. If the service refuses a mismatch that way, name it in \`contract.mismatch\``
+    : `${found} does not show whether the payloads were compared`;
+}
 
 /** Judges the other payloads of one key, up to the first violation. */
 function judged(
@@ -67,16 +77,20 @@ function judged(
   group: KeyGroup,
   owner: RecordedResponse,
   bodies: DistinguishableBodies,
-): { readonly checked: number; readonly violation: Violation | null } {
+): { readonly checked: number; readonly violation: Violation | null; readonly unjudged?: Recorded | undefined } {
   let checked = 0;
+  let unjudged: Recorded | undefined;
   for (const other of withinRetention(history.contract, group)) {
     if (other.attempt.fingerprint === owner.attempt.fingerprint || !hasResponse(other)) continue;
     const found = leak(history, owner, other) ?? treatment(history, owner, other, bodies);
-    if (found === "unjudged") continue;
+    if (found === "unjudged") {
+      if (other.attempt.payload.kind !== "invalid") unjudged ??= other;
+      continue;
+    }
     checked += 1;
     if (found !== "right") return { checked, violation: violation([owner, other], found) };
   }
-  return { checked, violation: null };
+  return { checked, violation: null, unjudged };
 }
 
 /** Finds an error response that shows the owner's marker, although its own request did not contain it. */

@@ -57,9 +57,7 @@ function chargeWithoutEffect(history: History, { use: { reference, attempts } }:
     harm: "twice",
     kind: "charge-without-effect",
     count: { noun, found: charged, due },
-    message:
-      `the processor ${deed}, but the database has ${counted(effects, "effect")}: no ` +
-      `attempt succeeded before its key expired; ${names(attempts)}`,
+    message: `the processor ${deed}, but the service stored ${counted(effects, "effect")}: ${names(attempts)}`,
     expected: `at most ${counted(due, noun)}`,
     actual: `${counted(charged, noun)} in the processor's records`,
   });

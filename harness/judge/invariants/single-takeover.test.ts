@@ -31,9 +31,9 @@ test("two effects while the holder was paused are a violation", () => {
         count: { due: 1, found: 2, noun: "effect" },
         kind: "extra-effect",
         message:
-          "while a1 held the key and was paused, a3 (201) took the key over, and the database then had 2 effects of op",
+          "while a1 held the key and was paused, a3 (201) took the key over, and there were then 2 effects of op",
         expected: "at most 1 effect of op during the pause",
-        actual: "2 effects in the database",
+        actual: "2 effects in the stored data",
         key: "key",
         attempts: ["a1", "a3"],
       },

@@ -63,10 +63,10 @@ function twoEffects(history: History, { group, holders, taker }: Takeover): Viol
       kind: "extra-effect",
       count: { noun: "effect", found, due: allowed },
       message:
-        `while ${holders[0]?.attempt.id} held the key and was paused, ${name(taker)} took the key over, and the ` +
-        `database then had ${found} effects of ${reference}`,
+        `while ${holders[0]?.attempt.id} held the key and was paused, ${name(taker)} took the key over, and ` +
+        `there were then ${found} effects of ${reference}`,
       expected: `at most ${counted(allowed, "effect")} of ${reference} during the pause`,
-      actual: `${found} effects in the database`,
+      actual: `${found} effects in the stored data`,
     });
   }
   return null;

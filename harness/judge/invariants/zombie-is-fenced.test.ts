@@ -51,7 +51,11 @@ test("a zombie that takes effect after it resumed is a violation, whatever its r
     .books([effect("op"), effect("op")]);
   expect(check(sketch)).toMatchObject({
     violations: [
-      { attempts: ["a3", "a1"], expected: "1 effect of op, as during the pause", actual: "2 effects in the database" },
+      {
+        attempts: ["a3", "a1"],
+        expected: "1 effect of op, as during the pause",
+        actual: "2 effects in the stored data",
+      },
     ],
   });
 });

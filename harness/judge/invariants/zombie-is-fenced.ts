@@ -94,6 +94,6 @@ function lateEffect(history: History, { holders: [holder], taker }: Takeover, co
     count: { noun: "effect", found: counts.final, due: counts.during },
     message: `${name(holder)} was paused and lost its key to ${name(taker)}, but still took effect after it resumed`,
     expected: `${counted(counts.during, "effect")} of ${taker.attempt.reference}, as during the pause`,
-    actual: `${counts.final} effects in the database`,
+    actual: `${counts.final} effects in the stored data`,
   });
 }

@@ -51,6 +51,8 @@ function accuse(entry: RelatedEntry): Violation | null {
     ? `. related.${group.name}.winners allows ${group.winners}${trial.kind === "clean" ? REFUSED_BY_BODY : ""}`
     : "";
   const refused = Object.entries(trial.refused).map(([member, last]) => `. ${member} got only ${last}`);
+  // To ignore a whole table would hide the rows that the group is about.
+  const hidesTable = group.measures[worst.site]?.kind === "count" && worst.permit?.startsWith("tables.ignore");
   return {
     ...violation(use.attempts, {
       ...(harm && { harm }),
@@ -59,7 +61,7 @@ function accuse(entry: RelatedEntry): Violation | null {
       expected: `${what}: ${expected}`,
       actual: `${what}: ${found}`,
       markers: [trial.reference],
-      ...(worst.permit && { permit: worst.permit }),
+      ...(worst.permit && !hidesTable && { permit: worst.permit }),
     }),
     key: null,
     ...(harm === "lost" && rankOf(worst) < 2 && { isOfState: true }),

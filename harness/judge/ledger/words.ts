@@ -2,7 +2,6 @@
 
 import { counted } from "../../core/counted.ts";
 import type { Tally } from "../../model/run/tally.ts";
-import { isFile } from "../../model/run/writes.ts";
 
 /** The site of the tally of an operation's main call. */
 export const CHARGES = "charges";
@@ -11,9 +10,10 @@ export function nounOf({ source, site }: Tally): string {
   return source !== "call" ? "effect" : site === CHARGES ? "charge" : "call";
 }
 
+/** A query may read any store, so only a watched place has a name. */
 export function placeOf({ source, site, isMain }: Tally): string {
   if (source === "call") return site === CHARGES ? "the processor's records" : site;
-  return isMain && !isFile(site) ? "the database" : site;
+  return isMain && source !== "table" ? "the stored data" : site;
 }
 
 /** Such as `1 effect`, or `the change to accounts.balance: 20`. */

@@ -210,7 +210,7 @@ test("every format shows the two attempts of a burst that took effect, the repai
 test("without a diagnosis, the page describes what happened and suggests no repair", () => {
   const { report, stories } = judged(inTurn([0, 1], [1, 2]));
   const page = htmlReport(report, stories);
-  expect(page).toContain("After 2 requests, there are 2 orders in the database");
+  expect(page).toContain("After 2 requests, there are 2 orders in the stored data");
   expect(page).toContain("No diagnosis");
   expect(page).not.toContain("Repair:");
 });

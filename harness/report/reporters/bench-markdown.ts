@@ -41,7 +41,7 @@ export function benchMarkdown(report: BenchReport): string {
     ...report.reasons.map((reason) => `because ${reason}`),
     ...report.targets.flatMap(heldRulesOf),
     ...[...report.targets.flatMap(unseenIn), ...(report.result === "pass" ? [NO_PROOF] : [])].map(
-      (unseen) => `but ${unseen}`,
+      (unseen) => `note: ${unseen}`,
     ),
   ];
   const lines = [

@@ -183,7 +183,7 @@ function summary(report: BenchReport, waited: Waited, colors: Colors): string[] 
     ...targets.flatMap(heldRulesOf),
     ...reasons.map((reason) => colors.yellow(`because ${reason}`)),
     ...[...targets.flatMap(unseenIn), ...(result === "pass" ? [NO_PROOF] : [])].map((unseen) =>
-      colors.yellow(`but ${unseen}`),
+      colors.yellow(`note: ${unseen}`),
     ),
     `${paint(colors.bold(result.toUpperCase()))}  ${countOf(attempts)} attempts recorded and judged in ${timeText(report, waited)}`,
   ];

@@ -36,7 +36,7 @@ test("a pass shows what a second and a missing write would do", () => {
     rowOf("audit_log", { amount: "1 row", second: "excused", missing: "excused", excuse: "ignored by the file" }),
   ];
   const table = `
-one pay writes        a second one   a missing one
+writes of pay         a second one   a missing one
 payments, 1 row       would fail     would fail
 wallets.balance       would fail     would fail
 audit_log, 1 row      ignored by the file
@@ -48,7 +48,7 @@ audit_log, 1 row      ignored by the file
 test.each(["pass", "inconclusive"] as const)("every format of a run that ends as %s shows the proof", (verdict) => {
   const proof = [rowOf("mails", { second: "asks", missing: "passes" }), rowOf("stock", { missing: "untried" })];
   for (const text of formatsOf({ ...reportOnRecord(verdict), proof }))
-    expect(text).toMatch(/one pay writes.*mails.*would ask.*\? would pass.*stock.*would fail.*\? not tried/s);
+    expect(text).toMatch(/writes of pay.*mails.*would ask.*\? would pass.*stock.*would fail.*\? not tried/s);
 });
 
 test("a long proof is folded, but never a row with a question mark", () => {
@@ -66,7 +66,7 @@ test("a long proof is folded, but never a row with a question mark", () => {
 
 test("a group has a heading of its own", () => {
   const [heading] = proofLines(proofBlocks([rowOf("orders", { operation: "checkout" })], [{ name: "checkout" }]));
-  expect(heading).toMatch(/^the group checkout writes /);
+  expect(heading).toMatch(/^writes of the group checkout /);
 });
 
 test("a name cannot start a line, end a cell, or open an element", () => {

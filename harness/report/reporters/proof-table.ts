@@ -8,7 +8,7 @@ import { isJoined } from "../report-parts.ts";
 import { resultOf } from "./known-text.ts";
 
 export interface ProofBlock {
-  /** Such as `one pay writes`. */
+  /** Such as `writes of pay`. */
   readonly heading: string;
   readonly rows: readonly PlaceRow[];
   /** Only places with the same excuse are counted in one row. */
@@ -27,14 +27,14 @@ const WORDS = { fails: "would fail", asks: "would ask", passes: "? would pass", 
 
 type Groups = readonly { readonly name: string; readonly kind?: keyof typeof SUBJECTS | undefined }[];
 
-const SUBJECTS = { same: "the group", inOrder: "the group", once: "one", scheduled: "one run of", race: "the race" };
+const SUBJECTS = { same: "the group ", inOrder: "the group ", once: "", scheduled: "one run of ", race: "the race " };
 
 /** Any other name than those of `groups` belongs to an operation. */
 export function proofBlocks(rows: readonly ProofRow[], groups: Groups = []): readonly ProofBlock[] {
   return [...grouped(rows, ({ operation }) => operation)].map(([operation, rows]) => {
     const group = groups.find(({ name }) => name === operation);
     const kind = group?.kind ?? "same";
-    const heading = `${group === undefined ? "one" : SUBJECTS[kind]} ${operation} writes`;
+    const heading = `writes of ${group === undefined ? "" : SUBJECTS[kind]}${operation}`;
     return { heading, rows, keepsExcuses: isKeylessKind(kind) };
   });
 }
@@ -46,7 +46,7 @@ export function proofOfRun(report: Report): readonly ProofBlock[] {
   return report.parts.flatMap((part) => {
     const { proof = [] } = part.report;
     if (part.name !== "deliveries") return blocksOfPart(part.report);
-    return proofBlocks(proof.map((row) => ({ ...row, operation: `delivery of ${row.operation}` })));
+    return proofBlocks(proof.map((row) => ({ ...row, operation: `a delivery of ${row.operation}` })));
   });
 }
 
@@ -90,7 +90,7 @@ export function foldedProof(blocks: readonly ProofBlock[]): readonly ProofBlock[
   if (joined.length === 0) return named;
   const rows = joined.flatMap((block) => block.rows);
   const keepsExcuses = joined.every((block) => block.keepsExcuses);
-  return [...named, { heading: `${joined.length} others write`, rows: countedRows(rows, "places", keepsExcuses) }];
+  return [...named, { heading: `writes of ${joined.length} others`, rows: countedRows(rows, "places", keepsExcuses) }];
 }
 
 export function isFolded(blocks: readonly ProofBlock[]): boolean {

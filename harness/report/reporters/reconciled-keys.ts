@@ -49,7 +49,8 @@ export function countsText(report: Report): string {
   // Without its noun, the count reads like an HTTP status.
   const noun = report.watched?.groups && !isJoined(report) ? "object" : "operation";
   const once = `${counted(counts["exactly-once"], noun)} ${isCertain ? "took effect exactly once" : "without a finding"}`;
-  const why = noun === "object" ? "with equal timestamps, which allow any state" : "reused after they had expired";
+  const ofKeys = report.watched?.groups ? "not compared" : "retried when their keys may have expired";
+  const why = noun === "object" ? "with equal timestamps, which allow any state" : ofKeys;
   return [once, ...words, ...(notCompared > 0 ? [`${notCompared} ${why}`] : [])].join(", ");
 }
 

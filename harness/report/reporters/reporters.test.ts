@@ -29,7 +29,7 @@ test("a violation is printed with everything that is needed to understand and re
   const text = terminalReport(failed, { color: false, callerHeaders: { alice: ["authorization"] } });
   expect(text).toContain("found in  tested: It works");
   expect(text).toContain("expected  at most 1 effect");
-  expect(text).toContain("actual    2 effects in the database");
+  expect(text).toContain("actual    2 effects in the stored data");
   expect(text).toContain('A1 → POST /orders  (key "key", to replica 0)');
   expect(text).toContain("2 effects of operation A after 2 attempts: A1 (201), A2 (201)");
   expect(text).toContain("rerun     idemproof run --seed 1 --only tested");

@@ -58,7 +58,13 @@ export class WorkLesson {
   }
 }
 
-async function endpointsWithSign({ target: { file }, running, groundTruth, state }: Stage): Promise<readonly string[]> {
+/** The operations that may have a job. */
+export async function endpointsWithSign({
+  target: { file },
+  running,
+  groundTruth,
+  state,
+}: Stage): Promise<readonly string[]> {
   if (running.workers === undefined) return [];
   const { samples = [] } = (await state.tables?.readSoFar()) ?? {};
   const calls = running.dependencies?.plans.lesson?.footprints() ?? {};

@@ -17,7 +17,7 @@ export function Counts({ violation, story }: { violation: ReportedViolation; sto
     return <Words violation={violation} story={story} />;
   const { route } = story;
   const thing = nounOf(violation, story);
-  const place = thing === "charge" && story.charges !== null ? "At the processor" : "In the database";
+  const place = thing === "charge" && story.charges !== null ? "At the processor" : "Found";
   return (
     <dl class="count">
       <dt>Promised</dt>
@@ -36,7 +36,7 @@ export function Counts({ violation, story }: { violation: ReportedViolation; sto
   );
 }
 
-/** The effects that this violation is about: those at a provider, or those in the service's database. */
+/** The effects that this violation is about: those at a provider, or those that the service stored. */
 function countedIn({ invariant }: ReportedViolation, { charges, effects }: Story): readonly StoryEffect[] {
   const isCharged = /downstream|reexecution/.test(invariant) && charges !== null;
   return (isCharged ? charges : effects) ?? [];

@@ -13,7 +13,9 @@ export function Evidence({ violation, story }: { violation: ReportedViolation; s
       {story !== null && (
         <details>
           <summary>
-            {violation.action ? "The requests and their responses" : "The requests, their responses, and the database"}
+            {violation.action
+              ? "The requests and their responses"
+              : "The requests, their responses, and the stored data"}
           </summary>
           <Exchanges story={story} />
           {!violation.action && <GroundTruthReading violation={violation} story={story} />}

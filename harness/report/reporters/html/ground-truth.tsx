@@ -27,7 +27,7 @@ export function GroundTruthReading({
         {records === null ? "" : `Its record at the end: ${records.join(", ") || "none"}. `}
         {more > 0 && `${more} more requests had this key.`}
       </p>
-      {effects !== null && <Rows title="The effects in the database" rows={effects} story={story} />}
+      {effects !== null && <Rows title="The stored effects" rows={effects} story={story} />}
       {charges !== null && (
         <Rows
           title={story.route ? `The effects at ${story.route.dependency}` : "The charges at the processor"}

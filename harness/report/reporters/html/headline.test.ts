@@ -21,7 +21,7 @@ test("a message that was processed twice, or lost, is named in words and not by 
   const twice = delivered().attempt({}, 1, 21, answer(201));
   const { headline, lead } = head(twice.books([effect("op", { id: "1" }), effect("op", { id: "2" })]));
   expect(headline).toBe("One message took effect twice");
-  expect(lead).toContain("there are 2 effects in the database");
+  expect(lead).toContain("there are 2 effects in the stored data");
   expect(head(delivered().books([])).headline).toBe("A confirmed message lacks its effect");
 });
 

@@ -35,7 +35,7 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
       : harm === "fails-for-good"
         ? "After a failure, the retry of a valid request was refused"
         : "A request was refused although its operation took effect",
-  "effect-matches-answer": (_, { thing }) => `A response does not match the ${thing} in the database`,
+  "effect-matches-answer": (_, { thing }) => `A response does not match the stored ${thing}`,
   "one-downstream-operation": ofProvider,
   "no-blind-reexecution": ofProvider,
   "failure-is-refunded": ({ kind }) =>
@@ -107,7 +107,8 @@ function duplicated(_: ReportedViolation, { thing, effectCount, requests, otherT
   if (new Set(accepted.map(({ fingerprint }) => fingerprint)).size > 1)
     return `One key was accepted for two different ${pluralOf(thing)}`;
   if (isMessage) return `One message took effect ${oftenOf(effectCount)}`;
-  return `One ${thing} ${otherTable === undefined ? `was ${madeOf(thing)}` : "took effect"} ${oftenOf(effectCount)}`;
+  const hasRows = otherTable === undefined && effectCount > 1;
+  return `One ${thing} ${hasRows ? `was ${madeOf(thing)}` : "took effect"} ${oftenOf(effectCount)}`;
 }
 
 function unresolved({ kind, durationMs }: ReportedViolation, { thing, requests }: Story): string {
@@ -132,7 +133,10 @@ function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Stor
   const paid = charges?.filter(({ columns }) => columns["status"] !== "declined").length ?? 0;
   if (paid > 1) return `One ${thing} was ${chargedOf(thing)} ${timesOf(paid)}`;
   const made = calls?.filter(({ kind }) => kind === "charge") ?? [];
-  if (made.length < 2) return "The provider was called without a key";
+  if (made.length < 2)
+    return made[0]?.key === null
+      ? "The provider was called without a key"
+      : `The calls to the provider for one ${thing} were wrong`;
   if (made[0]?.result === "declined") return `A declined ${thing} was tried again`;
   return `The provider was called ${timesOf(made.length)} for one ${thing}`;
 }

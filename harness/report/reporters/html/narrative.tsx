@@ -92,7 +92,7 @@ function differenceOf(first: StoryRequest, other: StoryRequest, { isMessage, has
 }
 
 function duplicated(_: ReportedViolation, story: Story): string | null {
-  const { effectCount, requests, more, otherTable = "the database" } = story;
+  const { effectCount, requests, more, otherTable = "the stored data" } = story;
   if (effectCount < 2) return null;
   return `After ${counted(requests.length + more, "request")}, there are ${effectCount} ${pluralOf(storedOf(story))} in ${otherTable}`;
 }
@@ -101,7 +101,7 @@ function lost({ kind }: ReportedViolation, story: Story): string {
   const [thing, { effectCount }] = [storedOf(story), story];
   if (kind === "missing-charge") return "The provider has no charge for it";
   if (kind === "missing-call") return "A required call to a dependency never took effect";
-  return `The database has ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
+  return `The service stored ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
 }
 
 /** Both texts are the name of the total, a colon, and its value. */

@@ -77,7 +77,7 @@ function fromFigures({ kind, count, durationMs, expected }: ReportedViolation, t
   const isAtProvider = noun === "charge" || kind === "charge-without-effect";
   return {
     promised: `${found > due && due > 0 ? "at most " : ""}${countedText(due, shown)}`,
-    found: `${countedText(found, shown)} ${isAtProvider ? "at the provider" : "in the database"}`,
+    found: `${countedText(found, shown)}${isAtProvider ? " at the provider" : ""}`,
   };
 }
 
