@@ -24,6 +24,8 @@ const REASONS = {
   "start/files/idemproof_settings.py": "your settings, with a database of the run",
   "start/env/LISTEN_ADDRESS": "instead of the fixed port",
   "start/files/redis.cjs": "replaces the fixed address of Redis",
+  "start/files/rate-limit.cjs": "switches the rate limit off, because a run sends many requests",
+  "start/env/RATELIMIT_ENABLED": "a run sends many requests",
   "start/files/sitecustomize.py": "replaces the fixed address of Redis",
   "start/files/mysql-port.cjs": "replaces the usual port of MySQL",
   "start/files/postgres-port.cjs": "replaces the usual port of PostgreSQL",

@@ -39,10 +39,7 @@ export function hasFixedRedis(files: ProjectFiles, libraries: string): boolean {
 }
 
 /** Leads the connections to a fixed Redis to that of the run. */
-export const NODE_REDIS_HOOK = {
-  files: { "redis.cjs": NODE_REDIS },
-  env: { NODE_OPTIONS: "--require ${files}/redis.cjs" },
-};
+export const NODE_REDIS_FILES = { "redis.cjs": NODE_REDIS };
 
 /** Leads the connections to the usual port of a store to that of the run. */
 export function nodePortHook(store: string, usual: number): string {

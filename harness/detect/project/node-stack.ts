@@ -2,9 +2,10 @@
 
 import { parseJson } from "../../core/json.ts";
 import { isMap, ranked } from "../sample.ts";
-import { hasFixedRedis, NODE_REDIS_HOOK } from "./hooks.ts";
+import { hasFixedRedis, NODE_REDIS_FILES } from "./hooks.ts";
 import { isBuildStep, withoutSecrets } from "./package-scripts.ts";
 import type { ProjectFiles } from "./project-files.ts";
+import { rateLimitHook } from "./rate-limiters.ts";
 import { schemaScript } from "./sql-files.ts";
 import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
 
@@ -30,7 +31,7 @@ const OF_THE_DRIVER = Object.fromEntries(
 
 export function nodeStack(files: ProjectFiles): Stack | null {
   const manifest = parseJson(files.text("package.json"));
-  const { scripts: listed, main, dependencies, devDependencies, workspaces } = isMap(manifest) ? manifest : {};
+  const { scripts: listed, main, type, dependencies, devDependencies, workspaces } = isMap(manifest) ? manifest : {};
   const scripts = (isMap(listed) ? listed : {}) as Scripts;
   const packages = Object.keys(Object.assign({}, dependencies, devDependencies));
   const [, framework] = Object.entries(FRAMEWORKS).find(([name]) => packages.includes(name)) ?? [];
@@ -64,7 +65,12 @@ export function nodeStack(files: ProjectFiles): Stack | null {
   const hasPrismaSeed =
     prisma.length > 0 && /\bseed"?: *["']/.test(files.text("package.json") + files.text("prisma.config.ts"));
   const [, provider = ""] = /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(prisma.map(({ text }) => text).join()) ?? [];
-  const hook = hasFixedRedis(files, packages.join(" ")) ? NODE_REDIS_HOOK : null;
+  const limits = rateLimitHook(packages, type === "module");
+  const hooks = {
+    ...(hasFixedRedis(files, packages.join(" ")) && NODE_REDIS_FILES),
+    ...(limits !== null && { "rate-limit.cjs": limits }),
+  };
+  const preloads = Object.keys(hooks).map((name) => `--require \${files}/${name}`);
   return {
     title: `${framework ?? "Node.js"}${prisma.length > 0 ? " with Prisma" : ""}`,
     install: chained(
@@ -81,12 +87,12 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     ].filter((other) => other !== command && RUNS_FILE.test(other)),
     workers: workersOf(files, scripts, stepsOf),
     env: {
-      ...hook?.env,
+      ...(preloads.length > 0 && { NODE_OPTIONS: preloads.join(" ") }),
       // Prisma would look for a newer release.
       ...(prisma.length > 0 && { CHECKPOINT_DISABLE: "1" }),
       ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),
     },
-    ...(hook && { files: hook.files }),
+    ...(preloads.length > 0 && { files: hooks }),
     libraries:
       provider === ""
         ? JSON.stringify(manifest === undefined ? packagesAbove(files) : packages)

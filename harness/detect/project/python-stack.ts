@@ -76,6 +76,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     workers: celery ? { worker: local(`celery -A ${moduleOf(celery, root)} worker --concurrency 2`) } : {},
     env: {
       ...server.env,
+      ...(/slowapi/i.test(libraries) && { RATELIMIT_ENABLED: "false" }),
       // pipenv would let .env win over the variables of the run.
       ...(bin.startsWith("pipenv") && { PIPENV_DONT_LOAD_ENV: "1" }),
       ...(paths.length > 0 && { PYTHONPATH: paths.join(":") }),
