@@ -3,6 +3,7 @@
  * check, until it has seen the migration or the service use a store of the run.
  */
 import { statSync } from "node:fs";
+import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
@@ -10,6 +11,7 @@ import type { Given } from "../../detect/proposal/proposal.ts";
 import { readyRequest } from "../../detect/proposal/ready.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import type { EnvironmentOptions } from "../../environment/environment-options.ts";
+import { sandboxProblem } from "../../environment/sandbox/availability.ts";
 import { isDatabaseFile } from "../../environment/sandbox/database-file.ts";
 import { filesIn } from "../../environment/sandbox/project-search.ts";
 import { databasesIn } from "../../environment/store.ts";
@@ -43,7 +45,7 @@ const OR_SKIP =
 
 /** For all starts of one `init`. It passes at once after it has passed once. */
 export function databaseCheck(given: Given, { options, dialog, directory, isSqlUnlikely }: Setting): DatabaseCheck {
-  const { migrate, prepare, ready, compose } = mapIn(given.place, ["start"]);
+  const { migrate, prepare, ready, compose, env, sandbox } = mapIn(given.place, ["start"]);
   // A compose stack reaches only its own stores.
   let hasPassed = options.skipDatabaseCheck === true || compose !== undefined;
   return async (started) => {
@@ -57,6 +59,9 @@ export function databaseCheck(given: Given, { options, dialog, directory, isSqlU
     if (!hasPassed && isRunning && ready === undefined)
       await readyRequest(trafficTo(started.urls, signal), "/").catch(notReady);
     for (const ms of isRunning ? WAITS_MS : []) hasPassed ||= await sleep(ms, null, { signal }).then(isSeen);
+    // Many clients of Redis connect at their first command, and the sandbox keeps them from any other server.
+    const hasOnlyRedis = isSqlUnlikely && JSON.stringify(env ?? {}).includes("${redis") && sandbox === true;
+    hasPassed ||= isRunning && hasOnlyRedis && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
     if (hasPassed) return;
     const found = isRunning
       ? "init sent no request and ran no seed, because the service was not seen to use a database of the run"
@@ -74,7 +79,7 @@ export function databaseCheck(given: Given, { options, dialog, directory, isSqlU
   };
 }
 
-/** Redis is evidence only for a service without SQL. */
+/** Redis and plain files are evidence only for a service without SQL. */
 async function usesStore({ databases, names }: Started, isSqlUnlikely: boolean, signal: AbortSignal): Promise<boolean> {
   const all = databasesIn(STORES, databases);
   const sql = all.filter(({ store }) => store.sql !== undefined);
@@ -83,7 +88,9 @@ async function usesStore({ databases, names }: Started, isSqlUnlikely: boolean, 
   const inScratch = names["scratch"] === undefined ? [] : await filesIn(names["scratch"]);
   // The scratch folder may hold a copy of the project, with the times of its files.
   const isNew = (path: string) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= performance.timeOrigin;
-  return inScratch.some(({ path }) => isNew(path) && isDatabaseFile(path));
+  return inScratch.some(
+    ({ path }) => isNew(path) && (isDatabaseFile(path) || (isSqlUnlikely && !/log/i.test(basename(path)))),
+  );
 }
 
 /** The trial looks for a ready check again, with more hints. */

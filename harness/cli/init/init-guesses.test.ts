@@ -53,3 +53,48 @@ test("the next script follows a command without its file, but not one without a 
   expect(await missing("/shop/dist/server.js")).toMatchObject([{ command: "exec node src/server.js" }]);
   expect(await missing("express")).toEqual([]);
 });
+
+const built = (scripts: object) => ({
+  "package.json": JSON.stringify({
+    scripts: { ...SCRIPTS, build: "tsc", dev: "tsx watch src/server.ts", ...scripts },
+    dependencies: { express: "5", pg: "8", tsx: "4" },
+  }),
+  "src/db.js": 'exports.url = process.env.DATABASE_URL; run("create table")',
+  "db/schema.sql": "create table orders (id int);",
+});
+
+test("a build goes on after type errors, and then gives way to a script that runs the sources", async () => {
+  const download = "test -d node_modules || npm install --no-package-lock";
+  expect(await tries("start.install (…) ended with exit code 2:\na.ts(1,1): error TS2307", built({}))).toMatchObject([
+    { install: `${download} && (node_modules/.bin/tsc || test $? = 2)`, command: "exec node dist/server.js" },
+    { install: download, command: "exec node_modules/.bin/tsx src/server.ts" },
+  ]);
+});
+
+test("the files of an old build are not started after a build has failed", async () => {
+  expect(await tries("start.install (…) ended with exit code 1", built({ dev: "node dist/dev.js" }))).toEqual([]);
+});
+
+test("the next script follows a build that lacks a file of the project", async () => {
+  const text = "replica 0 ended:\nError: ENOENT: no such file or directory, open '/shop/dist/schema.sql'";
+  expect(await tries(text, built({}))).toMatchObject([{ command: "exec node_modules/.bin/tsx src/server.ts" }]);
+});
+
+test("the files of SQL follow a failed migration, and without any migration the seed waits for the service", async () => {
+  const [withFiles, without] = await tries("start.migrate (npm run migrate) ended with exit code 127", built({}));
+  expect(withFiles).toMatchObject({
+    migrate: expect.stringMatching(/^psql .* db\/schema.sql$/),
+    prepare: "npm run seed",
+  });
+  expect(without).toMatchObject({ seed: "npm run seed" });
+  expect(Object.keys(without ?? {})).not.toContain("prepare");
+  expect(await tries("start.migrate (./mine) ended", built({}), { migrate: "./mine" })).toEqual([]);
+});
+
+test("a service without a migration gets the files of SQL after a server error, and loses a seed that fails", async () => {
+  const files = built({ migrate: undefined });
+  expect(await tries("POST /orders: it got 500 Internal error", files)).toMatchObject([
+    { migrate: expect.stringContaining("db/schema.sql") },
+  ]);
+  expect((await tries("start.seed (npm run seed) ended", files)).map((start) => "seed" in start)).toEqual([false]);
+});

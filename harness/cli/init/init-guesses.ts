@@ -1,5 +1,8 @@
 /** Takes back a guess of `init` that has made a start fail: a variable, a step, or the command. */
 import { NO_HOST, upperName } from "../../detect/project/env-values.ts";
+import { BROKER } from "../../detect/project/kafka-broker.ts";
+import { sqlFilesCommand } from "../../detect/project/sql-files.ts";
+import { sqlKindOf } from "../../detect/project/stack.ts";
 import { isShownAddress, type Variable } from "../../detect/project/variables.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -17,12 +20,19 @@ export interface Retraction {
 const STEPS = [
   ["migrate", "without the migration", "Check that the service creates the same tables"],
   ["prepare", "without start.prepare", "Check that the service has the data that it needs"],
+  ["seed", "without start.seed", "Check that the service has the data that it needs"],
 ] as const;
-const NO_FILE = /cannot find module|no such file/i;
+const NO_FILE = /cannot find module|no such file|ERR_UNSUPPORTED_DIR_IMPORT/i;
+const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|^.*\bgot 500\b/;
+const COMPILER = /(?<=^|&& )(?:npx |node_modules\/\.bin\/)tsc(?: [^&|;]*[^&|; ])?(?= &&|$)/;
+const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma generate)?/;
 
 /** `text`: the message of the failure, with the last lines of the process. */
 export function retractions(text: string, given: Given, service: Service): readonly Retraction[] {
-  return [withoutVariables, withoutStep, withOtherCommands].flatMap((find) => find(text, given, service));
+  const finders = text.startsWith("start.install")
+    ? [withTypeErrors, withoutBuild]
+    : [withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
+  return finders.flatMap((find) => find(text, given, service));
 }
 
 /** Settings often have the name of their variable in small letters. */
@@ -51,33 +61,97 @@ function isShield({ name, value, replaces }: Variable, { hidden }: Service): boo
   return isInherited || value.includes("${") || (value.includes(NO_HOST) && !isShownAddress(upper));
 }
 
-/** A script may be out of use, because the service creates its tables or its data by itself. */
-function withoutStep(text: string, given: Given, { steps }: Service): readonly Retraction[] {
-  const [subject, title, advice] = STEPS.find(([name]) => text.startsWith(`start.${name}`)) ?? [];
-  if (subject === undefined || title === undefined || !isProposed(given, [subject], steps[subject])) return [];
-  const { [subject]: step, ...rest } = mapIn(given.place, ["start"]);
-  const isNeeded = subject === "migrate" && (rest["prepare"] !== undefined || String(step).includes("${scratch}"));
-  if (isNeeded || blockNotes(given).length > 0) return [];
+/** The compiler ends with 2 if it has found errors and has written its files. */
+function withTypeErrors(text: string, given: Given, { steps }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const install = String(start["install"]).replace(COMPILER, (tsc) => `(${tsc} || test $? = 2)`);
+  const isCompiled = /error TS\d+/.test(text) && /exit code 2\b/.test(text) && install !== start["install"];
+  if (!isCompiled || !isProposed(given, ["install"], steps["install"])) return [];
+  const note = "the project has type errors, so start.install goes on after them";
   return [
-    { subject, title, given: noted(given, rest, `\`${step}\` failed, so the file has no start.${subject}. ${advice}`) },
+    {
+      subject: "install",
+      title: "the build in spite of its type errors",
+      given: noted(given, { ...start, install }, note),
+    },
   ];
 }
 
-function withOtherCommands(text: string, given: Given, { steps, project }: Service): readonly Retraction[] {
-  const { command = "", otherCommands = [] } = project.stack ?? {};
+/** A team that always runs its sources does not notice a broken build. The files of an old build must not be tested. */
+function withoutBuild(_: string, given: Given, service: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
-  const whole = String(start["command"]);
+  const [install] = DOWNLOADS.exec(String(start["install"])) ?? [];
+  const isBuilt = install !== undefined && install !== start["install"] && start["beside"] === undefined;
+  if (!isBuilt || !isProposed(given, ["install"], service.steps["install"])) return [];
+  const unbuilt = { ...given, place: { ...given.place, start: { ...start, install } } };
+  return otherCommands(unbuilt, service, "the build failed")
+    .filter(({ title }) => /\.[cm]?ts\b/.test(title))
+    .map((one) => ({ ...one, subject: "install" }));
+}
+
+/** The tool of a migration may be missing, and a compose file may be all that runs the project's files of SQL. */
+function withSqlFiles(text: string, given: Given, { steps, project, title }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const kind = sqlKindOf(project.stack?.libraries ?? "");
+  const hasFailed = text.startsWith("start.migrate") && isProposed(given, ["migrate"], steps["migrate"]);
+  const isMissing = title !== undefined && start["migrate"] === undefined && NO_TABLE.test(text);
+  const migrate = hasFailed || isMissing ? sqlFilesCommand(project.files, kind) : undefined;
+  const isUsed = JSON.stringify(start["env"] ?? {}).includes(`\${${kind}`);
+  if (migrate === undefined || migrate === start["migrate"] || !isUsed || blockNotes(given).length > 0) return [];
+  const note = `${hasFailed ? `\`${start["migrate"]}\` failed` : "the service failed without a migration"}, so start.migrate runs the files of SQL`;
+  return [
+    { subject: "migrate", title: "the project's files of SQL", given: noted(given, { ...start, migrate }, note) },
+  ];
+}
+
+/** A script may be out of use, because the service creates its tables or its data by itself. */
+function withoutStep(text: string, given: Given, { steps }: Service): readonly Retraction[] {
+  const [subject, title, advice] = STEPS.find(([name]) => text.startsWith(`start.${name}`)) ?? [];
+  const isGuessed = (name: string): boolean =>
+    isProposed(given, [name], steps[name]) || (name === "seed" && isProposed(given, [name], steps["prepare"]));
+  if (subject === undefined || title === undefined || !isGuessed(subject)) return [];
+  const { [subject]: step, ...rest } = mapIn(given.place, ["start"]);
+  const { prepare, ...unprepared } = rest;
+  // Without a migration, the tables exist only after the service has started.
+  const isLate = subject === "migrate" && prepare !== undefined;
+  const mayMove = isProposed(given, ["prepare"], steps["prepare"]) && rest["seed"] === undefined;
+  const isNeeded = (isLate && !mayMove) || (subject === "migrate" && String(step).includes("${scratch}"));
+  const joinsBroker = subject === "seed" && mapIn(rest, ["beside"])[BROKER] !== undefined;
+  if (isNeeded || joinsBroker || blockNotes(given).length > 0) return [];
+  const start = isLate ? { ...unprepared, seed: prepare } : rest;
+  return [
+    {
+      subject,
+      title,
+      given: noted(given, start, `\`${step}\` failed, so the file has no start.${subject}. ${advice}`),
+    },
+  ];
+}
+
+/** A build may lack the file of the command, a file that the compiler does not copy, or a path behind an alias. */
+function withOtherCommands(text: string, given: Given, service: Service): readonly Retraction[] {
+  const { command = "" } = service.project.stack ?? {};
   const paths = command.split(" ").filter((word) => /\w[./]\w/.test(word));
   const lines = text.split("\n").filter((line) => NO_FILE.test(line));
   const missing = paths.find((path) => lines.some((line) => line.includes(path.replace(/^\.\//, ""))));
-  if (missing === undefined || !isProposed(given, ["command"], steps["command"]) || !whole.includes(command)) return [];
-  return otherCommands.map((other) => ({
+  if (missing !== undefined) return otherCommands(given, service, `\`${command}\` found no ${missing}`);
+  const isOwnFile = lines.some((line) => /'(\.{0,2}|[@~]|src)\/(?!.*node_modules)/.test(line));
+  const isOfReplica = isOwnFile && !text.startsWith("start.");
+  return isOfReplica ? otherCommands(given, service, `\`${command}\` did not find a file of the project`) : [];
+}
+
+function otherCommands(given: Given, { steps, project }: Service, why: string): readonly Retraction[] {
+  const { command = "", otherCommands: others = [] } = project.stack ?? {};
+  const start = mapIn(given.place, ["start"]);
+  const whole = String(start["command"]);
+  if (!isProposed(given, ["command"], steps["command"]) || !whole.includes(command)) return [];
+  return others.map((other) => ({
     subject: "command",
     title: `\`${other}\``,
     given: noted(
       given,
       { ...start, command: whole.replace(command, () => other) },
-      `\`${command}\` found no ${missing}, so start.command is another script of the project`,
+      `${why}, so start.command is another script of the project`,
     ),
   }));
 }

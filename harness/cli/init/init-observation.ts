@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { Failure } from "../../core/fail.ts";
 import { askedHeaders, askedVariables } from "../../detect/project/asked-for.ts";
 import { dependenciesIn, STRIPE_BY_HOST } from "../../detect/project/dependencies.ts";
+import { ownTokens } from "../../detect/project/own-token.ts";
 import { portMoves, provenMove } from "../../detect/project/port-moves.ts";
 import { hasStripeKey } from "../../detect/project/variables.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
@@ -61,7 +62,8 @@ export async function withObservation<Result>(
     process.stderr.write(
       `${open.lead.subject === PORT ? "the service does not listen on its ${port}" : "that failed"}, so init tries ${next.title}\n`,
     );
-    given = { ...next.given, isInstalled: true };
+    const [before, after] = [open.base, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
+    given = { ...next.given, isInstalled: before === after };
   }
 }
 
@@ -70,7 +72,8 @@ function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
   const start = mapIn(given.place, ["start"]);
   const [, cause = failure] = causesOf(failure);
   const text = cause.message.replace(/\nlikely fix: .*/, "");
-  if ("compose" in start || text.startsWith("start.install")) return null;
+  if ("compose" in start) return null;
+  if (text.startsWith("start.install")) return guessLead(cause, text, given, service);
   const port = otherPortOf(failure) ?? (cause.service?.replica === 0 ? takenPortIn(text) : undefined);
   if (port !== undefined) {
     const moves = portMoves(start, port, project.files);
@@ -80,11 +83,14 @@ function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
   }
   const [, status, refusal = ""] = /\bgot ([45]\d\d) (.*), expected a 2xx/.exec(text) ?? [];
   const headers = status?.startsWith("4") ? askedHeaders(refusal) : [];
-  const [header] = headers[0] ?? [];
+  const wantsToken = status === "401" || (status === "403" && /token/i.test(refusal));
+  const header = headers[0]?.[0] ?? (wantsToken ? "authorization" : undefined);
   // The user's own value must not be replaced.
   if (header !== undefined && !JSON.stringify([given.caller, given.own]).toLowerCase().includes(`"${header}"`)) {
-    const withValue = (value: string) => ({ ...given, headers: { ...given.headers, [header]: value } });
-    const changes = headers.map(([, value]) => ({ title: `the header ${header}`, given: withValue(value) }));
+    const changes = [
+      ...(header === "authorization" ? withOwnTokens(given, service) : []),
+      ...headers.map(([, value]) => ({ title: `the header ${header}`, given: withHeader(given, header, value) })),
+    ];
     return {
       subject: header,
       changes,
@@ -102,15 +108,37 @@ function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
     const change = changed(given, names, { ...start, env: { ...env, ...more } }, "the service asked for it");
     return { subject: names, changes: [hasStripeKey(variables) ? withStripe(change) : change] };
   }
+  return guessLead(cause, text, given, service);
+}
+
+function guessLead(cause: Failure, text: string, given: Given, service: Service): Lead | null {
+  const env = mapIn(given.place, ["start", "env"]);
   const changes = retractions(text, given, service);
   const subject = changes[0]?.subject;
   if (subject === undefined) return null;
   // The service may need the variable, or may have named it by chance.
   const isUnsolved = (next: Failure) =>
     causesOf(next).some(
-      ({ message }) => message === cause.message || (subject in env && namesVariable(message, subject)),
+      ({ message }) =>
+        message === cause.message ||
+        message.startsWith(`start.${subject} `) ||
+        (subject in env && namesVariable(message, subject)),
     );
   return { subject: `guessed ${subject}`, changes, isUnsolved };
+}
+
+function withHeader(given: Given, name: string, value: string): Given {
+  return { ...given, headers: { ...given.headers, [name]: value } };
+}
+
+function withOwnTokens(given: Given, { project, variables }: Service): readonly Change[] {
+  const start = mapIn(given.place, ["start"]);
+  const before = mapIn(start, ["env"]);
+  return ownTokens(project, before, variables).map(({ env, authorization }) => {
+    const title = "a token that it signs with the test secret";
+    const signing = changed(given, title, { ...start, env: { ...before, ...env } }, "signs the token of the caller");
+    return { title, given: withHeader(signing.given, "authorization", authorization) };
+  });
 }
 
 function causesOf(error: unknown): readonly Failure[] {

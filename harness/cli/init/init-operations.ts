@@ -69,7 +69,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
   const drafted = { ...proposal, operations };
   const ran =
-    found.seesEffects && hasKeys
+    (found.seesEffects || hasRedis(found.given)) && hasKeys
       ? await shortRun(textOf(drafted), {
           directory: dirname(resolve(output.path)),
           requestsMax: requestsMax - found.requests,
@@ -129,11 +129,15 @@ async function withCredentials(trial: Trial, source: InitSource, session: Sessio
 
 function effectsNotes({ given, seesEffects }: Findings, { effects }: Proposal): readonly string[] {
   if (given.own?.["effects"] !== undefined) return [];
+  if (!seesEffects && hasRedis(given) && effects?.isOff !== false) return [ONLY_REDIS];
   if (effects === undefined) return ["effects: a run watches the tables, and needs no query"];
   if (!effects.isOff) return [`effects: ${effects.seen}`];
-  if (!seesEffects && JSON.stringify(given.place).includes("${redis")) return [ONLY_REDIS];
   const isUndecided = !seesEffects && valueIn(given.own, ["tables", "undecided"]) !== "warn";
   return [`no effects: ${effects.seen}`, ...(isUndecided ? [RESPONSES_ONLY] : [])];
+}
+
+function hasRedis({ place }: Findings["given"]): boolean {
+  return JSON.stringify(place).includes("${redis");
 }
 
 function untried({ given, candidates }: Trial): Findings {

@@ -11,7 +11,7 @@ import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "./init-options.ts";
 import { type Service, textsIn } from "./init-project.ts";
 
-/** The user's own variables and files are left out, because they may hold secrets. */
+/** The user's own values and files are left out, because they may hold secrets. */
 export function planText(
   given: Given,
   { title, notes, project }: Service,
@@ -23,7 +23,10 @@ export function planText(
     ...Object.keys(mapIn(given.own, ["start", "env"])),
     ...(options.env ?? []).map((one) => one.split("=")[0]),
   ];
-  const env = Object.entries(mapIn(given.place, ["start", "env"])).filter(([name]) => !own.includes(name));
+  const env = Object.entries(mapIn(given.place, ["start", "env"])).map(([name, value]) => [
+    name,
+    own.includes(name) ? "(your value)" : value,
+  ]);
   const dependencies = Object.entries(mapIn(given.place, ["dependencies"])).filter(
     ([, one]) => !("forward" in mapIn(one, [])),
   );

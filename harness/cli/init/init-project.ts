@@ -15,8 +15,9 @@ import {
   startOf,
 } from "../../detect/project/project.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
+import { readVariables } from "../../detect/project/read-variables.ts";
 import { sqlKindOf } from "../../detect/project/stack.ts";
-import { hasStripeKey } from "../../detect/project/variables.ts";
+import { hasStripeKey, type Variable, variablesFor } from "../../detect/project/variables.ts";
 import type { Written } from "../../detect/sample.ts";
 import { engine } from "../../environment/testcontainers.ts";
 import { mapIn } from "../../target-file/file-value.ts";
@@ -58,7 +59,9 @@ export async function serviceOf(
     /^# (FIX: .*(sandbox|a database of)|the sandbox blocked|the service tried to)/m.test(partial?.text ?? "")
       ? project.stack
       : null;
-  const { variables } = stack === null ? guard : startOf(project, stack, envFiles);
+  const ofRedis = own === null ? redisVariables(project, guard, options) : [];
+  const { variables } =
+    stack === null ? { variables: [...guard.variables, ...ofRedis] } : startOf(project, stack, envFiles);
   return {
     ...guard,
     variables,
@@ -67,6 +70,14 @@ export async function serviceOf(
     workers: [],
     notes: [],
   };
+}
+
+/** A client of Redis waits for its usual server without an end, and says little. */
+function redisVariables({ files, stack }: Project, guard: ProjectStart, options: InitOptions): readonly Variable[] {
+  if (JSON.stringify([options.start, options.env]).includes("${redis")) return [];
+  return variablesFor(readVariables(files), [], stack ?? { libraries: "" }, false).filter(
+    ({ name, value }) => value.includes("${redis") && !guard.variables.some((one) => one.name === name),
+  );
 }
 
 const NOTHING = { variables: [], usesStripe: false, hidden: [] };

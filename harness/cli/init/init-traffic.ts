@@ -28,6 +28,7 @@ import type { GivenTraffic } from "./init-given-traffic.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import { rateLimitOf } from "./init-rate-limit.ts";
 import { record } from "./init-record.ts";
+import { NONE_WORKED } from "./init-second-source.ts";
 import { withStart } from "./init-trial.ts";
 
 /** The terminal names this many of the requests that were left out. */
@@ -112,7 +113,7 @@ function sourceOf(
   const [first] = unfinished;
   const none =
     first !== undefined
-      ? oneLine(`no recorded request worked. ${first.line}: ${first.reason}`)
+      ? oneLine(`${NONE_WORKED}. ${first.line}: ${first.reason}`)
       : choices.requests.length > 0
         ? "--request: found no such request in the traffic, expected one that was recorded and takes a key"
         : "found no recorded request that could need a key, expected a POST or a PATCH beside the login: record one";

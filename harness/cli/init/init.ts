@@ -22,7 +22,6 @@ import { type DatabaseCheck, databaseCheck } from "./init-database-check.ts";
 import { initDeliveries, initFoundWebhooks } from "./init-deliveries.ts";
 import { Dialog } from "./init-dialog.ts";
 import { withWebhooksApart } from "./init-found-webhooks.ts";
-import { withObservation } from "./init-observation.ts";
 import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
 import { checkOrigin, isVacant } from "./init-origin.ts";
@@ -30,6 +29,7 @@ import { Output } from "./init-output.ts";
 import { placeOf } from "./init-place.ts";
 import { type Service, serviceOf } from "./init-project.ts";
 import { repositoryNotes } from "./init-repository.ts";
+import { withSecondSource } from "./init-second-source.ts";
 import { foundSource, initSource, webhookRoute } from "./init-source.ts";
 import { NOTHING_SEEN, type Summary, summaryText } from "./init-summary.ts";
 import { withStart } from "./init-trial.ts";
@@ -114,12 +114,13 @@ async function init(words: Arguments, service: Service | null, session: Session)
   const files = service?.project.files ?? new ProjectFiles(".");
   const isSqlUnlikely = isPostgresAssumed && sqlKindOf(service?.project.stack?.libraries ?? "") === null;
   const check = databaseCheck(given, { options, dialog, directory: files.directory, isSqlUnlikely });
-  const started = { words, drafted, asked: isAsked ? asked : null, files, check, isTried, isPostgresAssumed };
-  const attempt = (one: Given) =>
-    payloads.length > 0
-      ? initDeliveries(one, payloads, route, { ...session, files, check, isTried })
-      : initRequests(one, { ...started, notes: [...notes, ...(one.notes ?? [])] }, session);
-  return service === null ? attempt(given) : withObservation(given, service, output, attempt);
+  const started = { drafted, files, check, isTried, isPostgresAssumed };
+  const attempt = (one: Given, from: Arguments) => {
+    if (payloads.length > 0) return initDeliveries(one, payloads, route, { ...session, files, check, isTried });
+    const source = { words: from, asked: isAsked && from === words ? asked : null };
+    return initRequests(one, { ...started, ...source, notes: [...notes, ...(one.notes ?? [])] }, session);
+  };
+  return service === null ? attempt(given, words) : withSecondSource(given, words, { ...session, service }, attempt);
 }
 
 interface Started {

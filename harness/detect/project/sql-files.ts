@@ -20,7 +20,12 @@ const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use )";
 const WHOLE_DATABASE = "^ *(create|drop) database";
 
 export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
-  if ((kind !== "postgres" && kind !== "mysql") || files.find(RUNS_THEM)) return undefined;
+  return files.find(RUNS_THEM) ? undefined : sqlFilesCommand(files, kind);
+}
+
+/** Also for a project whose code seems to run them. */
+export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): string | undefined {
+  if (kind !== "postgres" && kind !== "mysql") return undefined;
   const all = files.paths
     .filter((path) => /^[\w/.-]+\.sql$/.test(path) && !/down\.sql$|rollback|drop|reset|(^|\/)quer/i.test(path))
     .sort(new Intl.Collator("en", { numeric: true }).compare);
@@ -29,7 +34,10 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
   const [first] = ranked(creating, (path) => Number(!/migrat/.test(path)));
   if (first === undefined) return undefined;
   const isSeed = (path: string): boolean => /seed/i.test(path) && !creating.includes(path) && !/migrat/.test(path);
-  const schema = all.filter((path) => dirname(path) === dirname(first) && !isSeed(path));
+  // Some tools give each migration a folder, with the same name of the file in each.
+  const hasFolders = /(^|\/)\d[^/]*\/[^/]+$/.test(first);
+  const placeOf = (path: string): string => (hasFolders ? dirname(dirname(path)) + basename(path) : dirname(path));
+  const schema = all.filter((path) => placeOf(path) === placeOf(first) && !isSeed(path));
   const steps = [...schema, ...all.filter(isSeed)];
   const has = (pattern: RegExp): boolean => steps.some((path) => pattern.test(files.text(path)));
   const rules = [
@@ -40,7 +48,7 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
   const reader = `awk 'FNR == 1 { up = 1; print ";" } ${rules}up'`;
   // A pattern also takes the migrations that are added later.
   const pattern = `${dirname(first)}/*${first.endsWith(".up.sql") ? ".up" : ""}.sql`;
-  const isSorted = schema.length > 1 && [...schema].sort().join() === schema.join();
+  const isSorted = !hasFolders && schema.length > 1 && [...schema].sort().join() === schema.join();
   const matched = files.paths.filter(
     (path) => dirname(path) === dirname(first) && path.endsWith(pattern.replace(/.*\*/, "")),
   );

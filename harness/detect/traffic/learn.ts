@@ -71,7 +71,10 @@ export async function learnTraffic(
     writes.filter((one) => !needless.includes(one) && (hasKey(one) || !isAboutAccount(one.request))),
     (one) => 1000 * Number(!hasKey(one)) + 100 * Number("reason" in one) + rankOf(described(one.recorded.request)),
   );
-  const open = offered.filter((one) => !("reason" in one) || one.lacks === "data");
+  const likely = offered.filter((one) => !("reason" in one) || one.lacks === "data");
+  // A variable without a value has got a made-up id, for which a seed can create the row.
+  const unfilled = offered.filter((one) => hasKey(one) && replay.refused.get(one.recorded)?.lacks === "value");
+  const open = likely.some(hasKey) ? likely : [...unfilled, ...likely];
   const place = open[0] && placeInWords(plainOf(open[0]).key);
   const chosen = open.filter((one) => !hasKey(one) || placeInWords(plainOf(one).key) === place).slice(0, TRIED_MAX);
   const chains = new Map<Linked, Chain>();

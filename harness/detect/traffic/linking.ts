@@ -4,6 +4,7 @@ import { parseJson } from "../../core/json.ts";
 import { mapOf } from "../../environment/openapi/document.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
 import { isKeyField, isKeyHeader } from "../key-place.ts";
+import { TEST_USER_ID } from "../project/own-token.ts";
 import type { Sample } from "../sample.ts";
 import { type Base, rebased } from "./base-path.ts";
 import { isId, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
@@ -152,6 +153,8 @@ function madeUp(variable: string, about: string): string {
   const hex = hash("sha256", variable, "hex");
   if (/mail/i.test(about)) return `test${hex.slice(0, 6)}@example.com`;
   if (/amount|price|quantity/i.test(about)) return "1";
+  // The user of the token that `init` may sign.
+  if (/^user[_-]?id$/i.test(variable)) return TEST_USER_ID;
   if (!isId(variable)) return `test${hex.slice(0, 6)}`;
   return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-8$4-$5");
 }

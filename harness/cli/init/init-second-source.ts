@@ -1,0 +1,73 @@
+/** A collection or a curl line is often older than its service. If none of its requests works, `init` tries another way. */
+import { readFile } from "node:fs/promises";
+import { Failure } from "../../core/fail.ts";
+import { isCurl } from "../../detect/curl/words.ts";
+import { curlRequest } from "../../detect/curl-request.ts";
+import { problemsOf } from "../../detect/proposal/left-out.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
+import { recorded } from "../../detect/traffic/recorded.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { Arguments } from "./init-arguments.ts";
+import { withObservation } from "./init-observation.ts";
+import type { InitOptions } from "./init-options.ts";
+import type { Output } from "./init-output.ts";
+import type { Service } from "./init-project.ts";
+
+export const NONE_WORKED = "no recorded request worked";
+
+interface Source {
+  readonly title: string;
+  readonly words: Arguments;
+}
+
+interface Session {
+  readonly service: Service;
+  readonly options: InitOptions;
+  readonly output: Output;
+}
+
+/** If the second source fails too, the failure and the draft are those of the first. */
+export async function withSecondSource<Result>(
+  first: Given,
+  words: Arguments,
+  { service, options, output }: Session,
+  attempt: (given: Given, words: Arguments) => Promise<Result>,
+): Promise<Result> {
+  const starts = new Map<unknown, Given>();
+  try {
+    return await withObservation(first, service, output, (given) =>
+      attempt(given, words).catch((error: unknown) => {
+        starts.set(error, given);
+        throw error;
+      }),
+    );
+  } catch (failure) {
+    const source = failure instanceof Failure ? secondSource(failure, words, options) : null;
+    if (!(failure instanceof Failure) || source === null) throw failure;
+    const draft = await readFile(output.path, "utf8");
+    const note = withoutEnvironment(`${failure.message.split("\n")[0]}. So init ${source.title}`);
+    process.stderr.write(`${note}\n`);
+    const base = starts.get(failure) ?? first;
+    const given = { ...base, caller: { headers: {} }, isInstalled: true, notes: [...(base.notes ?? []), note] };
+    return withObservation(given, service, output, (one) => attempt(one, source.words)).catch(async (error) => {
+      if (!(error instanceof Failure)) throw error;
+      await output.save(draft);
+      throw failure;
+    });
+  }
+}
+
+function secondSource(failure: Failure, words: Arguments, { request, body, record }: InitOptions): Source | null {
+  const [cause = ""] = failure.message.split("\n");
+  const isRefused = problemsOf(failure).length > 0 || cause.startsWith(NONE_WORKED);
+  const isChosen = words.partial !== null || request !== undefined || body !== undefined || record;
+  // Another start would only wait for the rate limit again.
+  if (!isRefused || isChosen || /\b429\b/.test(cause)) return null;
+  if (words.traffic !== null)
+    return { title: "asks the service for its operations", words: { ...words, traffic: null } };
+  if (!isCurl(words.words[0] ?? "") || !/\bgot 40[134]\b/.test(cause)) return null;
+  // A replay signs up a user for a stale token, and finds the beginning of a path that a README leaves out.
+  const { method, path, headers, body: text } = curlRequest(words.words).sample;
+  const requests = [recorded({ method, url: path, headers: Object.entries(headers), body: text })];
+  return { title: "replays it like a recording", words: { ...words, words: [], traffic: { saved: { requests } } } };
+}
