@@ -7,6 +7,7 @@ import type { Watch } from "../environment/process/supervision.ts";
 import { hasLongLease, isRetryInTime } from "../model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
 import { RETRY_MS } from "../model/run/tolerances.ts";
+import { meantStatus } from "../model/target/inner-error.ts";
 import type { Attempt, Outcome } from "../model/target/operation.ts";
 import { wavesOf } from "../plan/sizes.ts";
 import { FaultRunner } from "./faults/fault-runner.ts";
@@ -346,7 +347,7 @@ class Runner {
 }
 
 function isFailure(outcome: Outcome): boolean {
-  if (outcome.kind === "responded") return outcome.status >= 500;
+  if (outcome.kind === "responded") return meantStatus(outcome) >= 500;
   return outcome.kind === "refused" || outcome.reason === "reset";
 }
 

@@ -1,5 +1,6 @@
 /** Callers whose credentials stopped working during the run, such as a token that expired. */
 import type { History } from "../../model/run/history.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { isConflict, isMismatch, isServerError } from "./responses.ts";
 
@@ -10,7 +11,9 @@ export function credentialsLostAt(history: History): { readonly caller: string; 
     const { attempt, outcome, invokedAt } = recorded;
     if (outcome.kind !== "responded" || isServerError(recorded)) continue;
     const isRefused =
-      outcome.status === 401 && !isConflict(history.contract, recorded) && !isMismatch(history.contract, recorded);
+      meantStatus(outcome) === 401 &&
+      !isConflict(history.contract, recorded) &&
+      !isMismatch(history.contract, recorded);
     if (!isRefused) lostAt.delete(attempt.caller);
     else if (!lostAt.has(attempt.caller)) lostAt.set(attempt.caller, invokedAt);
   }

@@ -1,6 +1,7 @@
 /** The owner of a key, and the attempts that were sent after its response. */
 
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { refusesExpiredSignature } from "./expired-signature.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "./explanation.ts";
 import { ownerOf } from "./key-group.ts";
@@ -54,7 +55,7 @@ export function isAboutItsKey(history: History, recorded: Recorded): recorded is
   const { outcome } = recorded;
   return (
     outcome.kind === "responded" &&
-    outcome.status < 500 &&
+    meantStatus(outcome) < 500 &&
     explanationOf(history, recorded, ABOUT_THE_CALLER) === null &&
     !refusesExpiredSignature(history, recorded)
   );

@@ -5,6 +5,7 @@
 
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { keyIdentity, requestOf, separatesEverything, surelyOneKey } from "./key-scope.ts";
 import { oncePerHistory } from "./once.ts";
 import { refusesOtherPayloads, takesOnePayload } from "./other-payload.ts";
@@ -105,5 +106,5 @@ function requestsOf(contract: Contract, operations: readonly OperationRecord[]):
 }
 
 function isRefused({ outcome }: Recorded): boolean {
-  return outcome.kind === "responded" && outcome.status >= 400 && outcome.status < 500;
+  return outcome.kind === "responded" && meantStatus(outcome) >= 400 && meantStatus(outcome) < 500;
 }

@@ -8,6 +8,7 @@ import type { EndpointFacts } from "../../model/run/event.ts";
 import type { History, KeyGroup, Recorded } from "../../model/run/history.ts";
 import { RETENTION_END_SHARE, UNANSWERED_WORK_MS } from "../../model/run/tolerances.ts";
 import { type Contract, matchesAny, matchesPromise } from "../../model/target/contract.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { type Meaning, meaningOf } from "../../model/target/meaning.ts";
 import { describe, type Responded } from "../../model/target/operation.ts";
 
@@ -59,7 +60,7 @@ export function isMismatch(contract: Contract, recorded: Recorded): recorded is 
 }
 
 export function isServerError(recorded: Recorded): recorded is RecordedResponse {
-  return hasResponse(recorded) && recorded.outcome.status >= 500;
+  return hasResponse(recorded) && meantStatus(recorded.outcome) >= 500;
 }
 
 /** Is this the promised response to a malformed or missing key? It is a refusal, whatever its status. */
@@ -80,14 +81,14 @@ const TURNED_AWAY: readonly number[] = [401, 429, 502, 503, 504];
 
 /** Was it refused before its key was checked? */
 export function isTurnedAway(recorded: Recorded): recorded is RecordedResponse {
-  return hasResponse(recorded) && TURNED_AWAY.includes(recorded.outcome.status);
+  return hasResponse(recorded) && TURNED_AWAY.includes(meantStatus(recorded.outcome));
 }
 
 /** Was it refused, either by its status or by an error body with a success status? */
 export function isRejected(history: History, recorded: Recorded): recorded is RecordedResponse {
   const hasSucceeded: boolean = isSuccess(history, recorded);
   if (!hasResponse(recorded) || hasSucceeded) return false;
-  const { status } = recorded.outcome;
+  const status = meantStatus(recorded.outcome);
   if (status >= 400) return status < 500;
   const { conflict, mismatch, refused } = meaningIn(history, recorded);
   return conflict || mismatch || refused;

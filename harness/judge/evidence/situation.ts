@@ -6,6 +6,7 @@
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { Situation } from "../../model/target/harm.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 
 const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
   "kill-replica": "after-crash",
@@ -57,7 +58,7 @@ function liesBetween({ from, until, replica, operation }: FaultWindow, attempts:
 }
 
 function hasFailed({ attempt, outcome }: Recorded): boolean {
-  return attempt.condition === "fails" || (outcome.kind === "responded" && outcome.status >= 500);
+  return attempt.condition === "fails" || (outcome.kind === "responded" && meantStatus(outcome) >= 500);
 }
 
 function overlap(one: Recorded, other: Recorded): boolean {

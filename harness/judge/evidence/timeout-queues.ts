@@ -1,6 +1,7 @@
 /** While the queue of a service is longer than the timeout, all requests time out, and no response shows how slow it is. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { SLOW_PERIOD_MS } from "../../model/run/tolerances.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { likelyEffectCounter } from "./effect-counts.ts";
 import { isTimeout } from "./errors.ts";
@@ -40,7 +41,7 @@ function hasDrained(history: History, timeouts: readonly Recorded[], until: Micr
   if (new Set(timeouts.map(({ attempt }) => attempt.operation)).size < 2) return false;
   if (haveTakenEffect(history, timeouts)) return true;
   const isSoonAfter = ({ invokedAt }: Recorded) => invokedAt >= until && invokedAt < until + SLOW_PERIOD_MS * 1000;
-  const isServed = ({ outcome }: Recorded) => outcome.kind === "responded" && outcome.status < 500;
+  const isServed = ({ outcome }: Recorded) => outcome.kind === "responded" && meantStatus(outcome) < 500;
   const served = environment.flatMap(({ attempts }) => attempts.filter(isSoonAfter).filter(isServed));
   const replicas = new Set(served.map(({ attempt }) => attempt.replica));
   return timeouts.every(({ attempt }) => replicas.has(attempt.replica));

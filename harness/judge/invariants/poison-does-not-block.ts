@@ -3,6 +3,7 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { isPoison } from "../../model/target/delivery.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe } from "../../model/target/operation.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
 import { isSuccess, name } from "../evidence/responses.ts";
@@ -38,7 +39,7 @@ export const poisonDoesNotBlock = {
 function isExcused(history: History, recorded: Recorded): boolean {
   if (explanationOf(history, recorded, ACCEPTED) !== null) return true;
   // The run ended while a consumer had the message. If the failing messages were finished, this one may only be late.
-  const isDone = ({ outcome }: Recorded): boolean => outcome.kind === "responded" && outcome.status < 500;
+  const isDone = ({ outcome }: Recorded): boolean => outcome.kind === "responded" && meantStatus(outcome) < 500;
   return !Number.isFinite(recorded.completedAt) && history.attempts.filter(isPoison).every(isDone);
 }
 

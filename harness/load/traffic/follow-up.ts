@@ -1,4 +1,6 @@
 /** A message that follows the request of an operation. What its handler writes belongs to that operation. */
+
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 
 export interface FollowUp {
@@ -26,5 +28,5 @@ export function isAcknowledged({ caller }: FollowUp, outcome: Outcome): boolean 
 
 /** A request may rightly be refused, for example because the order is paid already. */
 export function isRefusal({ caller }: FollowUp, outcome: Outcome): outcome is Responded {
-  return caller !== null && outcome.kind === "responded" && outcome.status < 500 && outcome.status !== 429;
+  return caller !== null && outcome.kind === "responded" && meantStatus(outcome) < 500 && meantStatus(outcome) !== 429;
 }

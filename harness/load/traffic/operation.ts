@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Attempt, Headers, Micros, Outcome } from "../../model/target/operation.ts";
 import { redacted, redactedOutcome } from "../../model/target/secrets.ts";
 import { announceObject } from "../../runner/sending/call-owners.ts";
@@ -207,7 +208,7 @@ export class Operation {
     if (this.step !== null && result !== "aborted") {
       const isError = result === "shed" || result === "failed" || (result === "refused" && kind !== "mismatch");
       meter.countRequest(this.step, name, at, latency, isError, result === "shed");
-      if (outcome.kind === "responded" ? outcome.status >= 500 : outcome.kind !== "refused") meter.uncertain += 1;
+      if (outcome.kind === "responded" ? meantStatus(outcome) >= 500 : outcome.kind !== "refused") meter.uncertain += 1;
       if (outcome.kind === "refused") meter.noteRefusal(outcome.reason);
     }
     if (result === "success" && kind !== "mismatch" && !this.hasSucceeded) {

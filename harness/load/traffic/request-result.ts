@@ -2,6 +2,7 @@
 
 import { isToldToWait } from "../../model/run/retry-policy.ts";
 import { isShed } from "../../model/run/shed-load.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { readMeaning } from "../../model/target/meaning.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { contractOf, type Target } from "../../model/target/target.ts";
@@ -28,6 +29,6 @@ export function resultOf(target: Target, name: string, outcome: Outcome, isAlone
     if (isToldToWait(contract, outcome) && isPromised && !isAlone) return "conflict";
   } else if (outcome.reason === "aborted") return "aborted";
   if (isShed(outcome)) return "shed";
-  const isFinal = outcome.kind === "responded" && outcome.status < 500 && !isToldToWait(contract, outcome);
+  const isFinal = outcome.kind === "responded" && meantStatus(outcome) < 500 && !isToldToWait(contract, outcome);
   return isFinal ? "refused" : "failed";
 }

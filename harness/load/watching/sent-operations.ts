@@ -5,6 +5,7 @@
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import type { Event, SentFollowUp } from "../../model/run/event.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { windowOf } from "../traffic/markers.ts";
 import { historyOfWindow } from "../traffic/windows.ts";
@@ -186,7 +187,7 @@ export class SentOperations {
     if (attempt === undefined || operation === undefined) return;
     open.delete(attemptId);
     operation.open -= 1;
-    operation.isInterrupted ||= outcome.kind === "responded" ? outcome.status >= 500 : outcome.kind !== "refused";
+    operation.isInterrupted ||= outcome.kind === "responded" ? meantStatus(outcome) >= 500 : outcome.kind !== "refused";
     if (operation.open === 0 && !operation.isInterrupted) operation.until = at;
     for (const listener of this.#listeners) listener.note(attempt, outcome);
   }

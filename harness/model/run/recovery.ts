@@ -1,6 +1,8 @@
 /**
  * When a replica counts as recovered after the faults of a scenario. The runner and the judge follow the same rules.
  */
+
+import { meantStatus } from "../target/inner-error.ts";
 import type { Micros, Outcome } from "../target/operation.ts";
 import { RECOVERY_MS } from "./tolerances.ts";
 
@@ -40,5 +42,5 @@ export function lateFailures<Failed extends Probe>(
 
 /** A rate limit and a login say nothing about the health of a replica. */
 export function isAboutTheCaller({ outcome }: Probe): boolean {
-  return outcome.kind === "responded" && [401, 403, 429].includes(outcome.status);
+  return outcome.kind === "responded" && [401, 403, 429].includes(meantStatus(outcome));
 }

@@ -3,7 +3,8 @@
  * the wait. The runner follows these rules, and the judge checks the target against them.
  */
 
-import { type Contract, isStillProcessing, matchesAny, matchesPromise } from "../target/contract.ts";
+import { type Contract, isStillProcessing, matchesAny, matchesByCode, matchesPromise } from "../target/contract.ts";
+import { meantStatus } from "../target/inner-error.ts";
 import type { Micros, Outcome } from "../target/operation.ts";
 import { saysInProgress, USUAL_CONFLICTS } from "../target/retry-signal.ts";
 import type { Recorded } from "./history.ts";
@@ -71,7 +72,7 @@ export function wasItsOwnTurn(
 
 /** Does the response end the waiting? */
 export function isFinal(contract: Contract, outcome: Outcome): boolean {
-  const isResponse = outcome.kind === "responded" && outcome.status < 500;
+  const isResponse = outcome.kind === "responded" && meantStatus(outcome) < 500;
   return isResponse && !isToldToWait(contract, outcome) && !isThrottled(outcome);
 }
 
@@ -81,7 +82,9 @@ const THROTTLING: readonly number[] = [429, 503];
 /** With `Retry-After` these say "wait". That is not a final response. */
 export function isThrottled(outcome: Outcome): boolean {
   return (
-    outcome.kind === "responded" && THROTTLING.includes(outcome.status) && outcome.headers["retry-after"] !== undefined
+    outcome.kind === "responded" &&
+    THROTTLING.includes(meantStatus(outcome)) &&
+    outcome.headers["retry-after"] !== undefined
   );
 }
 
@@ -100,9 +103,11 @@ export function isToldToWait(contract: Contract, outcome: Outcome): boolean {
   if (matchesAny(contract.failuresByDesign ?? [], outcome) && !saysInProgress(outcome)) return false;
   if (inFlight.answers !== "undocumented") return matchesPromise(contract, inFlight.answers, outcome);
   // Some publishers use such a status for a replay or a mismatch.
-  if (outcome.status < 400 || outcome.status >= 500 || matchesAny(replay.statuses, outcome)) return false;
+  const status = meantStatus(outcome);
+  const isReplay = matchesAny(replay.statuses, { ...outcome, status }) || matchesByCode(replay.statuses, outcome);
+  if (status < 400 || status >= 500 || isReplay) return false;
   if (saysInProgress(outcome)) return true;
-  return USUAL_CONFLICTS.includes(outcome.status) && !matchesPromise(contract, mismatch, outcome);
+  return USUAL_CONFLICTS.includes(status) && !matchesPromise(contract, mismatch, outcome);
 }
 
 /**

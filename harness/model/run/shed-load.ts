@@ -1,4 +1,6 @@
 /** A service may turn requests away when it has too many. Where Idemproof sends load, that is a figure and no violation. */
+
+import { meantStatus } from "../target/inner-error.ts";
 import type { Outcome } from "../target/operation.ts";
 import { BENCH_SCENARIO, LOAD_SCENARIO } from "./scenario.ts";
 
@@ -16,6 +18,6 @@ export function connectTimeoutOf(ms: number): string {
 
 /** 429, 503, or a timeout. */
 export function isShed(outcome: Outcome): boolean {
-  if (outcome.kind === "responded") return outcome.status === 429 || outcome.status === 503;
+  if (outcome.kind === "responded") return meantStatus(outcome) === 429 || meantStatus(outcome) === 503;
   return outcome.kind === "indeterminate" ? outcome.reason === "timeout" : outcome.reason.startsWith(CONNECT_TIMEOUT);
 }

@@ -5,6 +5,7 @@
  * The descriptions are published: `docs/reference/contracts.md` and editors show them.
  */
 import { z } from "zod";
+import { innerErrorOf } from "./inner-error.ts";
 import { fieldIn } from "../../core/field.ts";
 import type { Responded } from "./operation.ts";
 import { field } from "./schema-text.ts";
@@ -269,7 +270,8 @@ export function isStillProcessing({ stillProcessing }: Contract, outcome: Respon
 }
 
 export function matchesAny(patterns: Statuses, outcome: Responded): boolean {
-  for (const one of patterns) if (typeof one === "number" ? one === outcome.status : matches(one, outcome)) return true;
+  for (const one of patterns)
+    if (typeof one === "number" ? hasStatus(outcome, one) : matches(one, outcome)) return true;
   return false;
 }
 
@@ -293,10 +295,17 @@ export function statusOf(pattern: Statuses[number]): number {
 }
 
 export function matches(pattern: ResponsePattern, outcome: Responded): boolean {
-  if (pattern.status !== outcome.status) return false;
+  if (!hasStatus(outcome, pattern.status)) return false;
   if (!("pointer" in pattern) || pattern.pointer === undefined) return true;
   const found = fieldIn(outcome.body.text, pattern.pointer);
   return pattern.value === undefined ? found !== undefined : String(found) === pattern.value;
+}
+
+/** The code of an error inside a 200 can stand for a status. */
+function hasStatus(outcome: Responded, status: number): boolean {
+  if (status === outcome.status) return true;
+  const inner = status < 400 ? null : innerErrorOf(outcome);
+  return inner?.status === status && inner.code !== null;
 }
 
 /** Allowed responses as words: `400 or 409 with /code "busy"`. */

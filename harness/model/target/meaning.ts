@@ -3,7 +3,6 @@
  * is "still at work" at one and "another payload" at the next), so a response can have several meanings.
  */
 
-import { parseJson } from "../../core/json.ts";
 import {
   type Contract,
   isStillProcessing,
@@ -13,6 +12,7 @@ import {
   type ResponsePattern,
   type Statuses,
 } from "./contract.ts";
+import { innerErrorOf } from "./inner-error.ts";
 import type { Responded } from "./operation.ts";
 
 export interface Meaning {
@@ -59,21 +59,21 @@ export function meaningOf(contract: Contract, rules: ResponseRules, response: Re
 
 /** For a response that is read only once, as under load. Remembering it would cost more than reading it. */
 export function readMeaning(contract: Contract, rules: ResponseRules, response: Responded): Meaning {
-  const { status } = response;
+  const inner = innerErrorOf(response);
+  const { status } = inner ?? response;
   const conflict = matchesPromise(contract, contract.inFlight.answers, response);
   const mismatch = matchesPromise(contract, contract.mismatch, response);
-  const hasStatusOfSuccess = rules.success.includes(status) || matchesAny(contract.replay.statuses, response);
-  const isRefusedByBody = refusesByBody(rules, response) && !matchesByCode(contract.replay.statuses, response);
+  const hasStatusOfSuccess = rules.success.includes(response.status) || matchesAny(contract.replay.statuses, response);
+  const isDeclared = matchesAny(rules.refused ?? [], response);
+  const failsByBody = (isDeclared || inner !== null) && !matchesByCode(contract.replay.statuses, response);
+  const mayBeRefusal = inner === null || isAboutContent(status);
   const isPromised = conflict || mismatch;
   return {
     success:
-      hasStatusOfSuccess &&
-      !isRefusedByBody &&
-      !namesByBody(contract, response) &&
-      !isStillProcessing(contract, response),
+      hasStatusOfSuccess && !failsByBody && !namesByBody(contract, response) && !isStillProcessing(contract, response),
     conflict,
     mismatch,
-    refused: matchesAny(rules.invalidStatus, response) || (isRefusedByBody && !isPromised),
+    refused: mayBeRefusal && (matchesAny(rules.invalidStatus, response) || (failsByBody && !isPromised)),
     throttled: status === 429 && !isPromised,
     unauthenticated: (status === 401 || status === 403) && !isPromised,
     error: status >= 500,
@@ -85,23 +85,7 @@ function namesByBody({ inFlight, mismatch, key }: Contract, response: Responded)
   return [inFlight.answers, mismatch, key.missing, key.malformed].some((patterns) => matchesByCode(patterns, response));
 }
 
-function refusesByBody({ refused = [] }: ResponseRules, response: Responded): boolean {
-  return matchesAny(refused, response) || hasOnlyErrors(response);
-}
-
-/**
- * GraphQL responds to a request that failed with status 200, a list of errors, and no data (its specification, section
- * 7.1).
- */
-function hasOnlyErrors({ status, body }: Responded): boolean {
-  if (status < 200 || status > 299 || !body.text.includes('"errors"')) return false;
-  const document = parseJson(body.text);
-  if (!isObject(document)) return false;
-  const { errors, data = null, extensions: _, ...others } = document;
-  if (!Array.isArray(errors) || errors.length === 0 || Object.keys(others).length > 0) return false;
-  return data === null || (isObject(data) && Object.values(data).every((value) => value === null));
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+/** The others say nothing against the request itself. */
+function isAboutContent(status: number): boolean {
+  return status < 500 && ![401, 409, 429].includes(status);
 }

@@ -3,6 +3,7 @@
  * for the defects by which a key stops meaning one operation.
  */
 
+import { innerErrorOf } from "./inner-error.ts";
 import type { VariationName } from "./payload-variation.ts";
 
 /** Microseconds since the run began, on Idemproof's monotonic clock. */
@@ -175,12 +176,17 @@ export function fingerprintOf(payload: Payload, reference: string): string {
 export function describe(outcome: Outcome): string {
   switch (outcome.kind) {
     case "responded":
-      return outcome.exitCode === undefined ? String(outcome.status) : `exit ${outcome.exitCode}`;
+      return outcome.exitCode === undefined ? statusWithCode(outcome) : `exit ${outcome.exitCode}`;
     case "refused":
       return `refused: ${outcome.reason}`;
     case "indeterminate":
       return outcome.reason === "killed" ? `killed by ${outcome.detail}` : `no response: ${outcome.reason}`;
   }
+}
+
+function statusWithCode(response: Responded): string {
+  const code = innerErrorOf(response)?.code;
+  return code ? `${response.status} with ${code}` : String(response.status);
 }
 
 export const EXCERPT_CHARACTERS = 160;

@@ -5,6 +5,7 @@
  */
 import { type Contract, matchesByCode, matchesPromise } from "./contract.ts";
 import { ABOUT_THE_KEY, ALREADY_DONE, IN_PROGRESS, KEY_OR_REQUEST } from "./english-words.ts";
+import { meantStatus } from "./inner-error.ts";
 import type { Responded } from "./operation.ts";
 
 /** The usual statuses for "in flight", for contracts that do not name theirs. */
@@ -22,7 +23,7 @@ export function retrySignalOf(contract: Contract, refusal: Responded): RetrySign
   const isListed = matchesPromise(contract, promised, refusal);
   // The contract names the code that means "wait" under this status, and this is another one.
   if (!isListed && promised.some((one) => one.status === status)) return "final";
-  if (USUAL_CONFLICTS.includes(status)) {
+  if (USUAL_CONFLICTS.includes(meantStatus(refusal))) {
     if (!isListed && matchesPromise(contract, contract.mismatch, refusal)) return "unclear";
     return ALREADY_DONE.test(body.text) && !KEY_OR_REQUEST.test(body.text) ? "unclear" : "retry";
   }

@@ -102,7 +102,7 @@ const operationKeys = z.strictObject({
   refused: answers
     .optional()
     .describe(
-      "Responses that refuse the request although their status is one of `success`, such as `{ status: 200, pointer: /userErrors/0 }` or `{ status: 200, pointer: /ok, value: false }`. A GraphQL response with errors and no data needs no entry",
+      "Responses that refuse the request although their status is one of `success`, such as `{ status: 200, pointer: /userErrors/0 }` or `{ status: 200, pointer: /ok, value: false }`. An error of GraphQL or JSON-RPC needs no entry",
     ),
   query: text(/^[!"$->@-~]+$/, "a query without its question mark, such as channel=phone")
     .optional()

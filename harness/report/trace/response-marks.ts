@@ -3,6 +3,7 @@
 import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { resourceNameOf } from "../resource-name.ts";
 import { shownEffects } from "../shown-effects.ts";
 import { effectsOf } from "../story-effects.ts";
@@ -111,7 +112,7 @@ export function wrongResponse({ witnesses, violation, history }: Case): readonly
     const success = successes.find(({ attempt }) => attempt.operation === successes.at(-1)?.attempt.operation);
     return success === undefined ? [] : [mark(success, () => "a success, but its effect is missing at the end")];
   }
-  const isError = ({ outcome }: Recorded): boolean => outcome.kind !== "responded" || outcome.status >= 500;
+  const isError = ({ outcome }: Recorded): boolean => outcome.kind !== "responded" || meantStatus(outcome) >= 500;
   // Of two successes that differ, the first to arrive is the original.
   const areSuccesses = named.every((one) => isSuccess(history, one));
   const last = (areSuccesses ? named.toSorted((one, other) => one.completedAt - other.completedAt) : named).at(-1);

@@ -2,6 +2,7 @@
 import { lossInWords } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { excerpt, type Outcome } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
@@ -33,7 +34,7 @@ export async function lastingFailure(given: Stage, name: string): Promise<Failur
 
 /** Any other response to a retry may be the service's contract. */
 export function isError(outcome: Outcome): boolean {
-  return outcome.kind !== "responded" || outcome.status >= 500;
+  return outcome.kind !== "responded" || meantStatus(outcome) >= 500;
 }
 
 /** Throws every other error again. */

@@ -3,6 +3,7 @@ import { Failure } from "../../core/fail.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import type { ResponsePattern } from "../../model/target/contract.ts";
 import { errorCodeOf } from "../../model/target/error-code.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { meaningOf } from "../../model/target/meaning.ts";
 import { describe, excerpt, type Responded } from "../../model/target/operation.ts";
 import { saysInProgress } from "../../model/target/retry-signal.ts";
@@ -44,7 +45,7 @@ export async function sendFailing(
   }
   if (isFinal(contract, outcome)) return { reference };
   // It has no duplicate, so its 409 cannot mean "in progress".
-  if (outcome.kind === "responded" && outcome.status < 500 && !saysInProgress(outcome))
+  if (outcome.kind === "responded" && meantStatus(outcome) < 500 && !saysInProgress(outcome))
     return { reference, refusal: patternOf(outcome, stage) };
   const advice = refusedCallAdvice(stage) ?? "A client takes this response for a reason to retry";
   throw compensatedProblem(stage, endpoint, `got ${got}, expected a final refusal or a job that fails. ${advice}`);

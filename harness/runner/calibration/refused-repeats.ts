@@ -5,6 +5,7 @@
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { type Contract, matches, matchesAny, type ResponsePattern } from "../../model/target/contract.ts";
 import { errorCodeOf } from "../../model/target/error-code.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { excerpt, type Outcome, type Responded } from "../../model/target/operation.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
 import type { TargetFile } from "../../model/target/target.ts";
@@ -98,7 +99,9 @@ async function refusalOfRepeats(stage: Stage, builder: AttemptBuilder, endpoint:
 
 export function isRefusal(outcome: Outcome): outcome is Responded {
   if (outcome.kind !== "responded") return false;
-  return outcome.status >= 400 && outcome.status < 500 && !NOT_ABOUT_THE_REQUEST.includes(outcome.status);
+  return (
+    meantStatus(outcome) >= 400 && meantStatus(outcome) < 500 && !NOT_ABOUT_THE_REQUEST.includes(meantStatus(outcome))
+  );
 }
 
 /** The narrowest first: the whole body with any ids, then its error code. Other errors may have the same status. */

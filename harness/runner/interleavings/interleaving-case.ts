@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { FLOOR_SWITCHES, type InterleavingLimits, type Side } from "../../model/run/interleaving.ts";
 import { assumedLeaseMs, isToldToWait } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan, InterleavingPair } from "../../model/run/scenario.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { namesOfKey } from "../../model/target/key-forms.ts";
 import { type Interleaving, InterleavingSearch, levelOf } from "../../store-proxy/interleaving-search.ts";
 import type { BuiltAttempt } from "../sending/attempt-builder.ts";
@@ -199,7 +200,7 @@ export class InterleavingCase {
     const { key } = built.attempt;
     const send = async (): Promise<void> => {
       const outcome = (await this.#tools.send(built))?.outcome;
-      if (outcome?.kind !== "responded" || outcome.status >= 500) this.#failed.add(built);
+      if (outcome?.kind !== "responded" || meantStatus(outcome) >= 500) this.#failed.add(built);
       else if (isSuccess(this.#tools.stage.target, built.attempt, outcome)) this.#succeeded.add(built);
     };
     return { proxy, keyNames: key === null ? [] : namesOfKey(key), send };

@@ -1,5 +1,6 @@
 /** Runs the groups of one kind that the target file declares. */
 
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe, type Outcome } from "../../model/target/operation.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { groupPlan } from "../../plan/group-trials.ts";
@@ -80,7 +81,7 @@ function unseenIn({ name, kind, members }: Group): readonly string[] {
       `all runs of ${name} came on one day, for a few items. A guard that depends on the date, and a limit on the size of a batch, were not tested`,
     ];
   const repeat = members[0]?.responses?.repeat;
-  const isError = repeat !== undefined && (repeat.kind !== "responded" || repeat.status >= 500);
+  const isError = repeat !== undefined && (repeat.kind !== "responded" || meantStatus(repeat) >= 500);
   return isError
     ? [`the repeat of a successful ${name} gets ${describe(repeat)}, so its client may retry for ever`]
     : [];

@@ -1,6 +1,7 @@
 /** One object of a group, and the messages that are sent about it. */
 import type { RelatedTrial } from "../../model/run/related.ts";
 import { isOverlap, type TrialPlan } from "../../model/run/trial-plan.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { type Attempt, describe, excerpt, type Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
@@ -72,7 +73,7 @@ export class Trial implements RelatedObject {
 
   /** A member got a server error or no response. */
   get hasFailed(): boolean {
-    return [...this.#refused.values()].some((outcome) => outcome.kind !== "responded" || outcome.status >= 500);
+    return [...this.#refused.values()].some((outcome) => outcome.kind !== "responded" || meantStatus(outcome) >= 500);
   }
 
   /** The request that begins its flow was refused. */
@@ -110,7 +111,7 @@ export class Trial implements RelatedObject {
       const outcome = landed[index]?.outcome;
       if (outcome !== undefined && isAccepted(member, outcome)) {
         this.#accepted.add(member);
-        if (outcome.kind === "responded" && outcome.status < 400) this.successes += 1;
+        if (outcome.kind === "responded" && meantStatus(outcome) < 400) this.successes += 1;
         if (member.isOpening) this.response = outcome;
       }
       if (this.#accepted.has(member)) this.#refused.delete(member);
@@ -198,5 +199,7 @@ function isAccepted({ way, responses }: Member, outcome: Outcome): boolean {
 
 function isSentAgain({ way, responses }: Member, outcome: Outcome): boolean {
   if (way !== "request" || outcome.kind !== "responded") return true;
-  return outcome.status >= 500 || outcome.status === 429 || (responses !== undefined && saysInProgress(outcome));
+  return (
+    meantStatus(outcome) >= 500 || meantStatus(outcome) === 429 || (responses !== undefined && saysInProgress(outcome))
+  );
 }

@@ -3,6 +3,7 @@ import type { Landing } from "../../environment/dependencies/owners.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import type { Stage } from "../stage.ts";
 import type { BuiltAttempt } from "./attempt-builder.ts";
@@ -33,6 +34,6 @@ export function announceObject(
 function landingOf(contract: Contract, outcome: Outcome): Landing {
   if (outcome.kind !== "responded") return { kind: outcome.kind === "refused" ? "wait" : "abandoned", text: "" };
   const text = textWithIds(outcome);
-  const kind = isFinal(contract, outcome) ? "final" : outcome.status >= 500 ? "error" : "wait";
-  return { kind, text, isAcknowledged: outcome.status < 400 };
+  const kind = isFinal(contract, outcome) ? "final" : meantStatus(outcome) >= 500 ? "error" : "wait";
+  return { kind, text, isAcknowledged: meantStatus(outcome) < 400 };
 }

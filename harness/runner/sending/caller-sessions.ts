@@ -6,6 +6,7 @@
 import { type SendOptions, sendOnce } from "../../burst/send-once.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
 import type { Login } from "../../model/target/caller.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Headers, HttpRequest, Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import type { Setup } from "../../model/target/setup.ts";
@@ -176,5 +177,5 @@ export class CallerSessions {
 }
 
 export function refusesToken(outcome: Outcome): boolean {
-  return outcome.kind === "responded" && outcome.status === 401;
+  return outcome.kind === "responded" && meantStatus(outcome) === 401;
 }

@@ -1,0 +1,105 @@
+/**
+ * GraphQL and JSON-RPC send an error with status 200. Its code says what a status would say, so every rule about
+ * statuses asks `meantStatus`.
+ */
+import { parseJson } from "../../core/json.ts";
+
+type Json = Readonly<Record<string, unknown>>;
+
+interface Response {
+  readonly status: number;
+  readonly body: { readonly text: string };
+}
+
+export interface InnerError {
+  /** The status that says the same. */
+  readonly status: number;
+  /** As the body has it. Null: no code is known, so the error is a plain refusal. */
+  readonly code: string | null;
+}
+
+const REFUSAL: InnerError = { status: 400, code: null };
+
+/**
+ * The codes of Apollo, Yoga, Spring, Hasura, Shopify, gRPC, and JSON-RPC (its section 5.1), without case and separators.
+ * The range from -32000 is left out, because many servers use it for business errors.
+ */
+const CODES: readonly (readonly [status: number, code: RegExp])[] = [
+  [500, /^(internal(server)?(error)?|servererror|unexpected(error)?|downstreamserviceerror|32603)$/],
+  [503, /^serviceunavailable$/],
+  [504, /^(gatewaytimeout|deadlineexceeded)$/],
+  [429, /^(toomanyrequests|throttled|ratelimit(ed|exceeded))$/],
+  [409, /^conflict$/],
+  [401, /^(unauthenticated|unauthorized)$/],
+  [403, /^(forbidden|permissiondenied)$/],
+];
+
+/** A status comes first, because NestJS calls every status that it has no code for an internal error. */
+const PLACES = [
+  "extensions.status",
+  "extensions.statusCode",
+  "extensions.http.status",
+  "extensions.originalError.statusCode",
+  "extensions.code",
+  "extensions.classification",
+  "extensions.errorType",
+  "extensions.errorClass",
+  "data.code",
+  "code",
+  "errorCode",
+  "errorType",
+  "type",
+  "message",
+].map((place) => place.split("."));
+
+/** Saves parsing the body of a success. */
+const MAY_HAVE_ERROR = /rrors"\s*:\s*\[\s*[^\s\]]|"error(Code)?"\s*:\s*["{]/;
+
+export function meantStatus(response: Response): number {
+  return innerErrorOf(response)?.status ?? response.status;
+}
+
+/** Null: the status is not that of a success, or the body has a result. */
+export function innerErrorOf({ status, body }: Response): InnerError | null {
+  if (status < 200 || status > 299 || !MAY_HAVE_ERROR.test(body.text)) return null;
+  const document = parseJson(body.text);
+  if (!isObject(document)) return null;
+  const errors = "jsonrpc" in document ? [document["error"]].filter(isObject) : graphqlErrors(document, status);
+  return errors.length === 0 ? null : (errors.flatMap(meaningsOf)[0] ?? REFUSAL);
+}
+
+/** A request that failed has a list of errors and no data (GraphQL, section 7.1), or only errors as its data. */
+function graphqlErrors({ errors, data = null, extensions: _, ...others }: Json, status: number): readonly unknown[] {
+  if (Object.keys(others).length > 0 || (data !== null && !isObject(data))) return [];
+  const inPayloads = Object.values(data ?? {}).flatMap((one) => (one === null ? [] : [payloadErrors(one)]));
+  if (inPayloads.some((some) => some.length === 0 || status !== 200)) return [];
+  return [...(Array.isArray(errors) ? errors : []), ...inPayloads.flat()];
+}
+
+/** Saleor and Shopify list errors in the payload of a mutation, and Vendure returns one in its place. */
+function payloadErrors(payload: unknown): readonly unknown[] {
+  if (!isObject(payload)) return [];
+  const isErrors = (name: string): boolean => /(^e|E)rrors$/.test(name);
+  const fields = Object.entries(payload).filter(([, value]) => value !== null);
+  // With a result beside its errors, a part of the mutation may have taken effect.
+  const isResult = ([name, value]: readonly [string, unknown]): boolean =>
+    /(^id|Id)$/.test(name) || (!isErrors(name) && typeof value === "object" && Object.keys(value ?? {}).length > 0);
+  if (fields.some(isResult)) return [];
+  if (typeof payload["errorCode"] === "string" && typeof payload["message"] === "string") return [payload];
+  return fields.flatMap(([name, value]) => (isErrors(name) && Array.isArray(value) ? value : []));
+}
+
+function meaningsOf(error: unknown): readonly InnerError[] {
+  return PLACES.flatMap((path) => {
+    const value = path.reduce((inner, name) => (isObject(inner) ? inner[name] : undefined), error);
+    if (typeof value !== "string" && typeof value !== "number") return [];
+    const code = String(value);
+    const plain = code.toLowerCase().replace(/[\s_.-]/g, "");
+    const status = /^[45]\d\d$/.test(code) ? Number(code) : CODES.find(([, known]) => known.test(plain))?.[0];
+    return status === undefined ? [] : { status, code };
+  });
+}
+
+function isObject(value: unknown): value is Json {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
