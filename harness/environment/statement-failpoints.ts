@@ -9,7 +9,7 @@ import type { Directive } from "../model/run/injection.ts";
 import { namesOfKey } from "../model/target/key-forms.ts";
 import type { Condition } from "../model/target/operation.ts";
 import { type HeldSession, mentions } from "../store-proxy/held-session.ts";
-import type { Moment, Moments } from "../store-proxy/moments.ts";
+import type { Moment, Moments, SeenStatement } from "../store-proxy/moments.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../store-proxy/statement-watch.ts";
 import type { StoreProxy } from "../store-proxy/store-proxy.ts";
 import type { Injection, Placed } from "./failpoints.ts";
@@ -29,8 +29,10 @@ const LOOK_EVERY_MS = 20;
 
 interface Armed extends Placed {
   readonly strike: Injection;
-  /** Statements of the moment's name that the request has sent. */
-  passes: number;
+  /** A second moment at which it fires. */
+  readonly detour: Moment | undefined;
+  /** For each moment, how many statements of its name the request has sent. */
+  readonly passes: Map<Moment, number>;
   /** Ends what hangs. */
   readonly healed: Promise<void>;
 }
@@ -38,6 +40,8 @@ interface Armed extends Placed {
 export class StatementFailpoints {
   /** By endpoint. */
   readonly habits = new Map<string, Habits>();
+  /** By endpoint: the tables from which the ground truth reads its effects. */
+  readonly effectTables = new Map<string, readonly string[]>();
   /** Keys whose connection a fault has cut. The runner takes each one out when it records that. */
   readonly cutKeys = new Set<string>();
   readonly #watch: StatementWatch;
@@ -46,6 +50,7 @@ export class StatementFailpoints {
   readonly #bare = new Set<string>();
   readonly #names = new RequestNames();
   readonly #armed = new Set<Armed>();
+  readonly #followers = new Set<{ readonly key: string; readonly hear: (seen: SeenStatement) => void }>();
   /** How long a slow request takes. Null: it would not be seen at work. */
   #slowMs: number | null = null;
   /** Requests that are to be slow or to fail, by their owners. */
@@ -85,6 +90,11 @@ export class StatementFailpoints {
 
   phasesOf(endpoint: string): readonly string[] {
     return this.#bare.has(endpoint) ? [...(this.#moments.get(endpoint)?.keys() ?? [])] : [];
+  }
+
+  /** Undefined: no fault waits for this phase at a statement. */
+  momentOf(endpoint: string, phase: string): Moment | undefined {
+    return this.#bare.has(endpoint) ? this.#moments.get(endpoint)?.get(phase) : undefined;
   }
 
   /** How long a request is at work if it is to be slow. Null: it cannot be made slow. */
@@ -136,15 +146,13 @@ export class StatementFailpoints {
   async statementsOf({ key, reference }: Sender, send: () => Promise<unknown>): Promise<readonly Sighting[]> {
     const seen: Sighting[] = [];
     const names = key === null ? [] : namesOfKey(key);
-    this.#record = ({ owner, name, step: { statement, identity, publishes, isSplitCommit, session, faults = [] } }) => {
+    this.#record = (passing) => {
+      const { owner, step } = passing;
+      const { identity, session, faults = [] } = step;
       const ours = this.#names.ownerOf(identity) === null ? "inferred" : "named";
       const whose = owner === null ? "unknown" : owner === (key ?? reference) ? ours : "other";
-      const hasKey = mentions(identity, names);
-      // A function that is called by itself, such as for a lock, is not known to write.
-      const tables = isSplitCommit ? publishes.filter((table) => table !== "*") : publishes;
-      const isPublished = tables.length > 0 && statement.kind !== "rollback";
       const facts = { database: session.database, faults, isInTransaction: session.isInTransaction };
-      seen.push({ name, statement, hasKey, isPublished, isSplitCommit, whose, session, facts });
+      seen.push({ ...seenAs(passing, names), whose, session, facts });
     };
     const stop = this.#watch.begin();
     try {
@@ -156,14 +164,21 @@ export class StatementFailpoints {
     return seen;
   }
 
+  /** Tells the statements of this key that pass while a fault is armed, until the returned function is called. */
+  follow(key: string, hear: (seen: SeenStatement) => void): () => void {
+    const follower = { key, hear };
+    this.#followers.add(follower);
+    return () => void this.#followers.delete(follower);
+  }
+
   /** As `Failpoints.arm`. */
-  arm(placed: Placed, strike: Injection): () => void {
+  arm(placed: Placed, strike: Injection, detour?: Moment): () => void {
     if (this.#bare.size === 0) return () => undefined;
     let heal = (): void => undefined;
     const healed = new Promise<void>((resolve) => {
       heal = resolve;
     });
-    const armed: Armed = { ...placed, strike, passes: 0, healed };
+    const armed: Armed = { ...placed, strike, detour, passes: new Map(), healed };
     this.#armed.add(armed);
     const stop = this.#watch.begin();
     return () => {
@@ -193,13 +208,16 @@ export class StatementFailpoints {
     const struck = this.#strike?.decide(passing, position);
     if (struck) return Promise.resolve(struck);
     if (owner === null) return null;
+    for (const { key, hear } of position === "before" ? this.#followers : [])
+      if (key === owner) hear(seenAs(passing, namesOfKey(key)));
     // A transaction that failed can always be rolled back.
     const canBeRefused = position === "before" && passing.step.statement.kind !== "rollback";
     if (canBeRefused && this.#isFailing(owner)) return Promise.resolve("refuse");
     const endpoint = this.#names.endpointOf(owner);
     for (const armed of this.#bare.has(endpoint) ? this.#armed : []) {
-      const moment = this.#moments.get(endpoint)?.get(armed.phase);
-      if (armed.key !== owner || moment === undefined || !isDue(armed, moment, passing, position)) continue;
+      const moments = armed.key === owner ? [this.momentOf(endpoint, armed.phase), armed.detour] : [];
+      const moment = moments.find((one) => one !== undefined && isDue(armed, one, passing, position));
+      if (moment === undefined) continue;
       this.#armed.delete(armed);
       return this.#inject(armed, moment, passing);
     }
@@ -275,8 +293,17 @@ async function hang(session: HeldSession, healed: Promise<void>): Promise<void> 
   while (!isHealed && !session.keepsOthersWaiting) await Promise.race([over, sleep(LOOK_EVERY_MS)]);
 }
 
-function isDue(armed: Armed, { name, pass, ...moment }: Moment, passing: Passing, position: Position): boolean {
-  if (moment.position !== position || name !== passing.name) return false;
-  armed.passes += 1;
-  return armed.passes === pass + armed.pass - 1;
+function isDue(armed: Armed, moment: Moment, passing: Passing, position: Position): boolean {
+  if (moment.position !== position || moment.name !== passing.name) return false;
+  const passes = (armed.passes.get(moment) ?? 0) + 1;
+  armed.passes.set(moment, passes);
+  return passes === moment.pass + armed.pass - 1;
+}
+
+function seenAs({ name, step }: Passing, keyNames: readonly string[]): SeenStatement {
+  const { statement, identity, publishes, isSplitCommit } = step;
+  // A function that is called by itself, such as for a lock, is not known to write.
+  const tables = isSplitCommit ? publishes.filter((table) => table !== "*") : publishes;
+  const isPublished = tables.length > 0 && statement.kind !== "rollback";
+  return { name, statement, hasKey: mentions(identity, keyNames), isPublished, isSplitCommit };
 }

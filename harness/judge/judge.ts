@@ -33,7 +33,7 @@ import { refundNotes } from "./invariants/failure-is-refunded.ts";
 import { isOfWork, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
 import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
-import { impossibility, nothingTestedReasons } from "./nothing-tested.ts";
+import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
 import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
 import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
@@ -215,6 +215,7 @@ function judgeScenario(
       ...refusalNotes(history),
       ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
       ...forestalledNotes(history),
+      ...(isSkipped ? [] : absentFaultNotes(history).map((note) => `${scenario.id}: ${note}`)),
       ...endedNotes(history),
       ...refundNotes(history),
       ...lockAdvice(history),

@@ -1,4 +1,5 @@
 /** A scenario that never got the target into its situation is no pass, even if every invariant holds. */
+import { counted } from "../core/counted.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isFinal } from "../model/run/retry-policy.ts";
@@ -13,9 +14,19 @@ import { attemptsOfLastTry } from "./evidence/tries.ts";
 export function impossibility(history: History): string | null {
   const { attempts, impossibleFault } = history;
   if (impossibleFault !== undefined) return cameTooLate(history) ? null : impossibleFault.reason;
+  const [absent, ...others] = history.absentFaults ?? [];
+  const since = history.scenario.repeats?.at(-1)?.at ?? -Infinity;
+  const fired = history.faults.filter(({ from }) => from >= since).length;
+  if (absent !== undefined && others.length + 1 > fired) return absentFaultNotes(history).join();
   const isRefusedValue = (one: Recorded): boolean => isVariation(one.attempt) && !isSuccess(history, one);
   if (attempts.length === 0 || !attempts.every((one) => hasResponse(one) && isRefusedValue(one))) return null;
   return `the target accepted none of the unusual requests of this scenario (${outcomesOf(attempts)})`;
+}
+
+export function absentFaultNotes({ absentFaults = [] }: History): readonly string[] {
+  const [first] = absentFaults;
+  if (first === undefined) return [];
+  return [`${counted(absentFaults.length, "fault")} found no step to fire at in two tries, such as ${first}`];
 }
 
 export function nothingTestedReasons(history: History): readonly Reason[] {

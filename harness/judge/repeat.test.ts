@@ -141,3 +141,19 @@ test.each([
     expect(verdictOn(sketch)?.result).toBe(result);
   },
 );
+
+test("a fault that missed says why, and one whose step does not exist is skipped", () => {
+  const verdictWith = (facts: { readonly reason: string; readonly isAbsent?: true }) => {
+    const fault = { type: "fault", at: 0, scenario, id: "f1", fault: "throw", replica: null } as const;
+    const sketch = new HistorySketch().attempt({}, 0, 10).books([effect("op")]);
+    return verdictOn(sketch.event({ ...fault, state: "armed" }).event({ ...fault, state: "missed", ...facts }));
+  };
+  expect(verdictWith({ reason: "it ended" })).toMatchObject({
+    result: "inconclusive",
+    reasons: ["1 fault never fired: an injected error: it ended"],
+  });
+  expect(verdictWith({ reason: "no such phase", isAbsent: true })).toMatchObject({
+    result: "skip",
+    reasons: [expect.stringContaining("no such phase")],
+  });
+});

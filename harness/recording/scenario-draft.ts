@@ -175,6 +175,7 @@ export class ScenarioDraft {
       recoveries: this.recoveries,
       missedFaults: this.faults.missed,
       forestalledFaults: this.faults.forestalled,
+      absentFaults: this.faults.absent,
       impossibleFault: this.faults.impossible,
       observations: this.#observations.map(({ from, at, books }) => ({
         from,

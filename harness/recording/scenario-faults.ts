@@ -12,6 +12,8 @@ export class ScenarioFaults {
   readonly #armed = new Map<string, string>();
   #missed: string[] = [];
   #forestalled: string[] = [];
+  /** In words. */
+  absent: string[] = [];
   impossible: History["impossibleFault"];
 
   add(event: FaultEvent): void {
@@ -25,11 +27,10 @@ export class ScenarioFaults {
         if (!event.isControl) this.windows.push(windowOf(id, event));
         return;
       case "missed":
-        this.#missed.push(wordsFor(event));
-        return;
       case "forestalled":
         this.#armed.delete(id);
-        this.#forestalled.push(wordsFor(event));
+        if (event.isAbsent) this.absent.push(wordsFor(event));
+        else (event.state === "missed" ? this.#missed : this.#forestalled).push(wordsFor(event));
         return;
       case "impossible":
         this.impossible = { at: event.at, reason: event.struck ?? `${wordsFor(event)} found nothing to act on` };
@@ -54,6 +55,7 @@ export class ScenarioFaults {
     this.#armed.clear();
     this.#missed = [];
     this.#forestalled = [];
+    this.absent = [];
     this.impossible = undefined;
   }
 
@@ -86,7 +88,11 @@ function windowOf(id: string, event: FaultEvent): FaultWindow {
   return event.isLastTried ? { ...window, isLastTried: true } : window;
 }
 
-function wordsFor({ fault, label = faultName(fault), operation, phase, state, struck }: FaultEvent): string {
+function wordsFor(event: FaultEvent): string {
+  return event.reason === undefined ? nameOf(event) : `${nameOf(event)}: ${event.reason}`;
+}
+
+function nameOf({ fault, label = faultName(fault), operation, phase, state, struck }: FaultEvent): string {
   if (state === "forestalled" && struck !== undefined) return `${label} ${struck}`;
   const where = phase === undefined ? "" : ` at ${phase}`;
   return operation === undefined ? `${label}${where}` : `${label}${where} of ${operation}`;

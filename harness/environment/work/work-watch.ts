@@ -114,6 +114,15 @@ export class WorkWatch {
     return performance.now() - activeAt > quietMsOf(pattern) + PASSED_BY_MS;
   }
 
+  /** The job has published its last write, and never sent the statement of the armed fault. A timer may have sent that one. */
+  get hasSkippedStep(): boolean {
+    const { pattern, passes } = this.#progress ?? {};
+    const name = this.#armed?.step.name;
+    const last = pattern?.steps.findLast((step) => step.isPublished && step.name !== name);
+    if (name === undefined || last === undefined || passes === undefined) return false;
+    return !passes.has(name) && (passes.get(last.name) ?? 0) >= last.pass;
+  }
+
   #isOfRequest(name: string): boolean {
     return this.#progress?.pattern.commits.some((one) => one.name === name) ?? false;
   }

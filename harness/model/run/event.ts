@@ -301,6 +301,10 @@ export type Event =
        * nothing that it could act on, as `struck` says.
        */
       readonly state: "armed" | "injected" | "healed" | "missed" | "forestalled" | "impossible";
+      /** Why it did not fire, if the run saw that. */
+      readonly reason?: string;
+      /** It cannot fire: in two tries the service did its work without the step at which it waits. */
+      readonly isAbsent?: true;
       /** For writes that are refused one after the other: which write this is, from 1, and whether it is the last tried. */
       readonly moment?: number;
       readonly isLastTried?: boolean;

@@ -181,6 +181,8 @@ export interface History {
   readonly missedFaults: readonly string[];
   /** Faults that could not fire, because the target's own reconciler came first, in words. */
   readonly forestalledFaults: readonly string[];
+  /** Faults whose step the service does not take, in words. */
+  readonly absentFaults?: readonly string[];
   /** A fault that found nothing to act on, and why. Left out if there is none. */
   readonly impossibleFault?: { readonly at: Micros; readonly reason: string } | undefined;
   /** Readings of the ground truth during the scenario, in order. */

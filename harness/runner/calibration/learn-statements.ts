@@ -73,6 +73,7 @@ export interface OperationStatements {
   readonly isBare: boolean;
   readonly habits: Habits;
   readonly writes: readonly PlainWrite[];
+  readonly effectTables: readonly string[];
   /** Its response came while the transaction of its effect was still open. */
   readonly isCommitLate: boolean;
 }
@@ -154,7 +155,7 @@ class Lesson {
   readonly #builder: AttemptBuilder;
   #firstUse: readonly SeenStatement[] = [];
   #moments: Moments = new Map();
-  #uses: Pick<OperationStatements, "habits" | "writes" | "isCommitLate"> | null = null;
+  #uses: Pick<OperationStatements, "habits" | "writes" | "effectTables" | "isCommitLate"> | null = null;
   /** A request was held and then refused. */
   hasHung = false;
   /** The responses to its plain requests, and to a replay. */
@@ -190,6 +191,7 @@ class Lesson {
     this.#uses = {
       habits: { ...habitsOf(sightings, ofTimers), places: placesOf(sightings) },
       writes: plainWritesOf(sightings.second.filter(isOwn), tables),
+      effectTables: tables,
       isCommitLate: [sightings.first, sightings.second].some((one) => leavesEffectOpen(withUnnamedStart(one), tables)),
     };
     this.#learn(

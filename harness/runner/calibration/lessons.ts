@@ -30,8 +30,9 @@ export function teachStatements(stages: readonly Stage[], lesson: StatementLesso
   if (lesson === null) return;
   for (const statements of stages.flatMap(({ running }) => running.statements ?? [])) {
     statements.slowDown(lesson.slowMs);
-    for (const [endpoint, { moments, isBare, habits }] of lesson.byEndpoint) {
+    for (const [endpoint, { moments, effectTables, isBare, habits }] of lesson.byEndpoint) {
       statements.learn(endpoint, moments, isBare);
+      statements.effectTables.set(endpoint, effectTables);
       statements.habits.set(endpoint, habits);
     }
   }

@@ -17,6 +17,7 @@ import type { Outcome } from "../../model/target/operation.ts";
 import type { OperationNames } from "../sending/operation-names.ts";
 import type { Stage } from "../stage.ts";
 import { untilPassedBy } from "../work/settle.ts";
+import { FaultChance } from "./fault-chance.ts";
 import { watchFault } from "./fault-watch.ts";
 import type { LockWatch } from "./lock-watch.ts";
 
@@ -43,6 +44,7 @@ export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
 }
 
 type FaultEvent = Extract<Event, { type: "fault" }>;
+type FaultFacts = Pick<FaultEvent, "from" | "struck" | "connections" | "reason" | "isAbsent">;
 
 /**
  * How long to wait for a fault to fire. The limit is generous for busy machines, and only a fault that never fires
@@ -62,6 +64,8 @@ export class PlacedFault {
   #hasWaited = false;
   /** The statement at which it fired, in words. */
   #place: string | undefined;
+  /** Only for a fault that is meant to fire at a phase. */
+  #chance: FaultChance | undefined;
   #disarm: () => void = () => undefined;
   #injections: () => void = () => undefined;
   readonly #fired = new Promise<void>((resolve) => {
@@ -135,24 +139,27 @@ export class PlacedFault {
 
   async #heal(outcomes: readonly Outcome[]): Promise<boolean> {
     if (!this.#options.mayMiss || this.hasFired) await this.untilFired();
-    const place = isWorkFault(this.#options.step.fault) ? this.#options.stage.running.workers?.watch.place : null;
-    this.#disarm();
     try {
-      if (this.#injected !== null) return await this.#cure(await this.#injected, outcomes);
-      if (!this.#options.mayMiss && this.#wasForestalled()) this.#record("forestalled", place ? { struck: place } : {});
-      return false;
+      if (this.#injected === null && this.#chance !== undefined) this.#recordMiss(this.#chance);
+      this.#disarm();
+      return this.#injected !== null && (await this.#cure(await this.#injected, outcomes));
     } finally {
+      this.#chance?.[Symbol.dispose]();
       this.#endWatch();
       await this.#takeBack();
       this.#options.stage.state.healedAt = performance.now();
     }
   }
 
-  #wasForestalled(): boolean {
+  #recordMiss(chance: FaultChance): void {
     const { stage, step, namesOf } = this.#options;
+    const { workers, failpoints } = stage.running;
     // A statement that a timer sent during both samples looks like a step of the work.
-    if (isWorkFault(step.fault)) return true;
-    return step.at !== undefined && (stage.running.failpoints?.wasReconciled(namesOf(step.at.operation).uuid) ?? false);
+    if (isWorkFault(step.fault)) {
+      const struck = workers?.watch.place;
+      this.#record("forestalled", { ...(struck && { struck }), ...chance.missOfWork() });
+    } else if (step.at && failpoints?.wasReconciled(namesOf(step.at.operation).uuid)) this.#record("forestalled");
+    else this.#record("missed", chance.missOfRequest());
   }
 
   async #cure({ heal, isOver }: Injected, outcomes: readonly Outcome[]): Promise<boolean> {
@@ -190,8 +197,9 @@ export class PlacedFault {
     return LOSSY_FAULTS.includes(step.fault) ? outcomes.some(({ kind }) => kind !== "responded") : outcomes.length > 0;
   }
 
-  #arm({ operation, keyOwner = operation, endpoint = "", phase, pass }: NonNullable<FaultStep["at"]>): void {
-    const { stage, step, namesOf } = this.#options;
+  #arm(at: NonNullable<FaultStep["at"]>): void {
+    const { operation, keyOwner = operation, endpoint = "", phase, pass } = at;
+    const { stage, scenario, step, namesOf } = this.#options;
     const { failpoints, statements, dependencies, workers } = stage.running;
     const isInWork = isWorkFault(step.fault);
     // A store proxy has one watcher at a time.
@@ -199,10 +207,13 @@ export class PlacedFault {
       (one) => one !== null,
     );
     if (sources.length === 0 && !isInWork) throw new Failure("usage", "the target has no failpoints");
-    if (!this.#options.mayMiss) this.#record("armed");
+    if (!this.#options.mayMiss) {
+      this.#record("armed");
+      this.#chance = new FaultChance(stage, scenario, at, namesOf(operation));
+    }
     const placed = { key: namesOf(keyOwner).uuid, phase, pass };
     const disarm = [
-      ...(isPhaseOfWork(phase) ? [] : sources.map((source) => source.arm(placed, this.#strike))),
+      ...(isPhaseOfWork(phase) ? [] : sources.map((source) => source.arm(placed, this.#strike, this.#chance?.detour))),
       ...(isInWork && workers ? [workers.arm(endpoint, phase, this.#strike)] : []),
     ];
     this.#disarm = () => {
@@ -246,7 +257,7 @@ export class PlacedFault {
     };
   }
 
-  #record(state: FaultEvent["state"], facts: Pick<FaultEvent, "from" | "struck" | "connections"> = {}): void {
+  #record(state: FaultEvent["state"], facts: FaultFacts = {}): void {
     const { stage, scenario, id, step, namesOf, own } = this.#options;
     const operation = step.fault === "processor" ? step.operation : (step.at ?? own)?.operation;
     stage.journal.record({
