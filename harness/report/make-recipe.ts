@@ -42,6 +42,8 @@ export function recipeFor(recipe: Recipe, trial: History, failure: ReportedViola
     tries,
     controls: [...new Map(controls.map((one) => [one.words.join(), one])).values()],
     ingredients: INGREDIENTS.filter((one) => needed.includes(one) || (one === "second-replica" && mayNeedReplica)),
+    ...(ingredientsOf(steps).includes("second-replica") &&
+      !needed.includes("second-replica") && { failsOnOneToo: true }),
     labels: Object.fromEntries(labels),
     steps: [...steps],
     isFaulty,

@@ -25,14 +25,17 @@ export function recipeLines({ recipe, notMinimised, operations = [], lead }: Tol
   ];
 }
 
-function needsLines({ ingredients, failure, isOfJob }: ReportedRecipe): readonly Line[] {
+function needsLines({ ingredients, failure, isOfJob, failsOnOneToo }: ReportedRecipe): readonly Line[] {
   // A request that is held, or whose client has left, may still run when its retry comes.
   const mayOverlap =
     ingredients.includes("overlap") || (ingredients.includes("fault") && failure.trigger !== "store-loss");
+  const onOneReplica = failsOnOneToo
+    ? "no second replica (it failed on one too; the trace has two)"
+    : "no second replica";
   const spare = [
     ...(mayOverlap ? [] : [isOfJob ? "no concurrent requests" : "no concurrency"]),
     ...(ingredients.includes("fault") ? [] : ["no fault"]),
-    ...(ingredients.includes("overlap") && !ingredients.includes("second-replica") ? ["no second replica"] : []),
+    ...(ingredients.includes("overlap") && !ingredients.includes("second-replica") ? [onOneReplica] : []),
   ];
   return spare.length === 0 ? [] : [["needs", spare.join(" and ")]];
 }

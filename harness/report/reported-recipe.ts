@@ -14,6 +14,8 @@ export const reportedRecipe = z.strictObject({
   ingredients: z.array(z.enum(INGREDIENTS)),
   /** The harm is in the work after the response, where workers may overlap. */
   isOfJob: z.boolean().optional(),
+  /** Its trace has two replicas, but a control failed on one. */
+  failsOnOneToo: z.boolean().optional(),
   /** The letter in `words` of each operation of the trial that is shown. */
   labels: z.record(z.string(), z.string()),
   /** What `again --keep` runs. Their form may change between releases. */

@@ -2,6 +2,7 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type BrokenInvariant, requestsIn } from "../../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
+import { isWorkFault } from "../../model/run/work.ts";
 import { copies } from "../../plan/attempts.ts";
 import { isDivisible, sliceOf } from "../../plan/recipe-slice.ts";
 import { overlap } from "../../report/advice/attempts.ts";
@@ -133,10 +134,20 @@ function slicesOf(
   );
   const hit = faultsAround(history, related).flatMap(({ operation }) => (operation ? plannedName(operation) : []));
   const planned = requestsIn(plan).map(({ operation }) => operation);
-  const slices = [namesOf(related), [...namesOf([...related, ...alike]), ...hit], planned]
+  const own = [...namesOf(related), ...overtakersOf(plan, namesOf(related))];
+  const slices = [own, [...own, ...namesOf(alike), ...hit], planned]
     .filter((names) => names.some((name) => planned.includes(name)))
     .map((names) => sliceOf(plan, { ...slicing, operations: new Set(names) }));
   return [...new Map(slices.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+/** The operations that the plan sends while a fault holds the work of one of these. */
+function overtakersOf(plan: readonly Step[], operations: readonly string[]): readonly string[] {
+  const holding = plan.filter(
+    (step) =>
+      step.do === "during" && isWorkFault(step.fault.fault) && operations.includes(step.fault.at?.operation ?? ""),
+  );
+  return requestsIn(holding).map(({ operation }) => operation);
 }
 
 function interleavingOf(

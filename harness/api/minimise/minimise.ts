@@ -21,6 +21,8 @@ const CAUSES_MAX = 5;
 const CAUSE_MS = 15_000;
 /** A failure whose requests time out takes as long in a trial. Its cause gets at most this much more, as does a group. */
 const WAITING_MS_MAX = 45_000;
+/** For the one trial of a cause whose time ended without a recipe. It includes the wait for a lost job. */
+const LAST_TRIAL_MS = 30_000;
 /** With less of the budget left, not even the plain recipes could be judged. */
 const CAUSE_MS_MIN = 3_000;
 
@@ -96,7 +98,9 @@ async function experiment(
     else begun.push({ finding, search, rate: await search.repeat() });
   }
   const [best, ...others] = begun.toSorted((one, other) => other.rate - one.rate);
-  const found = await best?.search.result();
+  let found = await best?.search.result();
+  if (!found?.recipe && best?.search instanceof Search)
+    found = (await best.search.lastTrial(Math.min(until, performance.now() + LAST_TRIAL_MS))) ?? found;
   if (best && found) results.push([best.finding, found]);
   // Beside a recipe, a violation that had no trial gets an experiment of its own later.
   const failed = others.filter(({ rate, search }) => rate === 0 && (!found?.recipe || search.whyNot().tries));

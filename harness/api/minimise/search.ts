@@ -81,6 +81,36 @@ export class Search {
     await this.#run([best, ...needed.map(({ steps }) => steps)], this.#triesFor(best), RARE_MS_MAX, best);
     // The job of a trial may run during the next one, so the trace comes from a trial that has its batch to itself.
     if (this.#first.isLate) await this.#run([best], this.#tried(best).tries + 1, RARE_MS_MAX, best);
+    return this.#recipeOf(best, controls);
+  }
+
+  /**
+   * For a search whose time ended before a trial had failed. Only a trial records statements, so the smallest part of
+   * the scenario that has had none gets one, which ends by `until`. Undefined: there is no such part.
+   */
+  async lastTrial(until: number): Promise<Found | undefined> {
+    const untried = this.#first.slices.find((steps) => this.#tried(steps).tries === 0);
+    if (untried === undefined) return undefined;
+    const wanted = { steps: [...untried, ...this.#first.context], tries: 1, msMax: Infinity, expectedMs: 0 };
+    await this.#trials.run(this.#stage, [wanted], until);
+    return this.#failing() === undefined ? this.whyNot() : this.#recipeOf(untried, []);
+  }
+
+  /** For a failure that no trial has repeated. */
+  whyNot(): Found {
+    const { slices } = this.#first;
+    const tries = slices.reduce((sum, steps) => sum + this.#tried(steps).tries, 0);
+    if (tries > 0)
+      return { tries, reason: `It did not fail again when its requests ran alone (${counted(tries, "trial")}).` };
+    return {
+      reason:
+        slices.length === 0
+          ? "Plain requests and retries did not fail in this way."
+          : "No trial of it ended within the time for one cause.",
+    };
+  }
+
+  #recipeOf(best: Steps, controls: readonly Pick<Control, "without" | "steps">[]): Found {
     const trial = this.#trialsOf(best).findLast(({ violations }) => violations.some(this.#isIt));
     const failure = trial?.violations.find(this.#isIt);
     if (trial === undefined || failure === undefined) throw new Error("a recipe has no failed trial");
@@ -96,20 +126,6 @@ export class Search {
         trial: trial.id,
         violations: [failure, ...others],
       },
-    };
-  }
-
-  /** For a failure that no trial has repeated. */
-  whyNot(): Found {
-    const { slices } = this.#first;
-    const tries = slices.reduce((sum, steps) => sum + this.#tried(steps).tries, 0);
-    if (tries > 0)
-      return { tries, reason: `It did not fail again when its requests ran alone (${counted(tries, "trial")}).` };
-    return {
-      reason:
-        slices.length === 0
-          ? "Plain requests and retries did not fail in this way."
-          : "No trial of it ended within the time for one cause.",
     };
   }
 

@@ -1,7 +1,8 @@
 /**
  * Groups violations into causes. One defect can break several invariants in several scenarios, and two defects can do
  * the same harm. So violations have the same cause if one recipe covers them, or if they need the same repair in the same
- * code. A violation without a repair joins a cause that explains it, or becomes a cause of its own.
+ * code. A violation without a repair joins a cause that explains it and whose recipe agrees with it, or becomes a cause
+ * of its own.
  */
 
 import { grouped } from "../../core/grouped.ts";
@@ -10,7 +11,7 @@ import { HARM_IDS } from "../../model/target/harm.ts";
 import { withoutIds } from "../../model/target/operation.ts";
 import { TRIGGERS, type Trigger } from "../trigger.ts";
 import type { Finding } from "./finding.ts";
-import { covers, hasSameSymptom } from "./minimised.ts";
+import { agreesWith, covers, hasSameSymptom } from "./minimised.ts";
 import type { Repair } from "./repair.ts";
 
 export interface Cause {
@@ -141,6 +142,7 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
   if (other.experiment && !lead.experiment) return false;
   if (weightOf(lead) > weightOf(other) || lead.keyLayer !== other.keyLayer) return false;
   if (other.mayBeChance && hasSameSymptom(lead, other)) return true;
+  if (!agreesWith(lead, other)) return false;
   const { harm } = other.violation;
   // Requests that both win a race break promises about their responses too.
   const isRace = lead.violation.harm === "twice" && lead.trigger === "concurrent" && other.trigger === "concurrent";
@@ -193,8 +195,14 @@ function byHarm(one: Finding, other: Finding): number {
   return (
     weightOf(one) - weightOf(other) ||
     placeIn(HARM_IDS, one.violation.harm) - placeIn(HARM_IDS, other.violation.harm) ||
+    Number(isOfRefusedRetry(one)) - Number(isOfRefusedRetry(other)) ||
     placeIn(INVARIANT_IDS, one.invariant) - placeIn(INVARIANT_IDS, other.invariant)
   );
+}
+
+/** If the request that was rejected is itself a plain retry, that rejection shows the defect with one request less. */
+function isOfRefusedRetry({ invariant, ingredients }: Finding): boolean {
+  return invariant === "original-survives-rejection" && !ingredients.includes("other-request");
 }
 
 /** 0: harm. 1: a broken promise. 2: a recommendation. A cause never hides a violation that is more serious. */

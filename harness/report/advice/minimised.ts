@@ -1,11 +1,14 @@
 /** Replaces what a history suggests about a violation by what its recipe proves. */
 import { historyNamed } from "../../judge/trials.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { type BrokenInvariant, foundFor, isSameFailure, trialIn } from "../../model/run/recipe.ts";
+import { type BrokenInvariant, foundFor, type Ingredient, isSameFailure, trialIn } from "../../model/run/recipe.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Diagnose } from "./diagnosis.ts";
 import { fits, isFineWithout } from "./experiment.ts";
 import type { Finding } from "./finding.ts";
+
+/** One defect may show with or without these. */
+const INCIDENTAL: readonly Ingredient[] = ["second-replica", "retry", "wait"];
 
 export function withExperiment(finding: Finding, history: RunHistory, diagnose: Diagnose): Finding {
   const result = foundFor(history, finding);
@@ -56,4 +59,22 @@ export function covers(one: Finding, other: Finding): boolean {
   // Faults differ from each other, and so do the ways in which two requests differ.
   const isParticular = one.ingredients.includes("fault") || one.ingredients.includes("other-request");
   return !isParticular || (one.scenario === other.scenario && one.trigger === other.trigger && !other.experiment);
+}
+
+/** Could the recipe of `one` be that of `other` too? If not, `other` needs an experiment of its own. */
+export function agreesWith(one: Finding, other: Finding): boolean {
+  const recipe = one.experiment?.recipe;
+  if (recipe === undefined) return true;
+  const needs = ({ ingredients }: Finding): string => ingredients.filter((each) => !INCIDENTAL.includes(each)).join();
+  if (other.experiment !== undefined) return needs(one) === needs(other);
+  if (one.ingredients.includes("fault") && !other.ingredients.includes("fault")) return false;
+  // A lost row says nothing about a lost call.
+  const { harm, call } = other.violation;
+  if (harm !== "lost" && harm !== "twice") return true;
+  return recipe.violations.some(
+    ({ violation }) =>
+      violation.harm === harm &&
+      violation.call?.dependency === call?.dependency &&
+      violation.call?.route === call?.route,
+  );
 }

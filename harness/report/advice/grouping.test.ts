@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import type { Ingredient } from "../../model/run/recipe.ts";
+import type { Finding } from "./finding.ts";
+import { causesOf } from "./grouping.ts";
+
+const SHIPMENT = { call: { dependency: "warehouse", route: "POST /shipments" } };
+
+function lost(scenario: string, ingredients: readonly Ingredient[], more: object = {}): Finding {
+  return {
+    invariant: "acknowledged-effect-exists",
+    violation: { kind: "missing-effect", harm: "lost", key: scenario, attempts: [scenario], ...more },
+    trigger: ingredients.includes("fault") ? "stall" : "plain",
+    ...{ scenario, ingredients, isMust: true, repair: null, faults: [], handler: "orders", keyLayer: "orders" },
+  } as unknown as Finding;
+}
+
+function minimised(finding: Finding): Finding {
+  const recipe = { steps: [{ do: "wait", ms: finding.ingredients.length }], controls: [], violations: [finding] };
+  return { ...finding, experiment: { recipe } } as unknown as Finding;
+}
+
+const ROW = minimised(lost("plain", []));
+
+test.each([
+  ["the same row under a fault", lost("held", ["fault"]), 1],
+  ["a call", lost("held", ["fault"], SHIPMENT), 2],
+  ["a call with a recipe that needs a fault", minimised(lost("held", ["fault"], SHIPMENT)), 2],
+  ["a call with a recipe that needs nothing more", minimised(lost("again", ["retry"], SHIPMENT)), 1],
+])("beside a row that a plain request loses, the loss of %s joins only if the recipes agree", (_, other, causes) => {
+  expect(causesOf([ROW, other])).toHaveLength(causes);
+});
+
+test("a retry that is refused leads its cause, and not the retry after it", () => {
+  const broken = (invariant: string): Finding => ({ ...lost("retry", ["retry"], { harm: undefined }), invariant });
+  const causes = causesOf(["original-survives-rejection", "once-completed-always-completed"].map(broken));
+  expect(causes.map(({ lead }) => lead.invariant)).toEqual(["once-completed-always-completed"]);
+});
