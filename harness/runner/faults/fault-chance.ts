@@ -6,6 +6,7 @@ import type { Event } from "../../model/run/event.ts";
 import type { FaultStep } from "../../model/run/fault.ts";
 import { meaningOf } from "../../model/target/meaning.ts";
 import { type Attempt, describe, type Outcome } from "../../model/target/operation.ts";
+import { contractOf } from "../../model/target/target.ts";
 import { type Moment, momentsOfFirstUse, type SeenStatement } from "../../store-proxy/moments.ts";
 import type { OperationNames } from "../sending/operation-names.ts";
 import type { Stage } from "../stage.ts";
@@ -66,7 +67,8 @@ export class FaultChance implements Disposable {
     if (this.#seen.length === 0) return { reason: `${ended}, and no statement had its key or its marker` };
     const reason = `${ended}, and did not come to the point ${learned.words}`;
     const rules = target.file.operations[attempt.endpoint];
-    const isSuccess = rules && outcome.kind === "responded" && meaningOf(target.contract, rules, outcome).success;
+    const contract = contractOf(target, attempt.endpoint);
+    const isSuccess = rules && outcome.kind === "responded" && meaningOf(contract, rules, outcome).success;
     return isSuccess ? this.#learnFrom(attempt, reason) : { reason };
   }
 
