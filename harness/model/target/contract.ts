@@ -5,8 +5,8 @@
  * The descriptions are published: `docs/reference/contracts.md` and editors show them.
  */
 import { z } from "zod";
-import { innerErrorOf } from "./inner-error.ts";
 import { fieldIn } from "../../core/field.ts";
+import { innerErrorOf } from "./inner-error.ts";
 import type { Responded } from "./operation.ts";
 import { field } from "./schema-text.ts";
 
