@@ -98,3 +98,15 @@ test("a service without a migration gets the files of SQL after a server error, 
   ]);
   expect((await tries("start.seed (npm run seed) ended", files)).map((start) => "seed" in start)).toEqual([false]);
 });
+
+test("the files of SQL replace a migration of Prisma whose engine cannot be downloaded", async () => {
+  const prisma = {
+    "prisma/schema.prisma": 'datasource db { provider = "postgresql" }',
+    "prisma/migrations/1_init/migration.sql": "create table orders (id int);",
+    "prisma/migrations/2_keys/migration.sql": "alter table orders add key text;",
+  };
+  const text = "start.install (…) ended with exit code 1:\nrequest to /schema-engine.gz.sha256 failed";
+  const [start] = await tries(text, { ...built({}), ...prisma });
+  expect(start?.["install"]).toMatch(/^export PRISMA_SCHEMA_ENGINE_BINARY=.*npx prisma generate/);
+  expect(start?.["migrate"]).toMatch(/1_init\/migration.sql \S+2_keys\/migration.sql \| psql/);
+});

@@ -30,7 +30,7 @@ const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma gene
 /** `text`: the message of the failure, with the last lines of the process. */
 export function retractions(text: string, given: Given, service: Service): readonly Retraction[] {
   const finders = text.startsWith("start.install")
-    ? [withTypeErrors, withoutBuild]
+    ? [withoutEngine, withTypeErrors, withoutBuild]
     : [withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
   return finders.flatMap((find) => find(text, given, service));
 }
@@ -59,6 +59,21 @@ function isShield({ name, value, replaces }: Variable, { hidden }: Service): boo
   const isInherited =
     replaces !== undefined || name in process.env || hidden.some((one) => upperName(one.name) === upper);
   return isInherited || value.includes("${") || (value.includes(NO_HOST) && !isShownAddress(upper));
+}
+
+/** Only Prisma's migrations need the engine that it downloads, and the project's files of SQL can replace them. */
+function withoutEngine(text: string, given: Given, { steps, project }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  if (!text.includes("schema-engine") || !isProposed(given, ["install"], steps["install"])) return [];
+  const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
+  const migrate = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : start["migrate"];
+  if (migrate === undefined) return [];
+  // Prisma only checks that this file exists.
+  const install = `export PRISMA_SCHEMA_ENGINE_BINARY=/usr/bin/false; ${start["install"]}`;
+  const note = "Prisma could not download its engine for migrations, so the file does without it";
+  return [
+    { subject: "install", title: "without Prisma's engine", given: noted(given, { ...start, install, migrate }, note) },
+  ];
 }
 
 /** The compiler ends with 2 if it has found errors and has written its files. */

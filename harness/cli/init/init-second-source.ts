@@ -42,13 +42,22 @@ export async function withSecondSource<Result>(
       }),
     );
   } catch (failure) {
-    const source = failure instanceof Failure ? secondSource(failure, words, options) : null;
+    const base = starts.get(failure) ?? first;
+    // The second source may sign up a user, who is better than a token that `init` has made up.
+    const { authorization, ...headers } = base.headers ?? {};
+    const source =
+      failure instanceof Failure ? secondSource(failure, words, options, authorization !== undefined) : null;
     if (!(failure instanceof Failure) || source === null) throw failure;
     const draft = await readFile(output.path, "utf8");
     const note = withoutEnvironment(`${failure.message.split("\n")[0]}. So init ${source.title}`);
     process.stderr.write(`${note}\n`);
-    const base = starts.get(failure) ?? first;
-    const given = { ...base, caller: { headers: {} }, isInstalled: true, notes: [...(base.notes ?? []), note] };
+    const given = {
+      ...base,
+      headers,
+      caller: { headers: {} },
+      isInstalled: true,
+      notes: [...(base.notes ?? []), note],
+    };
     return withObservation(given, service, output, (one) => attempt(one, source.words)).catch(async (error) => {
       if (!(error instanceof Failure)) throw error;
       await output.save(draft);
@@ -57,7 +66,12 @@ export async function withSecondSource<Result>(
   }
 }
 
-function secondSource(failure: Failure, words: Arguments, { request, body, record }: InitOptions): Source | null {
+function secondSource(
+  failure: Failure,
+  words: Arguments,
+  { request, body, record }: InitOptions,
+  needsToken: boolean,
+): Source | null {
   const [cause = ""] = failure.message.split("\n");
   const isRefused = problemsOf(failure).length > 0 || cause.startsWith(NONE_WORKED);
   const isChosen = words.partial !== null || request !== undefined || body !== undefined || record;
@@ -65,7 +79,7 @@ function secondSource(failure: Failure, words: Arguments, { request, body, recor
   if (!isRefused || isChosen || /\b429\b/.test(cause)) return null;
   if (words.traffic !== null)
     return { title: "asks the service for its operations", words: { ...words, traffic: null } };
-  if (!isCurl(words.words[0] ?? "") || !/\bgot 40[134]\b/.test(cause)) return null;
+  if (!isCurl(words.words[0] ?? "") || !(needsToken || /\bgot 40[134]\b/.test(cause))) return null;
   // A replay signs up a user for a stale token, and finds the beginning of a path that a README leaves out.
   const { method, path, headers, body: text } = curlRequest(words.words).sample;
   const requests = [recorded({ method, url: path, headers: Object.entries(headers), body: text })];
