@@ -27,7 +27,7 @@ const REPAIRS: Record<Axes["DEFECT"], readonly string[]> = {
   "second-on-replay": ["guard-in-own-store", "count-once"],
   "write-resent": ["repeatable-redis-write"],
   "statement-retried": ["restart-transaction"],
-  "second-swallowed": ["finish-in-each-database", "confirm-after-commit"],
+  "second-swallowed": ["guard-in-own-store", "confirm-after-commit"],
   "throttle-repeats-calls": ["retry-throttled-call", "stable-provider-key"],
   "refund-lost": ["refund-until-done"],
   "refund-twice": ["refund-once"],

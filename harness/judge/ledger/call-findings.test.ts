@@ -192,15 +192,15 @@ test("after a fault a repeated mail is advice, unless the file demands at most o
   expect(judged(killed(), [mail(10), mail(40)], { atMostOnce: true }).verdict.result).toBe("fail");
 });
 
-test("a call that is repeated after a fault gets the repair that the service lacks", () => {
+test("a call that is repeated after a fault is not told to ask the provider if it has asked", () => {
   const repairsOf = (calls: OutboundCall[]) => {
     const { run } = judged(retried(lost).fault("kill-replica", { replica: 0 }, 15, 25), calls, { atMostOnce: true });
     return reportOf(judge(run, invariants)).causes?.map(({ repair }) => repair);
   };
-  const [first, again] = [charge(5, { key: null }), charge(45, { key: null })];
-  expect(repairsOf([charge(5), mail(10), mail(40)])).toEqual(["record-before-call"]);
-  expect(repairsOf([first, charge(35, { ...SEARCH, key: null }), again, mail(48)])).toEqual(["use-provider-answer"]);
-  expect(repairsOf([first, again, mail(48)])).not.toContain("use-provider-answer");
+  const [first, again] = [charge(5), charge(45)];
+  expect(repairsOf([charge(5), mail(10), mail(40)])).toEqual([undefined]);
+  expect(repairsOf([first, charge(35, { ...SEARCH, key: null }), again, mail(48)])).not.toContain("ask-the-provider");
+  expect(repairsOf([first, again, mail(48)])).toContain("ask-the-provider");
 });
 
 test("a fault before the first mail does not explain the second", () => {

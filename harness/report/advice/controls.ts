@@ -13,15 +13,24 @@ import type { InvariantId } from "../../model/run/invariant.ts";
 import { keysAlike } from "../keys-alike.ts";
 import { CREDENTIAL_SCENARIO, isBefore, isInvalid, isSameRequest, isSameResponse, overlap } from "./attempts.ts";
 
+/** `longest`: the length of the longest key that succeeded. */
+type KeyOddity = { readonly is: "no-uuid" } | { readonly is: "too-long"; readonly longest: number };
+
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+
 export interface Controls {
   /**
    * A retry of a completed operation that added no effect. With `isElsewhere`, only a retry that went to another
    * replica.
    */
   harmlessRetry(endpoint: string, isElsewhere: boolean): Recorded | undefined;
+  /** Did a replica replay its own keys, while another one executed their retries again and never replayed one? */
+  knowsKeysOnOneReplica(endpoint: string): boolean;
+  /** How the key of this request differs from every key that succeeded at its endpoint. Undefined: it does not. */
+  oddityOf(request: Recorded): KeyOddity | undefined;
   /** Was a new key that resembles no other key treated as a used one too? */
   confusesUnlikeKeys(): boolean;
-  /** Did a request without a concurrent duplicate get an unexplained server error too? */
+  /** Did a request with an ordinary key and without a concurrent duplicate get an unexplained server error too? */
   failsAlone(): boolean;
   /** Did a retry after a success add an effect without any fault? Then a fault is not needed to explain one. */
   repeatsWithoutFault(): boolean;
@@ -32,7 +41,8 @@ export interface Controls {
 }
 
 export function controlsOf({ history: { scenarios }, invariants }: Judgement): Controls {
-  const retries = new Map<string, Recorded | undefined>();
+  const retryAnywhere = perEndpoint((endpoint) => harmlessRetryIn(scenarios, endpoint, false));
+  const retryElsewhere = perEndpoint((endpoint) => harmlessRetryIn(scenarios, endpoint, true));
   const violationsOf = (id: InvariantId) => invariants.find(({ invariant }) => invariant.id === id)?.violations ?? [];
   const groupsIn = (id: string) => scenarios.find(({ scenario }) => scenario.id === id)?.groups ?? [];
   let repeatsWithoutFault: boolean | undefined;
@@ -40,12 +50,16 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
   let refusesPlainRetries: boolean | undefined;
   let failsAlone: boolean | undefined;
   let confusesUnlikeKeys: boolean | undefined;
+  const harmlessRetry: Controls["harmlessRetry"] = (endpoint, isElsewhere) =>
+    (isElsewhere ? retryElsewhere : retryAnywhere)(endpoint);
+  const acceptedKeys = perEndpoint((endpoint) => scenarios.flatMap((one) => acceptedKeysIn(one, endpoint)));
+  const oddityOf: Controls["oddityOf"] = ({ attempt }) => oddityAmong(acceptedKeys(attempt.endpoint), attempt.key);
   return {
-    harmlessRetry(endpoint, isElsewhere) {
-      const id = `${isElsewhere} ${endpoint}`;
-      if (!retries.has(id)) retries.set(id, harmlessRetryIn(scenarios, endpoint, isElsewhere));
-      return retries.get(id);
-    },
+    harmlessRetry,
+    knowsKeysOnOneReplica: perEndpoint(
+      (endpoint) => !harmlessRetry(endpoint, true) && scenarios.some((one) => hasLocalKey(one, endpoint)),
+    ),
+    oddityOf,
     confusesUnlikeKeys() {
       confusesUnlikeKeys ??= violationsOf("distinct-keys-stay-distinct").some(({ scenario, violation }) =>
         groupsIn(scenario).every(({ key }) => keysAlike(key, violation.key) === null),
@@ -74,12 +88,56 @@ export function controlsOf({ history: { scenarios }, invariants }: Judgement): C
           .filter(({ key }) => key === violation.key)
           .flatMap((group) => group.attempts);
         return attempts.some(
-          (one) => violation.attempts.includes(one.attempt.id) && !attempts.some((other) => overlap(one, other)),
+          (one) =>
+            violation.attempts.includes(one.attempt.id) &&
+            !oddityOf(one) &&
+            !attempts.some((other) => overlap(one, other)),
         );
       });
       return failsAlone;
     },
   };
+}
+
+/** A control reads the whole run, so it is computed once. */
+function perEndpoint<Found>(find: (endpoint: string) => Found): (endpoint: string) => Found {
+  const known = new Map<string, { readonly found: Found }>();
+  return (endpoint) => {
+    const entry = known.get(endpoint) ?? { found: find(endpoint) };
+    known.set(endpoint, entry);
+    return entry.found;
+  };
+}
+
+function hasLocalKey(history: History, endpoint: string): boolean {
+  const countOf = likelyEffectCounter(history);
+  if (countOf === null || history.faults.length > 0) return false;
+  return history.operations.some(({ reference, attempts }) => {
+    const [first, ...retries] = attempts;
+    if (first?.attempt.endpoint !== endpoint || !attempts.every((one) => isSuccess(history, one))) return false;
+    if (!retries.every((one, index) => isBefore(attempts[index] ?? one, one) && isSameRequest(first, one)))
+      return false;
+    // A replica that changes to the response of another one has found its record.
+    const firstAt = (one: Recorded) => attempts.find(({ attempt }) => attempt.replica === one.attempt.replica) ?? one;
+    const isLearned = (one: Recorded): boolean =>
+      !isSameResponse(firstAt(one), one) && attempts.some((other) => isSameResponse(firstAt(other), one));
+    if (attempts.some(isLearned)) return false;
+    const replicas = new Set(attempts.map(({ attempt }) => attempt.replica)).size;
+    return replicas > 1 && attempts.length > replicas && countOf(reference) === replicas;
+  });
+}
+
+function acceptedKeysIn(history: History, endpoint: string): readonly string[] {
+  return history.groups.flatMap(({ key, attempts }) =>
+    attempts.some((one) => one.attempt.endpoint === endpoint && isSuccess(history, one)) ? key : [],
+  );
+}
+
+function oddityAmong(accepted: readonly string[], key: string | null): KeyOddity | undefined {
+  if (key === null || accepted.length === 0 || UUID.test(key)) return undefined;
+  const longest = accepted.reduce((most, { length }) => Math.max(most, length), 0);
+  if (accepted.every((one) => UUID.test(one))) return { is: "no-uuid" };
+  return key.length > longest ? { is: "too-long", longest } : undefined;
 }
 
 function hasFaultFreeRepeat(history: History): boolean {

@@ -121,7 +121,7 @@ describe("one transaction", () => {
     const sketch = new HistorySketch()
       .attempt({ payload: { kind: "invalid" } }, 0, 20, answer(400))
       .attempt({}, 30, 50, created(2));
-    expect(repairOf(sketch.books(rows(2)), completedIn(3))).toBe("refusal-leaves-nothing");
+    expect(repairOf(sketch.books(rows(2)), completedIn(3))).toBe("no diagnosis");
   });
 });
 
@@ -254,7 +254,7 @@ describe("a request without a retry, and a fault in its work", () => {
 
 test.each([
   ["ask-the-provider", ["charged", "charged"]],
-  ["same-provider-payload", ["charged", "mismatch"]],
+  ["no diagnosis", ["charged", "mismatch"]],
 ] as const)("%s follows from the calls %j", (repair, results) => {
   const sketch = new HistorySketch()
     .fault("throw", { operation: "op" }, 5, 21)
@@ -268,16 +268,6 @@ test("a request without a key that executes breaks a promise of the contract", (
   expect(repairOf(new HistorySketch().attempt({ key: null }, 0, 20, created(1)).books(rows(1)))).toBe(
     "keep-the-promise",
   );
-});
-
-test("a payload in another serialization that executes again needs a canonical form", () => {
-  const other = { operation: "other", key: "other" };
-  const sketch = new HistorySketch()
-    .attempt({}, 0, 20, created(1))
-    .attempt({ payload: { kind: "spelling", name: "fields in another order" } }, 30, 50, created(2))
-    .attempt(other, 100, 110, created(1))
-    .attempt(other, 120, 130, created(1));
-  expect(repairOf(sketch.books([...rows(2), ...rows(1, "other")]))).toBe("canonical-payloads");
 });
 
 test("server errors are a cause of their own beside replays with another body", () => {
@@ -300,4 +290,62 @@ test("server errors are a cause of their own beside the replay of another payloa
   expect(judged(sketch.books(rows(1))).leads.map(({ invariant }) => invariant)).toContain(
     "duplicates-cause-no-server-error",
   );
+});
+
+describe("another payload that gets a success", () => {
+  const other = (replica: number) => ({ payload: { kind: "other" }, replica }) as const;
+  const ORDER = { text: "insert into orders values (?)", commit: 1, hasKey: false, isEffect: true };
+  const accepted = (replica: number) =>
+    new HistorySketch().attempt({}, 0, 20, created(1)).attempt(other(replica), 30, 50, created(2));
+
+  test("is blamed on the comparison only if it failed on the replica that has the key", () => {
+    expect(repairOf(accepted(0).books(rows(2)))).toBe("compare-payloads");
+    expect(repairOf(accepted(1).books(rows(2)))).toBe("no diagnosis");
+  });
+
+  test("is blamed on keys in memory if each replica executes a retry once, and no write has the key", () => {
+    const sketch = accepted(1);
+    for (const [index, replica] of [0, 1, 0].entries())
+      sketch.attempt(
+        { key: "plain", operation: "plain", replica },
+        100 + index * 30,
+        120 + index * 30,
+        created(3 + replica),
+      );
+    const { leads } = judged(sketch.books([...rows(2), ...rows(2, "plain")]), { writes: [ORDER] });
+    expect(leads.map(({ advice }) => [advice?.id, advice?.text])).toEqual([
+      ["share-keys", expect.stringContaining("in the memory of one replica")],
+    ]);
+  });
+});
+
+test("a key that always gets a 500 is blamed on its form only if keys of another form succeed", () => {
+  const uuid = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
+  const factFor = (accepted: string, key: string) => {
+    const sketch = new HistorySketch()
+      .attempt({ key: accepted, operation: "fine" }, 0, 20, created(1))
+      .attempt({ key }, 30, 50, answer(500));
+    return judged(sketch.books(rows(1, "fine"))).leads[0]?.advice?.facts[0];
+  };
+  expect(factFor("short", "x".repeat(64))).toContain("has 64 characters. The longest key that succeeded has 5.");
+  expect(factFor(uuid, "short")).toContain("is not a UUID");
+  expect(factFor("x".repeat(64), "short")).toBeUndefined();
+  expect(factFor("short", uuid)).toBeUndefined();
+});
+
+test.each([
+  ["redis", true],
+  ["postgres", false],
+])("a key in %s must first move to the database of the effect: %s", (database, mustMove) => {
+  const writes = [
+    { text: "insert into orders values (?)", commit: 1, hasKey: false, isEffect: true, database: "postgres" },
+    { text: "set key", commit: 2, hasKey: true, isEffect: false, database },
+  ];
+  const sketch = new HistorySketch()
+    .fault("throw", { operation: "op" }, 5, 21)
+    .attempt({}, 0, 20, answer(500))
+    .attempt({}, 30, 50, created(2));
+  const advice = judged(sketch.books(rows(2)), { writes }).leads[0]?.advice;
+  expect(advice?.id).toBe("commit-key-with-effect");
+  expect(advice?.text.includes("The key is in Redis and the effect in postgres")).toBe(mustMove);
 });

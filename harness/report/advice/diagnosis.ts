@@ -14,6 +14,7 @@ import { provingAttempts, triggerOf } from "./proof.ts";
 import type { Evidence, Repair } from "./repair.ts";
 import { commitWritesTogether } from "./repairs/footprints.ts";
 import { repairsFor } from "./repairs/list.ts";
+import { keyMoveOf } from "./repairs/stores.ts";
 import { statementFacts, statementsOf } from "./statements.ts";
 import { talliesOf } from "./tallies.ts";
 
@@ -94,7 +95,9 @@ function provenRepair(incident: Incident): Pick<Diagnosis, keyof Evidence | "rep
     const evidence = repair.evidence(incident);
     if (evidence === null) continue;
     const facts = [...statementFacts(incident, evidence.text ? undefined : repair.statement), ...evidence.facts];
-    return { ...evidence, facts, repair, hasStatements: statementsOf(incident).length > 0 };
+    const move = repair.needsKeyBesideEffect && keyMoveOf(incident);
+    const text = move && { text: `${evidence.text ?? repair.text} ${move}` };
+    return { ...evidence, ...text, facts, repair, hasStatements: statementsOf(incident).length > 0 };
   }
   return null;
 }

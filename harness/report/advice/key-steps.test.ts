@@ -20,7 +20,9 @@ const ORDER = "insert into orders values ($1)";
 const COMPLETE = "update keys set response = $2 where key = $1";
 const FREE = "delete from keys where key = $1";
 
-type Step = readonly [ms: number, replica: number, text: string, rows: number];
+type Step = readonly [ms: number, replica: number, text: string, rows: number | string];
+
+const resultOf = (rows: Step[3]): string => (typeof rows === "string" ? rows : `DONE ${rows}`);
 
 /** Each statement commits by itself. `commits`: those of the claim, the order, and the completion in a clean request. */
 function eventsOf(sketch: HistorySketch, given: readonly Step[], commits = [1, 2, 2], beside: readonly string[] = []) {
@@ -28,7 +30,7 @@ function eventsOf(sketch: HistorySketch, given: readonly Step[], commits = [1, 2
     const [, table] = /^(?:insert into|update|delete from) (\w+)/.exec(text) ?? [];
     return {
       ...{ type: "statement", at: ms * 1000, endedAt: ms * 1000 + 100, replica, connection: replica, transaction: ms },
-      ...{ text, kind: table ? "write" : "read", reads: [], writes: table ? [table] : [], result: `DONE ${rows}` },
+      ...{ text, kind: table ? "write" : "read", reads: [], writes: table ? [table] : [], result: resultOf(rows) },
       ...{ names: [], ...(text !== ORDER && { hasKey: true }) },
     };
   });
@@ -182,4 +184,18 @@ test("a retry that is refused for the effect of its failed request needs the key
   const refused = () => failed(answer(410)).books([effect("op")]);
   expect(adviceFor(refused(), [], [1, 2, 3])?.id).toBe("commit-key-with-effect");
   expect(adviceFor(refused(), [], [1, 2, 2])?.id).not.toBe("commit-key-with-effect");
+});
+
+test.each([
+  [500, CLAIM, true],
+  [400, CLAIM, true],
+  [500, ORDER, true],
+  [400, ORDER, false],
+])("a duplicate that gets %i after a unique violation in `%s` must catch it: %s", (status, text, mustCatch) => {
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20, created(1))
+    .attempt({ replica: 1 }, 1, 21, answer(status))
+    .books(TWICE.slice(0, 1));
+  const advice = adviceFor(sketch, [[10, 1, text, "error 23505: duplicate key value"]]);
+  expect(advice?.text.includes("Catch that error") ?? false).toBe(mustCatch);
 });

@@ -1,11 +1,16 @@
 /** Reads from the trace of a trial what its requests did with their key. */
 import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
+import type { PlainWrite } from "../../model/run/plain-write.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
+import { orderOf } from "../reported-interleaving.ts";
 import { deedsOf } from "../trace/deeds.ts";
 import { type Deed, isChange, isLasting, isLock, isRemoval, isStatement, rowsOf } from "../trace/timeline.ts";
 import type { Incident } from "./incident.ts";
 import { tableOf, writesOf } from "./statements.ts";
+
+/** The codes of PostgreSQL and of MySQL. */
+const UNIQUE_VIOLATION = /^error (23505|1062)\b/;
 
 type Statement = Deed<TracedStatement>;
 
@@ -57,6 +62,21 @@ export function keyChangeBy(incident: Incident, refused: Recorded): string | und
   const table = record && tableOf(record)?.split(".").at(-1);
   const isOfRecord = ({ step }: Statement): boolean => step.hasKey === true && step.writes.includes(table ?? "");
   return statementsBy(incident, [refused]).find((one) => isOfRecord(one) && isLasting(one))?.step.text;
+}
+
+/** The write of `loser` that a unique constraint refused, in a trace or in an interleaving. */
+export function uniqueViolationOf(
+  incident: Incident,
+  loser: Recorded,
+): Pick<PlainWrite, "text" | "hasKey"> | undefined {
+  const interleaved = orderOf(incident.history, incident.violation)?.steps ?? [];
+  const steps = [
+    ...statementsBy(incident, [loser]).map(({ step }) => step),
+    ...interleaved.filter(({ attemptId }) => attemptId === loser.attempt.id),
+  ];
+  const text = steps.findLast(({ result }) => UNIQUE_VIOLATION.test(result))?.text;
+  if (text === undefined) return undefined;
+  return { text, hasKey: writesOf(incident).some((one) => one.hasKey && text.startsWith(one.text)) };
 }
 
 /** Says whether a statement is one with which a fault-free request writes its effect. */

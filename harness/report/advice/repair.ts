@@ -17,6 +17,8 @@ export interface Repair {
   readonly text: string;
   /** The facts name this statement of the service. */
   readonly statement?: KeyStatement;
+  /** Its text puts the key and the effect into one transaction. If their stores differ, the advice says so. */
+  readonly needsKeyBesideEffect?: true;
   /** The facts that `evidence` looks for, in words. */
   readonly requires: string;
   /** A failure that was minimised gets this repair only with such a recipe. Default: with any. */

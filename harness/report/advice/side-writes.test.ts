@@ -23,7 +23,13 @@ const rows = (table: string, net: number) => ({
 });
 
 /** A request writes a job and an order, and the job writes a parcel. `jobCommit`: 1 is before the order, 2 with it. */
-function causesFor(sketch: HistorySketch, counts: Record<string, number>, jobCommit: number, hasStatements = true) {
+function causesFor(
+  sketch: HistorySketch,
+  counts: Record<string, number>,
+  jobCommit: number,
+  hasStatements = true,
+  jobsIn = "postgres",
+) {
   const learned = Object.entries(TRAITS).map(([table, traits]) => {
     const transactions = [{ jobs: jobCommit, orders: 2 }[table] ?? 3];
     return { ...rows(table, 1), traits: ["named" as const, ...traits], transactions };
@@ -41,8 +47,8 @@ function causesFor(sketch: HistorySketch, counts: Record<string, number>, jobCom
     rules: { count: [], ignore: [], queried: [], records: [] },
   };
   const writes = [
-    { text: "insert into jobs values ($1)", commit: jobCommit, hasKey: false, isEffect: true },
-    { text: "insert into orders values ($1)", commit: 2, hasKey: true, isEffect: true },
+    { text: "insert into jobs values ($1)", commit: jobCommit, hasKey: false, isEffect: true, database: jobsIn },
+    { text: "insert into orders values ($1)", commit: 2, hasKey: true, isEffect: true, database: "postgres" },
   ];
   const events = structuredClone(sketch.withoutGroundTruth().events()).map((event): Event => {
     const create = event.type === "run" && event.run.endpoints["create"];
@@ -123,4 +129,12 @@ test("a fault is not blamed for a second job if jobs run twice without one", () 
   const counts = { orders: 1, jobs: 1, parcels: 2 };
   expect(adviceFor(sketch, counts, 2)).toEqual([expect.stringContaining("its work met an injected error")]);
   expect(adviceFor(new HistorySketch().attempt({ key: KEY }, 0, 20, answer(201)), counts, 2)).toEqual(["no advice"]);
+});
+
+test.each([
+  ["postgres", "commit-writes-together"],
+  ["mysql", "resume-after-failure"],
+])("an order that is missing in postgres, beside a job in %s, gets %s", (database, repair) => {
+  const [cause] = causesFor(crashed(), { jobs: 1 }, 1, true, database);
+  expect(cause?.lead.advice?.id).toBe(repair);
 });

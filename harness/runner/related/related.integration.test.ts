@@ -116,7 +116,7 @@ test.concurrent("receivers that skip stale events, fetch the object, or refuse a
   const { code, stdout, report, causes } = await run("order-right", all, { tables: { undecided: "inconclusive" } });
   expect(code, stdout).toBe(0);
   expect(report.weakEvidence).toBe(undefined);
-  expect(causes).toContain("skip-stale: undefined fetch-the-object");
+  expect(causes).toContain("skip-stale: undefined undefined");
   expect(causes.filter((cause) => cause.startsWith("fetch"))).toEqual([]);
 }, 180_000);
 

@@ -1,14 +1,12 @@
 /** Repairs for calls to dependencies. */
 import { counted } from "../../../core/counted.ts";
-import { callsOf } from "../../../judge/evidence/calls-of.ts";
 import { name } from "../../../judge/evidence/responses.ts";
 import { type CallFinding, findingOf } from "../../../judge/ledger/call-findings.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
-import { isBefore, isSameRequest, overlap } from "../attempts.ts";
+import { isBefore, overlap } from "../attempts.ts";
 import { type Incident, inOrder } from "../incident.ts";
-import { possibleExecutions } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
 
 export const keyPerOperation: Repair = {
@@ -32,28 +30,6 @@ export const keyPerOperation: Repair = {
   },
 };
 
-export const sameProviderPayload: Repair = {
-  id: "same-provider-payload",
-  title: "repeat a provider call with the same parameters",
-  code: "metadata: { order: idDerivedFromTheKey }   // no new UUID or timestamp",
-  text: "A provider refuses a used key with other parameters, so the operation cannot finish although its first call took effect. Derive every parameter from the request, or store them before the first call.",
-  requires: "the retry of an equal request called a dependency with the same provider key and another payload",
-  evidence(incident) {
-    // The refusal of the call also leads to wrong responses, which other invariants find.
-    const { history, last, first, attempts } = incident;
-    const calls = found(incident, "changed-payload")?.calls ?? callsOf(history, last.attempt.reference);
-    const refused = calls.find(({ result, sharedWith }) => result === "mismatch" && sharedWith === undefined);
-    const executed = calls.find(({ result, key }) => result === "executed" && key === refused?.key);
-    if (executed === undefined || refused === undefined) return null;
-    if (incident.violation.call === undefined && !attempts.every((one) => isSameRequest(first, one))) return null;
-    const at = (call: OutboundCall) => attempts.find((one) => isDuring(call, one));
-    return {
-      facts: [`${siteOf(refused)} took effect, and then refused the same provider key with another payload.`],
-      attempts: inOrder([at(executed), at(refused) ?? last]),
-    };
-  },
-};
-
 export const noCallOnReplay: Repair = {
   id: "no-call-on-replay",
   title: "make the call only in the request that executes the operation",
@@ -63,20 +39,6 @@ export const noCallOnReplay: Repair = {
     "a dependency without keys was called again for a retry or a concurrent duplicate, and the database has no second effect",
   recipe: { without: ["fault"] },
   evidence: (incident) => calledOnReplay(incident) ?? calledTogether(incident),
-};
-
-export const recordBeforeCall: Repair = {
-  id: "record-before-call",
-  title: "record the call before you make it, and never repeat it",
-  code: "update outbox set state = 'sent' where id = $1 and state = 'new';   commit;   send",
-  text: "The target file demands at most one call. A call that fails or is cut off may have arrived, so it must count as made. Switch off the retries of your client too.",
-  requires: "a dependency with `atMostOnce` was called again, and only a fault explains the repeat",
-  recipe: { with: ["fault"] },
-  evidence(incident) {
-    const finding = withoutKeys(incident);
-    if (finding === undefined || !finding.followsFault) return null;
-    return { facts: [effectsFact(finding)], attempts: possibleExecutions(incident) };
-  },
 };
 
 export const recordEachCall: Repair = {

@@ -7,16 +7,18 @@ import { addedHeaders } from "../../request-difference.ts";
 import { CREDENTIAL_SCENARIO, hasOtherCredential, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";
 import { effectsFact, executions, type Pair, repeatedAfterSuccess } from "../executions.ts";
 import { isFineWithout } from "../experiment.ts";
-import { destroysState, faultWords } from "../faults.ts";
+import { destroysState, faultWords, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { writesNoKey } from "../statements.ts";
 import { talliesOf } from "../tallies.ts";
-import { canonicalPayloads, comparePayloads } from "./identity.ts";
+import { comparePayloads } from "./identity.ts";
 import { commitKeyWithEffect } from "./interruptions.ts";
 import { countOnce, keepThePromise } from "./promises.ts";
 import { stableProviderKey, storeTheDecline } from "./provider.ts";
 import { atomicClaim, releaseOwnClaim } from "./races.ts";
+
+const NO_KEY = "No write of a fault-free request was seen to contain the client’s key.";
 
 export const stripInternalHeaders: Repair = {
   id: "strip-internal-headers",
@@ -70,7 +72,11 @@ export const durableKeys: Repair = {
   requires: "a retry of a success executed again after an eviction, a failover, or a restart",
   recipe: { with: ["fault"] },
   explains: [keysSurviveDeployment],
-  evidence: (incident) => afterFault(incident, (fault) => destroysState(fault) && fault.fault !== "skewed-clock"),
+  evidence(incident) {
+    const found = afterFault(incident, (fault) => destroysState(fault) && fault.fault !== "skewed-clock");
+    const isRestart = incident.faults.every((fault) => triggerOfFault(fault) !== "store-loss");
+    return isRestart ? inMemory(incident, found, "A restart loses them. Store each key with its effect.") : found;
+  },
 };
 
 const GAPS = { "other-key": "other key comes", wait: "time passes" };
@@ -85,6 +91,7 @@ export const keepKeysLonger: Repair = {
   recipe: { without: ["fault", "other-request"] },
   evidence(incident) {
     const gap = (["other-key", "wait"] as const).find((one) => isFineWithout(incident.recipe, one));
+    if (gap !== undefined && incident.violation.harm !== "twice") return null;
     if (gap !== undefined) return proved(incident, `The same retry is replayed if no ${GAPS[gap]} in between.`);
     const pair = plainRepeat(incident);
     if (pair === null) return null;
@@ -124,8 +131,6 @@ const SYMPTOMS = [
   scopeByAccount,
   stripInternalHeaders,
   commitKeyWithEffect,
-  comparePayloads,
-  canonicalPayloads,
   stableProviderKey,
   storeTheDecline,
   countOnce,
@@ -138,24 +143,16 @@ export const shareKeys: Repair = {
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "A retry can reach any replica or region. One store must decide about a key for all of them.",
   statement: "first-use",
-  requires: "sequential retries made exactly one effect for each replica, and no retry to another replica was replayed",
+  requires:
+    "a later request went to another replica, sequential retries made exactly one effect for each replica, and no retry to another replica was replayed",
   recipe: { without: ["fault", "overlap", "other-key"], fineWithout: "second-replica" },
-  explains: [...SYMPTOMS],
+  explains: SYMPTOMS,
   evidence(incident) {
-    if (incident.recipe !== null) return proved(incident, "The same retry is replayed if it goes to the same replica.");
-    const { successes, effects, controls, first } = incident;
-    const pair = plainRepeat(incident);
-    const replicas = new Set(successes.map(({ attempt }) => attempt.replica)).size;
-    if (pair === null || !isElsewhere(pair) || effects?.length !== replicas || successes.length <= replicas)
-      return null;
-    const local = successes.filter(({ attempt }) => attempt.replica === first.attempt.replica);
-    const isReplayedLocally =
-      local.length > 1 && (executions(incident).length === 0 || local.every((one) => isSameResponse(first, one)));
-    const isReplayedElsewhere =
-      executions(incident).length > 0 && successes.some((one) => !local.includes(one) && isSameResponse(first, one));
-    if (!isReplayedLocally || isReplayedElsewhere || controls.harmlessRetry(first.attempt.endpoint, true)) return null;
-    const fact = `${successes.length} requests to ${replicas} replicas made as many effects as there are replicas.`;
-    return { facts: [...repeatFacts(incident, pair), fact], attempts: pair };
+    const found =
+      incident.recipe === null
+        ? (oncePerReplica(incident) ?? unknownElsewhere(incident))
+        : proved(incident, "The same requests do not fail if they go to one replica.");
+    return inMemory(incident, found, "A retry can reach any replica. Keep the keys in a store that all of them share.");
   },
 };
 
@@ -168,7 +165,7 @@ export const recogniseRetries: Repair = {
   requires:
     "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed; or a retry added to a total, and no write has the key",
   recipe: { without: ["fault", "overlap", "other-request", "other-key", "second-replica", "wait"] },
-  explains: [...SYMPTOMS],
+  explains: [...SYMPTOMS, comparePayloads],
   evidence(incident) {
     if (incident.invariant === "totals-count-once") return addedWithoutKey(incident);
     const { successes, effects, controls, first } = incident;
@@ -182,11 +179,48 @@ export const recogniseRetries: Repair = {
   },
 };
 
+function oncePerReplica(incident: Incident): Evidence | null {
+  const { successes, effects, controls, first } = incident;
+  const pair = plainRepeat(incident);
+  const replicas = new Set(successes.map(({ attempt }) => attempt.replica)).size;
+  if (pair === null || !isElsewhere(pair) || effects?.length !== replicas || successes.length <= replicas) return null;
+  const local = successes.filter(({ attempt }) => attempt.replica === first.attempt.replica);
+  const isReplayedLocally =
+    local.length > 1 && (executions(incident).length === 0 || local.every((one) => isSameResponse(first, one)));
+  const isReplayedElsewhere =
+    executions(incident).length > 0 && successes.some((one) => !local.includes(one) && isSameResponse(first, one));
+  if (!isReplayedLocally || isReplayedElsewhere || controls.harmlessRetry(first.attempt.endpoint, true)) return null;
+  const fact = `${successes.length} requests to ${replicas} replicas made as many effects as there are replicas.`;
+  return { facts: [...repeatFacts(incident, pair), fact], attempts: pair };
+}
+
+/** Whatever a replica does with a used key, it cannot do better if it never finds the keys of the others. */
+function unknownElsewhere({ first, witnesses, successes, faults, controls, violation }: Incident): Evidence | null {
+  const later = witnesses.find((one) => isBefore(first, one) && isElsewhere([first, one]));
+  if (later === undefined || faults.length > 0 || !successes.includes(first)) return null;
+  if (!controls.knowsKeysOnOneReplica(first.attempt.endpoint)) return null;
+  const facts = [
+    `${violation.message}.`,
+    `${name(later)} went to another replica than ${name(first)}. In this run, retries made one effect for each replica.`,
+  ];
+  return { facts, attempts: [first, later] };
+}
+
+/** The service remembers keys for a while, although it writes none. */
+function inMemory(incident: Incident, found: Evidence | null, advice: string): Evidence | null {
+  if (found === null || !writesNoKey(incident)) return found;
+  return {
+    ...found,
+    facts: [...found.facts, NO_KEY],
+    text: `The keys seem to live in the memory of one replica. ${advice}`,
+  };
+}
+
 /** A control of the recipe shows what makes the service forget a key. */
 function proved(incident: Incident, control: string): Evidence | null {
   const { first, attempts, violation } = incident;
   const retry = attempts.at(-1);
-  if (retry === undefined || !isBefore(first, retry) || violation.harm !== "twice") return null;
+  if (retry === undefined || !isBefore(first, retry)) return null;
   return { facts: [`${violation.message}.`, control], attempts: [first, retry] };
 }
 
@@ -204,7 +238,7 @@ function addedWithoutKey(incident: Incident): Evidence | null {
   // A service without keys may still know a retry by its payload, and skip the main write.
   const main = talliesOf(history, first).find(({ isMain }) => isMain);
   if (isSameResponse(first, retry) && (main?.most ?? 1) < 2) return null;
-  const facts = [`${violation.message}.`, "No write of a fault-free request was seen to contain the client’s key."];
+  const facts = [`${violation.message}.`, NO_KEY];
   return { facts, attempts: [first, retry] };
 }
 

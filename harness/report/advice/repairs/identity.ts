@@ -1,11 +1,11 @@
 /** Repairs for a service that treats different requests as the same, or the same request as different ones. */
 import { mainWritesOf } from "../../../judge/evidence/calls-of.ts";
-import { isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
-import type { Recorded } from "../../../model/run/history.ts";
+import { isMismatch, isSuccess, name } from "../../../judge/evidence/responses.ts";
+import type { History, Recorded } from "../../../model/run/history.ts";
 import { excerpt, OTHER_RESOURCE } from "../../../model/target/operation.ts";
 import { changedFields, isRounded } from "../../request-difference.ts";
 import { isBefore, isSameRequest, isSameResponse, overlap } from "../attempts.ts";
-import { executions, type Pair } from "../executions.ts";
+import type { Pair } from "../executions.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
 
@@ -28,7 +28,8 @@ export const comparePayloads: Repair = {
   title: "refuse a used key when the payload differs",
   code: "fingerprint = sha256(method, path, canonical body)",
   text: "Compare every field that affects the outcome with the first request of the key. Refuse a difference, and change nothing.",
-  requires: "after a success, the same key with another payload got a success",
+  requires:
+    "after a success, the same key with another payload got a success from the same replica, or from one that replays that replica’s keys",
   recipe: { with: ["other-request"], without: ["fault"] },
   explains: [compareExactNumbers],
   evidence(incident) {
@@ -67,30 +68,6 @@ export const compareBeforeTakeover: Repair = {
         `${name(second)} used its key with another payload, for which the provider got no call.`,
       ],
       attempts: [first, second],
-    };
-  },
-};
-
-export const canonicalPayloads: Repair = {
-  id: "canonical-payloads",
-  title: "compare the meaning of payloads, not their serialization",
-  code: "fingerprint = sha256(canonical JSON)",
-  text: "Parse the body, fill in defaults, sort the fields, and write each number in one way before you compare.",
-  requires:
-    "an equal payload in another serialization was refused or executed, although identical retries are replayed",
-  recipe: { with: ["other-request"], without: ["fault", "overlap"] },
-  evidence(incident) {
-    const { first, last, history, controls, violation } = incident;
-    const retry = violation.harm === "twice" ? executions(incident)[1] : isRejected(history, last) ? last : undefined;
-    if (retry?.attempt.payload.kind !== "spelling" || !isBefore(first, retry)) return null;
-    const control = controls.harmlessRetry(first.attempt.endpoint, first.attempt.replica !== retry.attempt.replica);
-    if (control === undefined) return null;
-    return {
-      facts: [
-        `${name(retry)} sent the payload of ${name(first)} in another serialization (${retry.attempt.payload.name}).`,
-        `An identical retry, ${name(control)}, succeeded and added no effect.`,
-      ],
-      attempts: [first, retry],
     };
   },
 };
@@ -160,7 +137,7 @@ function sharedScope(incident: Incident, scopeOf: (one: Recorded) => string): Ev
 }
 
 /** A success, and a later one that differs from it in its payload alone. */
-function changedPayload({ successes, witnesses, faults, attempts, history }: Incident): Pair | null {
+function changedPayload({ successes, witnesses, faults, attempts, history, controls }: Incident): Pair | null {
   // The contract lets the service replay any payload, so it need not compare them.
   if (history.contract.fingerprint === "none") return null;
   const [owner] = successes;
@@ -177,9 +154,23 @@ function changedPayload({ successes, witnesses, faults, attempts, history }: Inc
   // The service has compared this payload, and refused it.
   const isRefused = (one: Recorded): boolean => isSameRequest(one, other) && isMismatch(history.contract, one);
   if (attempts.some((one) => isBefore(one, other) && isRefused(one))) return null;
+  // A replica that never finds the key has nothing to compare.
+  const isAtOwner = (one: Recorded): boolean =>
+    isSameRequest(one, other) && isBefore(owner, one) && one.attempt.replica === owner.attempt.replica;
+  const hasFoundKey = successes.some(isAtOwner) || (isSameResponse(owner, other) && isOfOneKey(history, owner));
+  if (!hasFoundKey && !controls.harmlessRetry(endpoint, true)) return null;
   // Concurrent successes with different responses show a race, whatever the service compares.
   const hasRaced = successes.some((one) => overlap(owner, one) && !isSameResponse(owner, one));
   return hasRaced || !isBefore(owner, other) ? null : [owner, other];
+}
+
+/** Other keys got other responses, so only the record of its key can repeat this one. */
+function isOfOneKey(history: History, owner: Recorded): boolean {
+  const { key, endpoint } = owner.attempt;
+  const others = history.attempts.filter(
+    (one) => one.attempt.key !== key && one.attempt.endpoint === endpoint && isSuccess(history, one),
+  );
+  return others.length > 0 && !others.some((one) => isSameResponse(owner, one));
 }
 
 function changeEvidence([owner, other]: Pair): Evidence {

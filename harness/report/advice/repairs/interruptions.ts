@@ -2,6 +2,7 @@
 
 import { hasResponse, isMarkedReplay, isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
 import { isWorkFault } from "../../../model/run/work.ts";
+import { isFile } from "../../../model/run/writes.ts";
 import { withTrueVictim } from "../../fault-words.ts";
 import { bodyOf, hasUnknownOutcome, isBefore, isSameRequest, isSameResponse, overlap } from "../attempts.ts";
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
@@ -14,6 +15,7 @@ import { lockOf, quoted } from "../statements.ts";
 import { keyCommitOf } from "../transactions.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { failedAndRefused, refusedForProvider } from "./refusals.ts";
+import { wrongSitesOf } from "./stores.ts";
 
 export const findEarlierEffect: Repair = {
   id: "find-earlier-effect",
@@ -45,8 +47,10 @@ export const commitKeyWithEffect: Repair = {
   id: "commit-key-with-effect",
   title: "commit the key and the effect in one transaction",
   code: "begin; insert the effect; complete the key; commit",
-  text: "Then a failure leaves both or neither. Commit only if the request still holds the key. After an error, free only a key that is not completed. If the keys are in another store, also write the key into a unique column of the effect, and let that decide.",
-  requires: "key and effect do not match, and the statements or the key’s record show that they commit separately",
+  text: "Then a failure leaves both or neither. Commit only if the request still holds the key. After an error, free only a key that is not completed.",
+  needsKeyBesideEffect: true,
+  requires:
+    "key and effect do not match, and the statements or the key’s record show that they commit separately, and the effect is not a file",
   explains: [findEarlierEffect, resumeAfterFailure, surviveDisconnect],
   evidence(incident) {
     const {
@@ -54,6 +58,7 @@ export const commitKeyWithEffect: Repair = {
       history: { records, run },
       last,
     } = incident;
+    if (wrongSitesOf(incident).some(isFile)) return null;
     const commit = keyCommitOf(incident);
     // The effect was committed before the key could refuse the request.
     const isTooLate = violation.kind === "effect-of-refused-request" && commit.when === "after";

@@ -1,11 +1,10 @@
 /** The repairs for actions without a key. The trials of the group are their experiment. */
 import type { RelatedEntry } from "../../../judge/ledger/related-entries.ts";
-import type { RelatedMeasure } from "../../../model/run/related.ts";
 import { hasSucceeded, symptomOf } from "../../keyless-symptom.ts";
 import { overlap } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { evidenceOf, isSequence, trialsOf } from "./related.ts";
+import { evidenceOf, isInOneDatabase, isSequence, trialsOf, wrongMeasures } from "./related.ts";
 
 export const guardTheWrite: Repair = {
   id: "guard-the-write",
@@ -64,7 +63,7 @@ export const commitStateWithEffect: Repair = {
   code: "begin; update invoices set state = 'paid' …; insert into movements …; commit",
   text: "If the two commit apart, a fault between them leaves one without the other. The next try then repeats the effect, or skips it.",
   requires:
-    "a try was stopped by a kill or a refused write, and after the next try a table has an effect twice or lacks one",
+    "a try was stopped by a kill or a refused write, after the next try a table has an effect twice or lacks one, and all tables are in one database",
   evidence(incident) {
     const entry = faultedAlone(incident);
     const [first] = entry?.use.attempts ?? [];
@@ -74,7 +73,12 @@ export const commitStateWithEffect: Repair = {
     const mayNeedMore =
       hasSucceeded(incident.history, first) ||
       Object.values(entry.group.measures).some(({ source }) => source === "call");
-    if (!isOfTables || (entry.harms[0] === "lost" && mayNeedMore)) return null;
+    if (
+      !isOfTables ||
+      !isInOneDatabase(incident, Object.values(entry.group.measures)) ||
+      (entry.harms[0] === "lost" && mayNeedMore)
+    )
+      return null;
     return evidenceOf(incident, `${faultFact(entry)} A part of its work stayed.`);
   },
 };
@@ -182,10 +186,6 @@ function faultedAlone(incident: Incident): RelatedEntry | undefined {
 
 function hasOverlap({ use: { attempts } }: RelatedEntry): boolean {
   return attempts.some((one) => attempts.some((other) => overlap(one, other)));
-}
-
-function wrongMeasures({ group, tallies }: RelatedEntry): readonly RelatedMeasure[] {
-  return tallies.flatMap(({ site, isProof, least }) => (isProof && least !== 1 ? (group.measures[site] ?? []) : []));
 }
 
 function faultFact({ trial }: RelatedEntry): string {

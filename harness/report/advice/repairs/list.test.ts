@@ -13,6 +13,22 @@ test("every target of the zoo declares a repair that exists, unless only a rule 
   expect(zoo.filter(({ repair = "" }) => !ids.includes(repair))).toEqual([]);
 });
 
+/** Cases from outside whose expected repairs are in no file of this repository. */
+const REAL_CASES = {
+  "keep-the-promise": "django-payments under the strict contract does not mark its replays",
+  "provider-key-from-item": "an autopay run charges an invoice again after a crash",
+  "resume-after-errors": "node-idempotency-core responds with 500 to every retry of an interrupted request",
+  "say-done-when-done": 'a reply is "already sent" while its mail can still fail',
+};
+
+test("a target of the zoo, a generated defect, or a real case calls for every repair", async () => {
+  const read = (path: string) => readFile(join(packageRoot, path), "utf8");
+  const expected = await Promise.all(["harness/dev/shapes/score.ts", "targets/applications/expected.json"].map(read));
+  const called = [...(await zooTargets()).map(({ repair }) => repair), ...expected.join().split(/[^\w-]+/)];
+  expect(ids.filter((id) => !called.includes(id) && !(id in REAL_CASES))).toEqual([]);
+  expect(ids).toEqual(expect.arrayContaining(Object.keys(REAL_CASES)));
+});
+
 test("the zoo fails if a caught target gets another repair than it declares, or none", () => {
   const reference: ZooResult = {
     id: "reference",

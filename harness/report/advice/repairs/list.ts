@@ -2,7 +2,6 @@
 
 import type { InvariantId } from "../../../model/run/invariant.ts";
 import type { Repair } from "../repair.ts";
-import { endIdleSessions, recoverFromLostConnections } from "./availability.ts";
 import {
   doNotReplayFailures,
   endClaimOnError,
@@ -11,10 +10,11 @@ import {
   retryAfterThrottling,
   shortenClaims,
 } from "./blocked-keys.ts";
-import { keyPerOperation, noCallOnReplay, recordBeforeCall, recordEachCall, sameProviderPayload } from "./calls.ts";
+import { keyPerOperation, noCallOnReplay, recordEachCall } from "./calls.ts";
+import { handleDuplicateCollision } from "./collisions.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { expectEarlyEvents } from "./early-events.ts";
-import { commitWritesTogether, finishInEachDatabase } from "./footprints.ts";
+import { commitWritesTogether } from "./footprints.ts";
 import {
   durableKeys,
   keepKeysLonger,
@@ -25,7 +25,6 @@ import {
   stripInternalHeaders,
 } from "./forgotten-keys.ts";
 import {
-  canonicalPayloads,
   compareBeforeTakeover,
   compareExactNumbers,
   comparePayloads,
@@ -56,18 +55,10 @@ import {
   retryThrottledCall,
   stableProviderKey,
   storeTheDecline,
-  useProviderAnswer,
 } from "./provider.ts";
-import { atomicClaim, atomicTakeover, fenceStalledWork, handleDuplicateCollision, releaseOwnClaim } from "./races.ts";
-import { chargeOnceBeforeRefund, refundOnce, refundTheCharge, refundUntilDone } from "./refunds.ts";
-import { refusalLeavesNothing } from "./refusals.ts";
-import {
-  acknowledgeAfterCommit,
-  applyOnlyNewerEvents,
-  fetchTheObject,
-  lockTheObject,
-  oneEffectPerObject,
-} from "./related.ts";
+import { atomicClaim, atomicTakeover, fenceStalledWork, releaseOwnClaim } from "./races.ts";
+import { refundOnce, refundUntilDone } from "./refunds.ts";
+import { acknowledgeAfterCommit, applyOnlyNewerEvents, lockTheObject, oneEffectPerObject } from "./related.ts";
 import { keyBeforeBusinessRules, refusalKeepsRecord, replayFirstResponse } from "./responses.ts";
 import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
 import { claimJobOnce, enqueueWithCommit, finishJobLast, makeJobRepeatable } from "./work.ts";
@@ -79,17 +70,14 @@ const DUPLICATED = [
   ...WORK,
   keepKeysUnderOverload,
   releaseOwnClaim,
-  refusalLeavesNothing,
   stripInternalHeaders,
   scopeByAccount,
-  canonicalPayloads,
   comparePayloads,
   keysSurviveDeployment,
   durableKeys,
   shareKeys,
   recogniseRetries,
   keepKeysLonger,
-  useProviderAnswer,
   fenceStalledWork,
   atomicTakeover,
   atomicClaim,
@@ -98,26 +86,27 @@ const DUPLICATED = [
   findEarlierEffect,
 ];
 const SCOPES = [scopeByCaller, scopeByEndpoint, scopeByResource];
-const PAYLOADS = [compareExactNumbers, comparePayloads];
+const PAYLOADS = [compareExactNumbers, comparePayloads, shareKeys];
 const KEYS = [caseSensitiveKeys, storeWholeKeys, separateKeySuffixes];
 const LOST = [
   restartTransaction,
   ...WORK,
   ...SCOPES,
-  ...PAYLOADS,
+  compareExactNumbers,
+  comparePayloads,
   refusalKeepsRecord,
   compareBeforeTakeover,
   ...KEYS,
   confirmOnlyCharges,
-  finishInEachDatabase,
+  guardInOwnStore,
   commitKeyWithEffect,
   commitWritesTogether,
   resumeAfterFailure,
   confirmAfterCommit,
 ];
-const CALLS = [keyPerOperation, sameProviderPayload, noCallOnReplay, recordBeforeCall, recordEachCall];
-const PROVIDER = [storeTheDecline, useProviderAnswer, stableProviderKey, surviveDisconnect, askTheProvider];
-const REFUSED = [sameProviderPayload, refusalKeepsRecord, ...KEYS, keyBeforeBusinessRules];
+const CALLS = [keyPerOperation, noCallOnReplay, recordEachCall];
+const PROVIDER = [storeTheDecline, stableProviderKey, surviveDisconnect, askTheProvider];
+const REFUSED = [refusalKeepsRecord, ...KEYS, handleDuplicateCollision, shareKeys, keyBeforeBusinessRules];
 const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];
 const AFTER_FAULT = [providerKeyFromItem, commitStateWithEffect, leaveFailedWorkOpen];
 
@@ -136,7 +125,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
     applyOnlyNewerEvents,
     acknowledgeAfterCommit,
   ],
-  "equal-times-same-state": [fetchTheObject],
+  "equal-times-same-state": [],
   "at-most-one-effect": DUPLICATED,
   "totals-count-once": [
     restartTransaction,
@@ -146,15 +135,12 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
     findEarlierEffect,
     recogniseRetries,
     countOnce,
-    finishInEachDatabase,
     commitWritesTogether,
     confirmAfterCommit,
   ],
   "acknowledged-effect-exists": LOST,
   "no-effect-without-acceptance": [
     restartTransaction,
-    sameProviderPayload,
-    refusalLeavesNothing,
     compareBeforeTakeover,
     commitKeyWithEffect,
     resumeAfterFailure,
@@ -164,12 +150,12 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "effect-matches-answer": [],
   "one-downstream-operation": [...CALLS, ...PROVIDER],
   "no-blind-reexecution": PROVIDER,
-  "failure-is-refunded": [refundOnce, chargeOnceBeforeRefund, refundUntilDone, refundTheCharge],
+  "failure-is-refunded": [refundOnce, refundUntilDone],
   "atomic-record-and-effect": [restartTransaction, storeWholeKeys, commitKeyWithEffect],
   "replay-is-identical": [restartTransaction, replayFirstResponse],
   "replay-is-marked": [keepThePromise],
   "no-replay-across-mismatch": [...PAYLOADS, refusalKeepsRecord],
-  "equal-requests-replay": [canonicalPayloads],
+  "equal-requests-replay": [],
   "every-outcome-field-is-fingerprinted": [...PAYLOADS, refusalKeepsRecord],
   "scopes-are-isolated": SCOPES,
   "distinct-keys-stay-distinct": KEYS,
@@ -184,7 +170,6 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "once-completed-always-completed": REFUSED,
   "every-key-resolves": [
     retryThrottledCall,
-    endIdleSessions,
     retryAfterThrottling,
     doNotReplayFailures,
     resumeAfterErrors,
@@ -193,10 +178,10 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   ],
   "single-takeover": [],
   "zombie-is-fenced": [],
-  "duplicates-cause-no-server-error": [doNotReplayFailures, handleDuplicateCollision],
+  "duplicates-cause-no-server-error": [doNotReplayFailures, handleDuplicateCollision, storeWholeKeys],
   "unrelated-keys-are-unaffected": [],
   "owner-rules-hold": [],
-  "service-recovers": [recoverFromLostConnections],
+  "service-recovers": [],
   "retention-is-kept": [],
 };
 

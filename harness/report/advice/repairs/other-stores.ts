@@ -1,29 +1,40 @@
-/** The repair for a write to Redis or to a file that does not follow the transaction of the database. */
+/** The repair for a write to Redis, a file, or a second database, which does not follow the main transaction. */
 import { isPattern } from "../../../model/run/writes.ts";
 import { hasUnknownOutcome } from "../attempts.ts";
-import { effectsFact } from "../executions.ts";
 import type { Repair } from "../repair.ts";
 import { talliesOf } from "../tallies.ts";
 import { retryFact } from "./interruptions.ts";
+import { areInOneDatabase, ownGuardOf, storeOf, wrongSitesOf } from "./stores.ts";
+
+const REPEAT = "Let every attempt, also a replay, make that write unless its own store shows that it was made.";
 
 export const guardInOwnStore: Repair = {
   id: "guard-in-own-store",
-  title: "make the write outside the database safe to repeat, and repeat it with every retry",
-  code: "commit; then in one script: if SET done:<id> 1 NX then INCRBY …",
-  text: "A transaction of the database does not include Redis or a file. Commit first. Then let every attempt, also a replay, make that write unless its own store shows that it was made: by a marker that the same script sets, or by a file name or an offset that follows from the row.",
+  title: "make the write to the other store safe to repeat, and repeat it with every retry",
+  code: "commit; then in every attempt: make the other write, unless its store has it",
+  text: REPEAT,
   requires:
-    "a request got a 5xx or no response, its retry got a success, the database has one effect, and Redis or a file has two or none",
+    "a request got a 5xx or no response, its retry got a success, one store has its write once, and another store has its write twice or lacks it",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const { violation, first, successes, effects, history } = incident;
     const [retry] = successes;
-    if (retry === undefined || !hasUnknownOutcome(first) || effects?.length !== 1) return null;
-    const tallies = talliesOf(history, first);
-    const wrong = tallies.filter(({ isProof, least, most }) => isProof && (least > 1 || most === 0));
-    const isMainOutside = tallies.some(({ site, isMain }) => isMain && isPattern(site));
-    if (isMainOutside || wrong.length === 0 || !wrong.every(({ site, isLate }) => isPattern(site) && !isLate))
-      return null;
+    const tallies = talliesOf(history, first).filter(({ isLate }) => !isLate);
+    const [site, ...others] = wrongSitesOf(incident);
+    if (retry === undefined || !hasUnknownOutcome(first) || site === undefined) return null;
+    const store = storeOf(incident, site);
+    const isApart = (one: string): boolean =>
+      storeOf(incident, one) !== store && !areInOneDatabase(incident, [one, site]);
+    if (others.some(isApart) || !tallies.some((one) => one.site === site)) return null;
+    const right = tallies.find((one) => one.source === "table" && one.isProof && one.least === 1 && isApart(one.site));
+    // A query of the owner does not say which database it reads.
+    const isQueryRight = history.effects.known && effects?.length === 1 && isPattern(site);
+    if (right === undefined && !isQueryRight) return null;
     const attempts = [first, retry] as const;
-    return { facts: [retryFact(attempts), effectsFact(incident), `${violation.message}.`], attempts };
+    return {
+      facts: [retryFact(attempts), `${violation.message}.`],
+      attempts,
+      text: `No transaction spans ${right ? storeOf(incident, right.site) : "the database"} and ${store}. ${REPEAT} ${ownGuardOf(incident, site)}`,
+    };
   },
 };

@@ -9,35 +9,42 @@ import type { Evidence, Repair } from "../repair.ts";
 import { headOf, quoted, repeatedWriteOf, writesOf } from "../statements.ts";
 import { talliesOf } from "../tallies.ts";
 import { writtenTooEarly } from "../transactions.ts";
+import { ownGuardOf, siteOutside } from "./stores.ts";
 
 export const countOnce: Repair = {
   id: "count-once",
   title: "make every write of the operation only once for each key",
-  code: "write only in the transaction that completes the key for the first time",
+  code: "if (isFirstExecution) { …every write… }   // not for a replay, and not before the claim",
   text: "A duplicate must skip every write of the operation, not only the main one. Move this write into the transaction that completes the key. That includes a concurrent duplicate: decide by a unique key, or read the state after you get a lock.",
   requires:
     "retries without a fault repeat a write, or a write that commits before the effect stays when its request has no effect",
   evidence(incident) {
-    const { violation, attempts, faults, recipe } = incident;
-    if (violation.harm === "lost" || attempts.length < 2) return null;
-    const early = writtenTooEarly(incident);
-    if (early !== undefined) {
-      const fact = `A request commits ${quoted(headOf(early))} separately, before its effect. It stays if the effect does not follow.`;
-      return { facts: [fact], attempts: provingAttempts(incident) };
-    }
-    const left = leftByFailure(incident);
-    if (left !== undefined) return { facts: [left], attempts: provingAttempts(incident) };
-    if (faults.length === 0 && hasOnlySideWrite(incident))
-      return { facts: [`${violation.message}.`], attempts: provingAttempts(incident) };
-    if (violation.harm !== "twice" || faults.length > 0 || (recipe && !fits(recipe, { without: ["fault"] })))
-      return null;
-    // A job that runs twice repeats its writes without any retry.
-    if (recipe === null && isOfJob(incident)) return null;
-    const write = isOfJob(incident) ? undefined : repeatedWriteOf(incident);
-    const fact = write === undefined ? `${violation.message}.` : `A duplicate ran ${quoted(write)} again.`;
-    return { facts: [fact], attempts: possibleExecutions(incident) };
+    const found = repeatedOrLeft(incident);
+    const site = siteOutside(incident);
+    if (found === null || site === undefined) return found;
+    return { ...found, text: `A duplicate must skip every write of the operation. ${ownGuardOf(incident, site)}` };
   },
 };
+
+function repeatedOrLeft(incident: Incident): Evidence | null {
+  const { violation, attempts, faults, recipe } = incident;
+  if (violation.harm === "lost" || attempts.length < 2) return null;
+  const early = writtenTooEarly(incident);
+  if (early !== undefined) {
+    const fact = `A request commits ${quoted(headOf(early))} separately, before its effect. It stays if the effect does not follow.`;
+    return { facts: [fact], attempts: provingAttempts(incident) };
+  }
+  const left = leftByFailure(incident);
+  if (left !== undefined) return { facts: [left], attempts: provingAttempts(incident) };
+  if (faults.length === 0 && hasOnlySideWrite(incident))
+    return { facts: [`${violation.message}.`], attempts: provingAttempts(incident) };
+  if (violation.harm !== "twice" || faults.length > 0 || (recipe && !fits(recipe, { without: ["fault"] }))) return null;
+  // A job that runs twice repeats its writes without any retry.
+  if (recipe === null && isOfJob(incident)) return null;
+  const write = isOfJob(incident) ? undefined : repeatedWriteOf(incident);
+  const fact = write === undefined ? `${violation.message}.` : `A duplicate ran ${quoted(write)} again.`;
+  return { facts: [fact], attempts: possibleExecutions(incident) };
+}
 
 /** Without statements, only the counts show that a failed request left one of its writes. */
 function leftByFailure(incident: Incident): string | undefined {

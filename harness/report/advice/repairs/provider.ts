@@ -1,17 +1,16 @@
 /** Repairs for calls to a payment provider. */
 
 import { counted } from "../../../core/counted.ts";
-import { callsOf, chargeCountOf, usualSiteOf } from "../../../judge/evidence/calls-of.ts";
+import { callsOf, chargeCountOf } from "../../../judge/evidence/calls-of.ts";
 import { isRejected, name } from "../../../judge/evidence/responses.ts";
 import { finalThrottles } from "../../../judge/ledger/call-throttles.ts";
-import { type OutboundCall, resultWordOf, siteOf } from "../../../model/run/outbound.ts";
+import { resultWordOf, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { isBefore } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Repair } from "../repair.ts";
 import { surviveDisconnect } from "./disconnect.ts";
-import { findEarlierEffect } from "./interruptions.ts";
 import { hasLateCall } from "./work.ts";
 
 export const askTheProvider: Repair = {
@@ -20,46 +19,17 @@ export const askTheProvider: Repair = {
   code: "GET /charges?key=…",
   text: "A call without a clear response may have charged. Record the call before you make it. A retry that finds this record asks the provider, and charges only if nothing was charged.",
   requires:
-    "after a fault, the provider was called again with the same key, and this charged twice or came without a status query",
+    "after a fault, the provider was called again with the same key, and the service had not asked about the first call",
   recipe: { with: ["fault"] },
   explains: [surviveDisconnect],
   evidence(incident) {
     const { calls, faults } = incident;
     if (calls.length < 2 || !hasOneKey(incident) || faults.length === 0) return null;
+    // A provider that refuses the second call has recognised it.
+    if (hasAsked(incident) || calls.some(({ result }) => result === "mismatch")) return null;
     return {
       facts: [callsFact(incident), "All calls had the same provider key."],
       attempts: possibleExecutions(incident),
-    };
-  },
-};
-
-export const useProviderAnswer: Repair = {
-  id: "use-provider-answer",
-  title: "do not call again when the provider has the first call",
-  code: "if (found) return complete(found);   // before the next call",
-  text: "The retry already asks the provider. If the first call is there, finish the operation with its result. Check that the question can find that call.",
-  requires: "a call took effect, a retry read from that provider, and then the same call took effect again",
-  recipe: { with: ["fault"] },
-  explains: [askTheProvider, findEarlierEffect],
-  evidence(incident) {
-    const { history, last, first, faults } = incident;
-    const own = callsOf(history, last.attempt.reference);
-    const executed = own.filter(({ result }) => result === "executed");
-    const isRepeated = (call: OutboundCall): boolean =>
-      executed.filter((other) => siteOf(other) === siteOf(call)).length > (usualSiteOf(history, call)?.count ?? 1);
-    const [one, again] = executed.filter(isRepeated);
-    // With another provider key, the question could not find the first call.
-    if (one === undefined || again?.key !== one.key || faults.length === 0) return null;
-    // In a trial every read is the operation's, also one that does not name it.
-    const traced = history.trace?.steps.flatMap((step) => (step.type === "call" ? step : [])) ?? [];
-    const reads = [...own, ...traced].filter((call) => call.result === "read" && call.dependency === one.dependency);
-    const read = reads.findLast(({ at }) => one.at < at && at < again.at);
-    // A read that every request makes does not ask about the first call.
-    if (read === undefined || reads.some((call) => siteOf(call) === siteOf(read) && call.at < one.at)) return null;
-    const retry = incident.attempts.findLast(({ invokedAt }) => invokedAt <= again.at) ?? last;
-    return {
-      facts: [`${siteOf(one)} took effect. Then the service read ${siteOf(read)}, and ${name(retry)} called again.`],
-      attempts: [first, retry],
     };
   },
 };
@@ -137,6 +107,19 @@ export const retryThrottledCall: Repair = {
     return { facts: [refused, ended], attempts: witnesses };
   },
 };
+
+/** Between two calls that took effect, the service read something from the provider that it had not read before. */
+function hasAsked({ history, last, calls }: Incident): boolean {
+  const [one, again] = calls.filter(({ result }) => result === "executed");
+  if (one === undefined || again === undefined) return false;
+  // In a trial every read is the operation's, also one that does not name it.
+  const traced = history.trace?.steps.flatMap((step) => (step.type === "call" ? step : [])) ?? [];
+  const reads = [...callsOf(history, last.attempt.reference), ...traced].filter(
+    ({ result, dependency }) => result === "read" && dependency === one.dependency,
+  );
+  const usual = reads.filter(({ at }) => at < one.at).map(siteOf);
+  return reads.some((read) => read.at < again.at && !usual.includes(siteOf(read)));
+}
 
 function hasOneKey({ calls }: Incident): boolean {
   return calls.every(({ key }) => key !== null && key === calls[0]?.key);

@@ -1,7 +1,7 @@
 /** Repairs for duplicates that take effect concurrently. */
-import { isConflict, isServerError, name } from "../../../judge/evidence/responses.ts";
+import { isServerError, name } from "../../../judge/evidence/responses.ts";
 import type { FaultWindow } from "../../../model/run/history.ts";
-import { apart, bodyOf, CREDENTIAL_SCENARIO, hasUnknownOutcome, isBefore, overlap, statusOf } from "../attempts.ts";
+import { apart, bodyOf, CREDENTIAL_SCENARIO, hasUnknownOutcome, isBefore, overlap } from "../attempts.ts";
 import { effectsFact, executions, freshSuccesses, mayFinishLater, type Pair, raced } from "../executions.ts";
 import { isFineWithout } from "../experiment.ts";
 import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.ts";
@@ -11,41 +11,10 @@ import { possibleExecutions } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { quoted } from "../statements.ts";
 import { completesClaimLate } from "../transactions.ts";
+import { handleDuplicateCollision } from "./collisions.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { cameBetween, commitKeyWithEffect, findEarlierEffect } from "./interruptions.ts";
 import { askTheProvider } from "./provider.ts";
-
-export const handleDuplicateCollision: Repair = {
-  id: "handle-duplicate-collision",
-  title: "respond to a concurrent duplicate without a server error",
-  code: "the request that loses the race gets 409, or the first response",
-  text: "The service’s log names the error. Check how the losing request handles a unique violation or a lock conflict.",
-  requires:
-    "without a fault, only requests with a concurrent duplicate got a 500, and one of the duplicates got a final response",
-  recipe: { without: ["fault"], fineWithout: "overlap" },
-  evidence(incident) {
-    const { history, witnesses, attempts } = incident;
-    const failed = witnesses.find((one) => statusOf(one) === 500 && attempts.includes(one));
-    if (
-      failed === undefined ||
-      history.faults.length > 0 ||
-      attempts.some(({ attempt }) => attempt.condition === "fails")
-    )
-      return null;
-    const winner = attempts.find(
-      (one) =>
-        overlap(one, failed) && statusOf(one) !== null && !hasUnknownOutcome(one) && !isConflict(history.contract, one),
-    );
-    if (winner === undefined || incident.controls.failsAlone()) return null;
-    return {
-      facts: [
-        `${name(failed)} and ${name(winner)} had one key and were in flight together.`,
-        "No request without a concurrent duplicate got an unexplained server error.",
-      ],
-      attempts: [winner, failed],
-    };
-  },
-};
 
 export const releaseOwnClaim: Repair = {
   id: "release-own-claim",
@@ -83,6 +52,7 @@ export const fenceStalledWork: Repair = {
   code: "update idempotency_keys set state = 'completed' … where key = $1 and token = $2",
   text: "Give every claim and every takeover a new token, and check it in the transaction of the effect. 0 rows: roll back. No lease is long enough to replace this check.",
   statement: "last-write",
+  needsKeyBesideEffect: true,
   requires: "a retry succeeded while a request or the reconciler was stalled or slow, and both took effect",
   explains: [askTheProvider],
   evidence(incident) {

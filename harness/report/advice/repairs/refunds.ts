@@ -6,20 +6,6 @@ import { excerpt } from "../../../model/target/operation.ts";
 import type { Incident } from "../incident.ts";
 import type { Repair } from "../repair.ts";
 
-export const refundTheCharge: Repair = {
-  id: "refund-the-charge",
-  title: "refund the charge of a request that fails",
-  code: "if (!seat) { await refund(charge, { idempotencyKey: `refund-${id}` }); return soldOut(); }",
-  text: "The request fails after its charge, and nothing takes that charge back. Refund it, or make the check that fails before you charge.",
-  requires: "a request that fails by design was charged, and no call tried to take a charge back",
-  recipe: { without: ["fault"] },
-  evidence(incident) {
-    const account = accountOf(incident, "never");
-    if (account === undefined || incident.faults.length > 0 || triesOf(account).length > 0) return null;
-    return { facts: [chargesFact(account), "No call tried to take it back."], attempts: incident.witnesses };
-  },
-};
-
 export const refundUntilDone: Repair = {
   id: "refund-until-done",
   title: "record that a refund is owed, and try it until the provider confirms it",
@@ -32,19 +18,6 @@ export const refundUntilDone: Repair = {
     if (account?.charges.length !== 1 || incident.faults.length === 0 || !account.undoing.undo) return null;
     const tries = `${siteOf(account.undoing.undo)} got ${counted(triesOf(account).length, "call")}, and none took effect.`;
     return { facts: [chargesFact(account), tries], attempts: incident.witnesses };
-  },
-};
-
-export const chargeOnceBeforeRefund: Repair = {
-  id: "charge-once-before-refund",
-  title: "let a retry find the first charge, and refund that one",
-  code: "await charge(…, { idempotencyKey: `charge-${id}` })   // the same in every try",
-  text: "A retry charges again, and the service then refunds only one of the charges. Derive the provider key of the charge from the operation, or record the charge and resume after it.",
-  requires: "a request that fails by design was charged several times, and got fewer refunds",
-  evidence(incident) {
-    const account = accountOf(incident, "never");
-    if (account === undefined || account.charges.length < 2 || account.undos.length === 0) return null;
-    return { facts: [chargesFact(account), keysFact("charges", account.charges)], attempts: incident.witnesses };
   },
 };
 

@@ -1,46 +1,10 @@
-/** Repairs for a final refusal that leaves an effect, or that meets a valid request. */
-import { counted } from "../../../core/counted.ts";
 import { callsOf } from "../../../judge/evidence/calls-of.ts";
 import { isRejected, name } from "../../../judge/evidence/responses.ts";
-import { isVariation } from "../../../judge/evidence/told-apart.ts";
 import { excerpt } from "../../../model/target/operation.ts";
-import { bodyOf, hasUnknownOutcome, isBefore, isInvalid, isSameResponse } from "../attempts.ts";
-import { effectsFact, freshSuccesses } from "../executions.ts";
+import { bodyOf, hasUnknownOutcome, isBefore, isInvalid } from "../attempts.ts";
 import { faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
-import type { Evidence, Repair } from "../repair.ts";
-
-export const refusalLeavesNothing: Repair = {
-  id: "refusal-leaves-nothing",
-  title: "leave no effect behind when you refuse a request",
-  code: "validate every item; only then write",
-  text: "The client corrects a refused request and sends all of it again. Check the whole request first, or roll back on a refusal.",
-  requires:
-    "an invalid request was refused without a fault, and there are more effects than the valid requests can have made",
-  recipe: { with: ["other-request"], without: ["fault", "overlap"] },
-  evidence(incident) {
-    const { attempts, history, effects, faults } = incident;
-    const refused = attempts.find(
-      (one) => (isInvalid(one) || (one === incident.first && isVariation(one.attempt))) && isRejected(history, one),
-    );
-    const fresh = freshSuccesses(incident);
-    if (refused === undefined || faults.length > 0 || attempts.some(hasUnknownOutcome)) return null;
-    if (fresh.some((one) => isBefore(one, refused))) return null;
-    const isReplayed =
-      fresh.every((one) => isSameResponse(one, fresh[0] ?? one)) &&
-      incident.controls.harmlessRetry(refused.attempt.endpoint, false);
-    const valid = isReplayed ? fresh.slice(0, 1) : fresh;
-    if ((effects?.length ?? 0) <= valid.length) return null;
-    return {
-      facts: [
-        `${name(refused)} was invalid and was refused.`,
-        `The key had ${counted(valid.length, "successful execution")}.`,
-        effectsFact(incident),
-      ],
-      attempts: [refused, ...valid.slice(0, 1)],
-    };
-  },
-};
+import type { Evidence } from "../repair.ts";
 
 /** A call failed without a decline, and the client got a final refusal. */
 export function refusedForProvider({ history, faults, first, last, successes }: Incident): Evidence | null {

@@ -1,7 +1,9 @@
 /** The repairs for several messages about one object. The trials of the group are their experiment. */
 import { oldStateOf, type RelatedEntry, relatedEntriesOf } from "../../../judge/ledger/related-entries.ts";
+import type { RelatedMeasure } from "../../../model/run/related.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
+import { areInOneDatabase } from "./stores.ts";
 
 /** More attempts prove nothing more, and take longer to read. */
 const ATTEMPTS_MAX = 4;
@@ -58,23 +60,16 @@ export const acknowledgeAfterCommit: Repair = {
   title: "commit the id of a message with its effect, and acknowledge only then",
   code: "begin; insert into inbox (id) values ($1); …the effect…; commit\n-- on any error: roll back, and respond with a 5xx",
   text: "A sender delivers a message again only until it gets a 2xx. If the id and the effect commit apart, a fault between them loses the effect or repeats it.",
-  requires: "a message lost or repeated its effect when its handler met a fault",
+  requires:
+    "a message lost its effect, or repeated a write, when its handler met a fault, and one database holds the wrong writes",
   evidence(incident) {
-    const { fault } = trialsOf(incident).entry?.trial ?? {};
-    if (fault === undefined) return null;
+    const { entry } = trialsOf(incident);
+    const fault = entry?.trial.fault;
+    if (entry === undefined || fault === undefined) return null;
+    const wrong = wrongMeasures(entry);
+    const hasRepeatedCall = entry.harms[0] === "twice" && wrong.some(({ source }) => source === "call");
+    if (hasRepeatedCall || !isInOneDatabase(incident, wrong)) return null;
     return evidenceOf(incident, `The handler of ${fault.member} met the fault once, at ${fault.place}.`);
-  },
-};
-
-export const fetchTheObject: Repair = {
-  id: "fetch-the-object",
-  title: "fetch the object from the sender when two events have one timestamp",
-  code: "const subscription = await stripe.subscriptions.retrieve(event.data.object.id)",
-  text: "Equal timestamps do not say which event is newer. The sender knows the current state.",
-  requires: "every order reached the right state, unless the timestamps were equal",
-  evidence(incident) {
-    if (trialsOf(incident).group.some(({ harms }) => harms.length > 0)) return null;
-    return evidenceOf(incident, "With different timestamps, every order reached the right state.");
   },
 };
 
@@ -82,6 +77,15 @@ export function trialsOf({ history, last }: Incident) {
   const entries = relatedEntriesOf(history);
   const entry = entries.find(({ trial }) => trial.reference === last.attempt.reference);
   return { entry, group: entries.filter(({ group }) => group === entry?.group) };
+}
+
+export function wrongMeasures({ group, tallies }: RelatedEntry): readonly RelatedMeasure[] {
+  return tallies.flatMap(({ site, isProof, least }) => (isProof && least !== 1 ? (group.measures[site] ?? []) : []));
+}
+
+export function isInOneDatabase(incident: Incident, measures: readonly RelatedMeasure[]): boolean {
+  const tables = measures.flatMap(({ source, place }) => (source === "table" ? place : []));
+  return areInOneDatabase(incident, tables);
 }
 
 export function isSequence({ trial }: RelatedEntry): boolean {

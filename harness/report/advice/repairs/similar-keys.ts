@@ -1,7 +1,7 @@
 /** Repairs for a service that confuses keys which look alike. */
 import { isMismatch, isSuccess, name } from "../../../judge/evidence/responses.ts";
 import { keysAlike, type Likeness } from "../../keys-alike.ts";
-import { bodyOf, isBefore, isSameRequest, isSameResponse } from "../attempts.ts";
+import { bodyOf, isBefore, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import type { Evidence, Repair } from "../repair.ts";
 
@@ -33,10 +33,12 @@ export const storeWholeKeys: Repair = {
   code: "key text not null",
   text: "Refuse a key that is too long before any work. Two keys that differ only at their end are different keys.",
   statement: "first-use",
-  requires: "two long keys that differ only at their end were confused, or only long keys have no record and no replay",
+  requires:
+    "two long keys that differ only at their end were confused, or only long keys have no record and no replay, or a key got only server errors while shorter keys or UUIDs succeeded",
   recipe: { with: ["other-request"], without: ["fault"] },
   explains: [separateKeySuffixes],
-  evidence: (incident) => missingRecord(incident) ?? confused(incident, "end", "differ only in their last character"),
+  evidence: (incident) =>
+    unusable(incident) ?? missingRecord(incident) ?? confused(incident, "end", "differ only in their last character"),
 };
 
 function confused(incident: Incident, likeness: Likeness, words: string): Evidence | null {
@@ -62,6 +64,23 @@ function confused(incident: Incident, likeness: Likeness, words: string): Eviden
         : `${last.attempt.id} was refused as a mismatch, although no other payload had its key.`,
     ],
     attempts: [twin, last],
+  };
+}
+
+/** Every request with this key got a server error, and no key of its form has succeeded. */
+function unusable({ first, attempts, history, controls, invariant }: Incident): Evidence | null {
+  if (invariant !== "duplicates-cause-no-server-error" || history.faults.length > 0) return null;
+  const oddity = attempts.every((one) => statusOf(one) === 500) ? controls.oddityOf(first) : undefined;
+  // A service that has broken down fails for ordinary keys too.
+  if (oddity === undefined || controls.failsAlone()) return null;
+  const fact =
+    oddity.is === "too-long"
+      ? `The key of ${name(first)} has ${first.attempt.key?.length} characters. The longest key that succeeded has ${oddity.longest}.`
+      : `The key of ${name(first)} is not a UUID. Every key that succeeded is one.`;
+  return {
+    facts: [fact, "Every request with this key got a 500."],
+    attempts: [first],
+    text: "Check the length and the form of a key before any work, and respond with 400 to one that you cannot store. Or give its column a type that holds it.",
   };
 }
 

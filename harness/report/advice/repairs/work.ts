@@ -1,6 +1,7 @@
 /** Repairs for the work after a response. One request started that work, so its key plays no part. */
 import { callsOf, usualSiteOf } from "../../../judge/evidence/calls-of.ts";
 import { endpointOf, name } from "../../../judge/evidence/responses.ts";
+import { isPattern } from "../../../model/run/writes.ts";
 import { isBefore } from "../attempts.ts";
 import { faultWords } from "../faults.ts";
 import type { Incident } from "../incident.ts";
@@ -8,6 +9,9 @@ import { isOfJob } from "../ingredients.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { quoted, repeatedWriteOf } from "../statements.ts";
 import { talliesOf } from "../tallies.ts";
+import { ownGuardOf, wrongSitesOf } from "./stores.ts";
+
+const REDELIVERY = "A queue delivers a job again if its worker fails or stalls before the acknowledgement.";
 
 export const enqueueWithCommit: Repair = {
   id: "enqueue-with-commit",
@@ -34,17 +38,12 @@ export const makeJobRepeatable: Repair = {
   id: "make-job-repeatable",
   title: "let a job that runs again skip the steps that are done",
   code: "begin; insert into done_steps (job, step) values ($1, $2) on conflict do nothing; if inserted, write the effect; commit",
-  text: "A queue delivers a job again if its worker fails or stalls before the acknowledgement. Commit a unique record of each step with its effect.",
+  text: `${REDELIVERY} Commit a unique record of each step with its effect.`,
   requires: "a single request succeeded, and the work after its response happened twice",
   evidence(incident) {
-    const { violation, attempts, successes, first, recipe, controls } = incident;
-    // Then two workers may share a job, and only a trace can tell.
-    if (recipe === null && controls.repeatsJobsWithoutFault()) return null;
-    const found =
-      afterOwnFault("twice", ["kill-worker", "worker-error", "pause-worker"])(incident) ??
-      refusedInJob(incident, "twice");
-    if (found !== null || violation.harm !== "twice" || attempts.length > 1 || successes.length === 0) return found;
-    return isOfJob(incident) ? { facts: [`${name(first)} had no retry, so its job ran twice.`], attempts } : null;
+    const found = ranTwice(incident);
+    const site = wrongSitesOf(incident).find(isPattern);
+    return found && site ? { ...found, text: `${REDELIVERY} ${ownGuardOf(incident, site)}` } : found;
   },
 };
 
@@ -61,6 +60,17 @@ export const claimJobOnce: Repair = {
 /** The operation calls a dependency after its response. */
 export function hasLateCall({ history, last }: Incident): boolean {
   return callsOf(history, last.attempt.reference).some((call) => usualSiteOf(history, call)?.isAwaited === false);
+}
+
+function ranTwice(incident: Incident): Evidence | null {
+  const { violation, attempts, successes, first, recipe, controls } = incident;
+  // Then two workers may share a job, and only a trace can tell.
+  if (recipe === null && controls.repeatsJobsWithoutFault()) return null;
+  const found =
+    afterOwnFault("twice", ["kill-worker", "worker-error", "pause-worker"])(incident) ??
+    refusedInJob(incident, "twice");
+  if (found !== null || violation.harm !== "twice" || attempts.length > 1 || successes.length === 0) return found;
+  return isOfJob(incident) ? { facts: [`${name(first)} had no retry, so its job ran twice.`], attempts } : null;
 }
 
 /** The request itself goes on after its response, so no job has lost what is missing. */

@@ -1,0 +1,72 @@
+/** In which store a write lies. A transaction holds only the writes of one database. */
+import type { PlainWrite } from "../../../model/run/plain-write.ts";
+import type { Tally } from "../../../model/run/tally.ts";
+import { isFile, isPattern } from "../../../model/run/writes.ts";
+import type { Incident } from "../incident.ts";
+import { tableOf, writesOf } from "../statements.ts";
+import { talliesOf } from "../tallies.ts";
+
+const REDIS = "Redis";
+const FILE = "a file";
+const DATABASE = "the database";
+
+/** `site`: a table, a column of one, or a pattern of Redis keys or of files. */
+export function storeOf(incident: Incident, site: string): string {
+  if (isPattern(site)) return isFile(site) ? FILE : REDIS;
+  const names = site.split(/[./]/);
+  const write = writesOf(incident).find((one) => names.includes(tableOf(one)?.split(".").at(-1) ?? ""));
+  return write === undefined ? DATABASE : storeOfWrite(incident, write);
+}
+
+/** Can one transaction hold these sites? The database of a site is unknown if no request was seen to write it. */
+export function areInOneDatabase(incident: Incident, sites: readonly string[]): boolean {
+  const known = sites.map((site) => storeOf(incident, site)).filter((store) => store !== DATABASE);
+  return !sites.some(isPattern) && new Set(known).size <= 1;
+}
+
+/** The sites that the operation has written too often or not at all. */
+export function wrongSitesOf({ history, last }: Incident): readonly string[] {
+  return sitesOf(talliesOf(history, last).filter(({ isProof, least, most }) => isProof && (least > 1 || most === 0)));
+}
+
+/** The first of the wrong sites that no transaction of the main write can hold. */
+export function siteOutside(incident: Incident): string | undefined {
+  const tallies = talliesOf(incident.history, incident.last);
+  const effect = writesOf(incident).find(({ isEffect }) => isEffect);
+  const main = [...sitesOf(tallies.filter(({ isMain }) => isMain)), ...(effect ? [tableOf(effect) ?? ""] : [])];
+  const beside = main.filter((site) => !isPattern(site));
+  return wrongSitesOf(incident).find((site) => !areInOneDatabase(incident, [site, ...beside]));
+}
+
+/** How a write to this site becomes safe to repeat without a transaction. */
+export function ownGuardOf(incident: Incident, site: string): string {
+  const store = storeOf(incident, site);
+  if (store === REDIS) return "Let the script that writes to Redis also check and set a mark of the operation.";
+  if (store === FILE)
+    return "Derive the name of the file or the offset in it from the operation, so that a repeat overwrites the first write.";
+  return `Give the write to ${store} a unique id that is derived from the operation.`;
+}
+
+/** What it takes before one transaction can hold the key and the effect. Undefined: nothing, as far as is known. */
+export function keyMoveOf(incident: Incident): string | undefined {
+  const writes = writesOf(incident);
+  const effect = writes.find(({ isEffect }) => isEffect);
+  const [keys, ...others] = writes.filter(({ hasKey }) => hasKey).map((one) => storeOfWrite(incident, one));
+  if (effect === undefined || keys === undefined) return undefined;
+  const store = storeOfWrite(incident, effect);
+  if ([keys, ...others].includes(store))
+    return store === REDIS ? "In Redis, one script takes the place of the transaction." : undefined;
+  return `The key is in ${keys} and the effect in ${store}, and no transaction spans both. So first keep the key in ${store}.`;
+}
+
+function sitesOf(tallies: readonly Tally[]): readonly string[] {
+  return tallies.flatMap(({ source, site }) => (source === "table" ? site : []));
+}
+
+/** A request that uses one store does not name it. */
+function storeOfWrite({ history, last }: Incident, write: PlainWrite): string {
+  if (write.database !== undefined) return write.database.startsWith("redis") ? REDIS : write.database;
+  const sites = sitesOf(talliesOf(history, last));
+  const isOnlyRedis = sites.length > 0 && sites.every((site) => isPattern(site) && !isFile(site));
+  return isOnlyRedis && tableOf(write) === null ? REDIS : DATABASE;
+}
