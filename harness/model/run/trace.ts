@@ -75,6 +75,8 @@ export interface TracedCall extends Step, Route {
   /** What it makes, such as `charge`. Null: it is a read, or safe to repeat. */
   readonly noun: string | null;
   readonly key: string | null;
+  /** The digest of its `Idempotency-Key`, if the target file does not say that the dependency has keys. */
+  readonly undeclaredKey?: string;
   readonly result: OutboundResult;
   /** Of what it made or repeated. */
   readonly id?: string;

@@ -53,7 +53,7 @@ function markOf(
   const rekeyed = later.slice(allowed - 1).find(({ key }) => key !== first.key);
   if (rekeyed !== undefined && kind === "changed-provider-key")
     return mark(rekeyed, (stepOf) => `it repeats ${stepOf(first)} under another key`);
-  if (kind === "missing-provider-key" && first.key === null)
+  if (kind === "missing-provider-key" && keyOf(first) === null)
     return mark(first, () => "the call has no idempotency key");
   const again = later[allowed - 1];
   return again === undefined ? null : mark(again, (stepOf) => `it repeats the call of ${stepOf(first)}`, first);
@@ -115,7 +115,12 @@ function differenceNotes(first: TracedCall, step: TracedCall): readonly Remark[]
   ];
 }
 
-function keyWords({ key: before }: TracedCall, { key }: TracedCall): string {
+function keyOf({ key, undeclaredKey }: TracedCall): string | null {
+  return key ?? undeclaredKey ?? null;
+}
+
+function keyWords(first: TracedCall, second: TracedCall): string {
+  const [before, key] = [keyOf(first), keyOf(second)];
   if (before === key) return key === null ? "neither has an idempotency key" : "the same key";
   return "another key";
 }

@@ -43,11 +43,13 @@ export function withTies(
 function callStepsOf(history: History, requests: readonly Recorded[]): readonly TracedCall[] {
   return [...new Set(requests.map(({ attempt }) => attempt.reference))].flatMap((reference) => {
     const names = requests.flatMap(({ attempt }) => (attempt.reference === reference ? attempt.id : []));
-    return callsOf(history, reference).map(({ at, dependency, route, noun, key, result, id, status }): TracedCall => {
+    return callsOf(history, reference).map((call): TracedCall => {
+      const { at, dependency, route, noun, key, undeclaredKey, result, id, status } = call;
       const isProcessor = dependency === PROCESSOR;
       return {
         ...{ type: "call", at: isProcessor ? Infinity : at, endedAt: null, names, route, key, result },
         ...{ dependency: isProcessor ? "processor" : dependency, noun: result === "read" ? null : noun },
+        ...(undeclaredKey !== undefined && { undeclaredKey }),
         ...(id !== undefined && { id }),
         ...(status !== undefined && { says: { "/status": status } }),
       };
