@@ -84,7 +84,7 @@ test("a repeat that missed is followed by another one only on a busy machine, an
   expect(verdictOn(busy(after(1), 0, 1_000))?.repeat).toBeDefined();
   expect(verdictOn(busy(after(REPEATS_MAX), 0, 1_000))).toMatchObject({
     repeat: undefined,
-    reasons: [expect.stringContaining("idle")],
+    reasons: [expect.stringContaining("--except")],
   });
 });
 

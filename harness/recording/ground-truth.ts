@@ -54,8 +54,7 @@ function groundTruth<Value>(
   what: keyof typeof KINDS,
   value: Value | null | undefined,
 ): GroundTruth<Value> {
-  if (!hasGroundTruth)
-    return { known: false, absent: true, kind: KINDS[what], reason: `the target file has no \`${what}\` query` };
+  if (!hasGroundTruth) return { known: false, absent: true, kind: KINDS[what], reason: absenceOf(what) };
   if (final === null)
     return { known: false, absent: false, reason: "the run ended before it read the effects for the last time" };
   if (final.failure !== null) {
@@ -90,4 +89,9 @@ export function effectsByReference(effects: readonly Effect[]): ReadonlyMap<stri
     else byReference.set(effect.operation, [effect]);
   }
   return byReference;
+}
+
+function absenceOf(what: keyof typeof KINDS): string {
+  if (what === "the processor's account") return "the target file does not use `${processor}`";
+  return `the target file has no \`${what === "key records" ? "records" : what}\` query`;
 }

@@ -77,14 +77,15 @@ export class WatchedDatabase {
   }
 }
 
-/** A step such as `payment` returns the id of a row in `payments`. `owners`: by `idIn`. Null: several setups returned it. */
+/** A step such as `payment`, `payment_id`, or `paymentId_2` returns the id of a row in `payments`. `owners`: by `idIn`. Null: several setups returned it. */
 export function noteSetupRows(
   owners: Map<string, string | null>,
   tables: readonly TableShape[],
   { reference, values }: FinishedSetup,
 ): void {
   for (const [step, value] of Object.entries(values)) {
-    const table = tables.find(({ name }) => [step, `${step}s`].includes(baseNameOf(name)));
+    const thing = step.replace(/(_id|Id)?(_\d+)?$/, "").toLowerCase();
+    const table = tables.find(({ name }) => [step, thing, `${thing}s`].includes(baseNameOf(name)));
     if (table === undefined) continue;
     const row = idIn(table.name, String(value));
     owners.set(row, owners.has(row) ? null : reference);
