@@ -10,6 +10,7 @@ import { Failure } from "../core/fail.ts";
 import { parseJson, valueAt } from "../core/json.ts";
 import { retryAfterMs } from "../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../model/run/scenario.ts";
+import { meantStatus } from "../model/target/inner-error.ts";
 import { meaningOf } from "../model/target/meaning.ts";
 import type { Outcome, Responded } from "../model/target/operation.ts";
 import type { Values } from "../model/target/payload-format.ts";
@@ -143,7 +144,7 @@ export class Client {
     for (;;) {
       const exchange = await this.#sendPatiently(next());
       if (exchange.isSuccess) this.traffic.sporadicErrors.push(...errors);
-      if (exchange.answer.status < 500 || errors.push(exchange.shown) === ERROR_TRIES) return exchange;
+      if (meantStatus(exchange.answer) < 500 || errors.push(exchange.shown) === ERROR_TRIES) return exchange;
       if (this.traffic.errorRepeats >= ERROR_REPEATS_MAX) return exchange;
       this.traffic.errorRepeats += 1;
     }
@@ -210,6 +211,7 @@ export class Client {
     const success = status >= 200 && status < 300 ? [status] : this.operation.success;
     const rules = { success, invalidStatus: [], refused: this.operation.refused ?? [] };
     const isSuccess = meaningOf(this.target.contract, rules, answer).success;
+    const meant = meantStatus(answer);
     const text = isSuccess ? "" : shownReason(body.text);
     return {
       operation,
@@ -218,8 +220,8 @@ export class Client {
       path: attempt.request.path,
       answer,
       isSuccess,
-      isRefusal: !isSuccess && status >= 400 && status < 500 && ![401, 408, 429].includes(status),
-      isError: !isSuccess && (status === 0 || status >= 500),
+      isRefusal: !isSuccess && meant >= 400 && meant < 500 && ![401, 408, 429].includes(meant),
+      isError: !isSuccess && (status === 0 || meant >= 500),
       shown: `${status || ""} ${text}`.trim(),
     };
   }

@@ -4,7 +4,17 @@ import type { ResponsePattern } from "./contract.ts";
 import type { Responded } from "./operation.ts";
 
 /** The most specific place comes first. */
-const PLACES = ["/code", "/error/code", "/errors/0/code", "/errorCode", "/error_code", "/error", "/message", "/type"];
+const PLACES = [
+  "/code",
+  "/error/code",
+  "/errors/0/code",
+  "/errors/0/extensions/code",
+  "/errorCode",
+  "/error_code",
+  "/error",
+  "/message",
+  "/type",
+];
 
 /** Null: the body has no code, or only a text that may differ for each request. */
 export function errorCodeOf({ status, body }: Responded): ResponsePattern | null {

@@ -89,7 +89,7 @@ function repeatedCall(first: TracedCall, second: TracedCall): readonly Remark[] 
   const what = first.digest === second.digest ? `the same ${noun} again` : `another ${noun}`;
   const again = mark(second, (stepOf) => `${what}: ${stepOf(first)} has taken effect`);
   if (first.key !== second.key) return [again, note(second, (stepOf) => `${stepOf(first)} has another provider key`)];
-  return first.key === null && movesMoney({ noun })
+  return first.key === null && first.undeclaredKey === undefined && movesMoney({ noun })
     ? [again, note(second, () => "neither call has a provider key")]
     : [again];
 }
