@@ -264,6 +264,36 @@ test.each([
   expect(repairOf(sketch.books(rows(results[1] === "mismatch" ? 0 : 1)))).toBe(repair);
 });
 
+test.each([
+  ["read-unsent-events", "another"],
+  ["enqueue-with-commit", "a1"],
+])("%s follows if a worker takes the job of %s during a slow commit", (repair, whose) => {
+  const sketch = new HistorySketch().attempt({}, 0, 20, created(1));
+  const call = {
+    type: "call",
+    dependency: "warehouse",
+    route: "POST /",
+    noun: "call",
+    key: null,
+    result: "took-effect",
+  };
+  const steps = [{ ...call, at: 10_000, endedAt: 11_000, worker: "relay", names: [whose] }];
+  const trace = {
+    type: "trace",
+    at: 0,
+    scenario: SCENARIO,
+    trace: { steps, isCut: false, hasStatements: true, logs: [] },
+  };
+  sketch.fault("slow-commit", { operation: "op" }, 5, 15).event(trace as Event);
+  expect(repairOf(sketch.books([]))).toBe(repair);
+});
+
+test("a service that refuses every retry of a success because of its key is told to replay", () => {
+  const refusal = answer(409, { error: "a request with this idempotency key was already received" });
+  const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).attempt({}, 30, 50, refusal);
+  expect(repairOf(sketch.books(rows(1)))).toBe("replay-first-response");
+});
+
 test("a request without a key that executes breaks a promise of the contract", () => {
   expect(repairOf(new HistorySketch().attempt({ key: null }, 0, 20, created(1)).books(rows(1)))).toBe(
     "keep-the-promise",

@@ -30,6 +30,15 @@ test.each([
   expect(causesOf([ROW, other])).toHaveLength(causes);
 });
 
+test.each([
+  ["deadlock", 1],
+  ["kill-replica", 2],
+])("a loss without an injected fault, beside a recipe with the fault %s, makes %i causes", (fault, causes) => {
+  const injected = { ...lost("held", ["fault"]), faults: [{ fault }] } as unknown as Finding;
+  const unprovoked = { ...lost("plain", []), trigger: "stall" } as const;
+  expect(causesOf([minimised(injected), unprovoked])).toHaveLength(causes);
+});
+
 test("a retry that is refused leads its cause, and not the retry after it", () => {
   const broken = (invariant: string): Finding => ({ ...lost("retry", ["retry"], { harm: undefined }), invariant });
   const causes = causesOf(["original-survives-rejection", "once-completed-always-completed"].map(broken));

@@ -67,7 +67,9 @@ export function agreesWith(one: Finding, other: Finding): boolean {
   if (recipe === undefined) return true;
   const needs = ({ ingredients }: Finding): string => ingredients.filter((each) => !INCIDENTAL.includes(each)).join();
   if (other.experiment !== undefined) return needs(one) === needs(other);
-  if (one.ingredients.includes("fault") && !other.ingredients.includes("fault")) return false;
+  // A database has deadlocks without an injected fault too.
+  const needsInjection = one.ingredients.includes("fault") && !one.faults.some(({ fault }) => fault === "deadlock");
+  if (needsInjection && !other.ingredients.includes("fault")) return false;
   // A lost row says nothing about a lost call.
   const { harm, call } = other.violation;
   if (harm !== "lost" && harm !== "twice") return true;

@@ -61,9 +61,9 @@ import { refundOnce, refundUntilDone } from "./refunds.ts";
 import { acknowledgeAfterCommit, applyOnlyNewerEvents, lockTheObject, oneEffectPerObject } from "./related.ts";
 import { keyBeforeBusinessRules, refusalKeepsRecord, replayFirstResponse } from "./responses.ts";
 import { caseSensitiveKeys, separateKeySuffixes, storeWholeKeys } from "./similar-keys.ts";
-import { claimJobOnce, enqueueWithCommit, finishJobLast, makeJobRepeatable } from "./work.ts";
+import { claimJobOnce, enqueueWithCommit, finishJobLast, makeJobRepeatable, readUnsentEvents } from "./work.ts";
 
-const WORK = [enqueueWithCommit, finishJobLast, claimJobOnce, makeJobRepeatable];
+const WORK = [readUnsentEvents, enqueueWithCommit, finishJobLast, claimJobOnce, makeJobRepeatable];
 const DUPLICATED = [
   restartTransaction,
   repeatableRedisWrite,
@@ -106,7 +106,14 @@ const LOST = [
 ];
 const CALLS = [keyPerOperation, noCallOnReplay, recordEachCall];
 const PROVIDER = [storeTheDecline, stableProviderKey, surviveDisconnect, askTheProvider];
-const REFUSED = [refusalKeepsRecord, ...KEYS, handleDuplicateCollision, shareKeys, keyBeforeBusinessRules];
+const REFUSED = [
+  refusalKeepsRecord,
+  ...KEYS,
+  handleDuplicateCollision,
+  shareKeys,
+  keyBeforeBusinessRules,
+  replayFirstResponse,
+];
 const BLOCKED = [storeWholeKeys, endClaimOnError, expireClaims];
 const AFTER_FAULT = [providerKeyFromItem, commitStateWithEffect, leaveFailedWorkOpen];
 
@@ -162,7 +169,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "missing-key-is-rejected": [keepThePromise],
   "malformed-key-is-rejected": [keepThePromise],
   "internal-markers-are-inert": [],
-  "conflict-only-while-in-flight": BLOCKED,
+  "conflict-only-while-in-flight": [...BLOCKED, replayFirstResponse],
   "conflict-invites-retry": [keepThePromise],
   "duplicates-get-a-promised-answer": REFUSED,
   "original-survives-rejection": [refusalKeepsRecord],

@@ -5,7 +5,7 @@ import { bodyOf, isBefore, isSameRequest, isSameResponse, statusOf } from "../at
 import { effectsFact, type Pair } from "../executions.ts";
 import type { Incident } from "../incident.ts";
 import { keyChangeBy } from "../key-steps.ts";
-import type { Repair } from "../repair.ts";
+import type { Evidence, Repair } from "../repair.ts";
 import { quoted } from "../statements.ts";
 
 export const replayFirstResponse: Repair = {
@@ -14,10 +14,10 @@ export const replayFirstResponse: Repair = {
   code: "status, headers, body",
   text: "Store the status, the promised headers, and the whole body as the first request got them. Never overwrite them, and replay those. Store a body before compression, or together with its Content-Encoding.",
   statement: "last-write",
-  requires: "one effect, no fault, and two successes of one request that differ",
+  requires: "one effect, no fault, and a retry of a success that gets another success or a refusal of its key",
   evidence(incident) {
     const pair = replayed(incident);
-    if (pair === null) return null;
+    if (pair === null) return refusedAsRepeat(incident);
     const [whole, part] = [bodyOf(pair[0]), bodyOf(pair[1])];
     const isCut = part !== "" && part !== whole && whole.startsWith(part);
     const fact = isCut
@@ -93,6 +93,17 @@ export const refusalKeepsRecord: Repair = {
     };
   },
 };
+
+/** The service knows the key, but has no response to replay. */
+function refusedAsRepeat(incident: Incident): Evidence | null {
+  const { history, attempts, first, last, successes, effects, faults, controls } = incident;
+  if (effects?.length !== 1 || faults.length > 0 || !successes.includes(first) || !isBefore(first, last)) return null;
+  const neverReplays = controls.harmlessRetry(first.attempt.endpoint, false) === undefined;
+  if (!neverReplays || !attempts.every((one) => isSameRequest(first, one))) return null;
+  if (!isRejected(history, last) || !KEY_RULE.test(bodyOf(last))) return null;
+  const fact = `${name(first)} had succeeded, and its retry ${name(last)} was refused: ${excerpt(bodyOf(last))}`;
+  return { facts: [fact, effectsFact(incident)], attempts: [first, last] };
+}
 
 /** Two successes of one request that took effect once. */
 function replayed({ witnesses: [first], last, successes, effects, faults }: Incident): Pair | null {

@@ -13,6 +13,26 @@ import { ownGuardOf, wrongSitesOf } from "./stores.ts";
 
 const REDELIVERY = "A queue delivers a job again if its worker fails or stalls before the acknowledgement.";
 
+export const readUnsentEvents: Repair = {
+  id: "read-unsent-events",
+  title: "let the worker find its work by a mark, and not by a cursor",
+  code: "select … from events where sent_at is null for update skip locked",
+  text: "An id or a time is given out before the commit. So a later row can become visible first, and a cursor then skips the earlier row for good. Mark or delete each row when its work is done.",
+  requires:
+    "a commit was slow, a worker did the work of a later request meanwhile, and no worker ever touched the slow one",
+  recipe: { with: ["fault", "other-key"] },
+  evidence(incident) {
+    const { history, first } = incident;
+    const found = afterOwnFault("lost", ["slow-commit"])(incident);
+    const ofWorkers = history.trace?.steps.filter(({ worker }) => worker !== undefined) ?? [];
+    if (found === null || ofWorkers.some(({ names }) => names.includes(first.attempt.id))) return null;
+    const overtaking = ofWorkers.find(({ names, at }) => names.length > 0 && at < first.completedAt);
+    if (overtaking === undefined) return null;
+    const fact = `${overtaking.worker} did the work of a later request meanwhile, and never that of ${first.attempt.id}.`;
+    return { ...found, facts: [...found.facts, fact] };
+  },
+};
+
 export const enqueueWithCommit: Repair = {
   id: "enqueue-with-commit",
   title: "let a job start only after its request has committed",
