@@ -14,6 +14,7 @@ import {
   type Violation,
   verdictOf,
 } from "../model/run/invariant.ts";
+import type { Route } from "../model/run/outbound.ts";
 import type { PlaceProof } from "../model/run/proof.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
@@ -30,7 +31,7 @@ import { situationsOf } from "./evidence/situation.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
 import { withFootprints } from "./footprints/footprints.ts";
 import { refundNotes } from "./invariants/failure-is-refunded.ts";
-import { isOfWork, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
+import { awaitedWorkIn, isOfWork, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
 import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
@@ -43,6 +44,7 @@ import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
 import { concludeSearch } from "./search.ts";
 import { withTrials } from "./trials.ts";
 import { unlessUnmodelled } from "./undeclared-calls.ts";
+import { openRepeatsIn } from "./work-questions.ts";
 
 /** One invariant's verdict on one scenario. */
 export interface Finding {
@@ -78,6 +80,10 @@ export interface ScenarioVerdict {
   readonly findings: readonly Finding[];
   /** Harm that only writes without proof show. */
   readonly doubts: readonly Doubt[];
+  /** How many operations lack work that may still come back. */
+  readonly awaitedWork?: number;
+  /** The calls that a job repeated after a fault, if only the owner knows whether it may. */
+  readonly openRepeats?: readonly Route[];
   /** Null: it was skipped. */
   readonly reconciliation: Reconciliation | null;
   /** Do its responses distinguish a replay from a second execution? Null: unknown, or the ground truth shows it. */
@@ -224,6 +230,8 @@ function judgeScenario(
     excused: excusedCounts(history),
     findings,
     doubts: reconciled instanceof Error ? [] : doubtsIn(history),
+    awaitedWork: reconciled instanceof Error ? 0 : awaitedWorkIn(history),
+    openRepeats: reconciled instanceof Error ? [] : openRepeatsIn(history),
     reconciliation,
     tellsReplays: history.related === undefined ? tellsReplays(history) : null,
   };
@@ -257,12 +265,12 @@ function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
   );
 }
 
-/** Notes faults that missed their phase because the target's reconciler finished the operation first, or its worker went another way. */
-function forestalledNotes({ scenario, forestalledFaults: [first, ...others] }: History): readonly string[] {
+/** Notes faults that missed their phase because the target's reconciler finished the operation first. */
+function forestalledNotes({ scenario, forestalledFaults }: History): readonly string[] {
+  // A job that goes another way leaves nothing to do. If most do, the scenario is inconclusive.
+  const [first, ...others] = forestalledFaults.filter((words) => !isOfWork(words));
   if (first === undefined) return [];
-  const why = isOfWork(first)
-    ? "the job ran other steps"
-    : "the target's own background recovery finished the operation first";
+  const why = "the target's own background recovery finished the operation first";
   return [`${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first}`];
 }
 

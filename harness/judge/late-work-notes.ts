@@ -6,29 +6,46 @@ import type { History } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { isWorkFault, WORK_FAULTS } from "../model/run/work.ts";
+import type { Absence } from "./evidence/late-call-absence.ts";
 import { missingLateCalls } from "./evidence/missing-late-calls.ts";
 import { isInLastTry } from "./evidence/tries.ts";
 import type { WorkDoubt } from "./evidence/work-doubt.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
 import { relatedEntriesOf } from "./ledger/related-entries.ts";
 
-const SETTINGS =
-  "BullMQ: lockDuration and stalledInterval; pg-boss: expireInSeconds and the intervals of its checks; Celery: visibility_timeout; Kafka: the session timeout";
-
 /** The same words for each scenario, so that a report has them once. */
 export function lateWorkNotes(history: History): readonly string[] {
   const missing = "some work after the response is still missing after a fault, and is not decided";
   const fix = isUnderLoad(history.scenario)
     ? "a load does not wait for jobs to come back. `run` does, with work.comesBackMs"
-    : `a job may come back after its lease or its retry delay. Shorten these for the test (${SETTINGS}), and give their sum as work.comesBackMs`;
+    : "a job may come back after its lease or its retry delay. Give that time as work.comesBackMs";
   return [
-    ...(inDoubt(history, "no-limit").length > 0 ? [`${missing}: ${fix}`] : []),
-    ...(inDoubt(history, "store-lost").length > 0
+    ...(!mayAsk(history) && inDoubt(history, "no-limit").length > 0 ? [`${missing}: ${fix}`] : []),
+    ...(markersOf(history, "store-lost", "store-lost").size > 0
       ? [
-          `${missing}: the store lost data, and perhaps its job. Only a job in the request's own transaction survives that`,
+          `${missing}: Idemproof made Redis lose data, and perhaps its job. If jobs must survive that, store each in the transaction of its request`,
         ]
       : []),
   ];
+}
+
+/** How many operations lack work that only `work.comesBackMs` can call lost. */
+export function awaitedWorkIn(history: History): number {
+  if (!mayAsk(history) || history.run.comesBackMs !== undefined) return 0;
+  return markersOf(history, "no-limit", "may-come-back").size;
+}
+
+/** A load does not wait for jobs, and a group has reasons of its own. */
+function mayAsk({ scenario, related }: History): boolean {
+  return !isUnderLoad(scenario) && related === undefined;
+}
+
+/** Of the operations that lack a write or a call. */
+function markersOf(history: History, why: WorkDoubt, absence: Absence): ReadonlySet<string> {
+  return new Set([
+    ...inDoubt(history, why).map(({ use }) => use.reference),
+    ...missingLateCalls(history).flatMap((one) => (one.absence === absence ? one.reference : [])),
+  ]);
 }
 
 /** How many operations lack work that the fault of another one may have hit. Only a repeat can tell. */

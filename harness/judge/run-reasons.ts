@@ -5,8 +5,9 @@ import type { RunHistory } from "../model/run/history.ts";
 import type { Result } from "../model/run/invariant.ts";
 import { undecidedReasons } from "./ledger/questions.ts";
 import { undeclaredCallReasons } from "./undeclared-calls.ts";
+import { type JudgedWork, workReasons } from "./work-questions.ts";
 
-interface Judged {
+interface Judged extends JudgedWork {
   readonly result: Result;
   readonly tellsReplays: boolean | null;
 }
@@ -23,7 +24,7 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   reasons.push(...unexploredReasons(history));
   const bailed = history.scenarios.filter(({ scenario }) => scenario.skipKind === "bail").length;
   if (bailed > 0) reasons.push(`a scenario failed, and then --bail left out ${counted(bailed, "scenario")}`);
-  reasons.push(...undeclaredCallReasons(history), ...undecidedReasons(history));
+  reasons.push(...undeclaredCallReasons(history), ...undecidedReasons(history), ...workReasons(history, scenarios));
   const distinguishable = scenarios.map((scenario) => scenario.tellsReplays);
   if (distinguishable.includes(false) && !distinguishable.includes(true)) {
     reasons.push(

@@ -6,6 +6,7 @@ import { dependencyCallsOf } from "../judge/evidence/calls-of.ts";
 import { isServerError } from "../judge/evidence/responses.ts";
 import { callFindings } from "../judge/ledger/call-findings.ts";
 import { callQuestions, HOW_TO_TIE, safeChoices } from "../judge/ledger/call-questions.ts";
+import { openRepeatsIn } from "../judge/work-questions.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import {
   dependencyLine,
@@ -94,7 +95,8 @@ function repeats(scenarios: readonly History[]): readonly Warning[] {
       kind === "after-fault" ? [{ ...calls[0], history }] : [],
     ),
   );
-  return bySite(found).map((group) => ({
+  const asked = new Set(scenarios.flatMap(openRepeatsIn).map(siteOf));
+  return bySite(found.filter((call) => !asked.has(siteOf(call)))).map((group) => ({
     message: `after a fault, ${counted(group.length, "operation")} repeated ${siteOf(group[0])}, first in ${group[0].history.scenario.id}. ${whyRepeated(group[0])}`,
     choices: [
       { when: "if a repeat is worse than a loss", line: dependencyLine(group[0].dependency, "atMostOnce: true") },

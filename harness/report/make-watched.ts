@@ -2,6 +2,7 @@
 
 import type { Judgement } from "../judge/judge.ts";
 import { claimQuestions } from "../judge/ledger/claim-questions.ts";
+import { workQuestions } from "../judge/work-questions.ts";
 import type { RelatedGroup } from "../model/run/related.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation.ts";
@@ -15,7 +16,13 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
   const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
   const calls = watchedCalls(history);
   const groups = history.scenarios.flatMap(({ related = [] }) => related);
-  const warnings = [...ofTables, ...calls.warnings, ...claimQuestions(history), ...(judgement.unproved ?? [])];
+  const warnings = [
+    ...ofTables,
+    ...calls.warnings,
+    ...workQuestions(history, judgement.scenarios),
+    ...claimQuestions(history),
+    ...(judgement.unproved ?? []),
+  ];
   return {
     watched: {
       tables: [...tables],

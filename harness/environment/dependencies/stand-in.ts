@@ -61,7 +61,8 @@ export class StandIn {
     const { searchLagMs } = this.#preset;
     return {
       honoursKeys: this.keyPlace !== null,
-      atMostOnce: this.file.atMostOnce,
+      atMostOnce: this.file.atMostOnce ?? false,
+      ...(this.file.atMostOnce === undefined && { isRepeatOpen: true }),
       ...(searchLagMs && { searchLagMs }),
     };
   }

@@ -7,10 +7,17 @@ import { doubtAbout, faultsNear } from "./work-doubt.ts";
 
 /**
  * `best-effort`: it moves no money, and a fault hit that call. `may-come-back`: a fault touched its work, which may still
- * return. `met-again`: a repeat decides it.
+ * return. `met-again`: a repeat decides it. `store-lost`: the run itself took data from the store of its queue.
  * `unsettled`: the calls had not ended. `maybe-optional`: only the owner knows whether the operation needs it.
  */
-export type Absence = "lost" | "best-effort" | "may-come-back" | "met-again" | "unsettled" | "maybe-optional";
+export type Absence =
+  | "lost"
+  | "best-effort"
+  | "may-come-back"
+  | "met-again"
+  | "store-lost"
+  | "unsettled"
+  | "maybe-optional";
 
 export interface Debt {
   readonly site: CallSite;
@@ -31,7 +38,7 @@ export function absenceOf(history: History, { site, calls, attempts, witness }: 
   if (isBestEffort && mayDrop) return "best-effort";
   const isOvertaken = (lastBegins(history).get(siteOf(site)) ?? -Infinity) > witness.completedAt;
   const doubt = doubtAbout(history, { attempts, isOvertaken });
-  if (doubt !== null) return doubt === "met-again" ? doubt : "may-come-back";
+  if (doubt !== null) return doubt === "no-limit" ? "may-come-back" : doubt;
   if (site.isRequired || !faults.some(({ fault }) => fault === "processor")) return "lost";
   // A job may give up after a failed call, and record that.
   if (isBestEffort) return "best-effort";

@@ -6,7 +6,9 @@ import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { watchedCalls } from "../../report/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
+import { awaitedWorkIn } from "../late-work-notes.ts";
 import { callFindings } from "../ledger/call-findings.ts";
+import { openRepeatsIn, workQuestions, workReasons } from "../work-questions.ts";
 import { missingLateCalls } from "./missing-late-calls.ts";
 
 const MAIL = { dependency: "mail", route: "DATA", noun: "mail" };
@@ -17,6 +19,8 @@ interface Reading {
   readonly isSettled?: boolean;
   readonly comesBackMs?: number;
   readonly isLoad?: boolean;
+  readonly undecided?: "inconclusive";
+  readonly isRepeatOpen?: true;
 }
 
 const tieTo = (reference: string) => ({ tie: { reference, endpoint: "create", by: "name" } }) as const;
@@ -31,11 +35,11 @@ const failedCall = () => sent().fault("processor", { replica: 0, operation: "op"
 const killed = (sketch = sent(), ms = 40) => sketch.fault("kill-replica", { replica: 0 }, ms, ms + 20);
 
 function judged(sketch: HistorySketch, calls: OutboundCall[], site: object = {}, reading: Reading = {}) {
-  const { isSettled = true, isLoad, ...lease } = reading;
+  const { isSettled = true, isLoad, isRepeatOpen, ...lease } = reading;
   const late = { isSettled };
   const footprints = { create: [{ ...SITE, ...site }] };
   const outbound = { calls, footprints, late, uncertain: [], called: ["mail"], refusedHosts: [] };
-  const dependencies = { mail: { honoursKeys: false, atMostOnce: false } };
+  const dependencies = { mail: { honoursKeys: false, atMostOnce: false, ...(isRepeatOpen && { isRepeatOpen }) } };
   const events = sketch
     .events()
     .map(
@@ -46,7 +50,10 @@ function judged(sketch: HistorySketch, calls: OutboundCall[], site: object = {},
   const run = historyOf([...events, { type: "calls", at: 0, stage: "calm", outbound }]);
   const [history] = run.scenarios;
   if (history === undefined) throw new Error("a sketch has one scenario");
+  const work = [{ history, awaitedWork: awaitedWorkIn(history), openRepeats: openRepeatsIn(history) }];
   return {
+    answers: workQuestions(run, work).map(({ choices }) => choices.map(({ line }) => line)),
+    reasons: workReasons(run, work),
     repeats: callFindings(history).findings.map(({ kind }) => kind),
     missing: missingLateCalls(history).map(({ reference, absence }) => `${reference} ${absence}`),
     result: acknowledgedEffectExists.check(history).result,
@@ -79,10 +86,45 @@ test.each<[string, () => HistorySketch, object, Reading, string]>([
   ["a failed charge and its lease", failedCall, { noun: "charge" }, LEASE, "maybe-optional"],
   ["a failed call that is required", failedCall, { isRequired: true }, LEASE, "lost"],
 ])("a call that is missing after %s", (_, sketch, site, reading, absence) => {
-  const { missing, result, warnings } = judged(sketch(), [], site, reading);
+  const { missing, result, warnings, answers } = judged(sketch(), [], site, reading);
   expect([missing, result]).toEqual([[`op ${absence}`], absence === "lost" ? "fail" : "pass"]);
   const isOpen = absence !== "lost" && absence !== "best-effort";
-  expect(warnings.map(({ harms }) => harms)).toEqual(absence === "lost" ? [] : [isOpen ? ["lost"] : undefined]);
+  const isAsked = absence === "may-come-back";
+  expect(answers).toHaveLength(Number(isAsked));
+  expect(warnings.map(({ harms }) => harms)).toEqual(
+    absence === "lost" || isAsked ? [] : [isOpen ? ["lost"] : undefined],
+  );
+});
+
+const STRICT = { undecided: "inconclusive" } as const;
+
+test("a run does not pass while nothing says when the job of a killed process comes back", () => {
+  expect(judged(killed(), [], {}, STRICT)).toMatchObject({
+    answers: [["work: { comesBackMs: 30000 }", "work: { comesBackMs: 0 }"]],
+    reasons: [expect.stringContaining("whether missing work comes back")],
+  });
+  expect(judged(killed(), [], {}, { ...STRICT, comesBackMs: 0 })).toMatchObject({ result: "fail", reasons: [] });
+  expect(judged(killed(), []).reasons).toEqual([]);
+});
+
+test.each([{}, LEASE])("a job that the run itself evicted raises no question and no failure, with %j", (lease) => {
+  const evicted = sent().fault("store-evicts", {}, 40, 60);
+  expect(judged(evicted, [], {}, { ...STRICT, ...lease })).toMatchObject({
+    missing: ["op store-lost"],
+    result: "pass",
+    warnings: [],
+    answers: [],
+  });
+});
+
+test("a job that repeats a call without a key after a kill raises a question, until the file has `atMostOnce`", () => {
+  const calls = [mail(30, "a"), mail(35, "b"), mail(500, "a"), mail(510, "b")];
+  expect(judged(killed(), calls, {}, { ...STRICT, isRepeatOpen: true })).toMatchObject({
+    answers: [[expect.stringContaining("atMostOnce: true"), expect.stringContaining("atMostOnce: false")]],
+    reasons: [expect.stringContaining("a job may repeat")],
+    warnings: [],
+  });
+  expect(judged(killed(), calls, {}, STRICT)).toMatchObject({ answers: [], warnings: [expect.anything()] });
 });
 
 test("a job that may have met the fault of another operation is left to a repeat", () => {

@@ -84,7 +84,8 @@ function unmatchedIn(history: History, outbound: Outbound): readonly Owed[] {
     const times = freeCallsAt(outbound, site, debts[0].due);
     const certain = debts.filter(({ absence }) => absence === "lost");
     const lost = withoutCall(certain, times);
-    return lost.length > 0 ? lost : withoutCall(debts, times).map(asDoubt);
+    const open = debts.filter(({ absence }) => absence !== "store-lost");
+    return lost.length > 0 ? lost : withoutCall(open, times).map(asDoubt);
   });
   unmatched.set(outbound, all);
   return all;

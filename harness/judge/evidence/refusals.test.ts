@@ -10,16 +10,11 @@ function notesOn(status: number, refusal: Pick<FaultWindow, "struck" | "isLastTr
   return refusalNotes(Object.create(history, { faults: { value: faults } }));
 }
 
-test("there is no note about a refused write that failed its request, or about a write that was never made", () => {
+test("there is no note about a refused write, or about a write that was never made", () => {
   expect(notesOn(500, { struck: "an insert into ledger" })).toEqual([]);
+  expect(notesOn(201, { struck: "an insert into ledger" })).toEqual([]);
   expect(notesOn(201, {})).toEqual([]);
   expect(notesOn(201, { isLastTried: true })).toEqual([]);
-});
-
-test("a note names each refused write whose request succeeded", () => {
-  expect(notesOn(201, { struck: "an insert into ledger" })).toEqual([
-    expect.stringContaining("1 of them failed no request (an insert into ledger)"),
-  ]);
 });
 
 test("if the last write that is tried was refused, a note says that there may be more", () => {

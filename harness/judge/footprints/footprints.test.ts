@@ -361,6 +361,17 @@ test("a write that Redis has lost may be made again", () => {
   expect(judged(sketch.attempt({ key: KEY }, 4, 5), [ORDERS, BALANCE], twice)).toMatchObject(CLEAN);
 });
 
+test("a job in Redis raises no question if the run sees its work", () => {
+  const queued = (net: number) => rows("redis:bull:mail:*", 0, { commits: net, deleted: net, states: {} });
+  const job = learned("redis:bull:mail:*", [], { ...queued(1), transactions: [1] });
+  const work = learned("ledger", ["late", "amount"], { transactions: [2] });
+  expect(judged(retried(), [ORDERS, job], [rows("orders"), queued(2)]).warnings).toHaveLength(1);
+  const after = (net: number) =>
+    judged(retried(), [ORDERS, job, work], [rows("orders"), queued(2), rows("ledger", net)]);
+  expect(after(1)).toMatchObject(CLEAN);
+  expect(after(2).failed).toEqual(["at-most-one-effect"]);
+});
+
 test("a key of Redis beside a row is no proof: it is a cache if it expires, and else a question", () => {
   const copy = learned("redis:order:*", ["in-response"], { transactions: [1] });
   expect(judged(crashed(), [ORDERS, { ...copy, isTemporary: true }], [rows("orders")])).toMatchObject(CLEAN);

@@ -18,6 +18,7 @@ import { samplesIn } from "./files.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount, withoutDoubledUnit } from "./measures.ts";
 import { Memory } from "./memory.ts";
+import { withoutSeenJob } from "./queue-jobs.ts";
 import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
 import { sharesOf } from "./shares.ts";
@@ -146,7 +147,12 @@ function footprintsOf(
   // Without a key, no write is committed with one. So names decide there, as they do in a run.
   const mayGuess = (endpoint: string): boolean =>
     run?.undecided === undefined || run.endpoints[endpoint]?.keylessContract !== undefined;
-  return new Map([...facts].map(([endpoint, own]) => [endpoint, footprintOf(own, rules, mayGuess(endpoint))]));
+  return new Map(
+    [...facts].map(([endpoint, own]) => {
+      const calls = scenarios.flatMap(({ outbound }) => outbound?.footprints[endpoint] ?? []);
+      return [endpoint, withoutSeenJob(footprintOf(own, rules, mayGuess(endpoint)), calls)];
+    }),
+  );
 }
 
 function talliesOf(

@@ -37,6 +37,8 @@ export interface Part extends Facts {
   readonly isCounted: boolean;
   /** Only a name or other weak evidence makes it an effect. */
   readonly isGuessed: boolean;
+  /** It is the job of a queue, and the run sees what that job does. */
+  readonly isSeenJob?: true;
 }
 
 export interface Footprint {

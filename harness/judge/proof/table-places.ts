@@ -79,7 +79,7 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
 const SHARED = "the environments share the file";
 
 function excusesOf(
-  { role, table, isOptional, isTemporary, unit, traits }: Part,
+  { role, table, isOptional, isTemporary, isSeenJob, unit, traits }: Part,
   { records }: TableRules,
 ): Place["excuses"] {
   const always = (why: string): Record<Defect, string> => ({ second: why, missing: why, "wrong-amount": why });
@@ -87,6 +87,7 @@ function excusesOf(
     case "ignored":
       return always("ignored by the file");
     case "log":
+      if (isSeenJob) return always("a job, whose work is judged");
       return always(isTemporary ? "it expires, as a cache does" : "a log of requests");
     case "background":
       return always(traits.has("shared-folder") ? SHARED : "it also changes without requests");

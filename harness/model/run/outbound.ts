@@ -150,6 +150,8 @@ export interface LateReading {
 export interface DependencyFacts {
   readonly honoursKeys: boolean;
   readonly atMostOnce: boolean;
+  /** The target file has no `atMostOnce` for it. Left out by older releases. */
+  readonly isRepeatOpen?: true;
   /** How long a search does not see a write. Left out: it sees each at once. */
   readonly searchLagMs?: number;
 }

@@ -99,8 +99,10 @@ const dependency = z.strictObject({
     .describe("Routes that are safe to repeat, such as `POST /search`. Their calls are not effects"),
   atMostOnce: z
     .boolean()
-    .default(false)
-    .describe("For a dependency without keys. `true`: a repeated call fails the run even after a fault"),
+    .optional()
+    .describe(
+      "For a dependency without keys. `true`: a repeated call fails the run even after a fault. `false`: a fault may repeat it. Without it, the run asks if a job repeats a call",
+    ),
   required: z
     .array(route)
     .optional()

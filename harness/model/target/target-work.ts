@@ -8,7 +8,7 @@ export const work = z.strictObject({
     .max(1_800_000)
     .optional()
     .describe(
-      "How long a job may take to come back after its worker was killed or it has failed: the lease or the retry delay, plus the time between two checks for it. The run waits this long after its last fault. Without it, work that is missing after a fault is not decided",
+      "How long a job may take to come back after its worker was killed or it has failed: the lease or the retry delay, plus the time between two checks for it. The run waits this long after its last fault. Without it, the run asks about work that is missing after a fault",
     ),
   several: z
     .array(z.string().min(1))

@@ -11,7 +11,7 @@ start:
   sandbox: true
 work: { comesBackMs: 5000, several: [worker] } # lockDuration, and then two checks for stalled jobs
 dependencies:
-  mail: { respond: { "POST /send": { status: 202, body: { id: "${id}" } } } }
+  mail: { atMostOnce: false, respond: { "POST /send": { status: 202, body: { id: "${id}" } } } }
 callers:
   alice: { headers: { authorization: Bearer alice-token } }
   bob: { headers: { authorization: Bearer bob-token } }

@@ -1,0 +1,84 @@
+/** What only the owner knows about a job: when it comes back after a fault, and whether it may then repeat a call. */
+import { counted } from "../core/counted.ts";
+import { grouped } from "../core/grouped.ts";
+import { STORE_LOSSES } from "../model/run/fault-nature.ts";
+import type { Question } from "../model/run/footprint.ts";
+import type { History, RunHistory } from "../model/run/history.ts";
+import { dependencyLine, type Route, siteOf } from "../model/run/outbound.ts";
+import { isUnderLoad } from "../model/run/shed-load.ts";
+import { callFindings } from "./ledger/call-findings.ts";
+
+export interface JudgedWork {
+  readonly history: History;
+  readonly awaitedWork?: number;
+  readonly openRepeats?: readonly Route[];
+}
+
+/** The queues that show in the names of the tables, and the settings of their leases. */
+const LEASES = [
+  { table: /^redis:\{?bull/, settings: "Bull and BullMQ: lockDuration and stalledInterval" },
+  { table: /^pgboss\./, settings: "pg-boss: expireInSeconds and the intervals of its checks" },
+  { table: /^redis:celery$/, settings: "Celery: visibility_timeout" },
+];
+
+export function workQuestions(history: RunHistory, scenarios: readonly JudgedWork[]): readonly Question[] {
+  return [...missingWork(history, scenarios), ...repeatedCalls(scenarios)];
+}
+
+/** With `tables.undecided: inconclusive`, a pass needs their answers. */
+export function workReasons(history: RunHistory, scenarios: readonly JudgedWork[]): readonly string[] {
+  if (history.run?.undecided === undefined) return [];
+  return workQuestions(history, scenarios).map(({ name, harms }) => {
+    const subject = harms.includes("lost") ? "missing work comes back" : `a job may repeat ${name}`;
+    return `Idemproof cannot tell whether ${subject}: answer the question with one of its lines`;
+  });
+}
+
+/** One call for each operation whose job repeated it after a fault. A call with a key has a question of its own. */
+export function openRepeatsIn(history: History): readonly Route[] {
+  const { run, scenario, outbound, faults, related } = history;
+  if (run.undecided === undefined || isUnderLoad(scenario) || related !== undefined) return [];
+  if (faults.some(({ fault }) => STORE_LOSSES.includes(fault))) return [];
+  const sites = Object.values(outbound?.footprints ?? {}).flat();
+  const late = sites.filter((site) => !site.isAwaited && run.dependencies?.[site.dependency]?.isRepeatOpen).map(siteOf);
+  if (late.length === 0) return [];
+  return callFindings(history).findings.flatMap(({ kind, calls: [call] }) =>
+    kind === "after-fault" && late.includes(siteOf(call)) && call.key === null && call.undeclaredKey === undefined
+      ? call
+      : [],
+  );
+}
+
+function missingWork({ watchedTables }: RunHistory, scenarios: readonly JudgedWork[]): readonly Question[] {
+  const count = scenarios.reduce((sum, { awaitedWork = 0 }) => sum + awaitedWork, 0);
+  const first = scenarios.find(({ awaitedWork }) => awaitedWork);
+  if (first === undefined) return [];
+  const queue = LEASES.find(({ table }) => watchedTables?.tables.some((name) => table.test(name)));
+  const hint = queue === undefined ? "" : ` Shorten its lease for the test (${queue.settings})`;
+  return [
+    {
+      name: "work after the response",
+      harms: ["lost"],
+      message: `${counted(count, "operation")} succeeded, but the work after the response was still missing after a fault, first in ${first.history.scenario.id}. Does anything bring an interrupted job back?${hint}`,
+      choices: [
+        { when: "if it is back within a time, such as 30 s", line: "work: { comesBackMs: 30000 }" },
+        { when: "if nothing does", line: "work: { comesBackMs: 0 }" },
+      ],
+    },
+  ];
+}
+
+function repeatedCalls(scenarios: readonly JudgedWork[]): readonly Question[] {
+  const calls = scenarios.flatMap(({ history, openRepeats = [] }) =>
+    openRepeats.map((call) => ({ call, scenario: history.scenario.id })),
+  );
+  return [...grouped(calls, ({ call }) => siteOf(call))].map(([name, [{ call, scenario }, ...more]]) => ({
+    name,
+    harms: ["twice"],
+    message: `after a fault, the job of ${counted(more.length + 1, "operation")} repeated ${name} without a key, first in ${scenario}. May that happen?`,
+    choices: [
+      { when: "if it must not happen twice", line: dependencyLine(call.dependency, "atMostOnce: true") },
+      { when: "if a fault may repeat it", line: dependencyLine(call.dependency, "atMostOnce: false") },
+    ],
+  }));
+}
