@@ -369,7 +369,7 @@ test("a job in Redis raises no question if the run sees its work", () => {
   const after = (net: number) =>
     judged(retried(), [ORDERS, job, work], [rows("orders"), queued(2), rows("ledger", net)]);
   expect(after(1)).toMatchObject(CLEAN);
-  expect(after(2).failed).toEqual(["at-most-one-effect"]);
+  expect(after(2).failed).toEqual(["totals-count-once"]);
 });
 
 test("a key of Redis beside a row is no proof: it is a cache if it expires, and else a question", () => {
