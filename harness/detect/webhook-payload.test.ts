@@ -60,3 +60,25 @@ test("each message of Shopify is about a new object", async () => {
   const { body } = payloadIn("order.json", saved, await codeOf(""));
   expect(body).toMatchObject({ id: "${operation}", customer: { id: expect.any(String) } });
 });
+
+test("an event without `object` is Stripe's if the code reads its header, unless the path names another sender", async () => {
+  const code = await codeOf('get("Stripe-Signature");\nget("X-Hub-Signature-256")');
+  const schemeOf = (body: object, route: string) => payloadIn("event.json", JSON.stringify(body), code, route).scheme;
+  expect(schemeOf({ id: "evt_1" }, "/webhooks/stripe")).toBe("stripe");
+  expect(schemeOf({ id: "evt_1", data: { object: {} } }, "/hooks")).toBe("stripe");
+  expect(schemeOf({ id: "evt_1" }, "/hooks")).toBe("github");
+});
+
+test("a PUT of the README makes the thing that an event names", async () => {
+  const code = new ProjectFiles(
+    await temporaryFiles({
+      "server.js": "event.metadata.order_id",
+      "README.md": `curl -X PUT localhost:8000/orders/ord_1 -d '{"quantity":2}'`,
+    }),
+  );
+  const saved = JSON.stringify({ id: "evt_1", metadata: { order_id: "ord_9" } });
+  expect(withSetup(payloadIn("event.json", saved, code), code, undefined)).toMatchObject({
+    body: { metadata: { order_id: "${operation}" } },
+    setup: { order_id: { request: { method: "PUT", path: "/orders/${operation}", body: { quantity: 2 } } } },
+  });
+});

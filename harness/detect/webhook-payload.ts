@@ -57,8 +57,9 @@ export function payloadIn(file: string, text: string, files: ProjectFiles, route
       "usage",
       `${file}: found ${text.trim() === "" ? "no text" : "no JSON object"}, expected the body of one webhook`,
     );
-  const scheme = senderOf(value) ?? schemeIn(files, `${route} ${file}`);
-  const header = scheme === "stripe" ? undefined : idHeaderOf(scheme, files);
+  const shape = isMap(valueAt(value, "/data/object")) ? "stripe" : "";
+  const scheme = senderOf(value) ?? schemeIn(files, `${route} ${file} ${shape}`);
+  const header = idHeaderOf(scheme, files);
   // Shopify's body is the object itself, with the object's id.
   const isObject = senderOf(value) === "shopify";
   const id = (isObject ? undefined : textAt(value, MESSAGE_IDS)) ?? (header === undefined ? undefined : { header });

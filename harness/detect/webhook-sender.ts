@@ -4,6 +4,7 @@ import type { ProjectFiles } from "./project/project-files.ts";
 
 /** Calls of the senders' libraries, which read the header themselves. */
 const LIBRARIES: Partial<Record<Scheme, RegExp>> = {
+  stripe: /webhooks?\.construct_?event/i,
   github: /x.hub.signature|@octokit\/webhooks/i,
   "standard-webhooks": /svix|standardwebhooks/i,
   shopify: /authenticate\.webhook|shopify\w*\.(processWebhooks|webhooks\.(validate|process))/i,
@@ -18,17 +19,23 @@ const SIGNATURE_HEADER = /["'`](x-[\w-]*(?:signature|hmac)[\w-]*)["'`]/i;
 export function schemeIn(files: ProjectFiles, hint: string): Scheme | null {
   const found = (Object.keys(SCHEMES) as Scheme[]).filter((scheme) => {
     const { header } = hmacOf({ scheme, secret: "" });
-    // Stripe's events show their sender themselves.
-    if (header === "" || scheme === "stripe") return false;
+    if (header === "") return false;
     return (
       files.find(new RegExp(`(?<![\\w]-)${header.replaceAll("-", ".")}`, "i")) ?? files.find(LIBRARIES[scheme] ?? /$^/)
     );
   });
-  return found.find((scheme) => hint.includes(scheme)) ?? found[0] ?? null;
+  // Most events of Stripe show their sender, so any other sender that the code knows is likelier.
+  const isOnlyStripe = found.includes("stripe") && signatureHeaderIn(files) === undefined;
+  return (
+    found.find((scheme) => hint.toLowerCase().includes(scheme)) ??
+    found.find((scheme) => scheme !== "stripe") ??
+    (isOnlyStripe ? "stripe" : null)
+  );
 }
 
 /** The header with which this scheme sends the id, or else one that the code reads. */
 export function idHeaderOf(scheme: Scheme | null, files: ProjectFiles): string | undefined {
+  if (scheme === "stripe") return undefined;
   const sent = Object.entries(scheme === null ? {} : hmacOf({ scheme, secret: "" }).headers);
   const [own] = sent.find(([, value]) => value === "${message}") ?? [];
   const lines = files.sources.flatMap(({ text }) => text.split("\n"));

@@ -1,7 +1,11 @@
-/** A webhook may be about a thing that must exist. If its payload has `cart_id`, then `POST /carts` probably makes that. */
+/**
+ * A webhook may be about a thing that must exist. If its payload has `cart_id`, then `POST /carts` probably makes that,
+ * or a `PUT /carts/c1` of the README.
+ */
 import { withValue } from "../core/payload-text.ts";
 import { mapIn } from "../target-file/file-value.ts";
 import { bodyIn } from "./project/body-fields.ts";
+import { documentedRequests } from "./project/documented-requests.ts";
 import type { ProjectFiles } from "./project/project-files.ts";
 import { readsKeyHeader, routesIn } from "./project/routes.ts";
 import { leavesIn, nameAt, type Written } from "./sample.ts";
@@ -11,8 +15,14 @@ import type { Payload } from "./webhook-payload.ts";
 export function withSetup(payload: Payload, files: ProjectFiles, own: Written | undefined): Payload {
   let text = JSON.stringify(payload.body);
   const setup: Record<string, Written> = {};
-  for (const { pointer } of leavesIn(text)) {
+  for (const { pointer, value } of leavesIn(text)) {
     const field = nameAt(pointer);
+    const put = pointer === payload.id ? undefined : documentedPut(field, value, files);
+    if (put !== undefined) {
+      setup[field.replaceAll(/\W/g, "_")] = { request: put };
+      text = withValue(text, pointer, "${operation}");
+      continue;
+    }
     const thing = /^([a-z]+)(_id|Id)$/.exec(field)?.[1];
     if (thing === undefined || pointer === payload.id || !files.find(new RegExp(`[.["']${field}\\b`))) continue;
     const request = requestFor(thing, files, own);
@@ -21,6 +31,19 @@ export function withSetup(payload: Payload, files: ProjectFiles, own: Written | 
     text = withValue(text, pointer, `\${${thing}}`);
   }
   return Object.keys(setup).length === 0 ? payload : { ...payload, body: JSON.parse(text), setup };
+}
+
+/** The client chooses the id of such a thing, so the marker can be that id. */
+function documentedPut(field: string, value: unknown, files: ProjectFiles): Written | undefined {
+  const thing = /^([a-z]+)(_id|Id)$/.exec(field)?.[1];
+  const put = documentedRequests(files, "PUT").find(({ path }) => {
+    const [id, kind = ""] = path.split("/").toReversed();
+    return id === value || (thing !== undefined && new RegExp(`^${thing}(e?s)?$`).test(kind));
+  });
+  if (put === undefined || !files.find(new RegExp(`[.["']${field.replaceAll(/\W/g, ".")}\\b`))) return undefined;
+  const { path, headers, body } = put;
+  const marked = path.replace(/[^/]+$/, () => "${operation}");
+  return { method: "PUT", path: marked, ...(Object.keys(headers).length > 0 && { headers }), body };
 }
 
 function requestFor(thing: string, files: ProjectFiles, own: Written | undefined): Written | undefined {

@@ -13,6 +13,7 @@ import { withSetup } from "../../detect/webhook-setup.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { firstLook } from "../first-look.ts";
+import { withCallKeys } from "./init-call-keys.ts";
 import type { InitSource } from "./init-choices.ts";
 import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
@@ -77,6 +78,7 @@ export async function initDeliveries(
   const { lines, judgement, seen } = second !== null && (second.seen !== null || plain.seen === null) ? second : plain;
   const failure =
     typeof judgement === "string" ? [`FIX: the webhook was not delivered: ${judgement.split("\n")[0]}`] : [];
+  const keyed = withCallKeys(known, judgement);
   const isIdle = seen?.writes.length === 0 && isStarted;
   const findings = (seen?.findings ?? []).map(withoutEnvironment);
   const notes = [
@@ -84,6 +86,7 @@ export async function initDeliveries(
     ...failure,
     ...blockNotes(known),
     ...(seen?.notes ?? []),
+    ...keyed.notes,
     ...(isIdle
       ? ["the webhook wrote nothing: if it is about an object that must exist, add a `setup` that makes it"]
       : []),
@@ -91,7 +94,7 @@ export async function initDeliveries(
     ...(lines === second?.lines ? ["the body of each `setup` is a guess from the code: check it"] : []),
     SAME_AS_SAVED,
   ].map(withoutEnvironment);
-  await output.save(deliveriesText(known, lines, notes, output.ownText));
+  await output.save(deliveriesText(keyed.given, lines, notes, output.ownText));
   if (isTried && failure[0] !== undefined)
     throw new Failure(
       "not-ready",

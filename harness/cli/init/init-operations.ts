@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { scheduledCommands } from "../../detect/keyless/scheduled-commands.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { additionsTo } from "../../detect/proposal/additions.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
@@ -11,6 +12,7 @@ import { untriedProposal } from "../../detect/proposal/propose.ts";
 import { targetText } from "../../detect/proposal/target-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
+import { withCallKeys } from "./init-call-keys.ts";
 import type { InitSource } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { foundWebhooks } from "./init-found-webhooks.ts";
@@ -43,11 +45,13 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const found = isTried ? await withCredentials(trial, source, session) : untried(trial);
   const keyless: KeylessOperation[] = [];
   for (const operation of found.proposal.keyless) keyless.push(await dialog.once(operation));
+  const webhooks = await foundWebhooks(found.given, source.webhooks ?? [], { ...session, options });
+  const isAlone = found.proposal.operations.length === 0 && !keyless.some(isOn) && webhooks.lines.length === 0;
+  keyless.push(...scheduledCommands(found.given, trial.candidates, session.files, isAlone));
   const remarks = keyless.flatMap(({ line, note, whyOff }) => [
     ...(note === undefined ? [] : [`${line}: ${note}`]),
     ...(whyOff === undefined ? [] : [`${line} is a comment in the file: ${whyOff}`]),
   ]);
-  const webhooks = await foundWebhooks(found.given, source.webhooks ?? [], { ...session, options });
   const notes = [...source.notes, ...remarks, ...found.proposal.notes, ...webhooks.notes, ...blockNotes(trial.given)];
   const leftOut = [...found.proposal.leftOut, ...webhooks.leftOut, ...(source.leftOut ?? [])].map((one) => ({
     ...one,
@@ -64,13 +68,12 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   }
   const isDropped = valueIn(found.given.place, ["start", "env", "DATABASE_URL"]) === undefined;
   const ownText = isDropped ? output.ownText?.replace(ASSUMED_LINE, "") : output.ownText;
-  const textOf = (one: Proposal): string => targetText(found.given, one, ownText);
   const operations: ProposedOperation[] = [];
   for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
   const drafted = { ...proposal, operations };
   const ran =
     (found.seesEffects || hasRedis(found.given)) && hasKeys
-      ? await shortRun(textOf(drafted), {
+      ? await shortRun(targetText(found.given, drafted, ownText), {
           directory: dirname(resolve(output.path)),
           requestsMax: requestsMax - found.requests,
           allowHost: options.allowHost ?? [],
@@ -79,14 +82,15 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
         })
       : null;
   const judged = ran === null ? drafted : withWrites(drafted, ran.judgement);
+  const keyed = withCallKeys(found.given, ran?.judgement);
   const accepted = {
     ...judged,
     deliveries: webhooks.lines,
     tables: await dialog.writes({ ...judged.tables, open: [...(judged.tables.open ?? []), ...webhooks.questions] }),
-    notes: judged.notes.map(withoutEnvironment),
+    notes: [...judged.notes, ...keyed.notes].map(withoutEnvironment),
     findings: [...judged.findings, ...webhooks.findings].map(withoutEnvironment),
   };
-  await output.save(textOf(accepted));
+  await output.save(targetText(keyed.given, accepted, ownText));
   return {
     file: output.path,
     requests: found.requests + (ran?.requests ?? 0) + webhooks.requests,

@@ -32,3 +32,15 @@ export function checkOrigin(name: string, origin: string, line: string, { allowH
     throw new Failure(error.code, `${error.message}\n  ${offer}`);
   }
 }
+
+/** `origin`: that of a curl command. Beside a project, whatever listens there may be another program. */
+export function withOtherProgram(error: unknown, origin: string): unknown {
+  const isLocal = isLoopback(new URL(origin).hostname.replaceAll(/[[\]]/g, ""));
+  if (!(error instanceof Failure) || !/\bgot [345]\d\d\b/.test(error.message)) return error;
+  if (!isLocal || projectsIn(".").length === 0) return error;
+  const advice = [
+    `init did not start this project, because a program listens at ${origin} already. That may be another program.`,
+    "To let init start the project, repeat the command with a port at which nothing listens",
+  ];
+  return new Failure(error.code, [error.message, ...advice].join("\n  "), { cause: error });
+}

@@ -24,7 +24,7 @@ import { Dialog } from "./init-dialog.ts";
 import { withWebhooksApart } from "./init-found-webhooks.ts";
 import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
-import { checkOrigin, isVacant } from "./init-origin.ts";
+import { checkOrigin, isVacant, withOtherProgram } from "./init-origin.ts";
 import { Output } from "./init-output.ts";
 import { placeOf } from "./init-place.ts";
 import { type Service, serviceOf } from "./init-project.ts";
@@ -108,8 +108,8 @@ async function init(words: Arguments, service: Service | null, session: Session)
   }
   if (origin !== null && service?.title !== undefined)
     process.stderr.write(`nothing listens at ${origin}, so init starts this project and sends the request to it\n`);
-  if (origin !== null && asked.candidates[0] && service === null && !(options.url ?? partial?.value["urls"]))
-    checkOrigin(given.name, origin, asked.candidates[0].line, options);
+  const isAtOrigin = origin !== null && service === null && !(options.url ?? partial?.value["urls"]);
+  if (isAtOrigin && asked.candidates[0]) checkOrigin(given.name, origin, asked.candidates[0].line, options);
   if (service !== null) await confirmStart(given, service, drafted, { ...session, partial });
   const files = service?.project.files ?? new ProjectFiles(".");
   const isSqlUnlikely = isPostgresAssumed && sqlKindOf(service?.project.stack?.libraries ?? "") === null;
@@ -120,7 +120,10 @@ async function init(words: Arguments, service: Service | null, session: Session)
     const source = { words: from, asked: isAsked && from === words ? asked : null };
     return initRequests(one, { ...started, ...source, notes: [...notes, ...(one.notes ?? [])] }, session);
   };
-  return service === null ? attempt(given, words) : withSecondSource(given, words, { ...session, service }, attempt);
+  if (service !== null) return withSecondSource(given, words, { ...session, service }, attempt);
+  return attempt(given, words).catch((error: unknown) => {
+    throw isAtOrigin ? withOtherProgram(error, origin) : error;
+  });
 }
 
 interface Started {

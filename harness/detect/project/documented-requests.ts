@@ -1,4 +1,4 @@
-/** The POST requests that a project shows in its README, its docs, and its `.http` files. Their authors have tried them. */
+/** The requests that a project shows in its README, its docs, and its `.http` files. Their authors have tried them. */
 import { join } from "node:path";
 import { parseJson } from "../../core/json.ts";
 import type { Headers } from "../../model/target/operation.ts";
@@ -21,8 +21,8 @@ const OPTIONAL = /^\W*optional headers?\b.*\s*(?:.+\n?)+/gim;
 const REMARK = /\s+(?:\(|#|\/\/|<-).*/;
 const EXAMPLE_CHARACTERS = 1_500;
 
-export function documentedRequests(files: ProjectFiles): readonly Documented[] {
-  return examplesIn(files).flatMap(({ path, text }) => {
+export function documentedRequests(files: ProjectFiles, method = "POST"): readonly Documented[] {
+  return examplesIn(files, method).flatMap(({ path, text }) => {
     const body = firstObjectIn(text.replace(path, "").replaceAll('\\"', '"'));
     return body ? { path, headers: headersIn(text), body } : [];
   });
@@ -30,13 +30,13 @@ export function documentedRequests(files: ProjectFiles): readonly Documented[] {
 
 /** Those of the first example for this path, also one without a body. `$NAME` gets the value of that variable. */
 export function documentedHeaders(files: ProjectFiles, path: string, env: Written): Headers {
-  const { text = "" } = examplesIn(files).find((one) => one.path === path) ?? {};
+  const { text = "" } = examplesIn(files, "POST").find((one) => one.path === path) ?? {};
   return headersIn(
     text.replaceAll(/\$\{?(\w+)\}?|<(\w+)>/g, (whole, one, other) => String(env[one ?? other] ?? whole)),
   );
 }
 
-function examplesIn(files: ProjectFiles): readonly { readonly path: string; readonly text: string }[] {
+function examplesIn(files: ProjectFiles, method: string): readonly { readonly path: string; readonly text: string }[] {
   const others = ["../README.md", ...["api.md", "API.md", "README.md"].map((name) => join("docs", name))];
   return [...files.paths.filter((path) => PAGE.test(path)), ...others].flatMap((page) => {
     const text = files.text(page).replaceAll(/^.{2000,}$/gm, "");
@@ -47,7 +47,8 @@ function examplesIn(files: ProjectFiles): readonly { readonly path: string; read
         text
           .slice(index, end)
           .split(whole.startsWith("curl") ? /\n\s*(?:\n|```)/ : /\n\W*(?:response|returns|GET )/i)[0] ?? "";
-      return /-X *(PUT|PATCH|DELETE|GET)/.test(example) ? [] : { path, text: example };
+      const [, shown = "POST"] = /(?:-X|--request) *(PUT|PATCH|DELETE|GET)/.exec(example) ?? [];
+      return shown === method ? { path, text: example } : [];
     });
   });
 }

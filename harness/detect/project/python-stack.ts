@@ -6,6 +6,7 @@ import { djangoSettings } from "./django-settings.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "./hooks.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 import { environmentOf } from "./python-environment.ts";
+import { scheduledJobsIn } from "./scheduled-jobs.ts";
 import { schemaScript } from "./sql-files.ts";
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
 
@@ -41,6 +42,8 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const alembic = files.paths.find((path) => basename(path) === "alembic.ini");
   const running = (one?: SourceFile): string | undefined =>
     one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;
+  // A scheduled program may create the tables before it does its work.
+  const scheduled = scheduledJobsIn(files).map((job) => job.script);
   const script = (name: RegExp, work?: RegExp): string | undefined => {
     const isIt = ({ path, text }: SourceFile): boolean =>
       name.test(basename(path)) ||
@@ -49,6 +52,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
       (source) =>
         source.path.endsWith(".py") &&
         !/management\/|versions\//.test(source.path) &&
+        !scheduled.includes(source.path) &&
         isIt(source) &&
         /^(if __name__|\w[\w.]*\()/m.test(source.text),
     );

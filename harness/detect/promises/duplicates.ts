@@ -39,8 +39,9 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   if (isRace) {
     responses = withHarm(
       responses,
-      "duplicates at the same moment got different successes (to see this, a run needs the effects or `replay.body: verbatim`)",
+      "duplicates at the same moment got different successes",
       "duplicates get different successes",
+      ". A run can report that only if it sees the effects, or with `replay.body: verbatim`",
     );
   }
   return [responses, ofRetryAfter(conflicts)];
@@ -63,8 +64,13 @@ function ofResponses(conflicts: readonly Exchange[]): Observation {
 }
 
 /** Harmful behaviour is never written as a promise. */
-function withHarm({ promise, value, seen, isOpen }: Observation, happened: string, actual: string): Observation {
-  return { promise, value, seen: `${happened}, which a run reports${isOpen ? "" : `; ${seen}`}`, actual };
+function withHarm(
+  { promise, value, seen, isOpen }: Observation,
+  happened: string,
+  actual: string,
+  claim = ", which a run reports",
+): Observation {
+  return { promise, value, seen: `${happened}${claim}${isOpen ? "" : `; ${seen}`}`, actual };
 }
 
 function ofRetryAfter(conflicts: readonly Exchange[]): Observation {

@@ -93,6 +93,11 @@ test("a place that was not seen to work is not written", async () => {
   expect(text).toContain("No header and no field was seen to stop a retry");
 }, 30_000);
 
+test("if nothing stops a retry, a field with a UUID of the client gets the key", async () => {
+  const service = await explored([keyed(() => undefined)], { attemptId: "5d1f0c1e-3b7a-4e0b-8f55-6a2c9d4e7b01" });
+  expect((await withKeyFound(await service.draft(), null)).key.placement).toEqual({ body: "/attemptId" });
+}, 30_000);
+
 test("a field that the service only sends back is not taken for the key", async () => {
   const { key } = await withKeyFound(await (await explored([(body) => [200, body]], { order_no: "1" })).draft(), null);
   expect(key.placement).toEqual(HEADER);

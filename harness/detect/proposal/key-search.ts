@@ -1,4 +1,5 @@
 /** Finds by experiment where a service reads its key, if neither the user nor a document says so. */
+import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { isLikelyKey, USUAL_PLACE } from "../key-place.ts";
@@ -9,9 +10,15 @@ import { RETRY_REQUESTS, retryAt } from "./retry-evidence.ts";
 /** The headers may be tried twice. */
 export const KEY_SEARCH_REQUESTS = 2 * RETRY_REQUESTS * (1 + KEY_PLACES_MAX) + 1;
 
-/** Takes the first place at which a key stops a retry. If none does, the key goes into the usual header. */
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+
+/**
+ * Takes the first place at which a key stops a retry. If none does, the service may be broken. Then the key goes into a
+ * field in which the client names its request, or else into the usual header.
+ */
 export async function withKeyFound(draft: Draft, database: WatchedDatabase | null): Promise<Draft> {
   let failing: Draft | undefined;
+  let named: Draft | undefined;
   for (const one of [draft, ...draft.otherPlaces.map((placement) => draft.withKey({ placement }))]) {
     const { placement } = one.key;
     const { first, retry } = await retryAt(one, database);
@@ -20,11 +27,18 @@ export async function withKeyFound(draft: Draft, database: WatchedDatabase | nul
       return (await besideUniqueField(draft, placement.body, database)) ?? { ...one, first };
     // A server error may be sporadic, or be the service's response to a used key.
     if (retry === "error" && (!("body" in placement) || isLikelyKey(placement.body))) failing ??= { ...one, first };
+    if (retry === "executed" && "body" in placement && namesRequest(draft, placement.body)) named ??= { ...one, first };
   }
-  if (failing !== undefined || "header" in draft.key.placement) return failing ?? draft;
+  const guessed = failing ?? named;
+  if (guessed !== undefined || "header" in draft.key.placement) return guessed ?? draft;
   const usual = draft.withKey({ placement: USUAL_PLACE });
   const first = await usual.clientFor(usual.sample).send();
   return first.isSuccess ? { ...usual, first } : draft;
+}
+
+/** The service has accepted new values in the field, so its UUID is one that the client made up. */
+function namesRequest({ sample }: Draft, field: string): boolean {
+  return UUID.test(String(valueAt(parseJson(sample.body), field)));
 }
 
 /** A field that must be unique refuses a retry too. A header that gets the retry its first response is the real key. */

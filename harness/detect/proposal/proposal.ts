@@ -28,6 +28,8 @@ export interface KeylessOperation {
   /** Such as `POST /invoices/{id}/pay`. */
   readonly line: string;
   readonly sample: Sample;
+  /** It runs instead of the request of `sample`. */
+  readonly command?: string;
   /** The keys beside `request`, with `once` or `scheduled`. */
   readonly lines: Readonly<Record<string, Line>>;
   /** What the user has to check. */

@@ -11,6 +11,7 @@ import { contractFrom } from "../promises/observe.ts";
 import { type Candidate, ranked } from "../sample.ts";
 import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
+import { keyPlacesFor } from "./key-places.ts";
 import { leftOutOf, NoneAccepted } from "./left-out.ts";
 import { isOn, type KeylessOperation, type Proposal, type ProposedOperation } from "./proposal.ts";
 import { spotsIn } from "./reference.ts";
@@ -21,6 +22,7 @@ import { tryOperation } from "./try-operation.ts";
 export type Candidates = readonly [Candidate, ...Candidate[]];
 
 const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets a run count the effects";
+const GUESSED_FIELD = "a guess: no place was seen to stop a retry, and this field seems to name one request";
 
 /** Without operations if none is worth a test. Throws if none works. `on` names the database in the file. */
 export async function triedProposal(explored: Explored, candidates: Candidates, on: string): Promise<Proposal> {
@@ -41,10 +43,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       const needless = typeof found === "string" ? found : found.needless;
       if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
       if (typeof found === "string") continue;
-      if (found.isKeyRead === false && found.sample.ownSetup === undefined)
-        notes.push(
-          `${candidate.line} was not seen to read a key in the ${placeInWords(found.key.placement)}: is --key-header or --key-field missing?`,
-        );
+      if (found.isKeyRead === false && found.sample.ownSetup === undefined) notes.push(unreadKeyNote(candidate, found));
       tried.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
@@ -76,11 +75,13 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       `${line}: its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`,
     );
   }
-  const findings = tried.flatMap(({ line, observations, findings: own }) =>
-    [...own, ...observations.filter(({ actual }) => actual !== undefined).map(({ seen }) => seen)].map(
-      (seen) => `${line}: ${seen}`,
-    ),
-  );
+  const findings = tried.flatMap(({ line, observations, findings: own, isKeyRead }) => {
+    // A service that ignores the key does not know that it was used.
+    const harms = observations.filter(
+      ({ actual, promise }) => actual !== undefined && (isKeyRead !== false || promise !== "fingerprint"),
+    );
+    return [...own, ...harms.map(({ seen }) => seen)].map((seen) => `${line}: ${seen}`);
+  });
   // A run watches the databases that it starts, and those of its queries.
   const isFound =
     ("start" in explored.given.place && /^[\w.-]+$/.test(on)) || (groundTruth.effects && !groundTruth.effects.isOff);
@@ -102,6 +103,21 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   };
 }
 
+/** Asks for the place of the key only if `init` had to guess it, and the request has a place that may be meant. */
+function unreadKeyNote({ line, isKeyAssumed }: Candidate, { key, sample }: TriedOperation): string {
+  const { placement } = key;
+  const seen = `${line} was not seen to read a key in the ${placeInWords(placement)}`;
+  if (!isKeyAssumed) return seen;
+  if ("body" in placement)
+    return `${seen}. The file has the key there, because that field seems to name one request. If it does not, give --key-header or --key-field`;
+  const [field] = keyPlacesFor(sample, placement).flatMap((one) =>
+    "body" in one && withoutKey(sample, one) !== sample ? one.body : [],
+  );
+  return field === undefined
+    ? `${seen}, or elsewhere. A run checks that the same request, sent again, takes effect once`
+    : `${seen}. If ${field} is its key, give --key-field ${field}`;
+}
+
 /** A place that no user or document has named is written only if it was seen to work. */
 function keyLine(tried: readonly TriedOperation[], candidates: Candidates): Proposal["key"] {
   const value = tried[0]?.key.placement ?? candidates[0].key;
@@ -114,7 +130,7 @@ function keyLine(tried: readonly TriedOperation[], candidates: Candidates): Prop
         seen: "the default. No header and no field was seen to stop a retry: name the place if there is one",
         isOff: true,
       }
-    : { value, seen: "where the requests had their key" };
+    : { value, seen: isUnseen && "body" in value ? GUESSED_FIELD : "where the requests had their key" };
 }
 
 /** The service refused a UUID with its dashes, and no other request measured the length. */

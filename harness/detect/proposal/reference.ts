@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
+import type { CallTap } from "../../environment/dependencies/call-tap.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { bare, sqlText } from "../../stores/written-row.ts";
 import type { Client, Exchange } from "../client.ts";
@@ -102,11 +103,12 @@ export async function findReference(
   database: WatchedDatabase | null,
   jobMs: number,
   writes: UsualWrites,
+  tap?: CallTap,
 ): Promise<Referenced> {
   const { ownSetup } = draft.sample;
   // The rows of such a setup contain the marker too, and would be mistaken for effects.
   const isInSetup = JSON.stringify(ownSetup ?? {}).includes(OPERATION);
-  const byText = await findText(draft, candidate, isInSetup ? null : database, jobMs, writes);
+  const byText = await findText(draft, candidate, isInSetup ? null : database, jobMs, writes, tap);
   if (ownSetup === undefined || database === null || byText.ledgers.length > 0) return byText;
   return { ...byText, ...(await resourceLedgers(draft.clientFor(byText.sample), database)) };
 }
@@ -117,13 +119,21 @@ async function findText(
   database: WatchedDatabase | null,
   jobMs: number,
   writes: UsualWrites,
+  tap?: CallTap,
 ): Promise<Referenced> {
   const waiting: Referenced[] = [];
   let plain: Referenced | undefined;
+  /** Its marker is in the rows, and in no call. */
+  let untied: Referenced | undefined;
+  let isCalling = false;
   for (const { sample, isAdded, isLookup } of spotsIn(draft.sample, candidate)) {
-    if (isLookup && writes.isRepeatable) continue;
-    const { sent, lacks } = await writes.send(draft.clientFor(sample));
-    if (!sent.isSuccess || (lacks !== undefined && sample !== draft.sample)) continue;
+    // Operations that share a user or a product meet at its row. That is given up only if nothing else ties their calls.
+    const isLastResort = isLookup && writes.isRepeatable;
+    if (isLastResort && (!isCalling || plain !== undefined)) continue;
+    const { sent, lacks, calls } = await withCalls(tap, () => writes.send(draft.clientFor(sample)));
+    isCalling ||= calls.length > 0;
+    const isInCall = calls.some((call) => call.includes(sent.reference));
+    if (!sent.isSuccess || (lacks !== undefined && sample !== draft.sample) || (isLastResort && !isInCall)) continue;
     const tried = { sample, sent, ledgers: [] };
     if (!isAdded || sent.answer.body.text.includes(sent.reference)) plain ??= tried;
     if (database === null) {
@@ -132,10 +142,27 @@ async function findText(
     }
     const ledgers = await checkedLedgers(draft, tried, database, jobMs);
     if (ledgers === null) waiting.push(tried);
-    else if (ledgers.length > 0) return { ...tried, ledgers };
+    else if (ledgers.length > 0 && (isInCall || !isCalling)) return { ...tried, ledgers };
+    else if (ledgers.length > 0) untied ??= { ...tried, ledgers };
   }
+  if (untied !== undefined) return untied;
   const late = database === null ? null : await lateLedgers(draft, waiting, database);
   return late ?? plain ?? { sample: draft.sample, sent: draft.first, ledgers: [] };
+}
+
+/** `calls`: the text of each call that the stand-ins got meanwhile. */
+async function withCalls<Result>(tap: CallTap | undefined, send: () => Promise<Result>) {
+  const calls: string[] = [];
+  if (tap !== undefined)
+    tap.listener = ({ path, query, headers, body }) => {
+      calls.push(`${path}${query} ${JSON.stringify(headers)} ${body}`);
+      return () => {};
+    };
+  try {
+    return { ...(await send()), calls };
+  } finally {
+    if (tap !== undefined) tap.listener = null;
+  }
 }
 
 /** An effect may be written a moment after its response. */

@@ -17,7 +17,8 @@ const FOOT = "What else `idemproof init` saw:";
 const EARLIER = /^# (Written by|Draft( \w+)? of|What else) `idemproof init`.*\n(#.*\n)*\n?/gm;
 const DRAFT = /^# Draft (\w+) of `idemproof init`.*\n/;
 
-export type Operation = Pick<KeylessOperation, "name" | "sample" | "whyOff"> & Partial<Pick<KeylessOperation, "lines">>;
+export type Operation = Pick<KeylessOperation, "name" | "sample" | "command" | "whyOff"> &
+  Partial<Pick<KeylessOperation, "lines">>;
 
 /** `own`: the text of the user's partial file. */
 export function targetText(given: Given, proposal: Proposal, own = ""): string {
@@ -143,13 +144,13 @@ function namedLines(name: string, operation: Operation): readonly string[] {
   return operation.whyOff === undefined ? lines : lines.map((line) => `# ${line}`);
 }
 
-function operationLines({ sample, lines }: Operation): readonly string[] {
+function operationLines({ sample, command, lines }: Operation): readonly string[] {
   const said = Object.entries(lines ?? {}).filter(
     ([, { value, seen }]) => seen !== "not tried" || !isDeepStrictEqual(value, {}),
   );
   return [
     ...(sample.ownSetup === undefined ? [] : below("setup", entries(sample.ownSetup))),
-    ...below("request", entries(writtenRequest(sample))),
+    ...(command === undefined ? below("request", entries(writtenRequest(sample))) : entries({ command })),
     ...said.flatMap(([name, line]) => commented(name, line)),
   ];
 }

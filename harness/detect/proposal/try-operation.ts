@@ -66,7 +66,7 @@ export async function tryOperation(
   const job = draft.first.answer.status === 202 ? await jobOf(draft.clientFor(draft.sample), draft.first) : null;
   const jobMs = JOB_MARGIN * (job?.ms ?? 0);
   const writes = await usualWrites(draft, database, jobMs);
-  const referenced = await findReference(draft, candidate, database, jobMs, writes);
+  const referenced = await findReference(draft, candidate, database, jobMs, writes, explored.tap);
   const client = draft.clientFor(referenced.sample);
   const next = await client.send();
   const successes = [draft.first, next].filter(({ isSuccess }) => isSuccess).map(({ answer }) => answer.status);

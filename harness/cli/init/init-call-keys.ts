@@ -1,0 +1,36 @@
+/** Declares the key of a guessed dependency, if the calls of the short run had one. */
+import type { Given } from "../../detect/proposal/proposal.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+
+const KEY = { header: "Idempotency-Key" };
+
+/** A dependency that the user has written stays as it is. A text says why there was no run. */
+export function withCallKeys(given: Given, judgement: Judgement | string = ""): { given: Given; notes: string[] } {
+  const calls =
+    typeof judgement === "string" ? [] : judgement.history.scenarios.flatMap(({ outbound }) => outbound?.calls ?? []);
+  const all = mapIn(given.place, ["dependencies"]);
+  const names = Object.keys(all).filter(
+    (name) =>
+      valueIn(given.own, ["dependencies", name]) === undefined &&
+      valueIn(all, [name, "forward"]) === undefined &&
+      calls.some(({ dependency, undeclaredKey }) => dependency === name && undeclaredKey !== undefined),
+  );
+  if (names.length === 0) return { given, notes: [] };
+  const advice = "Remove `key` if the provider ignores that header, or a run misses its duplicates";
+  const keyed = names.map((name) => [name, { ...mapIn(all, [name]), key: KEY }]);
+  const reasons = names.map((name) => {
+    const before = given.reasons?.[`dependencies/${name}`];
+    return [`dependencies/${name}`, `${before ? `${before}. ` : ""}Its calls had an ${KEY.header}. ${advice}`];
+  });
+  return {
+    given: {
+      ...given,
+      place: { ...given.place, dependencies: { ...all, ...Object.fromEntries(keyed) } },
+      reasons: { ...given.reasons, ...Object.fromEntries(reasons) },
+    },
+    notes: names.map(
+      (name) => `calls to ${name} had an ${KEY.header}, so the file says that it honours keys. ${advice}`,
+    ),
+  };
+}
