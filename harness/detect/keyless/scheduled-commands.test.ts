@@ -37,3 +37,15 @@ test("only a program of the project that ends is a scheduled job", async () => {
   });
   expect(scheduledJobsIn(files)).toEqual([{ place: "README.md", script: "remind.js", command: "node remind.js" }]);
 });
+
+test("a route that the crontab calls is a scheduled run, with the secret of the test", async () => {
+  const files = await projectOf({
+    "server.js": 'app.post("/sweep", sweep);',
+    crontab: '@hourly curl -X POST https://shop.example/sweep -H "x-cron-token: $TOKEN"',
+  });
+  const put = givenCandidate({ method: "PUT", path: "/leases/B-1", headers: {}, body: "{}" }, null);
+  const given = { name: "shop", place: { start: { env: { TOKEN: "t" } } }, caller: {} };
+  expect(scheduledCommands(given, [put], files, true)).toMatchObject([
+    { line: "POST /sweep", sample: { path: "/sweep", headers: { "x-cron-token": "t" } } },
+  ]);
+});

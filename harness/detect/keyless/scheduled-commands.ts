@@ -1,11 +1,20 @@
-/** Proposes a scheduled run for each program that a scheduler starts. A request that `init` has tried is its `setup`. */
+/** Proposes a scheduled run for each program or route that a scheduler starts. A request that `init` has tried is its `setup`. */
 import { basename } from "node:path";
+import { mapIn } from "../../target-file/file-value.ts";
+import { headersWith } from "../project/documented-requests.ts";
+import { handlersIn } from "../project/handlers.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
 import { pythonStack } from "../project/python-stack.ts";
-import { scheduledJobsIn } from "../project/scheduled-jobs.ts";
+import { scheduledJobsIn, scheduledRoutesIn } from "../project/scheduled-jobs.ts";
 import type { Given, KeylessOperation } from "../proposal/proposal.ts";
-import { type Candidate, operationName, ranked, type Written, writtenRequest } from "../sample.ts";
+import { type Candidate, operationName, ranked, type Sample, type Written, writtenRequest } from "../sample.ts";
 import { formsOf, withOwnSteps } from "./setups.ts";
+
+type Job = Pick<KeylessOperation, "name" | "line" | "command"> & {
+  readonly place: string;
+  readonly code: string;
+  readonly request?: Sample;
+};
 
 /** `isAlone`: the file has no other operation. Beside one, a wrong guess would make its run inconclusive. */
 export function scheduledCommands(
@@ -14,24 +23,45 @@ export function scheduledCommands(
   files: ProjectFiles,
   isAlone: boolean,
 ): readonly KeylessOperation[] {
-  if (!("start" in given.place) || JSON.stringify(given.place["start"]).includes('"compose"')) return [];
+  if (!("start" in given.place) || "compose" in mapIn(given.place, ["start"])) return [];
   const own = JSON.stringify(given.own?.["operations"] ?? {});
   const makers = candidates.filter(({ samples }) => /^(POST|PUT)$/.test(samples[0].method));
-  return scheduledJobsIn(files).flatMap(({ place, script, command }, index) => {
-    const code = files.text(script);
-    const isRead = ({ line }: Candidate) => line.split(/[ /]/).some((word) => word.length > 3 && code.includes(word));
-    const [maker] = ranked(makers, (one) => Number(!isRead(one)));
-    if (maker === undefined || own.includes(command.replace(/^\S+/, ""))) return [];
-    const guess = `${place} starts it, and init did not. Its \`setup\` is a guess: ${maker.line} must make one item due`;
-    return {
-      name: operationName(basename(script).replace(/\.\w+$/, "")),
-      line: command,
-      command: (command.startsWith("python3") && pythonStack(files)?.local?.(command)) || command,
-      sample: { ...maker.samples[0], ownSetup: setupOf(maker) },
-      lines: { scheduled: { value: true, seen: `from ${place}` } },
-      ...(isAlone && index === 0 ? { note: guess } : { whyOff: `${guess}. If it does, remove the # before its lines` }),
-    };
-  });
+  const isNew = ({ line }: Job) =>
+    !own.includes(line.replace(/^\S+ /, "")) && !candidates.some((one) => one.line === line);
+  return jobsIn(given, files)
+    .filter(isNew)
+    .flatMap(({ place, code, request, ...job }, index) => {
+      const isRead = ({ line }: Candidate) => line.split(/[ /]/).some((word) => word.length > 3 && code.includes(word));
+      const [maker] = ranked(makers, (one) => Number(!isRead(one)));
+      if (maker === undefined) return [];
+      const guess = `${place} starts it, and init did not. Its \`setup\` is a guess: ${maker.line} must make one item due`;
+      return {
+        ...job,
+        sample: { ...(request ?? maker.samples[0]), ownSetup: setupOf(maker) },
+        lines: { scheduled: { value: true, seen: `from ${place}` } },
+        ...(isAlone && index === 0
+          ? { note: guess }
+          : { whyOff: `${guess}. If it does, remove the # before its lines` }),
+      };
+    });
+}
+
+function jobsIn(given: Given, files: ProjectFiles): readonly Job[] {
+  const programs = scheduledJobsIn(files).map(({ place, script, command }) => ({
+    place,
+    name: operationName(basename(script).replace(/\.\w+$/, "")),
+    line: command,
+    command: (command.startsWith("python3") && pythonStack(files)?.local?.(command)) || command,
+    code: files.text(script),
+  }));
+  const routes = scheduledRoutesIn(files).map(({ place, line, method, path }) => ({
+    place,
+    name: operationName(path),
+    line: `${method} ${path}`,
+    request: { method, path, headers: headersWith(line, mapIn(given.place, ["start", "env"])), body: "" },
+    code: handlersIn(files)(path).code,
+  }));
+  return [...programs, ...routes];
 }
 
 function setupOf({ samples, key, isKeyAssumed }: Candidate): Written {

@@ -31,6 +31,11 @@ export function documentedRequests(files: ProjectFiles, method = "POST"): readon
 /** Those of the first example for this path, also one without a body. `$NAME` gets the value of that variable. */
 export function documentedHeaders(files: ProjectFiles, path: string, env: Written): Headers {
   const { text = "" } = examplesIn(files, "POST").find((one) => one.path === path) ?? {};
+  return headersWith(text, env);
+}
+
+/** The headers of a curl command. `$NAME` gets the value of that variable. */
+export function headersWith(text: string, env: Written): Headers {
   return headersIn(
     text.replaceAll(/\$\{?(\w+)\}?|<(\w+)>/g, (whole, one, other) => String(env[one ?? other] ?? whole)),
   );

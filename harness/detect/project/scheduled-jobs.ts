@@ -19,6 +19,7 @@ const CRON_LINE =
 /** The name of a package script, or of a process. */
 const SCHEDULED_NAME = /(^|[:_-])(cron|hourly|daily|nightly|weekly|monthly)($|[:_-])/;
 const PROGRAM = /(?:^|[\s/])(python[\d.]*|node|tsx|ts-node)((?: +-[\w=.-]+)*) +([\w./-]+)((?: +(?!\d>)[\w=.-]+)*)/;
+const ROUTE = /\bcurl\b.*?(?:https?:\/\/[\w.:-]+|localhost(?::\d+)?|\$\{?\w+\}?)(\/[\w/-]+)/;
 /** Such a program has its own clock, and never ends. */
 const OWN_CLOCK = /node-cron|node-schedule|CronJob|croner|setInterval\(|apscheduler|import schedule|while True/;
 
@@ -27,9 +28,7 @@ export function scheduledJobsIn(files: ProjectFiles): readonly ScheduledJob[] {
   const scripts = mapIn(parseJson(files.text("package.json")), ["scripts"]);
   const processes = [...files.text("Procfile").matchAll(/^([\w-]+):(.+)$/gm)];
   const lines = [
-    ...files.paths
-      .filter((path) => LIST.test(path))
-      .flatMap((place) => [...files.text(place).matchAll(CRON_LINE)].map(([, line = ""]) => ({ place, line }))),
+    ...cronLinesIn(files),
     ...processes.flatMap(([, name = "", line = ""]) => (SCHEDULED_NAME.test(name) ? { place: "Procfile", line } : [])),
     ...Object.entries(scripts).flatMap(([name, line]) =>
       SCHEDULED_NAME.test(name) ? { place: "package.json", line: String(line) } : [],
@@ -41,6 +40,22 @@ export function scheduledJobsIn(files: ProjectFiles): readonly ScheduledJob[] {
     return job === null ? [] : { place, ...job };
   });
   return jobs.filter((job, index) => jobs.findIndex(({ command }) => command === job.command) === index);
+}
+
+/** The routes of the project that a crontab calls with curl and without a body. `line` may show their headers. */
+export function scheduledRoutesIn(files: ProjectFiles) {
+  return cronLinesIn(files).flatMap(({ place, line }) => {
+    const [, path] = ROUTE.exec(line) ?? [];
+    const isOwn = path !== undefined && files.find(new RegExp(`["'\`]${path}["'\`]`)) !== undefined;
+    const method = /(?:-\w*X|--request) *([A-Z]+)/.exec(line)?.[1] ?? "GET";
+    return isOwn && method === "POST" && !/ (-d|--data|--json)/.test(line) ? { place, line, method, path } : [];
+  });
+}
+
+function cronLinesIn(files: ProjectFiles): readonly { readonly place: string; readonly line: string }[] {
+  return files.paths
+    .filter((path) => LIST.test(path))
+    .flatMap((place) => [...files.text(place).matchAll(CRON_LINE)].map(([, line = ""]) => ({ place, line })));
 }
 
 function jobOf(line: string, files: ProjectFiles): Omit<ScheduledJob, "place"> | null {
