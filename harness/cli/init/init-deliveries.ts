@@ -91,7 +91,7 @@ export async function initDeliveries(
       ? ["the webhook wrote nothing: if it is about an object that must exist, add a `setup` that makes it"]
       : []),
     ...(payloads.some(({ scheme }) => scheme === "shopify") ? ["x-shopify-topic is a guess: correct it"] : []),
-    ...(lines === second?.lines ? ["the body of each `setup` is a guess from the code: check it"] : []),
+    ...(lines === second?.lines ? ["the body of each `setup` is a guess from the code or the README: check it"] : []),
     SAME_AS_SAVED,
   ].map(withoutEnvironment);
   await output.save(deliveriesText(keyed.given, lines, notes, output.ownText));

@@ -22,6 +22,8 @@ export interface Draft {
   readonly sample: Sample;
   readonly key: KeyForm;
   readonly first: Exchange;
+  /** No place stopped a retry, and the key is in a field that seems to name one request. */
+  readonly isKeyGuessed?: boolean;
   /** Where else the request may have its key. */
   readonly otherPlaces: readonly KeyPlace[];
   /** `more`: keys of the operation beside its request. */

@@ -27,7 +27,8 @@ export async function withKeyFound(draft: Draft, database: WatchedDatabase | nul
       return (await besideUniqueField(draft, placement.body, database)) ?? { ...one, first };
     // A server error may be sporadic, or be the service's response to a used key.
     if (retry === "error" && (!("body" in placement) || isLikelyKey(placement.body))) failing ??= { ...one, first };
-    if (retry === "executed" && "body" in placement && namesRequest(draft, placement.body)) named ??= { ...one, first };
+    if (retry === "executed" && "body" in placement && namesRequest(draft, placement.body))
+      named ??= { ...one, first, isKeyGuessed: true };
   }
   const guessed = failing ?? named;
   if (guessed !== undefined || "header" in draft.key.placement) return guessed ?? draft;

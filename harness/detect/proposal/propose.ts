@@ -43,7 +43,8 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       const needless = typeof found === "string" ? found : found.needless;
       if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
       if (typeof found === "string") continue;
-      if (found.isKeyRead === false && found.sample.ownSetup === undefined) notes.push(unreadKeyNote(candidate, found));
+      if (found.isKeyGuessed || (found.isKeyRead === false && found.sample.ownSetup === undefined))
+        notes.push(unreadKeyNote(candidate, found));
       tried.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
@@ -104,12 +105,12 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
 }
 
 /** Asks for the place of the key only if `init` had to guess it, and the request has a place that may be meant. */
-function unreadKeyNote({ line, isKeyAssumed }: Candidate, { key, sample }: TriedOperation): string {
+function unreadKeyNote({ line, isKeyAssumed }: Candidate, { key, sample, isKeyGuessed }: TriedOperation): string {
   const { placement } = key;
   const seen = `${line} was not seen to read a key in the ${placeInWords(placement)}`;
+  if (isKeyGuessed)
+    return `${line}: no key stopped a retry, so the ${placeInWords(placement)} is a guess. If the key is elsewhere, give --key-header or --key-field`;
   if (!isKeyAssumed) return seen;
-  if ("body" in placement)
-    return `${seen}. The file has the key there, because that field seems to name one request. If it does not, give --key-header or --key-field`;
   const [field] = keyPlacesFor(sample, placement).flatMap((one) =>
     "body" in one && withoutKey(sample, one) !== sample ? one.body : [],
   );
@@ -130,7 +131,7 @@ function keyLine(tried: readonly TriedOperation[], candidates: Candidates): Prop
         seen: "the default. No header and no field was seen to stop a retry: name the place if there is one",
         isOff: true,
       }
-    : { value, seen: isUnseen && "body" in value ? GUESSED_FIELD : "where the requests had their key" };
+    : { value, seen: tried[0]?.isKeyGuessed ? GUESSED_FIELD : "where the requests had their key" };
 }
 
 /** The service refused a UUID with its dashes, and no other request measured the length. */

@@ -25,6 +25,7 @@ export interface Explored {
 export interface TriedOperation extends ProposedOperation, Referenced {
   readonly client: Client;
   readonly key: KeyForm;
+  readonly isKeyGuessed?: boolean | undefined;
   readonly observations: readonly Observation[];
   /** Defects that are about no promise of the contract. */
   readonly findings: readonly string[];

@@ -75,6 +75,7 @@ export async function tryOperation(
     ...referenced,
     ...{ name: candidate.name, line: candidate.line, isNamed: candidate.isNamed ?? false, client, key: draft.key },
     ...{ observations: [], findings: [], needless: null, isKeyRead: null },
+    isKeyGuessed: draft.isKeyGuessed,
     lines: {
       success: { value: [...new Set(successes)], seen: "the response to a plain request" },
       ...(job && { pending: job.pending }),
