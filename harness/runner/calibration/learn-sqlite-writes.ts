@@ -11,7 +11,7 @@ export async function learnSqliteWrites(stage: Stage, name: string, steps: reado
   const { sqlite } = stage.running.controls;
   if (sqlite === undefined || fired === undefined) return;
   const builder = new AttemptBuilder(stage, `sqlite-writes-${name}`);
-  const plans = [1, 2].map((number) => ({ ...fired, operation: `plain-${number}` }));
+  const plans = [1, 2, 3].map((number) => ({ ...fired, operation: `plain-${number}` }));
   await builder.prepare(plans);
   const learn = () =>
     sqlite.learnWrites(async () => {

@@ -170,3 +170,10 @@ test("a delete of all rows is seen, and an added column and a dropped table are 
   expect(log.omitted).toEqual(["SQLite columns that were added during the run are not watched: t.note"]);
   expect(await log.dropped?.()).toEqual(["gone"]);
 });
+
+test("the update of an upsert is refused, although the first request inserts", async () => {
+  const { path, run } = await service("create table t (id int primary key, n int)");
+  const controls = (await sqliteControls(path, false)) ?? expect.fail("the file is not taken for SQLite");
+  await controls.learnWrites(async () => run("insert into t values (1, 1) on conflict do update set n = n + 1"));
+  expect(await (await controls.failOnce(1))()).toEqual({ hasFired: true, place: "an update of t" });
+});

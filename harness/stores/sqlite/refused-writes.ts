@@ -1,6 +1,6 @@
 /**
- * Refuses a write in a SQLite file with a trigger. A rollback would also undo a trigger's count of the writes. So two
- * plain requests first show which kinds of write they make, and each kind is then refused during one whole request.
+ * Refuses a write in a SQLite file with a trigger. A rollback would also undo a trigger's count of the writes. So two or
+ * three plain requests first show which kinds of write they make, and each kind is then refused during one whole request.
  */
 
 import type { SqliteControls, SqliteWrite } from "../../model/run/controls.ts";
@@ -37,7 +37,7 @@ export async function sqliteControls(path: string, isGuess: boolean): Promise<Sq
   };
 }
 
-/** In the order of their first rows. A background job rarely makes the same write during both requests. */
+/** In the order of their first rows. A background job rarely makes the same write during two requests. */
 async function recurringWrites(path: string, send: () => Promise<unknown>): Promise<readonly SqliteWrite[]> {
   const all = (await column(path, TABLES)).flatMap((table) =>
     (["insert", "update", "delete"] as const).map((verb) => ({ table, verb })),
@@ -53,7 +53,11 @@ async function recurringWrites(path: string, send: () => Promise<unknown>): Prom
   await run(path, [`create table ${LOG} (kind integer)`, ...logging]);
   try {
     const first = await madeByOne();
-    return (await madeByOne()).filter((kind) => first.includes(kind)).flatMap((kind) => all[Number(kind)] ?? []);
+    const second = await madeByOne();
+    // An upsert inserts for the first request, and updates for all later ones.
+    const isSteady = second.every((kind) => first.includes(kind));
+    const recurring = isSteady ? second : (await madeByOne()).filter((kind) => second.includes(kind));
+    return recurring.flatMap((kind) => all[Number(kind)] ?? []);
   } finally {
     await run(path, [...all.map((_, index) => `drop trigger if exists ${LOG}_${index}`), `drop table ${LOG}`]);
   }
