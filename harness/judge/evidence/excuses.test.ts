@@ -98,14 +98,16 @@ test("without a report of the store, a hanging retry of the frozen request excus
   expect(excuses(sketch, fault("pause-replica", 9_000))).toEqual(["fault", "fault", "blocked", null]);
 });
 
-test("a long lock breaks a documented lease, and is advice without one", () => {
+test("a long lock breaks a documented lease, and is advice without one if other operations wait", () => {
   const judged = (sketch: HistorySketch, ...blocks: Event[]) =>
     scenariosOf(sketch, [...fault("pause-replica", 20_000), ...blocks]).flatMap((one) => [
       everyKeyResolves.check(one).result,
       lockAdvice(one).length,
     ]);
   expect(judged(frozen(1_000), blocked(100, 5_000))).toEqual(["fail", 0]);
-  expect(judged(frozen("undocumented"), blocked(100, 5_000))).toEqual(["skip", 1]);
+  expect(judged(frozen("undocumented"), blocked(100, 5_000))).toEqual(["skip", 0]);
+  const withOther = frozen("undocumented").attempt(fresh("other", 1), 99, 9_000, timeout);
+  expect(judged(withOther, blocked(100, 5_000))).toEqual(["skip", 1]);
   expect(judged(frozen(1_000), blocked(100, 3_000), blocked(3_100, 6_000))).toEqual(["skip", 0]);
   expect(judged(frozen(1_000).attempt({ replica: 1 }, 9_000, 19_000, timeout))).toEqual(["fail", 0]);
 });

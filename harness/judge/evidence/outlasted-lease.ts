@@ -38,15 +38,39 @@ export function outlastedLeases(history: History): Violation[] {
 /** The text names no scenario, so that a report shows it once. */
 export function lockAdvice(history: History): readonly string[] {
   if (history.contract.leaseMs !== "undocumented") return [];
-  const [lock] = longLocks(history, 0);
+  // Retries are meant to wait for the lock on their own key.
+  const lock = longLocks(history, 0).find((one) => one.holder === null || hasBlockedOthers(history, one.freeze));
   if (lock === undefined) return [];
   const advice =
     lock.holder === null
       ? "its retries timed out. Let a claim expire"
-      : "other requests waited for its database locks. Let the database end idle transactions (`idle_in_transaction_session_timeout` in PostgreSQL, `idle_transaction_timeout` in MariaDB, `wait_timeout` in MySQL)";
+      : `other requests waited for its database locks. Let the database end idle transactions${settingFor(lock.holder)}`;
   return [
     `when Idemproof paused a request in the middle of its work, ${advice}, and set \`contract.leaseMs\` so that a run checks that limit`,
   ];
+}
+
+/** A request of an operation that is not on the frozen replica waited while a lock lasted. */
+function hasBlockedOthers({ attempts }: History, { replica, blocks = [] }: FaultWindow): boolean {
+  return blocks.some(({ from, until }) => {
+    const frozen = new Set(
+      attempts.flatMap((one) =>
+        one.attempt.replica === replica && one.invokedAt <= until ? one.attempt.operation : [],
+      ),
+    );
+    const longMicros = RESOLVE_MARGIN_MS * 1000;
+    return attempts.some(
+      (one) =>
+        !frozen.has(one.attempt.operation) &&
+        Math.min(one.completedAt, until) - Math.max(one.invokedAt, from) > longMicros,
+    );
+  });
+}
+
+/** A holder has the name of its database. */
+function settingFor(holder: string): string {
+  if (holder.includes("postgres")) return " (`idle_in_transaction_session_timeout`)";
+  return /mysql|mariadb/.test(holder) ? " (`wait_timeout`)" : "";
 }
 
 function longLocks(history: History, leaseMs: number): readonly LongLock[] {
