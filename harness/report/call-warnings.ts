@@ -40,6 +40,7 @@ export function watchedCalls(history: RunHistory): WatchedCalls {
   const calls = environments.flatMap((one) => one.calls);
   const declared = Object.keys(run.dependencies);
   const silent = environments.length === 0 ? [] : declared.filter((name) => !called.has(name));
+  const unmatched = questions.flatMap(({ name, message }) => (message.endsWith(HOW_TO_TIE) ? name : []));
   return {
     dependencies: [...processor, ...declared.filter((name) => called.has(name))],
     omitted: silent.map(
@@ -47,7 +48,10 @@ export function watchedCalls(history: RunHistory): WatchedCalls {
     ),
     warnings: [
       ...refused(environments, calls),
-      ...untied(calls, scenarios),
+      ...untied(
+        calls.filter((call) => !unmatched.includes(siteOf(call))),
+        scenarios,
+      ),
       ...questions,
       ...missingCallWarnings(scenarios),
       ...repeats(scenarios),

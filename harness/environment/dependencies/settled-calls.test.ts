@@ -122,3 +122,18 @@ test("a call with the marker belongs to the setup until the operation has begun"
   world.call(markerOf("a"));
   expect(world.settled().map(({ tie }) => tie?.owner.isSetup)).toEqual([true, false]);
 });
+
+test("of two operations with one key, a call belongs to the one whose success has its id", () => {
+  const tieIf = (isAcknowledged: boolean, other: string) => {
+    const world = environment();
+    const [a, b] = ["a", "b"].map((name) => {
+      const attempt = { operation: name, reference: markerOf(name), key: keyOf("a"), endpoint: "pay" };
+      return world.log.owners.request({ ...attempt, request: {}, payload: { kind: "original" } } as Attempt, 0);
+    });
+    world.call(`${keyOf("a")} ${keyOf("f")}`);
+    a?.({ kind: "final", text: other });
+    b?.({ kind: "final", text: keyOf("f"), isAcknowledged });
+    return world.ties()[0];
+  };
+  expect([tieIf(true, keyOf("a")), tieIf(true, keyOf("f")), tieIf(false, "")]).toEqual(["b by id", null, null]);
+});

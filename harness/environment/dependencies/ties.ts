@@ -33,7 +33,10 @@ export class Ties {
   of(call: SeenCall): Tie | null {
     const named = this.#named(call);
     const flying = call.flights.map(({ owner }) => owner.reference);
-    if (named.length > 0) return this.#only(call, narrowed(named, flying), "name");
+    if (named.length > 0) {
+      const possible = narrowed(named, flying);
+      return this.#only(call, possible, "name") ?? this.#only(call, this.#toldOf(call, possible), "id");
+    }
     const near = [...flying, ...call.lingering.map(({ reference }) => reference)];
     const byId = this.#byId(call);
     const isLate = this.#options.isLate(siteOf(call));
@@ -81,6 +84,20 @@ export class Ties {
     const markers = call.names.filter((name) => byReference.has(name));
     const all = markers.length > 0 ? markers : call.names.flatMap((name) => markersOf(names.ownersOfWord(name).byKey));
     return all.filter((reference) => this.#begun(reference, call).length > 0);
+  }
+
+  /** Of operations that share a key, the one whose success alone has another name of the call, such as the id of its row. */
+  #toldOf(call: SeenCall, references: readonly string[]): readonly string[] {
+    const told = call.names.flatMap((name) => {
+      const { byMarker, byKey, byId } = this.#owners.names.ownersOfWord(name);
+      const owners = new Set(markersOf(byId));
+      return byMarker.length + byKey.length === 0 && owners.size === 1 && !this.#options.isCommon?.(name)
+        ? [...owners]
+        : [];
+    });
+    return told.filter(
+      (one) => references.includes(one) && this.#begun(one, call).some((owner) => owner.isAcknowledged),
+    );
   }
 
   #byId(call: SeenCall): readonly string[] {

@@ -25,6 +25,8 @@ export interface UntiedCalls {
   readonly call: OutboundCall;
   /** How many took effect. */
   readonly count: number;
+  /** How many would, if the dependency honoured a key that the target file does not declare. */
+  readonly distinct: number;
   /** How many the operations may make, beside their tied calls. Infinity: there is no known limit. */
   readonly may: number;
   /** How many they must make. */
@@ -39,7 +41,10 @@ export function untiedCalls(scenarios: readonly History[]): readonly UntiedCalls
     return [...grouped(standing, siteOf).values()].flatMap((calls) => {
       const untied = calls.filter(({ tie, result }) => tie === undefined && result === "executed");
       const [call] = untied;
-      return call === undefined ? [] : { call, count: untied.length, ...boundsOf(histories, outbound, call, calls) };
+      const distinct = new Set(untied.map((one) => one.undeclaredKey ?? one)).size;
+      return call === undefined
+        ? []
+        : { call, count: untied.length, distinct, ...boundsOf(histories, outbound, call, calls) };
     });
   });
 }

@@ -18,7 +18,7 @@ import {
   siteOf,
 } from "../../model/run/outbound.ts";
 import { lackedByOthers, type Moved, unequalCallsIn } from "../evidence/unequal-calls.ts";
-import { untiedCalls } from "../evidence/untied-calls.ts";
+import { type UntiedCalls, untiedCalls } from "../evidence/untied-calls.ts";
 import { callFindings } from "./call-findings.ts";
 
 export const HOW_TO_TIE = "To match them, put ${operation} into a request field that the service copies into this call";
@@ -27,18 +27,24 @@ export function callQuestions({ run, scenarios }: RunHistory): readonly Question
   if (run === null || (run.dependencies === undefined && !run.books.downstream)) return [];
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
   const unequal = scenarios.map(unequalCallsIn);
+  const untied = untiedCalls(scenarios);
+  const dependsOnKey = ({ call, count, distinct, may }: UntiedCalls): boolean =>
+    count > may && distinct <= may && !run.dependencies?.[call.dependency]?.atMostOnce;
   return [
-    ...unbalanced(scenarios),
+    ...unbalanced(untied.filter((one) => !dependsOnKey(one))),
     ...identical(run.dependencies ?? {}, environments),
     ...onlyInSamples(scenarios, environments),
     ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)], run.dependencies ?? {}),
-    ...resent(unequal.flatMap((one) => one.resent)),
+    ...resent(
+      unequal.flatMap((one) => one.resent),
+      untied.filter(dependsOnKey).map(({ call }) => call),
+    ),
     ...otherAmounts(unequal.flatMap(({ moved }) => moved)),
   ];
 }
 
-function unbalanced(scenarios: readonly History[]): readonly Question[] {
-  const found = untiedCalls(scenarios).filter(({ count, may, must }) => count > may || count < must);
+function unbalanced(untied: readonly UntiedCalls[]): readonly Question[] {
+  const found = untied.filter(({ count, may, must }) => count > may || count < must);
   return [...grouped(found, ({ call }) => siteOf(call)).values()].map(([{ call, count, may, must }]) => ({
     name: siteOf(call),
     harms: [count > may ? "twice" : "lost"],
@@ -102,11 +108,16 @@ function crashChoices(
   return [{ when: "if only a fault may lose it", line: dependencyLine(site.dependency, "atMostOnce: true") }];
 }
 
-function resent(calls: readonly OutboundCall[]): readonly Question[] {
-  return [...grouped(calls, siteOf).values()].map(([call, ...more]) => ({
+/** `tied` has a call for each operation that repeated it, and `untied` one for each route with other repeats. */
+function resent(tied: readonly OutboundCall[], untied: readonly OutboundCall[]): readonly Question[] {
+  const whoAt = (call: OutboundCall): string => {
+    const count = tied.filter((one) => siteOf(one) === siteOf(call)).length;
+    return count === 0 ? "the service" : counted(count, "operation");
+  };
+  return [...grouped([...tied, ...untied], siteOf).values()].map(([call]) => ({
     name: siteOf(call),
     harms: ["twice"],
-    message: `${counted(more.length + 1, "operation")} repeated ${siteOf(call)} with the same Idempotency-Key`,
+    message: `${whoAt(call)} repeated ${siteOf(call)} with the same Idempotency-Key`,
     choices: [
       {
         when: `if ${call.dependency} honours that key`,

@@ -73,6 +73,12 @@ export function reasonLine(reason: string, result: Verdict | null): string {
   return `${result === "inconclusive" ? "" : "partly "}inconclusive because ${reason}`;
 }
 
+/** A question stands above in full. */
+function withoutRepeat(reason: string, report: Report): string {
+  const question = questionsOf(report).find(({ message }) => message === reason);
+  return question === undefined ? reason : `the question about ${question.name} is open`;
+}
+
 const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
 export function summaryLines(report: Report, result: Verdict, ending: Ending, colors: Colors): string[] {
@@ -101,7 +107,7 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
   return [
     ...partsLines(report),
     ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
-      colors.yellow(reasonLine(reason, byLimit.includes(reason) ? null : result)),
+      colors.yellow(reasonLine(withoutRepeat(reason, report), byLimit.includes(reason) ? null : result)),
     ),
     lastLine(report, ending.exitCode ?? exitCodeOf(result), figures, colors),
   ];
