@@ -26,7 +26,9 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   if (bailed > 0) reasons.push(`a scenario failed, and then --bail left out ${counted(bailed, "scenario")}`);
   reasons.push(...undeclaredCallReasons(history), ...undecidedReasons(history), ...workReasons(history, scenarios));
   const distinguishable = scenarios.map((scenario) => scenario.tellsReplays);
-  if (distinguishable.includes(false) && !distinguishable.includes(true)) {
+  // The answer to a question about a table may show the executions.
+  const isAsked = history.run?.undecided !== undefined && Boolean(history.watchedTables?.warnings.length);
+  if (distinguishable.includes(false) && !distinguishable.includes(true) && !isAsked) {
     reasons.push(
       "every operation got the same response and no response is marked as a replay, so a second execution would " +
         "look like a replay: add `effects` or `replay.marker` to the target file",

@@ -391,3 +391,22 @@ test("a count that expires is a rate limit if every attempt adds to it, and else
     warnings: ['tables.count: ["redis:used:*.value"]'],
   });
 });
+
+const CREDIT = { table: "wallets", column: "balance", kind: "sum", net: 100, commits: 1 } as const;
+
+test("the insert of an upsert is the first step of its sum", () => {
+  const footprint = [ORDERS, learned("wallets", ["amount"], { ...CREDIT, states: {} })];
+  const first = [rows("orders"), rows("wallets"), CREDIT];
+  expect(judged(retried(), footprint, first)).toMatchObject(CLEAN);
+  expect(judged(retried(), footprint, first.with(2, { ...CREDIT, net: 200, commits: 2 })).failed).not.toEqual([]);
+  expect(judged(retried(), footprint, first.with(1, rows("wallets", 2))).warnings).toEqual(["tables.count: [wallets]"]);
+});
+
+test("a run that asks about a likely effect asks about no key record, and has that as its only reason", () => {
+  const footprint = [learned("events", ["key"]), learned("wallets", [], { ...CREDIT, states: {}, transactions: [1] })];
+  const given = recorded(retried(), footprint, [rows("events"), CREDIT]);
+  const run = given.run && { ...given.run, undecided: "inconclusive" as const };
+  const { history } = judge({ ...given, run }, invariants);
+  expect(history.watchedTables?.warnings.map(({ name }) => name)).toEqual(["wallets.balance"]);
+  expect(undecidedReasons(history)).toEqual([expect.stringContaining("whether writes to wallets.balance are effects")]);
+});

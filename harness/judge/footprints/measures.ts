@@ -69,13 +69,22 @@ export function measuresOf(
     .filter((site) => !isStrayFile(site, samples))
     .map((site) => recall(site, () => measureOf(site, samples, uses, rules && answerFor(site, rules))));
   // The rows that an operation inserts stand for what else happens to rows of that table.
-  return measures.filter((one) => one.kind === "sum" || !(isOfOwnRows(one, measures) || beginsSum(one, measures)));
+  const kept = measures.filter((one) => !beginsSum(one, measures, written));
+  return kept.filter((one) => one.kind === "sum" || !isOfOwnRows(one, kept));
 }
 
-/** Redis creates a key with its first write, so the first addition to a number is an insert too. */
-function beginsSum(rows: Measure, all: readonly Measure[]): boolean {
-  const hasSum = all.some(({ kind, table, isOptional }) => kind === "sum" && table === rows.table && !isOptional);
-  return isInRedis(rows) && rows.kind === "rows" && rows.isOptional && hasSum;
+/** Redis and an upsert create the row with the first addition to its number. The sum has that addition too. */
+function beginsSum(rows: Measure, all: readonly Measure[], written: readonly (Sample | WrittenUse)[]): boolean {
+  const sums = all.filter(({ kind, table, isOptional }) => kind === "sum" && table === rows.table && !isOptional);
+  if (rows.kind !== "rows" || sums.length === 0) return false;
+  if (isInRedis(rows)) return rows.isOptional;
+  const isFirstStep = ({ writes }: Sample | WrittenUse): boolean => {
+    const insert = writeOf(rows, writes);
+    return insert === undefined || (insert.net === 1 && sums.some((sum) => writeOf(sum, writes)));
+  };
+  // With its table in `count`, the insert is not optional, although only the first sample can have it.
+  const isRare = rows.isOptional || rows.samples <= 1;
+  return isRare && !rows.isPerAttempt && !rows.traits.has("marker") && written.every(isFirstStep);
 }
 
 function measureOf(

@@ -25,8 +25,16 @@ export function summaryOf(
   const all = [...footprints].flatMap(([operation, { parts }]) => parts.map((part) => ({ operation, part })));
   const judged = all.filter(({ part }) => JUDGED.includes(part.role)).map(({ part }) => part);
   const hasStream = readings.some(({ samples }) => samples.length > 0);
+  // The question names the candidate, and keeps the run from a pass.
+  const isAsked = (name: string): boolean =>
+    run.undecided !== undefined &&
+    readings.every(({ ofLoad }) => ofLoad === undefined) &&
+    !hasOtherSource(run, name) &&
+    (footprints.get(name)?.parts.some(isCandidate) ?? false);
   const unseen = Object.keys(run.endpoints).flatMap((name) =>
-    hasStream && !footprints.get(name)?.main && !run.books.effects ? { name, isBlind: !hasOtherSource(run, name) } : [],
+    hasStream && !footprints.get(name)?.main && !run.books.effects && !isAsked(name)
+      ? { name, isBlind: !hasOtherSource(run, name) }
+      : [],
   );
   const isSeen = (name: string): boolean =>
     all.some(
@@ -87,6 +95,11 @@ function hasOtherSource({ books, endpoints }: RunFacts, operation: string): bool
   return endpoint === undefined || books.effects || books.totals || endpoint.isDownstream || Boolean(endpoint.mainCall);
 }
 
+/** Each operation writes it, and it is no row of each attempt, as that of a log is. */
+function isCandidate({ role, kind, isOptional, isPerAttempt, isUneven }: Part): boolean {
+  return role === "unclear" && !isOptional && !isUneven && (kind === "sum" || !isPerAttempt);
+}
+
 function noEffectOf(endpoints: readonly string[]): string {
   return `no table shows an effect of ${endpoints.join(", ")}: check that the service writes to the watched database. If it does, send \${operation} in a field that is stored, or name the table in tables.count`;
 }
@@ -114,7 +127,7 @@ export function amountInWords({ table, kind, unit, commits }: Part): string {
 }
 
 /** `isBlind`: nothing shows an effect of the operation. */
-function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: TableRules): Question | null {
+function questionOf(part: Part, { main, parts }: Footprint, isBlind: boolean, rules: TableRules): Question | null {
   const { name, isPerAttempt, isOptional } = part;
   const role = part.isGuessed ? "unclear" : part.role;
   const sharing = sharingOf(part);
@@ -124,8 +137,10 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
     message,
     choices: choicesFor([name], rules, harms.includes("lost")),
   });
-  if (role === "unclear" && isPerAttempt && (main?.isGuessed || !main?.isPerAttempt))
-    return ask(["twice"], `a retry after a success writes ${name} again`);
+  if (role === "unclear" && isPerAttempt && (main?.isGuessed || !main?.isPerAttempt)) {
+    const question = ask(["twice"], `a retry after a success writes ${name} again`);
+    return isBlind && isCandidate(part) ? { ...question, harms: ["twice", "lost"] } : question;
+  }
   if (
     role === "background" &&
     part.isRegular &&
@@ -150,7 +165,9 @@ function questionOf(part: Part, { main }: Footprint, isBlind: boolean, rules: Ta
   if (!part.isCounted && (isRare ? role === "unclear" : part.isUneven && (role === "unclear" || role === "effect")))
     return ask(["lost"], `equal requests do not all write the same to ${name}`);
   const mayHoldEffect = role === "key record" || (role === "log" && part.isTemporary && !isPerAttempt);
-  const mayBeEffect = role === "unclear" || (mayHoldEffect && part.kind === "rows" && part.traits.has("named"));
+  const mayBeEffect =
+    role === "unclear" ||
+    (mayHoldEffect && part.kind === "rows" && part.traits.has("named") && !parts.some(isCandidate));
   return isBlind && mayBeEffect && !isOptional
     ? ask(["twice", "lost"], `each operation writes ${name}, and nothing shows that this is its effect`)
     : null;

@@ -31,9 +31,11 @@ export function seesStatements({ watched, orders = [] }: Evidence): boolean {
   return orders.some(({ played }) => played > 0) || Boolean(watched?.tables.length);
 }
 
-/** The service wrote rows to MySQL or SQLite. */
+/** The service wrote to MySQL or SQLite. */
 export function usesOtherDatabase({ watched, scenarios = [] }: Evidence): boolean {
-  const hasRows = (watched?.footprints ?? []).some(({ seen }) => /\brows?\b/.test(seen));
+  const hasRows = (watched?.footprints ?? []).some(
+    ({ name, seen }) => /\brows?\b/.test(seen) || !/^(redis|file):/.test(name),
+  );
   return hasRows && scenarios.some(({ skipKind }) => skipKind === "no-postgres");
 }
 

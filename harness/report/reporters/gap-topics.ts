@@ -58,7 +58,10 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
             topic: "effects in a store that is not watched",
             fix: 'effects: { command: "<print the effects as JSON>" }',
           }
-        : undefined,
+        : // A question names that write, and its answer is the next step.
+          watched?.footprints?.some(({ role }) => role === "unclear")
+          ? { rank: RANKS.optional }
+          : undefined,
   },
   "not-started": {
     topic: "crashes and pauses",

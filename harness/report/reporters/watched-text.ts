@@ -3,19 +3,30 @@ import type { Report } from "../report.ts";
 import { isKeylessRun } from "../report-parts.ts";
 import { sourcesOf } from "../sources.ts";
 import { fewNames } from "./few-names.ts";
+import { singleQuestions } from "./questions.ts";
 
 export const TABLES_NAMED_MAX = 6;
 const FILE = /^file:/;
 
 /** Such as `watched the tables orders, users; calls to stripe, mail`. */
 export function watchedText(report: Report): string {
+  const candidates = candidatesIn(report);
+  if (placesIn(report).length === 0 && candidates.length > 0)
+    return `watched ${fewNames(candidates, TABLES_NAMED_MAX)}, which may be the effect`;
   return isResponsesOnly(report)
     ? "watched no effects: this run judged responses only, so it can miss a duplicate effect"
     : `watched ${placesIn(report).join("; ")}`;
 }
 
 export function isResponsesOnly(report: Report): boolean {
-  return placesIn(report).length === 0;
+  return placesIn(report).length === 0 && candidatesIn(report).length === 0;
+}
+
+/** The writes that an open question names. A run that passes in spite of it has not judged them. */
+function candidatesIn({ verdict, watched, weakEvidence }: Report): readonly string[] {
+  const isUnclear = (name: string) => watched?.footprints?.some((one) => one.name === name && one.role === "unclear");
+  const names = singleQuestions(weakEvidence).flatMap(({ name }) => name ?? []);
+  return verdict === "inconclusive" ? [...new Set(names.filter(isUnclear))] : [];
 }
 
 function placesIn(report: Report): readonly string[] {
