@@ -50,19 +50,16 @@ export function lockAdvice(history: History): readonly string[] {
   ];
 }
 
-/** A request of an operation that is not on the frozen replica waited while a lock lasted. */
+/** More operations waited at one moment than sessions held locks. */
 function hasBlockedOthers({ attempts }: History, { replica, blocks = [] }: FaultWindow): boolean {
   return blocks.some(({ from, until }) => {
-    const frozen = new Set(
-      attempts.flatMap((one) =>
-        one.attempt.replica === replica && one.invokedAt <= until ? one.attempt.operation : [],
-      ),
+    const at = (from + until) / 2;
+    const holders = blocks.filter((one) => one.from <= at && at <= one.until);
+    const open = attempts.filter(
+      (one) => one.attempt.replica !== replica && one.invokedAt <= at && at <= one.completedAt,
     );
-    const longMicros = RESOLVE_MARGIN_MS * 1000;
-    return attempts.some(
-      (one) =>
-        !frozen.has(one.attempt.operation) &&
-        Math.min(one.completedAt, until) - Math.max(one.invokedAt, from) > longMicros,
+    return (
+      new Set(open.map(({ attempt }) => attempt.operation)).size > new Set(holders.map(({ holder }) => holder)).size
     );
   });
 }
