@@ -171,10 +171,20 @@ function holdingsOf(history: History, { use, tallies }: Entry): Holdings {
   const charges = tallies.find(({ source, isMain }) => source === "call" && isMain);
   const states = statesOf(history, use);
   const isDone = (state: string): boolean => history.run.completedStates.includes(state);
+  const counted =
+    effectCounter(history)?.(use.reference) ??
+    (totals.length > 0 ? Number(totals.some(({ least }) => least > 0)) : null);
+  // The rows of another payload differ from those of the samples, so they are there without being counted.
+  const others = use.attempts.filter((one) => one.attempt.payload.kind !== "original" && isSuccess(history, one));
+  const uncounted = new Set(others.map(({ attempt }) => attempt.fingerprint)).size;
+  const charged = charges?.least ?? 0;
+  const isUncounted =
+    counted !== null &&
+    counted < charged &&
+    charged <= counted + uncounted &&
+    tallies.some(({ source, isMain, most }) => source === "table" && isMain && most >= charged);
   return {
-    effects:
-      effectCounter(history)?.(use.reference) ??
-      (totals.length > 0 ? Number(totals.some(({ least }) => least > 0)) : null),
+    effects: isUncounted ? charged : counted,
     charged: charges?.least ?? null,
     isMoney: charges?.site === CHARGES,
     isPartlyCharged: use.attempts.some((one) => !endpointOf(history, one).isDownstream),
