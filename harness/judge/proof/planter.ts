@@ -49,7 +49,11 @@ export class Planter {
     const hasMore = (count: (verdict: ScenarioVerdict) => number): boolean =>
       after.some((one, index) => count(one) > count(before[index] ?? one));
     if (hasMore(failuresIn)) return "fails";
-    if (hasMore(({ doubts, reasons }) => doubts.length + reasons.length) || this.#asks(tallied, place)) return "asks";
+    if (
+      hasMore(({ doubts, reasons, awaitedWork = 0 }) => doubts.length + reasons.length + awaitedWork) ||
+      this.#asks(tallied, place)
+    )
+      return "asks";
     if (hasMore(callWarningsIn)) return "asks";
     return hasMore(harmsIn) ? "allowed" : "passes";
   }

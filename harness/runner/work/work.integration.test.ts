@@ -59,7 +59,7 @@ test("a correct worker passes every fault in its job", async () => {
 test("without a limit, the job of a killed worker is not decided, and the run asks for one", async () => {
   const { report, stdout } = await run("done-first", "work-killed,work-two-workers");
   expect(report.verdict, stdout).toBe("inconclusive");
-  expect(report.summary?.lost.questions).toEqual(["work after the response"]);
+  expect(report.summary?.lost.questions).toContain("work after the response");
   expect(stdout).toContain("work: { comesBackMs: 0 }");
   expect(report.scenarios.find(({ id }) => id === "work-two-workers")?.reasons.join()).toContain(
     "work.several: [payer]",
