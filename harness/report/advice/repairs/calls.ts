@@ -55,6 +55,18 @@ export const recordEachCall: Repair = {
   },
 };
 
+/** A fault interrupted the call of a job, and its next try made that call again without a key. */
+export function repeatedByJob(incident: Incident): Evidence | null {
+  const finding = withoutKeys(incident);
+  if (finding?.site?.isAwaited !== false || !finding.followsFault || (incident.effects?.length ?? 0) > 1) return null;
+  if (finding.calls.some(({ key, undeclaredKey }) => key !== null || undeclaredKey !== undefined)) return null;
+  return {
+    facts: [`A job called ${siteOf(finding.calls[0])} again after a fault, and no call had a key.`],
+    attempts: incident.attempts.slice(0, 1),
+    text: "A job cannot know whether an interrupted call took effect. Send a key that is the same in every try, such as the id of the job’s row, and declare it as the dependency’s `key`. If the dependency takes no keys, mark the call as made before you make it, and accept that a fault can lose it.",
+  };
+}
+
 function calledOnReplay(incident: Incident): Evidence | null {
   const finding = withoutKeys(incident);
   const [success] = incident.successes.toSorted((one, other) => one.completedAt - other.completedAt);

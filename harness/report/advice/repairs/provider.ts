@@ -10,6 +10,7 @@ import { isBefore } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Repair } from "../repair.ts";
+import { repeatedByJob } from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { hasLateCall } from "./work.ts";
 
@@ -43,7 +44,8 @@ export const stableProviderKey: Repair = {
   explains: [askTheProvider],
   evidence(incident) {
     const { calls } = incident;
-    if (calls.length < 2 || hasOneKey(incident)) return null;
+    if (calls.length < 2) return repeatedByJob(incident);
+    if (hasOneKey(incident)) return null;
     const keys = excerpt(calls.map(({ key }) => key ?? "none").join(", "));
     return {
       facts: [callsFact(incident), `The calls had these provider keys: ${keys}.`],
