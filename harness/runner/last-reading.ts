@@ -2,7 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../core/settle-all.ts";
-import { recordCalls } from "./record-calls.ts";
+import type { TableReading } from "../model/run/writes.ts";
+import { awaitCalls } from "./record-calls.ts";
 import { recordSettledRules } from "./rules/record-rules.ts";
 import type { Stage } from "./stage.ts";
 import { untilWorkIsBack } from "./work/settle.ts";
@@ -25,12 +26,21 @@ export async function readGroundTruth(stage: Stage, { waitsForBusyTables = true 
 }
 
 async function readEffects(stage: Stage, waitsForBusyTables: boolean): Promise<void> {
-  const { name, target, groundTruth, journal, signal, now } = stage;
   await untilWorkIsBack(stage);
   await stage.jobs.finish(stage);
-  await recordCalls(stage);
+  const recordCalls = await awaitCalls(stage);
+  let isWorking = false;
+  try {
+    isWorking = (await readStores(stage, waitsForBusyTables))?.quiet === false;
+  } finally {
+    recordCalls(isWorking);
+  }
+}
+
+async function readStores(stage: Stage, waitsForBusyTables: boolean): Promise<TableReading | undefined> {
+  const { name, target, groundTruth, journal, signal, now } = stage;
   const { tables } = stage.state;
-  if (!groundTruth.exists && tables === undefined && stage.state.rules === undefined) return;
+  if (!groundTruth.exists && tables === undefined && stage.state.rules === undefined) return undefined;
   // A handler whose client hung up may still be running, for as long as a slow request can take.
   const slowestMs = Math.max(0, ...Object.values(target.file.operations).map(({ slow }) => slow?.ms ?? 0));
   await sleep(slowestMs, undefined, { signal });
@@ -41,4 +51,5 @@ async function readEffects(stage: Stage, waitsForBusyTables: boolean): Promise<v
   await settleAll([groundTruth.exists ? readQueries() : undefined, tables?.settle(waitsForBusyTables)]);
   const reading = await tables?.read();
   if (reading !== undefined) journal.record({ type: "written", at: now(), stage: name, reading });
+  return reading;
 }

@@ -10,18 +10,26 @@ import { untilCallsEnd } from "./calls-end.ts";
 import { undoingsOf, untilRefunded } from "./refunds-end.ts";
 import type { Stage } from "./stage.ts";
 
-export async function recordCalls(stage: Stage): Promise<void> {
+/**
+ * Waits until the calls have ended, and returns the function that records them. `isWorking`: the work after the responses
+ * still writes to tables. If it has also made a call since the wait, that silence was only a slow backlog.
+ */
+export async function awaitCalls(stage: Stage): Promise<(isWorking: boolean) => void> {
   const { name, journal, now, running } = stage;
   const { dependencies } = running;
   const lesson = dependencies?.plans.lesson;
-  if (dependencies === undefined || !lesson) return;
-  const isSettled = await untilCallsEnd(stage, dependencies);
+  if (dependencies === undefined || !lesson) return () => undefined;
+  const hasEnded = await untilCallsEnd(stage, dependencies);
   const footprints = lesson.footprints();
   dependencies.plans.noteSites(Object.values(footprints).flat());
-  const read = (): Outbound => outboundOf(stage, dependencies, footprints, lesson.endedAt, isSettled);
-  const compensation = await untilRefunded(stage, dependencies, () => read().calls);
-  const outbound = { ...read(), ...(compensation && { compensation }) };
-  journal.record({ type: "calls", at: now(), stage: name, outbound });
+  const read = (isSettled: boolean): Outbound => outboundOf(stage, dependencies, footprints, lesson.endedAt, isSettled);
+  const compensation = await untilRefunded(stage, dependencies, () => read(hasEnded).calls);
+  const known = dependencies.log.calls.length;
+  return (isWorking) => {
+    const goesOn = isWorking && dependencies.log.calls.slice(known).some(({ result }) => result === "executed");
+    const outbound = { ...read(hasEnded && !goesOn), ...(compensation && { compensation }) };
+    journal.record({ type: "calls", at: now(), stage: name, outbound });
+  };
 }
 
 /** Redis may hold the job of a missing refund. If it lost its keys before that refund is overdue, no verdict would be left. */
