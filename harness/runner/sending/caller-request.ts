@@ -5,6 +5,7 @@ import { Failure } from "../../core/fail.ts";
 import { fieldIn } from "../../core/field.ts";
 import { parseJson, pointerTo } from "../../core/json.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import { excerpt, type Headers, type HttpRequest, type Outcome, type Responded } from "../../model/target/operation.ts";
 import { formText } from "../../model/target/payload-form.ts";
 import { contentTypeOf, filledBody, filledPath, type Values } from "../../model/target/payload-format.ts";
@@ -75,7 +76,7 @@ export async function ask(
       const fix = isResponse && accepts === isDone && outcome.headers["location"] ? REDIRECT_FIX : "";
       throw new (isTemporary(outcome) ? TemporaryFailure : Failure)(
         "not-ready",
-        `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx${fix}`,
+        `${place}: ${request.method} ${redacted(request.path, secrets)} got ${got}, expected a 2xx${isResponse && outcome.status < 300 ? " without an error" : fix}`,
         { service: { at: "request" } },
       );
     }
@@ -84,7 +85,8 @@ export async function ask(
   }
 }
 
-function isOk({ status }: Responded): boolean {
+function isOk(response: Responded): boolean {
+  const status = meantStatus(response);
   return status >= 200 && status < 300;
 }
 

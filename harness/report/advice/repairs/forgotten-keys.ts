@@ -156,6 +156,9 @@ export const shareKeys: Repair = {
   },
 };
 
+const WITHOUT_KEY =
+  "No write of the service holds the key. If your clients send one, store it with the effect under a unique constraint, and replay the first response. If they send none, put that constraint on what identifies the action.";
+
 export const recogniseRetries: Repair = {
   id: "recognise-retries",
   title: "replay a completed key instead of doing the work again",
@@ -175,7 +178,8 @@ export const recogniseRetries: Repair = {
     const retry = successes.find((one) => isBefore(first, one) && !isElsewhere([first, one]));
     if (retry === undefined || (!isAlways && controls.harmlessRetry(first.attempt.endpoint, false))) return null;
     const fact = `Each of the ${successes.length} successful requests made an effect.`;
-    return { facts: [...repeatFacts(incident, [first, retry]), fact], attempts: [first, retry] };
+    const found = { facts: [...repeatFacts(incident, [first, retry]), fact], attempts: [first, retry] };
+    return writesNoKey(incident) ? { ...found, text: WITHOUT_KEY } : found;
   },
 };
 
