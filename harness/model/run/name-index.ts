@@ -2,10 +2,15 @@
  * Finds operations by their names: the marker, the key in each of its forms, and the ids of setups and responses. Rows,
  * calls, and statements use it. Each of them says what a word is, and how it ranks the owners that it gets.
  */
+import { meantStatus } from "../target/inner-error.ts";
 import { formsOfKey } from "../target/key-forms.ts";
 import type { Attempt, Outcome } from "../target/operation.ts";
 
-export type NameOwner = Pick<Attempt, "reference" | "key">;
+export interface NameOwner extends Pick<Attempt, "reference" | "key"> {
+  /** The name was in a response that was no success. */
+  readonly isRefused?: boolean;
+}
+
 type Kind = "byMarker" | "byKey" | "byId";
 
 /** The operations that have one name, in the order in which they were noted. An operation can occur several times. */
@@ -31,16 +36,18 @@ export class NameIndex {
   /** Call it when an attempt begins, and again with its outcome. */
   note({ reference, key }: NameOwner, outcome: Outcome | null): void {
     const owner = { reference, key };
-    if (outcome !== null) this.noteIds(owner, textWithIds(outcome));
-    else {
+    if (outcome !== null) {
+      const isRefused = outcome.kind === "responded" && meantStatus(outcome) >= 400;
+      this.noteIds({ ...owner, isRefused }, textWithIds(outcome));
+    } else {
       this.#waiting.push(["byMarker", owner, reference]);
       if (key !== null) this.#waiting.push(["byKey", owner, key]);
     }
   }
 
   /** For a text with ids of this operation, such as a value of its `setup`. */
-  noteIds({ reference, key }: NameOwner, text: string): void {
-    if (text !== "") this.#waiting.push(["byId", { reference, key }, text]);
+  noteIds({ reference, key, isRefused }: NameOwner, text: string): void {
+    if (text !== "") this.#waiting.push(["byId", { reference, key, ...(isRefused && { isRefused }) }, text]);
   }
 
   /** For a text that stands for its key in this service, such as a hash of the user and the key. */
@@ -86,7 +93,8 @@ export class NameIndex {
     const owners = this.#owners.get(word) ?? { byMarker: [], byKey: [], byId: [] };
     this.#owners.set(word, owners);
     const last = owners[kind].at(-1);
-    if (last?.reference !== owner.reference || last.key !== owner.key) owners[kind].push(owner);
+    const isKnown = last?.reference === owner.reference && last.key === owner.key && last.isRefused === owner.isRefused;
+    if (!isKnown) owners[kind].push(owner);
   }
 }
 

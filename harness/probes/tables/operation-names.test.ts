@@ -42,6 +42,13 @@ test("an id in a replayed response stays with the first operation of that key", 
   expect(names.ownerOf("ord_1111111111")).toBeUndefined();
 });
 
+test("an id belongs to the operation that succeeded, although the refusal of another payload had it first", () => {
+  const names = sent();
+  names.note(attempt(A, KEY), answer(409, { existing: "ord_1111111111" }));
+  names.note(attempt(B, KEY), answer(201, { id: "ord_1111111111" }));
+  expect(names.ownerOf("ord_1111111111")).toBe(B);
+});
+
 test("an id names its operation if only the Location header has it", () => {
   const names = sent();
   names.note(attempt(A, KEY), answer(201, {}, { location: "/orders/ord_1111111111" }));

@@ -60,7 +60,8 @@ export class OperationNames {
   /** The marker of the only operation that has this key or id. */
   ownerOf(name: string): string | undefined {
     const { byKey, byId } = this.#index.ownersOfWord(name);
-    const first = byKey[0] ?? byId[0];
+    // A refusal of another payload may name the result of the winner, and may arrive first.
+    const first = byKey[0] ?? byId.find(({ isRefused }) => !isRefused) ?? byId[0];
     if (first === undefined) return undefined;
     // Operations with the same key may rightly get the same response. Its ids belong to the first of them.
     const sharedKey = byKey.length === 0 ? first.key : null;
