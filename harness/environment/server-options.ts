@@ -18,7 +18,7 @@ export interface ServerOptions extends Partial<Backends> {
   readonly isLoad?: boolean;
   /** A replica is ready when it gives any response, because no path that shows it is known yet. */
   readonly takesAnyResponse?: boolean;
-  /** For `init`: the start fails as soon as a replica is seen to listen on another port than its own. */
+  /** For `init`: the start fails as soon as a replica is seen to listen on another port than its own, or a command of `start.beside` keeps failing. */
   readonly endsAtOtherPort?: boolean;
   /** Shared by the environments of one run. */
   readonly template?: ClusterTemplate;

@@ -10,6 +10,8 @@ const STABLE_MS = 2_000;
 
 export class SupervisedProcess {
   process: KeptProcess;
+  /** Called when the process has ended by itself. */
+  onEnd: (ended: KeptProcess) => void = () => undefined;
   #isKilled = false;
 
   private constructor(first: KeptProcess) {
@@ -36,6 +38,7 @@ export class SupervisedProcess {
     for (let pauseMs = RESTART_AFTER_MS; ; pauseMs = Math.min(2 * pauseMs, RESTART_AFTER_MS_MAX)) {
       const startedAt = performance.now();
       await this.process.exited;
+      if (!this.#isKilled && !reaper.isEnding) this.onEnd(this.process);
       if (this.#isKilled || performance.now() - startedAt > STABLE_MS) pauseMs = RESTART_AFTER_MS;
       if (!this.#isKilled) await sleep(pauseMs, undefined, { ref: false });
       this.#isKilled = false;

@@ -9,6 +9,7 @@ import type { Servers } from "../servers.ts";
 import { proxiedRoute } from "../store-proxies.ts";
 import { targetCommand } from "../target-command.ts";
 import type { RoutedWorker, Worker, WorkerName } from "../worker.ts";
+import type { StartWatch } from "./start-watch.ts";
 
 export function routedWorkers(
   workers: readonly WorkerName[],
@@ -28,13 +29,16 @@ export async function startBeside(
   reaper: Reaper,
   options: ReplicaOptions,
   routed: readonly RoutedWorker[],
+  watch: StartWatch,
 ): Promise<readonly Worker[]> {
   const workers: Worker[] = [];
   for (const worker of routed) {
     const names = await withConfigFiles(reaper, options.start, { ...options.names, ...worker.names });
     const log = join(options.logs, `${worker.name}.log`);
     const command = targetCommand(options, options.start.beside[worker.given] ?? "", names, log);
-    workers.push({ ...worker, supervised: await SupervisedProcess.start(reaper, command) });
+    const supervised = await SupervisedProcess.start(reaper, command);
+    watch.follow(worker.given, supervised);
+    workers.push({ ...worker, supervised });
   }
   return workers;
 }

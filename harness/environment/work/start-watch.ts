@@ -1,0 +1,53 @@
+/** Ends a start that waits for a command of `start.beside` that does not run. Its supervisor would repeat it in silence. */
+import { setMaxListeners } from "node:events";
+import { Failure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
+import { exitInWords } from "../exit-in-words.ts";
+import { endOfLog, fixLine, likelyFix } from "../likely-fix.ts";
+import { type Exit, type KeptProcess, lastLines } from "../process/reaper.ts";
+import type { SupervisedProcess } from "../process/supervised-process.ts";
+
+/** The shell has not found the program, or may not run it. */
+const CANNOT_RUN = [126, 127];
+/** A worker may fail once or twice because it was started before its tables or its broker. */
+const FAILURES_MAX = 3;
+
+export class StartWatch {
+  /** Aborted with the failure of a command, or with the signal that was given. */
+  readonly signal: AbortSignal;
+  readonly #failed = new AbortController();
+  #stage: "replicas" | "seed" | "over" = "replicas";
+  readonly #countsFailures: boolean;
+
+  /** `countsFailures`: no fault will be injected, so a command that keeps failing is broken. */
+  constructor(signal: AbortSignal, countsFailures: boolean) {
+    this.signal = AbortSignal.any([signal, this.#failed.signal]);
+    setMaxListeners(0, this.signal);
+    this.#countsFailures = countsFailures;
+  }
+
+  follow(name: string, supervised: SupervisedProcess): void {
+    let failures = 0;
+    const judge = (ended: KeptProcess, exit: Exit): void => {
+      // Until the replicas are ready, a worker may lack what they create.
+      failures = exit.code === 0 || this.#stage === "replicas" ? 0 : failures + 1;
+      const how = `ended with ${exitInWords(exit)}`;
+      if (this.#stage !== "over" && CANNOT_RUN.includes(exit.code ?? 0)) void this.#report(name, how, ended);
+      else if (this.#countsFailures && failures === FAILURES_MAX)
+        void this.#report(name, `keeps failing, and last ${how}`, ended);
+    };
+    supervised.onEnd = (ended) => void ended.exited.then((exit) => judge(ended, exit));
+    if (supervised.process.exit !== null) judge(supervised.process, supervised.process.exit);
+  }
+
+  reach(stage: "seed" | "over"): void {
+    this.signal.throwIfAborted();
+    this.#stage = stage;
+  }
+
+  async #report(name: string, how: string, { log }: KeptProcess): Promise<void> {
+    const message = `start.beside.${name} ${how}; its last lines:\n${await lastLines(log)}${fixLine(likelyFix(await endOfLog(log)))}`;
+    if (this.#stage === "over") warn(message);
+    else this.#failed.abort(new Failure("not-ready", message, { service: { at: "step" } }));
+  }
+}
