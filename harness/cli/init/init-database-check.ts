@@ -7,6 +7,7 @@ import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
+import { MONGO } from "../../detect/project/mongo-server.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { readyRequest } from "../../detect/proposal/ready.ts";
 import { trafficTo } from "../../detect/traffic.ts";
@@ -48,20 +49,23 @@ export function databaseCheck(given: Given, { options, dialog, directory, isSqlU
   const { migrate, prepare, ready, compose, env, sandbox } = mapIn(given.place, ["start"]);
   // A compose stack reaches only its own stores.
   let hasPassed = options.skipDatabaseCheck === true || compose !== undefined;
+  const variables = JSON.stringify(env ?? {});
+  // `DATABASE_URL` may hold the address of MongoDB.
+  const lacksSql = isSqlUnlikely || (variables.includes(MONGO.port) && !/\$\{(postgres|mysql)/.test(variables));
   return async (started) => {
     const isRunning = started.urls.length > 0;
     // Without a migration, `prepare` may be the step that creates the tables.
     if (hasPassed || (!isRunning && (migrate === undefined || prepare === undefined))) return;
     const signal = interruption();
-    const isSeen = () => usesStore(started, isSqlUnlikely, signal);
+    const isSeen = () => usesStore(started, lacksSql, signal);
     hasPassed = await isSeen();
     // A health check often makes the first connection.
     if (!hasPassed && isRunning && ready === undefined)
       await readyRequest(trafficTo(started.urls, signal), "/").catch(notReady);
     for (const ms of isRunning ? WAITS_MS : []) hasPassed ||= await sleep(ms, null, { signal }).then(isSeen);
-    // Many clients of Redis connect at their first command, and the sandbox keeps them from any other server.
-    const hasOnlyRedis = isSqlUnlikely && JSON.stringify(env ?? {}).includes("${redis") && sandbox === true;
-    hasPassed ||= isRunning && hasOnlyRedis && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
+    // Many clients of Redis and MongoDB connect at their first command, and the sandbox keeps them from any other server.
+    const mayBeLate = lacksSql && ["${redis", MONGO.port].some((one) => variables.includes(one)) && sandbox === true;
+    hasPassed ||= isRunning && mayBeLate && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
     if (hasPassed) return;
     const found = isRunning
       ? "init sent no request and ran no seed, because the service was not seen to use a database of the run"
@@ -89,7 +93,10 @@ async function usesStore({ databases, names }: Started, isSqlUnlikely: boolean, 
   // The scratch folder may hold a copy of the project, with the times of its files.
   const isNew = (path: string) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= performance.timeOrigin;
   return inScratch.some(
-    ({ path }) => isNew(path) && (isDatabaseFile(path) || (isSqlUnlikely && !/log/i.test(basename(path)))),
+    ({ path }) =>
+      isNew(path) &&
+      !MONGO.ownFiles.test(path) &&
+      (isDatabaseFile(path) || (isSqlUnlikely && !/log/i.test(basename(path)))),
   );
 }
 

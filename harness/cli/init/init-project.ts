@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { BROKER } from "../../detect/project/kafka-broker.ts";
+import { MONGO } from "../../detect/project/mongo-server.ts";
 import { composeFileOf } from "../../detect/project/processes.ts";
 import {
   guardOf,
@@ -105,7 +106,9 @@ async function found(options: InitOptions, output: string): Promise<Service | nu
     return { ...(await composed([compose], options, output)), title: compose };
   if (!project?.stack) return null;
   const { stack } = project;
-  const start = startOf(project, stack, options.envFile ?? []);
+  const given = (options.env ?? []).map((line) => line.replace(/=.*/s, ""));
+  const start = startOf(project, stack, options.envFile ?? [], given);
+  const beside = Object.keys(mapIn(start.steps, ["beside"]));
   const directory = relative(dirname(resolve(output)), resolve(folder));
   const rivals = others.map(({ files }) => files.directory).filter((one) => one !== ".");
   return {
@@ -114,8 +117,9 @@ async function found(options: InitOptions, output: string): Promise<Service | nu
     project,
     title: `${stack.title}${folder === "." ? "" : ` in ${folder}`}`,
     databaseUrl: sqlKindOf(stack.libraries) === "postgres" ? stack.urlOf?.("postgres") : undefined,
-    workers: Object.keys(mapIn(start.steps, ["beside"])).filter((name) => name !== BROKER),
+    workers: beside.filter((name) => name !== BROKER && name !== MONGO.name),
     notes: [
+      ...(beside.includes(MONGO.name) && start.problem === undefined ? [MONGO.note] : []),
       ...(obstacle === null ? [] : [`the service starts without ${compose}. To use that file: ${obstacle}`]),
       ...(rivals.length === 0 ? [] : [`other services, each for an init in its folder: ${rivals.join(", ")}`]),
     ],

@@ -142,7 +142,10 @@ function fieldsOf({ source: { path }, code }: Handler): readonly Field[] {
   if (path.endsWith(".java")) return pairs(bare, /private (?!static)(?:final )?(?<type>[\w<>]+) (?<name>\w+)\s*;/g);
   if (code.startsWith("class") && !path.endsWith(".py"))
     return pairs(
-      code.replaceAll(/@Api\w+\((?:[^()]|\([^()]*\))*\)/g, ""),
+      // The options of a decorator, such as its message, would look like the members of a nested object.
+      code.replaceAll(/@\w+\((?:[^()]|\([^()]*\))*\)/g, (decorator) =>
+        decorator.startsWith("@Api") ? "" : decorator.replace(/\{.*\}/s, ""),
+      ),
       /(?<=[{;])(?<rule>[^;]*?)^\s+(?:@.*\) )?(?:readonly |public )*(?<name>\w+)!?: (?<type>[^;\n]+);/gm,
     );
   if (!path.endsWith(".py")) return ofObject(code);

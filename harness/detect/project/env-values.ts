@@ -11,13 +11,19 @@ const SECRET_WORD =
   /SECRET|PASS|PWD|TOKEN|KEY|PRIVATE|CRED|SALT|PEPPER|AUTH|SIGN|HMAC|HASH|CERT|LICEN[CS]E|PHRASE|MNEMONIC|COOKIE|(^|_)(PW|PSK|PINS?|PUK|[HT]?OTP|SEED|SID|IV|CV[CV]|CARD|IBAN|SSN|JWT)(?![A-Z])|(?<!(CURRENCY|COUNTRY|LANGUAGE|STATUS)_|EN|DE)CODES?(?![A-Z])/;
 /** `TOKEN_TTL` and `KEY_HEADER` say something about a secret, and hold none. */
 const SETTING_WORD =
-  /(TTL|TIMEOUT|EXPIR[A-Z]*(_IN)?|_AGE|_ALG[A-Z]*|_MAX|_MIN|LIMIT|SIZE|HEADER(_NAME)?|PREFIX|LENGTH|ROUNDS|_MS|SECONDS|_SECS|MINUTES|HOURS|DAYS|_MODE|PROVIDER|BACKEND|STORE|_TYPE)$/;
+  /(TTL|TIMEOUT|EXPIR[A-Z]*(_IN)?|_AGE|_ALG[A-Z]*|_MAX|_MIN|LIMIT|SIZE|HEADER(_NAME)?|PREFIX|LENGTH|ROUNDS|_MS|SECONDS|_SECS|MINUTES|HOURS|DAYS|_MODE|PROVIDER|BACKEND|STORE|_TYPE|ISSUER|AUDIENCE)$/;
 const BOOLEAN = /^(true|false|yes|no|on|off|0|1)$/i;
 /** A month in milliseconds has ten digits. A longer number is that of a card or an account. */
 const NUMBER = /^-?\d{1,10}(\.\d{1,6})?$/;
 /** Such as `info`, `Berlin`, `HS256`, and `15m`. */
 const WORD = /^([A-Z]?[a-z]+|[A-Z]+|([a-z]{1,3}|[A-Z]{1,3})\d{1,3}|\d{1,4}[A-Za-z]{0,3})$/;
 const CHARACTERS_MAX = 16;
+/** The code or another process may have the same name as a fixed text, so a made-up one would lose the messages. */
+const OF_A_QUEUE = /(^|_)(TOPIC|QUEUE|EXCHANGE|CHANNEL|STREAM|GROUP)S?(_|$)(?!.*(HOST|SERVER|ADDR|UR[LI]|USER))/;
+const QUEUE_NAME = /^[a-z]{1,16}([-_.:]([a-z]{1,16}|v\d)){0,4}$/;
+/** These paths are those of a URL, and not of a file. */
+const OF_A_ROUTE =
+  /(METRICS|HEALTH(_?CHECK)?|READY|READINESS|LIVENESS|DOCS|SWAGGER|API|CONTEXT|WEBHOOK|GRAPHQL|URL|ROUTE)_PATH$|(ROUTE|ENDPOINT|PREFIX)$/;
 
 /** The other functions take a name in this form. */
 export function upperName(name: string): string {
@@ -32,7 +38,8 @@ export function namesSecret(name: string): boolean {
 export function isHarmless(name: string, value: string): boolean {
   if (BOOLEAN.test(value)) return true;
   if (namesSecret(name)) return false;
-  const words = value.replace(/^\/(?=api|v\d)/, "").split(/[-_/,]/);
+  if (OF_A_QUEUE.test(name) && QUEUE_NAME.test(value)) return true;
+  const words = value.replace(OF_A_ROUTE.test(name) ? /^\// : /^\/(?=api|v\d)/, "").split(/[-_/,]/);
   const isPlain = value.length <= CHARACTERS_MAX && /[a-z]/i.test(value) && words.every((word) => WORD.test(word));
   return isPlain || NUMBER.test(value);
 }

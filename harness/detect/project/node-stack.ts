@@ -29,13 +29,21 @@ const OF_THE_DRIVER = Object.fromEntries(
   ["host", "port", "user", "password", "database"].map((part) => [`PG${part.toUpperCase()}`, `\${postgres.${part}}`]),
 );
 
-export function nodeStack(files: ProjectFiles): Stack | null {
+const FRONT_END =
+  /\b(react-scripts|react-native|craco|vite|ng|expo|vue-cli-service|webpack|parcel|gatsby|docusaurus|electron)\b/;
+/** Such as `strapi start`, which runs what `strapi build` has made. */
+const STARTS_BUILD = /^(\S+) start\b/;
+
+/** `isLastResort`: no other service was found. A script `start` is then enough, because a package may hold the server. */
+export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | null {
   const manifest = parseJson(files.text("package.json"));
   const { scripts: listed, main, type, dependencies, devDependencies, workspaces } = isMap(manifest) ? manifest : {};
   const scripts = (isMap(listed) ? listed : {}) as Scripts;
   const packages = Object.keys(Object.assign({}, dependencies, devDependencies));
   const [, framework] = Object.entries(FRAMEWORKS).find(([name]) => packages.includes(name)) ?? [];
-  const isServer = framework !== undefined || (workspaces === undefined && files.find(/createServer\(|\.listen\(/));
+  const isPackaged = isLastResort && "start" in scripts && !FRONT_END.test(`${scripts["start"]}`);
+  const isServer =
+    framework !== undefined || isPackaged || (workspaces === undefined && files.find(/createServer\(|\.listen\(/));
   const entry = entryOf(files, String(main), ["server", "index", "app", "main"]);
   const script =
     START_SCRIPTS.find((name) => name in scripts) ??
@@ -51,7 +59,10 @@ export function nodeStack(files: ProjectFiles): Stack | null {
     .replace(/^node dist\/main(\.js)?$/, (all) =>
       hasCodeBesideSrc(files) ? "node $(ls dist/main.js dist/src/main.js 2>/dev/null | head -1)" : all,
     );
-  const needsBuild = /\b(dist|build|out\/|lib\/|next start)|^node \.$/.test(command);
+  const [, program] = STARTS_BUILD.exec(command) ?? [];
+  const needsBuild =
+    /\b(dist|build|out\/|lib\/|next start)|^node \.$/.test(command) ||
+    stepsOf("build").some((step) => step.startsWith(`${program} build`));
   const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];
   const others = before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step));
   // `install` runs outside the sandbox, so it gets only the build.

@@ -22,6 +22,7 @@ const GENERATED_LINE = /^.{500,}$/gm;
 const FILE_BYTES_MAX = 512 * 1024;
 /** Keeps `init` fast in a folder that is far more than a service, such as a home folder. */
 const PATHS_MAX = 10_000;
+const ABOVE = ["..", "../..", "../../.."];
 
 /** Code that only accompanies the service, such as a fake payment provider or a load test. */
 export function isAside(path: string): boolean {
@@ -56,6 +57,12 @@ export class ProjectFiles {
       // A project has only a few of the files that are looked for.
       return "";
     }
+  }
+
+  /** The folders from its parent up to the root of its repository. Empty: it is that root, or is in no repository. */
+  get above(): readonly string[] {
+    const root = ABOVE.findIndex((folder) => this.has(`${folder}/.git`));
+    return this.has(".git") ? [] : ABOVE.slice(0, root + 1);
   }
 
   /** Those at the top come first. */

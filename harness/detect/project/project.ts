@@ -8,6 +8,7 @@ import { type Assignment, envAssignments } from "./env-files.ts";
 import { isHarmless, upperName } from "./env-values.ts";
 import { goStack } from "./go-stack.ts";
 import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./kafka-broker.ts";
+import { MONGO, missingMongo, needsMongo } from "./mongo-server.ts";
 import { nodeStack } from "./node-stack.ts";
 import { withDownloads } from "./npx-downloads.ts";
 import { scriptsRunBy } from "./package-scripts.ts";
@@ -73,7 +74,9 @@ export function projectsIn(directory: string): readonly Project[] {
   )
     .map((folder) => projectAt(join(directory, folder)))
     .concat(top);
-  return projects.filter(({ stack }) => stack !== null);
+  const known = projects.filter(({ stack }) => stack !== null);
+  const packaged = known.length === 0 ? nodeStack(top.files, true) : null;
+  return packaged === null ? known : [{ files: top.files, stack: packaged }];
 }
 
 function procfileStack(files: ProjectFiles): Stack | null {
@@ -82,8 +85,13 @@ function procfileStack(files: ProjectFiles): Stack | null {
   return { title: "a Procfile", command: onFreePort(web), libraries: "" };
 }
 
-/** `envFiles`: paths that the user gave. */
-export function startOf({ files }: Project, stack: Stack, envFiles: readonly string[]): ProjectStart {
+/** `envFiles`: paths that the user gave. `given`: the names of the variables that the user has set. */
+export function startOf(
+  { files }: Project,
+  stack: Stack,
+  envFiles: readonly string[],
+  given: readonly string[] = [],
+): ProjectStart {
   const processes = processesOf(files);
   const local = stack.local ?? ((command: string) => command);
   const others = Object.entries(stack.local || stack.libraries === "" ? processes.workers : {});
@@ -95,16 +103,19 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
     (processes.migrate && stack.local?.(processes.migrate)) ??
     (isSpring ? undefined : sqlMigration(files, sqlKindOf(stack.libraries)));
   // Without a migration, the tables exist only after the service has started.
-  const [prepare, seed] = schema === undefined ? [undefined, stack.seed] : [stack.seed, undefined];
-  const migrate = chained(stack.preparation, schema);
-  const commands = withScripts(files, [stack.command, migrate, stack.seed, ...workers.flat()].join("\n"));
+  const hasMongo = needsMongo(stack.libraries);
+  // MongoDB starts only with the replicas.
+  const isLate = schema === undefined || (hasMongo && sqlKindOf(stack.libraries) === null);
+  const [prepare, seed] = isLate ? [undefined, chained(schema, stack.seed)] : [stack.seed, undefined];
+  const migrate = chained(stack.preparation, !isLate && schema);
+  const commands = withScripts(files, [stack.command, migrate, prepare, seed, ...workers.flat()].join("\n"));
   const assignments = [
     ...envAssignments(files, pathsFrom(files, envFiles), commands),
     ...processes.assignments,
     ...springAssignments(files),
   ];
   const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
-  const found = variablesFor(readVariables(files), assignments, stack, loads);
+  const found = variablesFor(readVariables(files), assignments, { ...stack, hasMongo }, loads);
   const ports = portChanges(files, stack, withValues(stack.env, found));
   const variables = withValues({ ...stack.env, ...ports.env }, found);
   const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
@@ -112,7 +123,13 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
   const ofKafka = variables.find(({ value }) => value === KAFKA_ADDRESS);
   const kafka = ofKafka && kafkaBroker(files);
   const running = (command = "") => chained(kafka?.started, copy?.entering, `exec ${command}`);
-  const beside = [...(kafka ? [[BROKER, kafka.command]] : []), ...workers.map(([name, one]) => [name, running(one)])];
+  const ofMongo = variables.filter(({ value }) => value.includes(MONGO.port)).map(({ name }) => name);
+  const [mongo] = ofMongo.some((name) => given.includes(name)) ? [] : ofMongo;
+  const beside = [
+    ...(kafka ? [[BROKER, kafka.command]] : []),
+    ...(mongo ? [[MONGO.name, MONGO.command]] : []),
+    ...workers.map(([name, one]) => [name, running(one)]),
+  ];
   const steps = withDownloads(files, {
     install: chained(stack.install, kafka?.install),
     migrate: chained(copy?.making, migrate),
@@ -130,7 +147,7 @@ export function startOf({ files }: Project, stack: Stack, envFiles: readonly str
     variables,
     usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
     hidden: hiddenIn(assignments),
-    problem: ofKafka && !kafka ? missingKafka(ofKafka) : undefined,
+    problem: ofKafka && !kafka ? missingKafka(ofKafka) : mongo && missingMongo(mongo),
   };
 }
 

@@ -11,9 +11,16 @@ export interface PythonEnvironment {
 /** `pip install .` refuses a folder with several packages, unless the project says how it is built. */
 const LISTED = `python3 -c 'import tomllib; print(*tomllib.load(open("pyproject.toml", "rb"))["project"]["dependencies"], sep="\\n")'`;
 
+/** The command with the program of this environment. A shell, or a program with another path, stays as it is. */
+export function inEnvironment(bin: string, command: string): string {
+  const bare = command.replace(/^((uv|poetry|pipenv) run |\S*venv\/bin\/)/, "");
+  return /^(\S*\/|(ba)?sh )/.test(bare) ? bare : `${bin}${bare}`;
+}
+
 /** An environment that exists is used as it is. `extra`: a package that the commands need and the project does not list. */
 export function environmentOf(files: ProjectFiles, requirements: string | undefined, extra: string): PythonEnvironment {
-  const folder = [".venv", "venv", "env", "../.venv", "../venv"].find((one) => files.has(`${one}/bin/python`));
+  const shared = ["..", ...files.above].flatMap((one) => [`${one}/.venv`, `${one}/venv`]);
+  const folder = [".venv", "venv", "env", ...shared].find((one) => files.has(`${one}/bin/python`));
   if (folder === undefined && process.env["VIRTUAL_ENV"]) return { bin: "" };
   if (folder === undefined && files.has("poetry.lock") && isInstalled("poetry"))
     return { install: "poetry install --no-root", bin: "poetry run " };

@@ -5,7 +5,7 @@ import { ranked } from "../sample.ts";
 import { djangoSettings } from "./django-settings.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "./hooks.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
-import { environmentOf } from "./python-environment.ts";
+import { environmentOf, inEnvironment } from "./python-environment.ts";
 import { scheduledJobsIn } from "./scheduled-jobs.ts";
 import { schemaScript } from "./sql-files.ts";
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
@@ -38,7 +38,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const { root, ...server } = found;
   const lacksServer = server.command.startsWith("uvicorn") && !/uvicorn|fastapi\W.*(standard|all)/i.test(listed);
   const { install, bin } = environmentOf(files, requirements[0], lacksServer ? "uvicorn" : "");
-  const local = (command: string): string => `${bin}${command.replace(/^(uv|poetry|pipenv) run /, "")}`;
+  const local = (command: string): string => inEnvironment(bin, command);
   const alembic = files.paths.find((path) => basename(path) === "alembic.ini");
   const running = (one?: SourceFile): string | undefined =>
     one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;

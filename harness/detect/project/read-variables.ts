@@ -1,4 +1,5 @@
 /** The variables of the environment that a project's code reads. */
+import { parse } from "node:path";
 import type { ProjectFiles, SourceFile } from "./project-files.ts";
 
 export interface Read {
@@ -23,9 +24,11 @@ const DECLARED = [
   ),
 ];
 const IN_SPRING = new RegExp(`\\$\\{${NAME}(:([^}]*))?\\}`, "g");
+const TEST_SCRIPT = /(^|[-_])(tests?|smoke|stress|bench(mark)?)([-_A-Z]|$)|[a-z]Tests?$/;
 
 export function readVariables({ sources }: ProjectFiles): readonly Read[] {
   const reads = sources.flatMap((source) => {
+    if (isTestScript(source, sources)) return [];
     const text = source.text.replaceAll(/^\s*(#|\/\/|\/?\*).*/gm, "");
     const patterns = /\.(properties|ya?ml|java|kt)$/.test(source.path)
       ? [...READS, IN_SPRING]
@@ -37,10 +40,25 @@ export function readVariables({ sources }: ProjectFiles): readonly Read[] {
       ...matched.filter(({ name }) => name === name.toUpperCase()),
       ...destructured(text),
       ...throughHelper(text),
-      ...settingsIn(source),
+      ...settingsIn(source).filter((read) => read.fallback === undefined || isUsed(read, source, sources)),
     ];
   });
   return [...new Map(reads.map((read) => [read.name, read])).values()];
+}
+
+/** Such as `raceConditionTest.ts`, which no other code loads. It calls the service, and is no part of it. */
+function isTestScript({ path }: SourceFile, sources: readonly SourceFile[]): boolean {
+  const { name, ext } = parse(path);
+  if (!/^\.([cm]?[jt]s|py)$/.test(ext) || !TEST_SCRIPT.test(name)) return false;
+  const loads = (line: string): boolean => line.includes(name) && /\b(import|from|require)\b/.test(line);
+  return !sources.some((one) => one.path !== path && one.text.includes(name) && one.text.split("\n").some(loads));
+}
+
+/** Settings from a template have the addresses of databases that the service never opens. */
+function isUsed({ name }: Read, source: SourceFile, sources: readonly SourceFile[]): boolean {
+  if (!/(DATABASE|DB)_(UR[LI]|DSN)$/.test(name) || source.text.includes("env_prefix")) return true;
+  const word = new RegExp(`\\b${name}\\b`, "gi");
+  return sources.flatMap(({ text }) => text.match(word) ?? []).length > 1;
 }
 
 function destructured(text: string): readonly Read[] {

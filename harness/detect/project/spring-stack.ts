@@ -4,10 +4,15 @@ import { parseAllDocuments } from "yaml";
 import { leavesIn } from "../sample.ts";
 import { type Assignment, assignmentsIn } from "./env-files.ts";
 import { KAFKA_ADDRESS } from "./kafka-broker.ts";
+import { MONGO, needsMongo } from "./mongo-server.ts";
 import type { ProjectFiles } from "./project-files.ts";
+import { sqlMigration } from "./sql-files.ts";
 import { isInstalled, type Stack, sqlKindOf, urlWith } from "./stack.ts";
 
 const NO_MONGODB = "mongodb://unset.invalid/app";
+/** A plugin of the build, such as `flyway-maven-plugin`, does not run at the start. */
+const MIGRATING_LIBRARY = /(flyway|liquibase)-core|flyway-(database|mysql)|boot-(starter-)?(flyway|liquibase)/;
+const MIGRATING_SETTING = /ddl[-.]auto\b.*(update|create)|generate-ddl\W+true|\bmode\W+always/i;
 
 export function springStack(files: ProjectFiles): Stack | null {
   const isMaven = files.has("pom.xml");
@@ -36,9 +41,12 @@ export function springStack(files: ProjectFiles): Stack | null {
       [`${name}_PASSWORD`, `\${${kind}.password}`],
     ];
   };
+  const migratesItself = MIGRATING_LIBRARY.test(libraries) || files.find(MIGRATING_SETTING) !== undefined;
+  const mongo = needsMongo(libraries) ? MONGO.url : NO_MONGODB;
   return {
     title: "Spring Boot",
     install: isMaven ? `${maven} -q -B -Dmaven.test.skip package` : `${gradle} -q --no-daemon bootJar`,
+    migrate: migratesItself ? undefined : sqlMigration(files, kind),
     // The option shortens the start. The largest jar is the one with the libraries.
     command: `java -XX:TieredStopAtLevel=1 -jar $(ls -S ${module}${isMaven ? "target" : "build/libs"}/*.jar | head -1)`,
     env: {
@@ -52,7 +60,7 @@ export function springStack(files: ProjectFiles): Stack | null {
       // Otherwise each restart of a replica would delete the data of all.
       ...(files.find(/ddl-auto\W+create/) && { SPRING_JPA_HIBERNATE_DDL_AUTO: "update" }),
       ...has(/kafka/, { SPRING_KAFKA_BOOTSTRAP_SERVERS: KAFKA_ADDRESS }),
-      ...has(/data-mongodb/, { SPRING_DATA_MONGODB_URI: NO_MONGODB, SPRING_MONGODB_URI: NO_MONGODB }),
+      ...has(/data-mongodb/, { SPRING_DATA_MONGODB_URI: mongo, SPRING_MONGODB_URI: mongo }),
       ...has(
         /r2dbc/,
         kind === "postgres" || kind === "mysql" ? { SPRING_R2DBC_URL: urlWith(`r2dbc:${kind}`, kind) } : {},

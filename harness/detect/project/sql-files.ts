@@ -1,7 +1,7 @@
 /** A migration from the project's files of SQL, for a project whose code does not run them. */
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { ranked } from "../sample.ts";
-import type { ProjectFiles, SourceFile } from "./project-files.ts";
+import { ProjectFiles, type SourceFile } from "./project-files.ts";
 import type { SqlKind } from "./stack.ts";
 
 export const SQL_CLIENTS = {
@@ -18,6 +18,7 @@ const DOWN = "goose Down|migrate:down|migrate Down";
 const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use )";
 /** This statement may have several lines. */
 const WHOLE_DATABASE = "^ *(create|drop) database";
+const TABLE = /create table (?:if not exists )?(?:\S+\.)?\W?(\w+)/g;
 
 export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   return files.find(RUNS_THEM) ? undefined : sqlFilesCommand(files, kind);
@@ -26,7 +27,8 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
 /** Also for a project whose code seems to run them. */
 export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   if (kind !== "postgres" && kind !== "mysql") return undefined;
-  const all = files.paths
+  const hasOwn = files.paths.some((path) => path.endsWith(".sql") && /create table/i.test(files.text(path)));
+  const all = (hasOwn ? files.paths : schemaAbove(files))
     .filter((path) => /^[\w/.-]+\.sql$/.test(path) && !/down\.sql$|rollback|drop|reset|(^|\/)quer/i.test(path))
     .sort(new Intl.Collator("en", { numeric: true }).compare);
   const creating = all.filter((path) => /create table/i.test(files.text(path)));
@@ -56,6 +58,25 @@ export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): stri
   return steps.length === 1 && rules === ""
     ? `${SQL_CLIENTS[kind]} < ${first}`
     : `${reader} ${paths.join(" ")} | ${SQL_CLIENTS[kind]}`;
+}
+
+/** A repository with several services may keep their schemas in one place. That of this service has the tables that its code names. */
+function schemaAbove(files: ProjectFiles): readonly string[] {
+  const root = files.above.at(-1);
+  if (root === undefined) return [];
+  const paths = new ProjectFiles(join(files.directory, root)).paths
+    .filter((path) => path.endsWith(".sql"))
+    .map((path) => join(root, path));
+  const words = new Set(files.sources.flatMap(({ text }) => text.toLowerCase().match(/\w+/g) ?? []));
+  const fitOf = (path: string): number =>
+    [...files.text(path).toLowerCase().matchAll(TABLE)].reduce(
+      (sum, [, name = ""]) => sum + (words.has(name) ? 1 : -1),
+      0,
+    );
+  const [best] = ranked(paths, (path) => -fitOf(path));
+  if (best === undefined || fitOf(best) <= 0) return [];
+  const isOneOfSteps = /migrat|(^|\/)v?\d[^/]*$/i.test(best);
+  return isOneOfSteps ? paths.filter((path) => dirname(path) === dirname(best)) : [best];
 }
 
 /** A script that creates the tables, and that no other code loads. `ending`: of its name. */

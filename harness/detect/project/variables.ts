@@ -8,7 +8,7 @@ import type { Assignment } from "./env-files.ts";
 import { ANY_TEXT, isHarmless, madeUpValue, NO_HOST, namesSecret, TEST_SECRET, upperName } from "./env-values.ts";
 import { KAFKA_ADDRESS } from "./kafka-broker.ts";
 import type { Read } from "./read-variables.ts";
-import { type Drivers, storeValue, usualKind } from "./store-variables.ts";
+import { type Drivers, nameInFamily, storeValue, usualKind } from "./store-variables.ts";
 
 export interface Variable {
   readonly name: string;
@@ -66,6 +66,8 @@ export function variablesFor(
   });
   const values = all.map(({ value }) => value);
   const usual = usualKind(values, drivers);
+  const byName = new Map(all.map(({ name, value }) => [upperName(name), value]));
+  const texts: string[] = [];
   const variables = all.flatMap((known): Variable | readonly Variable[] => {
     const { name, value, assigned, isInherited } = known;
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
@@ -75,7 +77,7 @@ export function variablesFor(
     if (port !== undefined) return { name, value: port };
     if (RATE_LIMIT.test(upper.name) && /^\d*$/.test(value))
       return { name, value: "1000000", why: "a run sends many requests" };
-    const named = storeValue(upper.name.replace(STAGE, ""), value, usual, drivers);
+    const named = storeValue(nameInFamily(upper.name.replace(STAGE, ""), byName, usual), value, usual, drivers);
     const lacksDriver = named !== undefined && !hasDriver(named, drivers);
     if (lacksDriver && !isInherited) return [];
     // The code reads other variables, but not this one. It still must not keep the developer's address.
@@ -91,7 +93,10 @@ export function variablesFor(
     const why = safe.includes(NO_HOST)
       ? "no server has this name: write one for tests, if the service calls it"
       : assigned?.value && `not copied from ${assigned.file}`;
-    return { name, value: safe, ...(why && { why }), ...(replaces && { replaces }) };
+    if (safe === ANY_TEXT && !texts.includes(value)) texts.push(value);
+    // Values that differ, such as the names of two tables, must still differ.
+    const suffix = safe === ANY_TEXT && texts.indexOf(value) > 0 ? texts.indexOf(value) + 1 : "";
+    return { name, value: `${safe}${suffix}`, ...(why && { why }), ...(replaces && { replaces }) };
   });
   const used = all.filter(({ read }) => read !== undefined);
   return withDatabasesApart(variables, used);

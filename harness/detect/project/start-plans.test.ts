@@ -1,0 +1,142 @@
+import { join } from "node:path";
+import { expect, test, vi } from "vitest";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { bodyIn } from "./body-fields.ts";
+import { projectsIn, startOf } from "./project.ts";
+import { ProjectFiles } from "./project-files.ts";
+
+type Files = Readonly<Record<string, string>>;
+
+async function proposed(files: Files, given: readonly string[] = []) {
+  const [project] = projectsIn(await temporaryFiles(files));
+  if (!project?.stack) return null;
+  const { steps, variables, problem } = startOf(project, project.stack, [], given);
+  return { steps, env: Object.fromEntries(variables.map(({ name, value }) => [name, value])), problem };
+}
+
+const manifest = (dependencies: readonly string[], scripts: Files = {}): string =>
+  JSON.stringify({ scripts, dependencies: Object.fromEntries(dependencies.map((name) => [name, "1"])) });
+const express = (sample: string): Files => ({
+  "package.json": manifest(["express", "pg", "ioredis"]),
+  "server.js": "",
+  ".env.example": sample.replaceAll(" ", "\n"),
+});
+
+test("variables with one beginning are the address of a store if their port or their parts say so", async () => {
+  const sample =
+    "OLTP_HOST=localhost OLTP_PORT=5432 OLTP_USER=app OLTP_PASSWORD=x OLTP_NAME=shop CACHE_HOST=cache CACHE_PORT=6379 FTP_HOST=ftp FTP_PORT=21 FTP_USER=ada";
+  expect((await proposed(express(sample)))?.env).toMatchObject({
+    OLTP_HOST: "${postgres.host}",
+    OLTP_PORT: "${postgres.port}",
+    OLTP_USER: "${postgres.user}",
+    OLTP_PASSWORD: "${postgres.password}",
+    OLTP_NAME: "${postgres.database}",
+    CACHE_PORT: "${redis.port}",
+    FTP_PORT: "21",
+    FTP_USER: "ada",
+  });
+  expect((await proposed(express("CORE_HOST=db CORE_DB=shop CORE_USER=app")))?.env["CORE_HOST"]).toBe(
+    "${postgres.host}",
+  );
+});
+
+test("topics, routes, and issuers keep their plain values, and other texts that differ still differ", async () => {
+  const sample =
+    "TOPIC_PAID=payment.completed QUEUE_HOST=mq.internal METRICS_PATH=/metrics UPLOAD_PATH=/data JWT_ISSUER=shop A=one.a B=one.b C=one.a";
+  expect((await proposed(express(sample)))?.env).toEqual({
+    TOPIC_PAID: "payment.completed",
+    QUEUE_HOST: "unset.invalid",
+    METRICS_PATH: "/metrics",
+    UPLOAD_PATH: "${scratch}/upload_path",
+    JWT_ISSUER: "shop",
+    A: "idemproof",
+    B: "idemproof2",
+    C: "idemproof",
+  });
+});
+
+test("a variable that only a test script reads is no dependency", async () => {
+  const found = await proposed({
+    ...express(""),
+    "server.js": 'require("./labTest");',
+    "labTest.js": "process.env.LAB_URL",
+    "seed/raceTest.js": "process.env.API_URL",
+  });
+  expect(found?.env).toEqual({ LAB_URL: "${dependency.lab}" });
+});
+
+test("a setting that names SQLite gets SQLite, and a database that no code uses gets nothing", async () => {
+  const found = await proposed({
+    "requirements.txt": "fastapi\nsqlalchemy\nasyncpg\naiosqlite",
+    "main.py": "app = FastAPI()\ncreate_async_engine(settings.ASYNC_SQLITE_URI)",
+    "config.py": 'class Settings(BaseSettings):\n    ASYNC_SQLITE_URI: str = ""\n    DATABASE_URI: str = ""\n',
+  });
+  expect(found?.env).toEqual({ ASYNC_SQLITE_URI: "sqlite+aiosqlite:///${scratch}/app.db" });
+});
+
+test("a service in a repository gets the environment at its root, and the schema with the tables that it names", async () => {
+  const found = await proposed({
+    ".git/HEAD": "",
+    ".venv/bin/python": "",
+    "ddl/analytics.sql": "create table facts (); create table orders ();",
+    "ddl/shop.sql": "CREATE TABLE IF NOT EXISTS public.orders ();",
+    "services/api/requirements.txt": "fastapi\nuvicorn\npsycopg",
+    "services/api/main.py": 'app = FastAPI()\n__tablename__ = "orders"',
+    "services/api/Procfile": "worker: .venv/bin/python -m jobs\nrelay: ./relay.sh",
+  });
+  expect(found?.steps).toMatchObject({
+    migrate: expect.stringMatching(/^psql .* < \.\.\/\.\.\/ddl\/shop\.sql$/),
+    beside: { worker: "exec ../../.venv/bin/python -m jobs", relay: "exec ./relay.sh" },
+  });
+});
+
+test("a service with MongoDB gets an installed mongod, or is told before its start what to do", async () => {
+  const files = {
+    "package.json": manifest(["express", "mongoose"], { migrate: "node up.js" }),
+    "server.js": 'process.env.MONGODB_URI ?? ""',
+  };
+  vi.stubEnv("PATH", "");
+  try {
+    expect((await proposed(files))?.problem).toMatch(/MONGODB_URI.*put mongod on your PATH/);
+    expect(await proposed(files, ["MONGODB_URI"])).toMatchObject({ problem: undefined, steps: { beside: undefined } });
+    vi.stubEnv("PATH", join(await temporaryFiles({ "bin/mongod": "" }), "bin"));
+    expect(await proposed(files)).toMatchObject({
+      problem: undefined,
+      steps: { migrate: undefined, seed: "npm run migrate", beside: { mongodb: expect.stringContaining("mongod ") } },
+      env: { MONGODB_URI: "mongodb://127.0.0.1:${sharedPort.mongodb}/app" },
+    });
+  } finally {
+    vi.unstubAllEnvs();
+  }
+});
+
+test("a server that a package holds is built and started by its scripts, and a front end is not", async () => {
+  const shop = await proposed({
+    "package.json": manifest(["@shop/shop"], { start: "shop start", build: "shop build" }),
+  });
+  expect(shop?.steps).toMatchObject({
+    install: expect.stringMatching(/&& node_modules\/.bin\/shop build$/),
+    command: "exec node_modules/.bin/shop start",
+  });
+  expect(await proposed({ "package.json": manifest(["react-scripts"], { start: "react-scripts start" }) })).toBeNull();
+});
+
+test("the options of a decorator are no fields of the body", async () => {
+  const text = "export class Pay {\n  @IsString({\n    message: 'a text',\n  })\n  note: string;\n}\n";
+  const files = new ProjectFiles(await temporaryFiles({ "pay.ts": text }));
+  const body = bodyIn(files, { source: { path: "pay.ts", text }, code: "pay(@Body() body: Pay) {}" });
+  expect(body).toEqual({ note: expect.any(String) });
+});
+
+test.each([
+  ["flyway-maven-plugin", "none", true],
+  ["flyway-core", "none", false],
+  ["", "update", false],
+])("Spring Boot with %j and ddl-auto %s gets its files of SQL: %s", async (library, mode, isMigrated) => {
+  const found = await proposed({
+    "pom.xml": `spring-boot postgresql ${library}`,
+    "src/main/resources/application.properties": `spring.jpa.hibernate.ddl-auto=${mode}`,
+    "src/main/resources/db/migrations/V1__orders.sql": "create table orders ();",
+  });
+  expect(String(found?.steps["migrate"]).endsWith("V1__orders.sql")).toBe(isMigrated);
+});
