@@ -22,6 +22,12 @@ test("a harm gets a tick only if a planted defect of its kind would fail the run
   expect(marksWith()).toBe("––");
 });
 
+test("a run that --bail has cut short gives no tick", () => {
+  const scenarios = passed.scenarios.map((one, index) => (index === 0 ? { ...one, skipKind: "bail" as const } : one));
+  const { twice, lost, stuck } = summaryOf({ ...passed, scenarios }, { found: [] });
+  expect([twice, lost, stuck].map(({ state }) => state)).toEqual(["unchecked", "unchecked", "unchecked"]);
+});
+
 test("a run that passes only by its known failures says that its ticks have no proof", () => {
   const text = briefReport({ ...passed, verdict: "fail", known: { result: "pass", new: [], fixed: [] } }, OPTIONS);
   expect(text).toMatch(/lost effects +none found; not proved where a failure is known/);

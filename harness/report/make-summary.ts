@@ -88,6 +88,8 @@ export function cleanResult(ids: readonly string[], report: Report, { abandoned 
   const reason = looks.find(({ verdict }) => verdict === result)?.reasons[0] ?? "no scenario checked it";
   if (result === "skip") return { state: "unchecked", reason };
   if (result === "inconclusive") return { state: "inconclusive", reason };
+  if (report.scenarios.some(({ skipKind }) => skipKind === "bail"))
+    return { state: "unchecked", reason: "--bail ended the run before all its scenarios" };
   return report.ending === "done" ? { state: "held" } : { state: "inconclusive", reason: report.reasons.join("; ") };
 }
 
