@@ -11,6 +11,8 @@ const WORD = /[\w-]{12,}/g;
 const TIME = /^(\d{4}-\d\d-\d\d|\d{1,15}$)/;
 /** Only this many characters at the start of a text are searched for names. */
 const SEARCHED_CHARACTERS = 16_384;
+/** The clock of a database is known only roughly. */
+const CLOCK_MARGIN_MS = 50;
 
 /** The marker of any operation of any run. */
 export const ANY_MARKER = markerOf(null);
@@ -34,6 +36,8 @@ export function idsIn(whole: string): readonly string[] {
 export class OperationNames {
   readonly #marker: RegExp;
   readonly #index = new NameIndex(idsIn);
+  /** By marker, as `Date.now()`. A setup writes before its operation begins. */
+  readonly #beganMs = new Map<string, number>();
 
   /** `runId` null: the markers of all runs count, because shards share the database. */
   constructor(runId: string | null) {
@@ -45,12 +49,24 @@ export class OperationNames {
     this.#index.note(attempt, outcome);
   }
 
+  /** A run calls it before each attempt. A load does not, because it notes its attempts later. */
+  noteBegin(reference: string, atMs: number): void {
+    this.#beganMs.set(reference, Math.min(atMs, this.#beganMs.get(reference) ?? Infinity));
+  }
+
+  /** A response may list the ids of older rows. What was committed before an operation began is not its own. */
+  hadBegun(reference: string, atMs: number): boolean {
+    return (this.#beganMs.get(reference) ?? -Infinity) <= atMs + CLOCK_MARGIN_MS;
+  }
+
   noteSetup(reference: string, value: string): void {
+    this.noteBegin(reference, -Infinity);
     this.#index.noteIds({ reference, key: null }, value);
   }
 
   forget(isOld: (reference: string) => boolean): void {
     this.#index.forget(isOld);
+    for (const reference of this.#beganMs.keys()) if (isOld(reference)) this.#beganMs.delete(reference);
   }
 
   markersIn(text: string): readonly string[] {

@@ -47,6 +47,16 @@ test("a counter that Redis has lost does not belong to the operation that starts
   expect(written([again, [step]])[A]).toContain("balance 10");
 });
 
+test.each([
+  [0, [A]],
+  [1_000, []],
+])("a row of time 0 whose id is in a response belongs, if its operation began at %i, to %j", (beganMs, owners) => {
+  const names = new OperationNames("ip0");
+  names.noteBegin(A, beganMs);
+  names.note({ reference: A, key: KEY } as Attempt, answer(201, { history: ["txn_1111111111"] }));
+  expect(Object.keys(written([[insert("transactions", { id: "txn_1111111111" })]], names))).toEqual(owners);
+});
+
 test("a transaction that names one operation belongs to it, and so does a later row that refers to its row", () => {
   const credit = change("accounts", { id: "1", balance: "0.1" }, { id: "1", balance: "0.3" });
   const found = written([

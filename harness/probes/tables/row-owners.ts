@@ -1,7 +1,7 @@
 /**
  * Ties row changes to operations. A change names an operation by its marker, by its key or an id, by a row of its setup, or by
  * a row that it inserted, in this order of strength. If a transaction names one operation, all its changes belong to that one.
- * Time decides nothing here. The judge books the other changes to windows.
+ * Time only rules out an operation that had not begun. The judge books the other changes to windows.
  */
 import { REDIS_TABLE } from "../../model/run/writes.ts";
 import { type Commit, identityOf, idIn, type OwnedChange, type RowChange, type Values } from "./change-log.ts";
@@ -63,13 +63,15 @@ export class RowOwners {
     this.#owned = new Map();
     for (const commit of commits) {
       // A cleanup deletes the rows of any operation, so a delete does not say whose transaction it is.
-      const votes = commit.changes.flatMap((change) => (change.kind === "delete" ? [] : [this.#votesOf(change)]));
+      const votes = commit.changes.flatMap((change) =>
+        change.kind === "delete" ? [] : [this.#votesOf(change, commit)],
+      );
       const ofAll = commit.isMerged ? undefined : winnerOf(votes);
       const moved = this.#deletedInBatch(commit);
       for (const change of commit.changes) {
         const isBack = moved.size > 0 && change.kind === "insert";
         const former = isBack ? moved.get(identityOf(change.table, change.after ?? {})) : undefined;
-        const owner = former ?? this.#ownerOf(change, ofAll);
+        const owner = former ?? this.#ownerOf(change, commit, ofAll);
         if (owner !== undefined) this.#add(owner, change, commit);
         if (change.table.name.startsWith(REDIS_TABLE)) this.#noteKey(change, owner);
       }
@@ -105,14 +107,15 @@ export class RowOwners {
   }
 
   /** A delete belongs to the operation that inserted the row, or else to the operation of its transaction. */
-  #ownerOf(change: RowChange, ofAll: string | undefined): string | undefined {
-    if (change.kind !== "delete") return ofAll ?? winnerOf([this.#votesOf(change)]);
+  #ownerOf(change: RowChange, commit: Commit, ofAll: string | undefined): string | undefined {
+    if (change.kind !== "delete") return ofAll ?? winnerOf([this.#votesOf(change, commit)]);
     return this.#owners.get(identityOf(change.table, change.before ?? {})) ?? ofAll;
   }
 
-  #votesOf(change: RowChange): Votes {
+  #votesOf(change: RowChange, { atMs }: Commit): Votes {
     const { markers, ids, rows, kept } = mentionsOf(change, this.#names);
-    const named = (list: readonly string[]): string[] => list.flatMap((id) => this.#names.ownerOf(id) ?? []);
+    const named = (list: readonly string[]): string[] =>
+      list.flatMap((id) => this.#names.ownerOf(id) ?? []).filter((owner) => this.#names.hadBegun(owner, atMs));
     const ofRows = rows.flatMap((row) => (this.#shared.has(row) ? [] : (this.#owners.get(row) ?? [])));
     // The first operation may insert a balance that all later ones update. Their own resource outweighs that row.
     const ofResources = [

@@ -68,6 +68,7 @@ async function begin(first: Stage, logs: readonly ChangeLog[], shared: SharedNam
     if (event.type === "invoked") {
       open.set(event.attempt.id, event.attempt);
       shared.names.note(event.attempt, null);
+      shared.names.noteBegin(event.attempt.reference, Date.now());
     } else if (event.type === "completed") {
       const attempt = open.get(event.attemptId);
       if (attempt !== undefined) noteOutcome(shared, attempt, event.outcome);
