@@ -31,10 +31,13 @@ export interface Knowledge {
 }
 
 export function addChangedColumns(names: Set<string>, commits: readonly Commit[]): void {
-  for (const { changes, atMs } of commits) {
+  for (const { changes, atMs, isMerged } of commits) {
+    const inserted = new Set(changes.flatMap(({ kind, table }) => (kind === "insert" && !isMerged ? table.name : [])));
     for (const change of changes) {
       if (change.kind !== "update") continue;
       for (const { column, step } of differencesOf(change, atMs)) {
+        // It completes a new row, for example with the balance after a transfer.
+        if (change.before?.[column] === null && inserted.has(change.table.name)) continue;
         if (step !== null) names.add(nameOfWrite({ table: change.table.name, column })).add(change.table.name);
       }
     }
