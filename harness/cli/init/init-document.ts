@@ -30,6 +30,8 @@ interface Known {
   /** The operations of the partial file. */
   readonly own: readonly Candidate[];
   readonly hasCallers: boolean;
+  /** A scheduler starts a program of the project, which needs a request that makes an item. */
+  readonly hasJobs?: boolean;
 }
 
 export async function fromDocument(
@@ -50,7 +52,7 @@ export async function fromDocument(
   const mayGuess = isStarted || choices.key !== null || (isTried && hint !== null);
   const offers = isNamed
     ? choices.requests.map((request) => named(request, writes, choices.key))
-    : withScheduled(offered(writes, choices.key, mayGuess), isStarted ? writes : []);
+    : withScheduled(offered(writes, choices.key, mayGuess, known.hasJobs), isStarted ? writes : []);
   const chosen = isNamed
     ? offers
     : await choose(offers, choices.body !== null ? 1 : isTried ? TRIED_MAX : offers.length, dialog);

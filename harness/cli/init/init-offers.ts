@@ -50,13 +50,21 @@ export function named(
   return { write, key: key ?? place, isGuess: false, ...(isOwn && { path }) };
 }
 
-export function offered(writes: readonly Write[], given: KeyPlace | null, mayGuess: boolean): readonly Offer[] {
+/** `needsItems`: a PUT will do if there is no POST, because it can be the `setup` of a scheduled program. */
+export function offered(
+  writes: readonly Write[],
+  given: KeyPlace | null,
+  mayGuess: boolean,
+  needsItems = false,
+): readonly Offer[] {
   const declared = writes.flatMap((write) =>
     write.key === null ? [] : [{ write, key: given ?? write.key, isGuess: write.isInProse }],
   );
   if (declared.some(({ write }) => !isDestructive(write)) || !mayGuess) return declared;
+  const isPost = (write: Write): boolean => write.method === "POST" && !isAboutAccounts(write);
+  const takesPuts = needsItems && !writes.some(isPost);
   return writes
-    .filter((write) => (write.method === "POST" && !isAboutAccounts(write)) || write.key !== null)
+    .filter((write) => isPost(write) || write.key !== null || (takesPuts && write.method === "PUT"))
     .map((write) => ({ write, key: given ?? write.key ?? USUAL_PLACE, isGuess: true }));
 }
 

@@ -18,6 +18,7 @@ import type { Dialog } from "./init-dialog.ts";
 import { foundWebhooks } from "./init-found-webhooks.ts";
 import { databaseOf } from "./init-options.ts";
 import type { Output } from "./init-output.ts";
+import { commandNamesIn } from "./init-partial.ts";
 import { ASSUMED_LINE } from "./init-place.ts";
 import { shortRun } from "./init-run.ts";
 import { blockNotes } from "./init-sandbox.ts";
@@ -58,8 +59,9 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     why: withoutEnvironment(one.why),
   }));
   const proposal = { ...found.proposal, keyless, notes, leftOut };
+  const commands = commandNamesIn(found.given.own);
   const hasKeys = proposal.operations.length > 0;
-  if (!hasKeys && !keyless.some(isOn) && webhooks.lines.length === 0) {
+  if (!hasKeys && !keyless.some(isOn) && webhooks.lines.length + commands.length === 0) {
     const shown = notes.map(withoutEnvironment);
     const candidates =
       keyless.length > 0 ? [] : source.candidates.filter(({ isNamed }, index) => isNamed || index === 0);
@@ -94,7 +96,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   return {
     file: output.path,
     requests: found.requests + (ran?.requests ?? 0) + webhooks.requests,
-    operations: [...[...operations, ...keyless.filter(isOn)].map(({ line }) => line), ...webhooks.routes],
+    operations: [...[...operations, ...keyless.filter(isOn)].map(({ line }) => line), ...commands, ...webhooks.routes],
     findings: accepted.findings,
     notes: [...accepted.findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
     questions: accepted.tables.open ?? [],

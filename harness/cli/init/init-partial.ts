@@ -56,6 +56,10 @@ export function requestNamesIn(own: Written | undefined): readonly string[] {
   );
 }
 
+export function commandNamesIn(own: Written | undefined): readonly string[] {
+  return Object.keys(mapIn(own, ["operations"])).filter((name) => !requestNamesIn(own).includes(name));
+}
+
 export function ownCandidates({ path: file, value }: PartialFile, key: KeyPlace | null): readonly Candidate[] {
   return requestNamesIn(value).map((name) => {
     const own = mapIn(value, ["operations", name]);

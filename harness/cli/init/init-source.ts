@@ -9,6 +9,7 @@ import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
 import { bodyIn } from "../../detect/project/body-fields.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
+import { scheduledJobsIn } from "../../detect/project/scheduled-jobs.ts";
 import { needlessByMethod } from "../../detect/proposal/key-need.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Sample, Written } from "../../detect/sample.ts";
@@ -19,7 +20,7 @@ import type { InitChoices, InitSource } from "./init-choices.ts";
 import type { DatabaseCheck } from "./init-database-check.ts";
 import type { Dialog } from "./init-dialog.ts";
 import type { InitOptions } from "./init-options.ts";
-import { keyPlaceOf, ownCandidates, type PartialFile } from "./init-partial.ts";
+import { commandNamesIn, keyPlaceOf, ownCandidates, type PartialFile } from "./init-partial.ts";
 
 const NO_REQUEST =
   "found no OpenAPI document and no POST route, expected a request to test: add --request 'POST /orders' --body '{\"amount\": 100}', or write it below `operations`";
@@ -85,10 +86,13 @@ export async function foundSource(
   if (!isGuessed || Object.keys(mapIn(document.root, ["paths"])).length > 0) {
     process.stderr.write(`took the operations from ${document.title}\n`);
     const hasCallers = known.hasCallers || users !== null || caller !== null;
-    const source = await fromDocument(document, choices, { ...known, hasCallers }, dialog);
+    const hasJobs = known.isStarted && commandNamesIn(given.own).length === 0 && scheduledJobsIn(files).length > 0;
+    const source = await fromDocument(document, choices, { ...known, hasCallers, hasJobs }, dialog);
     return { ...source, ...(caller && { caller }), found, users };
   }
   const line = await dialog.text("Which request takes a key, such as POST /orders?", "");
+  if (line === "" && commandNamesIn(given.own).length > 0)
+    return { candidates: [], caller: { headers: choices.headers }, origin: null, notes: [] };
   if (line === "") throw new Failure("usage", NO_REQUEST);
   const guess = JSON.stringify(
     files.sources.map((source) => bodyIn(files, { source, code: source.text })).find(isFilled) ?? {},

@@ -17,6 +17,7 @@ import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { type Arguments, argumentsOf } from "./init-arguments.ts";
 import type { InitSource } from "./init-choices.ts";
+import { initCommands } from "./init-commands.ts";
 import { confirmStart } from "./init-confirmation.ts";
 import { type DatabaseCheck, databaseCheck } from "./init-database-check.ts";
 import { initDeliveries, initFoundWebhooks } from "./init-deliveries.ts";
@@ -26,6 +27,7 @@ import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
 import { checkOrigin, isVacant, withOtherProgram } from "./init-origin.ts";
 import { Output } from "./init-output.ts";
+import { commandNamesIn } from "./init-partial.ts";
 import { placeOf } from "./init-place.ts";
 import { type Service, serviceOf } from "./init-project.ts";
 import { repositoryNotes } from "./init-repository.ts";
@@ -155,12 +157,15 @@ async function initRequests(given: Given, started: Started, { options, output, d
   const [first, ...others] = withKeyless(source.candidates, files, given);
   if (first === undefined && source.webhooks?.length)
     return initFoundWebhooks(given, source, { options, output, dialog, files, check, isTried });
-  if (source.problem !== undefined || first === undefined)
-    throw await output.failure(new Failure("usage", source.problem ?? "found no request that writes"), known, source);
   const readyPaths = [
     ...(source.readyPaths ?? []),
     ...(files.find(/["'`](\/[\w/-]*(?:health|ready|ping)\w*\/?)["'`]/)?.match.slice(1) ?? []),
   ];
+  if (source.problem !== undefined || first === undefined) {
+    if (!words.namesRequest && words.traffic === null && commandNamesIn(given.own).length > 0)
+      return initCommands(known, notes, { options, output, check, readyPaths });
+    throw await output.failure(new Failure("usage", source.problem ?? "found no request that writes"), known, source);
+  }
   const trial = {
     given: known,
     candidates: [first, ...others] as const,

@@ -74,6 +74,11 @@ export function deliveriesText(
   return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}${footText(leftOutLines(leftOut))}`;
 }
 
+/** A file whose operations are the commands in `own`. */
+export function commandsText(given: Given, notes: readonly string[], own = ""): string {
+  return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, [...requestLines(given, []), ...tableLines(given, {})])}`;
+}
+
 export function isDraft(text: string): boolean {
   return /^# Draft( \w+)? of `idemproof init`/m.test(text);
 }
