@@ -47,6 +47,7 @@ const FREE_TEXTS = [
 const LOOKUP_NAME =
   /(^|-)(id|sku|code|e?mail|phone|slug|token|method|type|status|url|iban|account|product|customer|user)$/;
 const LOOKUP_VALUE = /@|:\/\/|^[a-z]{2,5}_\w+$|^\d{4}-\d\d-\d\d/;
+const EMAIL = /^[^@\s]+@[^@\s]+$/;
 const USUAL_FIELDS = ["/reference", "/description", "/metadata/reference"];
 const SPOTS_MAX = 8;
 /** For each spot: one request, and three that check a table. */
@@ -67,7 +68,11 @@ export function spotsIn(sample: Sample, { key, choices = {}, spareTexts = [] }: 
     .filter((pointer) => !(pointer in choices) && !("body" in key && key.body === pointer))
     .map((pointer) => ({
       name: nameAt(pointer),
-      body: withValue(body, pointer, OPERATION),
+      body: withValue(
+        body,
+        pointer,
+        EMAIL.test(String(valueAt(fields, pointer))) ? `${OPERATION}@example.com` : OPERATION,
+      ),
       isAdded: ![...present, ...spareTexts].includes(pointer),
       isLookup: looksUp(nameAt(pointer), valueAt(fields, pointer)),
     }));

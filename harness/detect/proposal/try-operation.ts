@@ -25,6 +25,9 @@ import type { Explored, TriedOperation } from "./tried-operation.ts";
 import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-writes.ts";
 
 export const NO_KEY_SEEN = "it declares no key, and was not seen to honour one: name the place of its key";
+const KNOWN_BY_PAYLOAD = "it knows a repeat by its payload and not by a key, so no other payload is sent";
+const NO_BODY =
+  "it has no body, in which the other operations have their key. If it takes no key, write it with `once` or `scheduled`";
 /** A request of `setup` is tried this often. */
 const SETUP_TRIES = 4;
 /** Other jobs may take longer than the first one. */
@@ -60,6 +63,8 @@ export async function tryOperation(
   traffic.sporadicErrors.length = 0;
   // A file has one place for all its keys.
   const isKeyAssumed = earlier === undefined && candidate.isKeyAssumed === true;
+  if (earlier && "body" in earlier.key.placement && candidate.samples.every(({ body }) => body === ""))
+    throw new Failure("not-ready", NO_BODY);
   const keys = earlier ? [earlier.key] : keyFormsAt(candidate.key);
   const accepted = await acceptedDraft(traffic, given, { ...candidate, isKeyAssumed }, keys);
   const draft = isKeyAssumed ? await withKeyFound(accepted, database) : accepted;
@@ -125,6 +130,13 @@ async function withPromises(
   );
   if (!isKeyRead && needless !== null) return needless;
   if (!isKeyRead && !isKnownByPayload && candidate.isGuess) throw new Failure("not-ready", NO_KEY_SEEN);
+  if (!isKeyRead && isKnownByPayload && candidate.isKeyAssumed && earlier === undefined) {
+    // Whatever a used key gets is about a unique field, and another payload is another request.
+    const keyless = draft.clientFor(sample, invalid["invalid"] && { invalid: invalid["invalid"].value });
+    const observations = (await observe(keyless)).filter(({ promise }) => /^(replay|inFlight)\./.test(promise));
+    const lines = { ...plain.lines, outcome: { value: {}, seen: KNOWN_BY_PAYLOAD }, ...invalid };
+    return { ...plain, lines, client: keyless, observations, needless, isKeyRead };
+  }
   const observations = [...(await observe(client, earlier?.client))];
   if (draft.first.answer.status === 202) observations.push(...(await afterJob(draft)));
   const lines = { ...plain.lines, outcome, ...invalid };
