@@ -10,7 +10,7 @@ import { type Sample, type Written, writtenRequest } from "../sample.ts";
 import { signUpCommand } from "../sign-up.ts";
 import { neededBy } from "./chain.ts";
 import { hasWorked, type Player } from "./player.ts";
-import type { Roles } from "./roles.ts";
+import type { Role, Roles } from "./roles.ts";
 import { isLogin, isWrite } from "./routes.ts";
 import { slotsOf } from "./slots.ts";
 import type { Link, Linked, Step } from "./step.ts";
@@ -75,13 +75,18 @@ export async function secondUserOf(
     Object.values(one.request.headers).some(
       (value) => !Object.values(headers).includes(value) && takesFrom(login, one, value),
     ) ||
-    (roles.get(one as Step)?.isShared === true && isWrite(one.request));
+    (isWrite(one.request) && isOnlyOnce(roles.get(one as Step)));
   if (all.filter((one) => ![login, ...seed.steps].some((step) => step === one)).some(isOfFirst)) return null;
   const signUps = seed.steps.map(({ request }) => withTexts(request, texts));
   const logIn = withTexts(withoutKeyHeader(login.request), texts);
   for (const request of [...signUps, logIn])
     if (!hasWorked(request, await player.send({ request, links: [] }))) return null;
   return { written: { login: { ...mapOf(written["login"]), request: writtenRequest(logIn) } }, seed: seedOf(signUps) };
+}
+
+/** Each caller can fill its own wallet. */
+function isOnlyOnce(role: Role | undefined): boolean {
+  return role?.isShared === true && (role.funded === undefined || role.unique.length > 0);
 }
 
 function takesFrom(login: Step, { links }: Linked, text: string): boolean {

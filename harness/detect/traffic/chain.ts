@@ -13,18 +13,32 @@ import { type Texts, variantsOf, withTexts } from "./unique-values.ts";
 export interface Chain {
   /** In the order of the replay. */
   readonly steps: readonly Step[];
-  /** It has a step that gives no value. */
+  /** It has a step that gives no value, or one that gives funds. */
   readonly isPrepared: boolean;
 }
 
 /** The earlier writes that are considered for one operation. Each costs two tries of the chain at most. */
 const PREPARING_MAX = 12;
 
-export async function chainOf(operation: Step, roles: Roles, player: Player): Promise<Chain> {
-  const needed = neededBy([operation], roles);
-  const withAll = (more: readonly Step[]): readonly Step[] => neededBy([operation, ...more], roles, more);
+/** `deposits`: for each step that spends shared funds, the one that gives them. */
+export async function chainOf(
+  operation: Step,
+  roles: Roles,
+  deposits: ReadonlyMap<Step, Step>,
+  player: Player,
+): Promise<Chain> {
+  const withAll = (more: readonly Step[]): readonly Step[] => {
+    const steps = neededBy([operation, ...more], roles, more);
+    const all = [...steps, ...[operation, ...steps].flatMap((one) => deposits.get(one) ?? [])];
+    return neededBy(all, roles, all);
+  };
+  const needed = withAll([]);
+  const plain = {
+    steps: needed,
+    isPrepared: needed.some((one) => [...deposits.values()].includes(one) || roles.get(one)?.funded),
+  };
   const isEnough = (more: readonly Step[]): Promise<boolean> => works([...withAll(more), operation], roles, player);
-  if (await isEnough([])) return { steps: needed, isPrepared: false };
+  if (await isEnough([])) return plain;
   const all = [...roles.keys()];
   const earlier = all
     .slice(0, all.indexOf(operation))
@@ -35,7 +49,7 @@ export async function chainOf(operation: Step, roles: Roles, player: Player): Pr
     (one) => strangersOf(one) + Number(lineOf(one.request) === lineOf(operation.request)),
   ).slice(0, PREPARING_MAX);
   for (const one of near) if (await isEnough([one])) return { steps: withAll([one]), isPrepared: true };
-  if (near.length < 2 || !(await isEnough(near))) return { steps: needed, isPrepared: false };
+  if (near.length < 2 || !(await isEnough(near))) return plain;
   let kept = near;
   for (const one of near.toReversed()) {
     const others = kept.filter((other) => other !== one);

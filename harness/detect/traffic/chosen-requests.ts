@@ -4,8 +4,9 @@ import { ranked, type Sample } from "../sample.ts";
 import { Linking } from "./linking.ts";
 import type { Recorded } from "./recorded.ts";
 import type { Refused, Replay } from "./replay.ts";
-import { endsSession, isWrite, lineOf } from "./routes.ts";
-import type { Step } from "./step.ts";
+import { endsSession, isLogin, isRequestId, isWrite, lineOf } from "./routes.ts";
+import { type Slot, slotsOf } from "./slots.ts";
+import type { Linked, Step } from "./step.ts";
 
 /** A test suite sends one operation many times, and the first few show all that it needs. */
 const PER_LINE_MAX = 6;
@@ -35,7 +36,7 @@ export function worthSending(all: readonly Recorded[]): readonly Recorded[] {
   );
 }
 
-/** One request for each line: the first that worked. */
+/** One request for each line: the first that worked, and best one with a key. */
 export function operationsIn(all: readonly Recorded[], replay: Replay): readonly (Step | Refused)[] {
   const unsent = all
     .filter((one) => !replay.refused.has(one))
@@ -55,8 +56,15 @@ export function operationsIn(all: readonly Recorded[], replay: Replay): readonly
     });
   const steps = replay.steps.filter(({ recorded }) => all.includes(recorded));
   const each = [...steps, ...replay.refused.values(), ...unsent];
-  const firsts = new Map(each.toReversed().map((one) => [lineOf(one.recorded.request), one]));
+  const best = ranked(each, (one) => Number(!("reply" in one && hasKey(one))));
+  const firsts = new Map(best.toReversed().map((one) => [lineOf(one.recorded.request), one]));
   return each.filter((one) => firsts.get(lineOf(one.recorded.request)) === one && isWrite(one.request));
+}
+
+export function hasKey({ request }: Linked): boolean {
+  const isKey = ({ kind, name, value }: Slot): boolean =>
+    value.includes("${key}") && (kind !== "header" || !isRequestId(name));
+  return !isLogin(request) && slotsOf(request).some(isKey);
 }
 
 /** As an operation of a document. */

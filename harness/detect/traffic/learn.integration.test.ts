@@ -186,3 +186,64 @@ Content-Type: image/png
     "POST /api/receipts: its body is in /etc/receipt.png, which is no text file in the project",
   ]);
 });
+
+const SEEDED = { SEEDED: `${USER.email}:${TEST_PASSWORD}` };
+const KEYED = { ...BEARER, "Idempotency-Key": "k1" };
+const TOP_UP = post("/top-ups", { amount: 5000 }, BEARER);
+const PAYOUT = post("/payouts", { amount: 25 }, KEYED);
+const topUp = (amount: number) => ({ top_ups: { request: { method: "POST", path: "/top-ups", body: { amount } } } });
+
+test("the only wallet of a user is filled once for a whole run, although the replay has left funds in it", async () => {
+  const { candidates } = await learned({ requests: [LOG_IN, TOP_UP, PAYOUT] }, SEEDED);
+  const [payout, deposit] = candidates.map(({ samples }) => samples[0]);
+  expect(payout).toMatchObject({ path: "/payouts", body: '{"amount":1}', setup: topUp(1_000_000) });
+  expect(payout?.ownSetup).toBeUndefined();
+  expect(deposit).toEqual({ method: "POST", path: "/top-ups", headers: {}, body: '{"amount":5000}' });
+});
+
+test("two operations that spend from one wallet both get its deposit", async () => {
+  const other = post("/withdrawals", { amount: 30 }, KEYED);
+  const { candidates } = await learned({ requests: [LOG_IN, TOP_UP, PAYOUT, other] }, SEEDED);
+  expect(candidates.slice(0, 2).map(({ samples }) => samples[0].setup)).toEqual([topUp(1_000_000), topUp(1_000_000)]);
+});
+
+test("a second user fills a wallet of its own", async () => {
+  const { candidates, second } = await learned({ requests: [SIGN_UP, LOG_IN, TOP_UP, PAYOUT] });
+  expect(candidates[0]?.samples[0].setup).toEqual(topUp(1_000_000));
+  expect(second).not.toBeNull();
+});
+
+test("if the service allows only small deposits, each operation gets its own", async () => {
+  const { candidates } = await learned({ requests: [LOG_IN, TOP_UP, PAYOUT] }, { ...SEEDED, TOP_UP_MAX: "5000" });
+  expect(candidates[0]?.samples[0].ownSetup).toEqual(topUp(5000));
+});
+
+test("a request that spends nothing gets no deposit", async () => {
+  const keyed = post("/top-ups", { amount: 25 }, KEYED);
+  const { candidates } = await learned({ requests: [LOG_IN, ...transferWith(BEARER).slice(0, 3), keyed] }, SEEDED);
+  expect(candidates[0]?.samples[0]).toEqual({ method: "POST", path: "/top-ups", headers: {}, body: '{"amount":25}' });
+});
+
+test("a shared account opens with enough funds, and its id is no key beside a real one", async () => {
+  const account = post("/accounts", { id: "main_1", balance: 100 }, BEARER);
+  const fee = post("/fees", { account: "main_1", amount: 25 }, KEYED);
+  const { candidates } = await learned({ requests: [LOG_IN, account, fee] }, SEEDED);
+  const [charge, opening] = candidates.map(({ samples }) => samples[0]);
+  expect(charge?.setup).toMatchObject({ accounts: { request: { body: { id: "main_1", balance: 10_000_000 } } } });
+  expect(JSON.parse(opening?.body ?? "")).toEqual({ id: "${operation}", balance: 100 });
+});
+
+test("an id that a response has as a number is sent as a text if the service asks for one", async () => {
+  const wallet = post("/wallets", null, BEARER, { id: 71 });
+  const payout = post("/payouts", { wallet: "71", amount: 0 }, KEYED);
+  const { candidates } = await learned({ requests: [LOG_IN, wallet, payout] }, SEEDED);
+  expect(candidates[0]?.samples[0]).toMatchObject({
+    body: '{"wallet":"${wallet_id_text}","amount":0}',
+    ownSetup: { wallet_id_text: { ...WALLET, value: '"id": *(\\d+)' } },
+  });
+});
+
+test("a route that looks like a scheduled run is offered the earlier writes as its setup", async () => {
+  const { candidates } = await learned({ requests: [LOG_IN, TOP_UP, post("/billing/run", null, BEARER)] }, SEEDED);
+  expect(candidates.find(({ name }) => name === "run")?.keyless).toEqual({ setups: [topUp(5000)] });
+});

@@ -5,21 +5,22 @@ import { withValue } from "../../core/payload-text.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { Moved } from "../curl/credentials.ts";
 import { type KeyPlace, placeInWords } from "../key-place.ts";
+import { looksScheduled } from "../keyless/route-words.ts";
 import { onlyReads, rankOf } from "../openapi/meaning.ts";
 import { needlessByMethod } from "../proposal/key-need.ts";
-import { type Candidate, ranked, type Sample } from "../sample.ts";
+import { type Candidate, leavesIn, ranked, type Sample, type Written } from "../sample.ts";
 import type { Traffic } from "../traffic.ts";
 import { callerOf, type RecordedCaller, secondUserOf } from "./caller.ts";
 import { type Chain, chainOf, neededBy } from "./chain.ts";
-import { described, operationsIn, worthSending } from "./chosen-requests.ts";
+import { described, hasKey, operationsIn, worthSending } from "./chosen-requests.ts";
+import { fundingOf } from "./funds.ts";
 import { Player } from "./player.ts";
 import type { Recorded, Recording } from "./recorded.ts";
 import { candidateOf, withNewValues, withSmallAmounts } from "./recorded-candidate.ts";
 import { type Refused, Replay } from "./replay.ts";
-import { rolesOf } from "./roles.ts";
-import { isAboutAccount, isLogin, isRequestId, isWrite, lineOf } from "./routes.ts";
+import { type Roles, rolesOf } from "./roles.ts";
+import { isAboutAccount, isLogin, isWrite, lineOf } from "./routes.ts";
 import type { Secrets } from "./secrets.ts";
-import { type Slot, slotsOf } from "./slots.ts";
 import type { Linked, Step } from "./step.ts";
 import { ChainWriter } from "./written-chain.ts";
 
@@ -60,7 +61,7 @@ export async function learnTraffic(
   const replay = new Replay(player, secrets, recording.defaults ?? {}, wishes.routes);
   const all = recording.requests.map((one) => withWishes(one, wishes));
   await replay.run(worthSending(all), wishes.signUps);
-  const roles = await rolesOf(replay.steps, player);
+  const replayed = await rolesOf(replay.steps, player);
   const plainOf = (one: Linked, sample = one.request): Candidate =>
     candidateOf(one.recorded.request, sample, wishes.key);
   const writes = operationsIn(all, replay).filter((one) => isWanted(one, wishes));
@@ -77,10 +78,18 @@ export async function learnTraffic(
   const open = likely.some(hasKey) ? likely : [...unfilled, ...likely];
   const place = open[0] && placeInWords(plainOf(open[0]).key);
   const chosen = open.filter((one) => !hasKey(one) || placeInWords(plainOf(one).key) === place).slice(0, TRIED_MAX);
+  const { roles, deposits } = await fundingOf(
+    chosen.filter((one) => "reply" in one),
+    replayed,
+    player,
+  );
   const chains = new Map<Linked, Chain>();
   for (const one of offered) {
     const isTried = chosen.includes(one) && "reply" in one;
-    chains.set(one, isTried ? await chainOf(one, roles, player) : { steps: neededBy([one], roles), isPrepared: false });
+    chains.set(
+      one,
+      isTried ? await chainOf(one, roles, deposits, player) : { steps: neededBy([one], roles), isPrepared: false },
+    );
   }
   const inFile = chosen.flatMap((one) => [one, ...(chains.get(one)?.steps ?? [])]);
   const may = { seed: wishes.maySeed, logIn: Object.keys(wishes.headers).length === 0 };
@@ -90,11 +99,16 @@ export async function learnTraffic(
   const candidates: Candidate[] = [];
   for (const one of chosen) {
     const role = "reply" in one ? roles.get(one) : undefined;
-    const candidate = role && "reply" in one ? await withNewValues(writtenOf(one), one, role, player) : writtenOf(one);
+    const candidate =
+      role && "reply" in one
+        ? await withNewValues(writtenOf(one), one, { role, mayBeKey: !chosen.some(hasKey) }, player)
+        : writtenOf(one);
     const isLimited = wishes.hasLimits || chains.get(one)?.isPrepared;
-    candidates.push(
-      isLimited && (hasKey(one) || !candidate.samples[0].ownSetup) ? withSmallAmounts(candidate) : candidate,
-    );
+    const isScheduled = !hasKey(one) && looksScheduled(one.request.path, leavesIn(one.request.body).length > 0);
+    candidates.push({
+      ...(isLimited && (hasKey(one) || !candidate.samples[0].ownSetup) ? withSmallAmounts(candidate) : candidate),
+      ...(isScheduled && { keyless: { setups: setupsBefore(one, chains, roles, writer) } }),
+    });
   }
   const reasonOf = (one: Step | Refused): string => {
     if ("reason" in one) return one.lacks === "credentials" ? `${one.reason}: ${CREDENTIALS}` : one.reason;
@@ -119,6 +133,20 @@ export async function learnTraffic(
   };
 }
 
+/** Each recorded write may make an item due for a scheduled run. The last one before it is the likeliest. */
+function setupsBefore(
+  run: Linked,
+  chains: ReadonlyMap<Linked, Chain>,
+  roles: Roles,
+  writer: ChainWriter,
+): readonly Written[] {
+  const steps = [...roles.keys()];
+  const makers = steps.filter((one) => one !== run && chains.has(one) && !roles.get(one)?.isShared).toReversed();
+  return ranked(makers, (one) => Number(steps.indexOf(one) > steps.indexOf(run as Step))).flatMap((one) =>
+    [writer.sampleOf(run, [...(chains.get(one)?.steps ?? []), one]).ownSetup].filter((setup) => setup !== undefined),
+  );
+}
+
 function isWanted({ recorded }: Linked, { requests }: Wishes): boolean {
   const lines = requests.map((one) => lineOf({ ...one, headers: {}, body: "" }));
   return lines.length === 0 || lines.includes(lineOf({ ...recorded.request, body: "" }));
@@ -132,10 +160,4 @@ function withWishes(recorded: Recorded, { headers: given, key }: Wishes): Record
   const isInBody = key !== null && "body" in key && valueAt(parseJson(request.body), key.body) !== undefined;
   const body = isInBody ? withValue(request.body, key.body, "${key}") : request.body;
   return { ...recorded, request: { ...request, headers: { ...Object.fromEntries(own), ...inHeader }, body } };
-}
-
-function hasKey({ request }: Linked): boolean {
-  const isKey = ({ kind, name, value }: Slot): boolean =>
-    value.includes("${key}") && (kind !== "header" || !isRequestId(name));
-  return !isLogin(request) && slotsOf(request).some(isKey);
 }

@@ -7,7 +7,7 @@ import { isKeyField, isKeyHeader } from "../key-place.ts";
 import { TEST_USER_ID } from "../project/own-token.ts";
 import type { Sample } from "../sample.ts";
 import { type Base, rebased } from "./base-path.ts";
-import { isId, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
+import { isId, linkAsText, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
 import { cookieSource } from "./offers.ts";
 import type { Recorded } from "./recorded.ts";
 import { isAboutAccount, isRequestId } from "./routes.ts";
@@ -36,6 +36,8 @@ export interface Way {
   readonly hasRecordedSecrets?: boolean;
   /** Ids that no response explains get those of the replay, by their names. */
   readonly guessesIds?: boolean;
+  /** Numbers from responses stand in the body as texts. */
+  readonly hasTextIds?: boolean;
   readonly isMultipart?: boolean;
   readonly base?: Base;
 }
@@ -70,13 +72,21 @@ export class Linking implements Linked {
     );
     const hasToken = /\$\{(?!env:)/.test(request.headers[carrier] ?? "");
     const cookie = hasToken && !way.hasCookies ? "" : this.#cookies();
-    const whole = { ...request, headers: { ...request.headers, ...(cookie !== "" && { cookie }) } };
+    const body = way.hasTextIds ? this.#withTextIds(request.body) : request.body;
+    const whole = { ...request, body, headers: { ...request.headers, ...(cookie !== "" && { cookie }) } };
     this.request = way.isMultipart ? multipart(whole) : whole;
   }
 
   #use(link: Link | undefined): string | undefined {
     if (link !== undefined && !this.links.includes(link)) this.links.push(link);
     return link && `\${${link.name}}`;
+  }
+
+  #withTextIds(body: string): string {
+    return body.replaceAll(/(?<=")\$\{(\w+)\}(?=")/g, (text, name: string) => {
+      const link = this.links.find((one) => one.name === name);
+      return this.#use(link && linkAsText(link)) ?? text;
+    });
   }
 
   #ofSlot(slot: Slot): string | undefined {

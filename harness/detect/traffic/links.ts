@@ -1,4 +1,6 @@
 /** Finds the earlier response that a value of a request comes from: by a script, by the value, or by its name. */
+import { fieldIn } from "../../core/field.ts";
+import { stepsOf } from "../../core/json.ts";
 import { isLasting } from "../openapi/setup-plan.ts";
 import { operationName, ranked } from "../sample.ts";
 import type { Offer } from "./offers.ts";
@@ -78,7 +80,7 @@ export function tokenLinks(steps: readonly Step[]): readonly Link[] {
 }
 
 /** One link for each place of a response, so that links can be compared. Its name is `${name}` in requests. */
-export function linkTo(step: Step, source: Source): Link {
+export function linkTo(step: Step, source: Source, wanted?: string): Link {
   const id = JSON.stringify([source.header, source.value]);
   const known = step.given.get(id);
   if (known !== undefined) return known;
@@ -87,9 +89,20 @@ export function linkTo(step: Step, source: Source): Link {
   const name = (
     words.every((word) => ID_WORD.test(word)) && !TOKEN.test(words.join("")) ? [...nounsOf(step, ""), ...words] : words
   ).join("_");
-  const link = { step, source, name: step.names.unique(name) };
+  const link = { step, source, name: step.names.unique(wanted ?? name) };
   step.given.set(id, link);
   return link;
+}
+
+/** A pattern gives a number as text, for a service that responds with `7` and wants `"7"`. Undefined: it is no number. */
+export function linkAsText({ step, source, name }: Link): Link | undefined {
+  const pointer = source.header === undefined ? (source.value ?? "") : "";
+  if (typeof fieldIn(step.reply.body, pointer) !== "number") return undefined;
+  const names = stepsOf(pointer).filter((one) => /^[a-z_]\w*$/i.test(one));
+  const pattern = { value: `${names.map((one) => `"${one}":`).join(".*?")} *(\\d+)` };
+  return valueIn(step.reply, pattern) === valueIn(step.reply, source)
+    ? linkTo(step, pattern, `${name}_text`)
+    : undefined;
 }
 
 function isLive({ step, offer }: Offered): boolean {

@@ -5,6 +5,7 @@ import { lossInWords } from "../../burst/send-once.ts";
 import { fieldIn } from "../../core/field.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
 import { requestOf } from "../../runner/sending/caller-request.ts";
@@ -68,7 +69,8 @@ export class Player {
 export function hasWorked(request: Sample, { status, headers, body }: Reply): boolean {
   const isSignUp = isAboutAccount(request) && !isLogin(request);
   if (status === 302 || status === 303) return isSignUp || !isLoginPage(headers["location"] ?? "");
-  return status >= 200 && status < 300 && valueAt(parseJson(body), "/errors/0/message") === undefined;
+  const meant = meantStatus({ status, body: { text: body } });
+  return meant >= 200 && meant < 300 && valueAt(parseJson(body), "/errors/0/message") === undefined;
 }
 
 export function refusesCaller(reply: Reply): boolean {

@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { givenCandidate, withoutKey } from "../given-request.ts";
 import { isKeyHeader, type KeyPlace } from "../key-place.ts";
 import { type Candidate, leavesIn, type Sample } from "../sample.ts";
+import { AMOUNT } from "./funds.ts";
 import { isId } from "./links.ts";
 import type { Player } from "./player.ts";
 import { isRepeatable, type Role } from "./roles.ts";
@@ -10,6 +11,9 @@ import { isRequestId, lineOf, nameOf } from "./routes.ts";
 import { slotName, withSlots } from "./slots.ts";
 import type { Step } from "./step.ts";
 import { marksOf, withTexts } from "./unique-values.ts";
+
+/** A service may have a minimum. */
+const SMALL_AMOUNTS = [1, 100, 1000];
 
 /** `recorded`: the request as it was recorded, which names the operation. `place`: what the user says. */
 export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace | null): Candidate {
@@ -38,12 +42,20 @@ export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace |
   };
 }
 
-/** An id that the client chooses, and that the service accepts once, may be the key. Other such values get the marker. */
-export async function withNewValues(candidate: Candidate, step: Step, role: Role, player: Player): Promise<Candidate> {
+/**
+ * An id that the client chooses, and that the service accepts once, may be the key. Other such values get the marker.
+ * `mayBeKey`: no other operation has a key, for which a file has one place.
+ */
+export async function withNewValues(
+  candidate: Candidate,
+  step: Step,
+  { role, mayBeKey }: { readonly role: Role; readonly mayBeKey: boolean },
+  player: Player,
+): Promise<Candidate> {
   const [sample] = candidate.samples;
   const [field, second] = leavesIn(sample.body).filter(({ value }) => role.unique.includes(String(value)));
   if (field === undefined) return candidate;
-  if (candidate.isKeyAssumed && second === undefined && isId(slotName(field.pointer))) {
+  if (mayBeKey && candidate.isKeyAssumed && second === undefined && isId(slotName(field.pointer))) {
     const key = { body: field.pointer };
     if (await isRepeatable(step, marksOf(role.unique, "${key}"), player)) return { ...candidate, key };
   }
@@ -54,10 +66,12 @@ export async function withNewValues(candidate: Candidate, step: Step, role: Role
 /** A lack of funds would refuse a duplicate, and so hide it. A run also sends hundreds of requests. */
 export function withSmallAmounts(candidate: Candidate): Candidate {
   const [sample] = candidate.samples;
-  const small = withSlots(sample, ({ kind, name, value }) =>
-    kind === "field" && /amount|quantity/i.test(name) && Number(value) > 1 ? "1" : undefined,
-  );
-  return small.body === sample.body ? candidate : { ...candidate, samples: [small, ...candidate.samples] };
+  const withAmount = (amount: number): Sample =>
+    withSlots(sample, ({ kind, name, value }) =>
+      kind === "field" && AMOUNT.test(name) && Number(value) > amount ? String(amount) : undefined,
+    );
+  const [first, ...others] = SMALL_AMOUNTS.map(withAmount).filter(({ body }) => body !== sample.body);
+  return first === undefined ? candidate : { ...candidate, samples: [first, ...others, ...candidate.samples] };
 }
 
 /** A request may have its key in a header and in a field. The field then gets the marker, which a retry repeats too. */

@@ -119,6 +119,7 @@ export class Replay implements Known {
       { hasCookies: true },
       ...tokens.map((token) => ({ token })),
       { guessesIds: true },
+      { hasTextIds: true },
       { isMultipart },
       // A registration that is refused for another reason must not get the recorded password.
       { hasRecordedSecrets: isLast || isLogin(request) },

@@ -19,6 +19,8 @@ export interface Role {
   /** What makes them new in a `setup` of an operation. */
   readonly marks: Texts;
   readonly isShared: boolean;
+  /** It opens or fills a shared wallet. This is its request with enough funds for a run. */
+  readonly funded?: Sample;
 }
 
 export type Roles = ReadonlyMap<Step, Role>;

@@ -29,15 +29,17 @@ export class ChainWriter {
       (step) => !seed?.steps.includes(step) && (step !== login || used.some((link) => link.step === step)),
     );
     const marks = marksIn(steps, this.#roles);
-    const requestOf = ({ request }: Linked): Sample => withTexts(this.#withoutCaller(request), marks);
+    const requestOf = (request: Sample): Sample => withTexts(this.#withoutCaller(request), marks);
     const setupOf = (isShared: boolean): Written | undefined => {
       const own = steps.filter((step) => this.#roles.get(step)?.isShared === isShared);
       const links = isShared ? this.#used : ranked(used, ({ name }) => Number(!operation.request.path.includes(name)));
-      const entries = own.map((step) => this.#entryOf(step, requestOf(step), links));
+      const entries = own.map((step) =>
+        this.#entryOf(step, requestOf(this.#roles.get(step)?.funded ?? step.request), links),
+      );
       return own.length === 0 ? undefined : Object.fromEntries(entries);
     };
     const [setup, ownSetup] = [setupOf(true), setupOf(false)];
-    return { ...requestOf(operation), ...(setup && { setup }), ...(ownSetup && { ownSetup }) };
+    return { ...requestOf(operation.request), ...(setup && { setup }), ...(ownSetup && { ownSetup }) };
   }
 
   #entryOf(step: Step, request: Sample, links: readonly Link[]): readonly [string, Written] {

@@ -39,6 +39,23 @@ app.post("/transfers", async (req) => {
     return [201, { id: await insert("entries", { wallet: to, amount, note }) }];
   });
 });
+const purses = new Map();
+const purseOf = (req) => purses.get(req.user) ?? 0;
+app.post("/top-ups", async (req) => {
+  if (req.body.amount > Number(process.env.TOP_UP_MAX ?? 1000000)) return [400, { error: "too much" }];
+  return [201, { balance: purses.set(req.user, purseOf(req) + req.body.amount).get(req.user) }];
+});
+app.post("/payouts", async (req) => {
+  if (req.body.wallet !== undefined && typeof req.body.wallet !== "string") return [400, { error: "wallet must be a string" }];
+  if (req.body.wallet !== undefined && !(await owns(req, req.body.wallet))) return [404, { error: "no such wallet" }];
+  if (purseOf(req) < req.body.amount) return [422, { error: "no funds" }];
+  return [201, { balance: purses.set(req.user, purseOf(req) - req.body.amount).get(req.user) }];
+});
+app.post("/withdrawals", routes.get("POST /payouts"));
+const banks = new Set();
+app.post("/accounts", async (req) => [banks.size < banks.add(req.body.id).size ? 201 : 409]);
+app.post("/fees", async (req) => [banks.has(req.body.account) ? 201 : 404]);
+app.post("/billing/run", async () => [200]);
 app.post("/exports", async (req) => [307, {}, { location: req.body.to }]);
 const server = require("node:http").createServer(async (request, response) => {
   const text = await require("node:stream/consumers").text(request);
