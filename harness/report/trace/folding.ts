@@ -2,13 +2,24 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { Case } from "./case.ts";
-import { type Deed, type Entry, isChange, isFunction, isLock, isStatement, isWrite, type Subject } from "./timeline.ts";
+import {
+  type Deed,
+  type Entry,
+  isChange,
+  isFunction,
+  isLock,
+  isSameActor,
+  isStatement,
+  isWrite,
+  type Subject,
+} from "./timeline.ts";
 import { isEffect } from "./write-marks.ts";
 
 /** With the recipe and the repair, about one screen of a terminal. */
 const ROWS_MAX = 26;
 
 export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subject>, found: Case): ReadonlySet<Entry> {
+  if (entries.length <= ROWS_MAX) return new Set();
   const isVital = ({ step }: Deed): boolean =>
     subjects.has(step) || step.type !== "statement" || step.hasFailed === true;
   const remarked = found.deeds.filter(({ step }) => subjects.has(step));
@@ -42,8 +53,22 @@ export function foldedIn(entries: readonly Entry[], subjects: ReadonlySet<Subjec
     isFresh,
     (deed) => subjects.has(deed.step) || (isFresh(deed) && !polls.has(deed)),
   ];
-  const foldings = rules.map((isKept) => foldedBy(entries, isKept));
+  const loops = loopsIn(entries);
+  const isNew = (deed: Deed): boolean => subjects.has(deed.step) || !loops.has(deed);
+  const foldings = rules.map((isKept) => foldedBy(entries, (deed) => isKept(deed) && isNew(deed)));
   return foldings.find((folded) => entries.length - folded.size <= ROWS_MAX) ?? foldings.at(-1) ?? new Set();
+}
+
+/** A loop over many items. These are the writes of a request that differ from the row before them only in their values. */
+function loopsIn(entries: readonly Entry[]): ReadonlySet<Deed> {
+  const deeds = entries.map((entry) => (entry.type === "deed" && isStatement(entry.deed) ? entry.deed : undefined));
+  return new Set(
+    deeds.flatMap((deed, index) => {
+      const before = deeds[index - 1];
+      if (!deed || !before || deed.makers.length === 0 || !isChange(deed) || !isSameActor(before, deed)) return [];
+      return before.step.text === deed.step.text && before.step.result === deed.step.result ? deed : [];
+    }),
+  );
 }
 
 /** A worker may first finish other jobs. These are the statements that their process sends again before `until`. */

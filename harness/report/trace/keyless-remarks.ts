@@ -66,7 +66,9 @@ function repeatedSteps(found: Case): readonly Remark[] {
     const first = earlier.find((one) => hasSameValues(one, second)) ?? (hasItems ? undefined : earlier[0]);
     return first === undefined ? [] : { first, second };
   });
-  return pairs.slice(0, MARKS_MAX).flatMap(({ first, second }) => {
+  // A run also handles the items that earlier trials have left.
+  const own = pairs.filter(({ second }) => found.victims.some(({ attempt }) => second.step.names.includes(attempt.id)));
+  return (hasItems && own.length > 0 ? own : pairs).slice(0, MARKS_MAX).flatMap(({ first, second }) => {
     if (isCall(first) && isCall(second)) return repeatedCall(first.step, second.step);
     const same = hasItems ? "has the same values" : "did the same";
     return mark(

@@ -477,3 +477,19 @@ test("of two successes that differ, the one that arrives later is marked", () =>
     .attempt({ replica: 1 }, 1, 20, answer(201, { id: "1" }));
   expect(linesOf(sketch.books([effect("op")]))).toMatch(/✗ 4 A1 ← 201/);
 });
+
+test("a loop of equal writes is folded", () => {
+  const loop = (from: number) => Array.from({ length: 30 }, (_, index) => sql(from + index / 4, INSERT, "INSERT 0 1"));
+  const lines = linesOf(withSteps(twice(0, 30), [...loop(2), ...loop(32)]), loop(2));
+  expect(lines).toContain("… 29 more statements");
+  expect(lines).toContain("✗ 34 A2");
+});
+
+test.each([
+  ["within the requests", [], true],
+  ["after the requests", [sql(90, LOOK, "SELECT 0")], false],
+])("a trace that was cut %s mentions that only if rows may be missing", (_, later, isSaid) => {
+  const steps = [sql(4, INSERT, "INSERT 0 1"), sql(34, INSERT, "INSERT 0 1"), ...later];
+  const sketch = twice(0, 30).attempt({ operation: "other", reference: "other", key: "other" }, 80, 100);
+  expect(linesOf(withSteps(sketch, steps, true)).includes("more steps than a trace keeps")).toBe(isSaid);
+});

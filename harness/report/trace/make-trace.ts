@@ -51,7 +51,7 @@ export function traceOf(history: History, violation: ReportedViolation, experime
   return {
     labels: labelsOf(found, shown),
     rows: rowsOf(found, shown, entries, remarks, foldedIn(entries, subjects, found)),
-    omissions: [...omissionsOf(found, shown), ...untied(found, remarks, entries)],
+    omissions: [...omissionsOf(found, shown), ...cutOff(found, remarks, entries), ...untied(found, remarks, entries)],
     ...(history.run.outlivesRun && {
       curl: [...new Set(shown.map(({ attempt }) => curlOf(shownAttempt(attempt, history), history.run)))],
     }),
@@ -176,8 +176,14 @@ function omissionsOf({ history: { trace }, requests, deeds }: Case, shown: reado
     ...(deeds.some(({ step }) => step.at === Infinity)
       ? ["The calls to the processor are in their own order. Their times were not recorded."]
       : []),
-    ...(trace?.isCut ? ["The service made more steps than a trace keeps."] : []),
   ];
+}
+
+/** A trace keeps its first steps. If they go on after the last row, only a step that seems lost can be in the rest. */
+function cutOff({ history: { trace }, violation }: Case, remarks: readonly Remark[], entries: readonly Entry[]) {
+  const goesOn = (trace?.steps.at(-1)?.at ?? 0) > (entries.at(-1)?.at ?? Infinity);
+  const isWhole = goesOn && violation.harm !== "lost" && remarks.some(({ isMark }) => isMark);
+  return trace?.isCut && !isWhole ? ["The service made more steps than a trace keeps."] : [];
 }
 
 function untied({ history: { trace }, violation }: Case, remarks: readonly Remark[], entries: readonly Entry[]) {
