@@ -1,11 +1,12 @@
 /** The recipes with which the search for a failure begins. */
+import { isSuccess } from "../../judge/evidence/responses.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type BrokenInvariant, requestsIn } from "../../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import { isWorkFault } from "../../model/run/work.ts";
 import { copies } from "../../plan/attempts.ts";
 import { isDivisible, sliceOf } from "../../plan/recipe-slice.ts";
-import { overlap } from "../../report/advice/attempts.ts";
+import { isBefore, overlap } from "../../report/advice/attempts.ts";
 import { faultsAround } from "../../report/advice/faults.ts";
 import { keysAlike } from "../../report/keys-alike.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
@@ -64,7 +65,7 @@ export function firstRecipes(
       ? slicesOf(history, plan, related, { replicas, observes: OBSERVING.includes(failure.invariant) })
       : interleavingOf(plan, order);
   const own = (order && requestsIn(slices[0] ?? [])[0]?.operation) ?? plannedName(last.attempt.operation);
-  const hasRace = related.some((one) => related.some((other) => overlap(one, other)));
+  const hasRace = hasOpenRace(history, related);
   const { harm, rule } = failure.violation;
   const isOfEffects = harm === "twice" || harm === "lost" || rule !== undefined;
   const pauseMs = harm === "twice" ? Math.max(PAUSE_MS[isLate ? "late" : "usual"], spanMs(related)) : 0;
@@ -77,6 +78,14 @@ export function firstRecipes(
     context: isOfEffects ? [] : contextOf(related),
     ...plainRecipes(last, own, { replicas, hasRace, pauseMs }),
   };
+}
+
+/** Retries that overlap only after a success did not race for a new key. Such a race would find another defect. */
+function hasOpenRace(history: History, attempts: readonly Recorded[]): boolean {
+  const successes = attempts.filter((one) => isSuccess(history, one));
+  const isOpen = (one: Recorded): boolean =>
+    !successes.some((success) => success.attempt.operation === one.attempt.operation && isBefore(success, one));
+  return attempts.some((one) => isOpen(one) && attempts.some((other) => overlap(one, other)));
 }
 
 /** Operations with different keys meet in one replica, where they may share a connection or a variable. */

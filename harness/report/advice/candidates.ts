@@ -6,6 +6,8 @@ import { hasSameSymptom } from "./minimised.ts";
 
 /** More would leave no time to minimise one. */
 const CANDIDATES_MAX = 3;
+/** It only sends a request again, so it is the clearest one to run again. */
+const PLAINEST_SCENARIO = "retry-after-answer";
 
 /** The lead of the first cause that has had no experiment, and violations with its symptom from other scenarios. */
 export function candidatesOf(causes: readonly Cause[]): readonly Finding[] {
@@ -13,14 +15,22 @@ export function candidatesOf(causes: readonly Cause[]): readonly Finding[] {
   // Another experiment on this symptom would fail as that one did.
   const vain = all.filter((one) => one.notMinimised && !all.some((two) => two.experiment && hasSameSymptom(one, two)));
   const open = causes.filter(({ lead }) => isOpen(lead) && !vain.some((one) => hasSameSymptom(one, lead)));
-  const lead = open[0]?.lead;
-  if (lead === undefined) return [];
+  if (open[0] === undefined) return [];
+  const lead = plainestOf(open[0]);
   const alike = open
     .flatMap(({ members }) => members)
     .filter((one) => isOpen(one) && one.scenario !== lead.scenario && hasSameSymptom(one, lead));
   const others = [...grouped(alike.toSorted(byPlan), planOf).values()].map(([first]) => first);
   const isLeadFirst = !lead.mayBeChance || others.every(({ mayBeChance }) => mayBeChance);
   return (isLeadFirst ? [lead, ...others] : [lead, ...others].sort(byPlan)).slice(0, CANDIDATES_MAX);
+}
+
+/** A report shows the recipe, so it does not matter that the lead has fewer requests. */
+function plainestOf({ lead, members }: Cause): Finding {
+  const isAlike = (one: Finding): boolean =>
+    isOpen(one) && hasSameSymptom(one, lead) && one.repair === lead.repair && one.trigger === lead.trigger;
+  if (lead.repair === null || lead.scenario === PLAINEST_SCENARIO) return lead;
+  return members.find((one) => one.scenario === PLAINEST_SCENARIO && isAlike(one)) ?? lead;
 }
 
 function isOpen({ isMust, experiment, notMinimised }: Finding): boolean {

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { Ingredient } from "../../model/run/recipe.ts";
+import { candidatesOf } from "./candidates.ts";
 import type { Finding } from "./finding.ts";
 import { causesOf } from "./grouping.ts";
 
@@ -43,4 +44,14 @@ test("a retry that is refused leads its cause, and not the retry after it", () =
   const broken = (invariant: string): Finding => ({ ...lost("retry", ["retry"], { harm: undefined }), invariant });
   const causes = causesOf(["original-survives-rejection", "once-completed-always-completed"].map(broken));
   expect(causes.map(({ lead }) => lead.invariant)).toEqual(["once-completed-always-completed"]);
+});
+
+test.each([
+  ["the same repair", "mine", "retry-after-answer"],
+  ["another repair", "other", "keys-with-suffixes"],
+] as const)("if a plain retry fails with %s (%s), the experiment begins with %s", (_, repair, scenario) => {
+  const repairs = { mine: {}, other: {} };
+  const lead = { ...lost("keys-with-suffixes", ["retry"]), repair: repairs.mine } as Finding;
+  const plain = { ...lost("retry-after-answer", ["retry"]), repair: repairs[repair] } as Finding;
+  expect(candidatesOf([{ lead, members: [lead, plain] }])[0]?.scenario).toBe(scenario);
 });
