@@ -9,8 +9,11 @@ import { historyOf } from "../../recording/history-builder.ts";
 import { nextToMinimise } from "../causes.ts";
 import { reportOf } from "../make-report.ts";
 import { toldCauses } from "../reporters/told-causes.ts";
+import { controlsOf } from "./controls.ts";
 import { diagnoser } from "./diagnosis.ts";
 import { causesOf } from "./grouping.ts";
+import { incidentReader } from "./incident.ts";
+import { blindGuardOf, keptAfterError } from "./key-steps.ts";
 
 const LOOK = "select response from keys where key = $1";
 const LOCK = "select pg_advisory_xact_lock($1)";
@@ -70,6 +73,15 @@ test.each<[string, readonly Step[], string]>([
       [3, 1, CLAIM, 0],
     ],
     `could not write the key with \`${CLAIM}\``,
+  ],
+  [
+    "reads the claim of another request and goes on",
+    [
+      [2, 0, LOOK, 0],
+      [3, 0, CLAIM, 1],
+      [4, 1, LOOK, 1],
+    ],
+    `found the key with \`${LOOK}\``,
   ],
   [
     "has no unique key",
@@ -198,4 +210,72 @@ test.each([
     .books(TWICE.slice(0, 1));
   const advice = adviceFor(sketch, [[10, 1, text, "error 23505: duplicate key value"]]);
   expect(advice?.text.includes("Catch that error") ?? false).toBe(mustCatch);
+});
+
+test.each([
+  ["no statement has its id", [], true],
+  ["a statement looks for its id", [[31, 0, LOOK, 0]], false],
+] as const)("a message that takes effect again while %s (%j) must store that id: %s", (_, steps, mustStore) => {
+  const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).attempt({}, 30, 50, created(2)).books(TWICE);
+  const events = eventsOf(sketch, [[10, 0, ORDER, 1], ...steps, [40, 0, ORDER, 1]]);
+  for (const event of events) {
+    if (event.type !== "run") continue;
+    Object.assign(event.run, { isReceiver: true });
+    Object.assign(event.run.endpoints["create"] ?? {}, { writes: [] });
+  }
+  const advice = toldCauses(reportOf(judge(historyOf(events), invariants)))[0]?.lead.advice;
+  expect([advice?.id, advice?.text.includes("the id of the message")]).toEqual(["recognise-retries", mustStore]);
+});
+
+test.each([
+  [201, true],
+  [409, false],
+])("if a retry is refused after a success and the next one gets %i, the response was stored late: %s", (status, is) => {
+  const refused = answer(409, { error: "the seat is taken" });
+  const sketch = new HistorySketch()
+    .attempt({}, 0, 20, created(1))
+    .attempt({}, 21, 40, refused)
+    .attempt({}, 50, 70, status === 201 ? created(1) : refused)
+    .books(TWICE.slice(0, 1));
+  expect(adviceFor(sketch, [])?.text.includes("before you send it") ?? false).toBe(is);
+});
+
+/** The first request runs until 20 ms on replica 0, and the second one from 30 ms on replica 1. */
+function incidentWith(steps: readonly Step[], change: (step: TracedStatement) => object) {
+  const events = eventsOf(failed().books(TWICE), steps);
+  for (const event of events)
+    if (event.type === "trace")
+      for (const step of event.trace.steps) if (step.type === "statement") Object.assign(step, change(step));
+  const judgement = judge(historyOf(events), invariants);
+  const [found] = nextToMinimise(judgement);
+  const [history] = judgement.history.scenarios;
+  const read = history && incidentReader(history, controlsOf(judgement));
+  const incident = found && read?.(found.invariant, found.violation, null);
+  if (!incident) throw new Error("the sketch has no failure");
+  return incident;
+}
+
+test.each<[string, readonly Step[], string | undefined]>([
+  ["extends its claim", [[5, 0, TAKE, 1]], TAKE],
+  ["frees its key", [[5, 0, FREE, 1]], undefined],
+  ["does nothing", [], undefined],
+])("a request that %s after its error is blamed only for a write that keeps the key", (_, after, write) => {
+  const steps: readonly Step[] = [[2, 0, CLAIM, 1], [3, 0, ORDER, "error 53100"], ...after];
+  const incident = incidentWith(steps, ({ text }) => (text === ORDER ? { hasFailed: true } : {}));
+  expect(keptAfterError(incident, incident.first)).toBe(write);
+});
+
+test.each([
+  ["select id from carts where not exists (select ? from orders)", 7, 7, true],
+  ["select id from carts where not exists (select ? from orders)", 7, 1, false],
+  ["select id from orders where cart = $1", 0, 0, true],
+  ["select max(number) from orders", 1, 1, false],
+])("`%s`, with %i and then %i rows, misses the insert in between: %s", (guard, before, after, isBlind) => {
+  const steps: readonly Step[] = [
+    [2, 0, guard, before],
+    [3, 0, ORDER, 1],
+    [31, 1, guard, after],
+  ];
+  const incident = incidentWith(steps, ({ text }) => (text === guard ? { reads: ["orders"] } : {}));
+  expect(blindGuardOf(incident, incident.first, incident.last) !== undefined).toBe(isBlind);
 });

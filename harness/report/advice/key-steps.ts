@@ -11,6 +11,7 @@ import { tableOf, writesOf } from "./statements.ts";
 
 /** The codes of PostgreSQL and of MySQL. */
 const UNIQUE_VIOLATION = /^error (23505|1062)\b/;
+const ANTI_JOIN = /\bnot (exists|in) ?\(\s*select\b/;
 
 type Statement = Deed<TracedStatement>;
 
@@ -18,9 +19,10 @@ export interface Passage {
   /**
    * `removed`: a request deleted a record that was complete, or that another one held. `read-before-lock`: it did not
    * look again under its lock. `ignored`: its write of the key changed nothing, and it went on. `taken-over`: it got a
-   * key that another request had claimed. `not-unique`: both requests inserted the key.
+   * key that another request had claimed. `not-unique`: both requests inserted the key. `found`: it read the claim of
+   * the other request, and went on.
    */
-  readonly how: "removed" | "read-before-lock" | "ignored" | "taken-over" | "not-unique";
+  readonly how: "removed" | "read-before-lock" | "ignored" | "taken-over" | "not-unique" | "found";
   readonly text: string;
   /** Undefined: the trace cannot tell which of several requests it was. */
   readonly by: Recorded | undefined;
@@ -36,7 +38,42 @@ export function passageOf(incident: Incident): Passage | null {
   if (removal !== undefined) return passage("removed", removal);
   if (first === undefined || second?.makers.length !== 1) return null;
   const stepsOf = ({ makers: [maker] }: Statement) => own.filter(({ makers }) => makers.every((one) => one === maker));
-  return [second, first].flatMap((one) => pastKey(stepsOf(one), one) ?? []).at(0) ?? bothHold(own, first, second);
+  return (
+    [second, first].flatMap((one) => pastKey(stepsOf(one), one) ?? []).at(0) ??
+    pastClaim(stepsOf(first), stepsOf(second), second) ??
+    bothHold(own, first, second)
+  );
+}
+
+/** The requests changed something, and none of their statements has the key. */
+export function tracesNoKey(incident: Incident): boolean {
+  const steps = statementsBy(incident, incident.attempts);
+  return steps.some(isLasting) && !steps.some(({ step }) => step.hasKey);
+}
+
+/** The last write of the key, if `failed` made it after its error. */
+export function keptAfterError(incident: Incident, failed: Recorded): string | undefined {
+  const steps = statementsBy(incident, [failed]);
+  const error = steps.findIndex(({ step }) => step.hasFailed || step.kind === "rollback");
+  const last = steps.slice(error + 1).findLast((one) => one.step.hasKey && isLasting(one));
+  return error < 0 || last === undefined || isRemoval(last) ? undefined : last.step.text;
+}
+
+/** A read that looks for a missing row, and has the same result in `again` although `first` has inserted there. */
+export function blindGuardOf(incident: Incident, first: Recorded, again: Recorded) {
+  const [before, after] = [statementsBy(incident, [first]), statementsBy(incident, [again])];
+  const inserts = before.filter((one) => isLasting(one) && one.step.text.startsWith("insert"));
+  for (const { step } of before) {
+    const rows = rowsOf(step);
+    if (step.kind !== "read" || rows === null || (rows > 0 && !ANTI_JOIN.test(step.text))) continue;
+    const insert = inserts.find(
+      (one) => one.step.at > step.at && one.step.writes.some((to) => step.reads.includes(to)),
+    );
+    const isSame = ({ step: other }: Statement): boolean =>
+      other.text === step.text && other.digest === step.digest && other.result === step.result;
+    if (insert !== undefined && after.some(isSame)) return { read: step.text, rows, insert: insert.step.text };
+  }
+  return undefined;
 }
 
 /** The write with which `failed` stored its result, if `retry` then found the key and met no error. */
@@ -128,6 +165,19 @@ function pastKey(steps: readonly Statement[], effect: Statement): Passage | null
   const [claim] = writes;
   const hasClaimed = writes.some((one) => (one === claim || before.includes(one)) && isChange(one));
   return claim && !hasClaimed && (rowsOf(claim.step) === 0 || claim.step.hasFailed) ? passage("ignored", claim) : null;
+}
+
+/** The loser finds the record that the winner has missed and then written, and does not take it over. */
+function pastClaim(winner: readonly Statement[], loser: readonly Statement[], effect: Statement): Passage | null {
+  const before = loser.slice(0, loser.indexOf(effect)).filter(({ step }) => step.hasKey);
+  const read = before.findLast(
+    ({ step }) =>
+      step.kind === "read" &&
+      !step.hasFailed &&
+      rowsOf(step) !== 0 &&
+      winner.some((one) => one.step.text === step.text && rowsOf(one.step) === 0),
+  );
+  return read === undefined || before.some(isChange) ? null : passage("found", read);
 }
 
 /** Each of the two requests changed the record of the key. */

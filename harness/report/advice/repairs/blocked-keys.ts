@@ -12,7 +12,7 @@ import { apart, isBefore, isInvalid, isSameRequest, isSameResponse, statusOf } f
 import { effectsFact } from "../executions.ts";
 import { faultWords, isDuring } from "../faults.ts";
 import type { Incident } from "../incident.ts";
-import { storedForRetry } from "../key-steps.ts";
+import { keptAfterError, storedForRetry } from "../key-steps.ts";
 import type { Repair } from "../repair.ts";
 import { quoted } from "../statements.ts";
 import { keepThePromise } from "./promises.ts";
@@ -60,7 +60,14 @@ export const shortenClaims: Repair = {
     const { first, last, history, violation } = incident;
     const key = history.blockedKeys?.get(last.attempt.operation);
     if (key === undefined || violation.kind !== "claim-outlasts-client") return null;
-    return { facts: [waitFact(incident), `After ${name(first)}, ${claimText(key)}.`], attempts: [first, last] };
+    const found = { facts: [waitFact(incident), `After ${name(first)}, ${claimText(key)}.`], attempts: [first, last] };
+    const write = isServerError(first) ? keptAfterError(incident, first) : undefined;
+    if (write === undefined) return found;
+    return {
+      ...found,
+      facts: [`${name(first)} wrote its key with ${quoted(write)} after its error.`, ...found.facts],
+      text: `The failed request itself keeps its key, with ${quoted(write)}. Release the key there if the work was rolled back. Keep a key for long only together with a response to replay.`,
+    };
   },
 };
 

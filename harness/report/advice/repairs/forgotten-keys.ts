@@ -9,6 +9,7 @@ import { effectsFact, executions, type Pair, repeatedAfterSuccess } from "../exe
 import { isFineWithout } from "../experiment.ts";
 import { destroysState, faultWords, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
+import { tracesNoKey } from "../key-steps.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { writesNoKey } from "../statements.ts";
 import { talliesOf } from "../tallies.ts";
@@ -158,6 +159,8 @@ export const shareKeys: Repair = {
 
 const WITHOUT_KEY =
   "No write of the service holds the key. If your clients send one, store it with the effect under a unique constraint, and replay the first response. If they send none, put that constraint on what identifies the action.";
+const WITHOUT_MESSAGE_ID =
+  "No write of the service holds the id of the message. Insert that id, or the id of its object, under a unique constraint in the transaction of the effect. If it is already there, skip the work and acknowledge the message.";
 
 export const recogniseRetries: Repair = {
   id: "recognise-retries",
@@ -179,9 +182,13 @@ export const recogniseRetries: Repair = {
     if (retry === undefined || (!isAlways && controls.harmlessRetry(first.attempt.endpoint, false))) return null;
     const fact = `Each of the ${successes.length} successful requests made an effect.`;
     const found = { facts: [...repeatFacts(incident, [first, retry]), fact], attempts: [first, retry] };
-    return writesNoKey(incident) ? { ...found, text: WITHOUT_KEY } : found;
+    return writesNoKey(incident) || tracesNoKey(incident) ? { ...found, text: keylessText(incident) } : found;
   },
 };
+
+function keylessText({ history }: Incident): string {
+  return history.run.isReceiver ? WITHOUT_MESSAGE_ID : WITHOUT_KEY;
+}
 
 function oncePerReplica(incident: Incident): Evidence | null {
   const { successes, effects, controls, first } = incident;
@@ -243,7 +250,7 @@ function addedWithoutKey(incident: Incident): Evidence | null {
   const main = talliesOf(history, first).find(({ isMain }) => isMain);
   if (isSameResponse(first, retry) && (main?.most ?? 1) < 2) return null;
   const facts = [`${violation.message}.`, NO_KEY];
-  return { facts, attempts: [first, retry] };
+  return { facts, attempts: [first, retry], text: keylessText(incident) };
 }
 
 function plainRepeat(incident: Incident): Pair | null {

@@ -11,7 +11,7 @@ import type { Incident } from "../incident.ts";
 import { isOfJob } from "../ingredients.ts";
 import { passageOf, storedTooEarly } from "../key-steps.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { lockOf, quoted } from "../statements.ts";
+import { lockOf, quoted, repeatedWriteOf } from "../statements.ts";
 import { keyCommitOf } from "../transactions.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { failedAndRefused, refusedForProvider } from "./refusals.ts";
@@ -149,6 +149,17 @@ function repeatedAlone(incident: Incident): Evidence | null {
       isPart ? `${incident.violation.message}.` : effectsFact(incident),
     ],
     attempts: able,
+    ...(isPart && perTryText(incident)),
+  };
+}
+
+/** Only a call failed, so no commit was in doubt. */
+function perTryText(incident: Incident): Pick<Evidence, "text"> | null {
+  const { faults } = incident;
+  const write = repeatedWriteOf(incident);
+  if (write === undefined || faults.length === 0 || faults.some(({ fault }) => fault !== "processor")) return null;
+  return {
+    text: `When a call fails, the service tries the work again and repeats ${quoted(write)}. Make this write only with the final change of state, when the work is done or given up, and not for each try.`,
   };
 }
 

@@ -1,9 +1,12 @@
 /** The repairs for actions without a key. The trials of the group are their experiment. */
+import { counted } from "../../../core/counted.ts";
 import type { RelatedEntry } from "../../../judge/ledger/related-entries.ts";
 import { hasSucceeded, symptomOf } from "../../keyless-symptom.ts";
 import { overlap } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
+import { blindGuardOf } from "../key-steps.ts";
 import type { Evidence, Repair } from "../repair.ts";
+import { quoted } from "../statements.ts";
 import { evidenceOf, isInOneDatabase, isSequence, trialsOf, wrongMeasures } from "./related.ts";
 
 export const guardTheWrite: Repair = {
@@ -144,7 +147,16 @@ export const skipWhatIsDone: Repair = {
     const { entry, group } = trialsOf(incident);
     const sequence = group.find((one) => isSequence(one) && one.harms[0] === "twice");
     if (sequence === undefined || entry?.harms[0] !== "twice") return null;
-    return evidenceOf(incident, `It needs no overlap and no fault: "${sequence.trial.words}" shows it.`);
+    const found = evidenceOf(incident, `It needs no overlap and no fault: "${sequence.trial.words}" shows it.`);
+    const [first, again] = sequence.use.attempts;
+    const guard = first && again && blindGuardOf(incident, first, again);
+    if (guard === undefined) return found;
+    const fact = `${quoted(guard.read)} found ${counted(guard.rows, "row")} both times, although ${quoted(guard.insert)} was committed in between.`;
+    return {
+      ...found,
+      facts: [fact, ...found.facts],
+      text: "The check for finished work runs again, but does not see the rows that the first try inserted. Compare its condition with the values of that insert: a null matches nothing. Also make the effect unique by its object.",
+    };
   },
 };
 

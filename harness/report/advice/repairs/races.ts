@@ -156,6 +156,11 @@ function gapOf(incident: Incident): { readonly fact?: string; readonly text?: st
         fact: `${who} could not write the key with ${statement}, and committed its effect anyway.`,
         text: "The store already tells the request that it lost. Write the key before the effect or in its transaction. If that changes no row, roll back and replay.",
       };
+    case "found":
+      return {
+        fact: `${who} found the key with ${statement}, and did the work anyway.`,
+        text: "The store already shows that another request holds the key. If a key is claimed and has no response yet, respond 409 or wait for that response. Do the work only after this request has claimed the key.",
+      };
     case "not-unique":
       return {
         fact: `Both requests inserted the key with ${statement}.`,

@@ -1,7 +1,7 @@
 /** Repairs for a retry that gets a wrong response, although the operation took effect once. */
 import { isConflict, isMismatch, isRejected, name } from "../../../judge/evidence/responses.ts";
 import { excerpt } from "../../../model/target/operation.ts";
-import { bodyOf, isBefore, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
+import { bodyOf, isBefore, isSameRequest, isSameResponse, overlap, statusOf } from "../attempts.ts";
 import { effectsFact, type Pair } from "../executions.ts";
 import type { Incident } from "../incident.ts";
 import { keyChangeBy } from "../key-steps.ts";
@@ -14,10 +14,11 @@ export const replayFirstResponse: Repair = {
   code: "status, headers, body",
   text: "Store the status, the promised headers, and the whole body as the first request got them. Never overwrite them, and replay those. Store a body before compression, or together with its Content-Encoding.",
   statement: "last-write",
-  requires: "one effect, no fault, and a retry of a success that gets another success or a refusal of its key",
+  requires:
+    "no fault, and a retry of a success gets another success for one effect, a refusal of its key, or a refusal before later retries are replayed",
   evidence(incident) {
     const pair = replayed(incident);
-    if (pair === null) return refusedAsRepeat(incident);
+    if (pair === null) return refusedAsRepeat(incident) ?? refusedAtFirst(incident);
     const [whole, part] = [bodyOf(pair[0]), bodyOf(pair[1])];
     const isCut = part !== "" && part !== whole && whole.startsWith(part);
     const fact = isCut
@@ -103,6 +104,23 @@ function refusedAsRepeat(incident: Incident): Evidence | null {
   if (!isRejected(history, last) || !KEY_RULE.test(bodyOf(last))) return null;
   const fact = `${name(first)} had succeeded, and its retry ${name(last)} was refused: ${excerpt(bodyOf(last))}`;
   return { facts: [fact, effectsFact(incident)], attempts: [first, last] };
+}
+
+/** The first response can be replayed only some time after it was sent. */
+function refusedAtFirst({ history, attempts, first, last, successes, faults }: Incident): Evidence | null {
+  if (faults.length + history.faults.length > 0 || !successes.includes(first) || !isBefore(first, last)) return null;
+  if (!isRejected(history, last) && !isConflict(history.contract, last)) return null;
+  if (statusOf(last) === 429 || attempts.some((one) => !isSameRequest(first, one) || overlap(one, last))) return null;
+  const replay = successes.find((one) => one !== first && isSameResponse(first, one));
+  if (replay === undefined || !isBefore(last, replay)) return null;
+  return {
+    facts: [
+      `${name(first)} had succeeded, and its retry ${name(last)} was refused: ${excerpt(bodyOf(last))}`,
+      `A later retry, ${name(replay)}, got the first response.`,
+    ],
+    attempts: [first, last, replay],
+    text: "A retry that comes right after the response does not find it yet. Store the response with its key, and wait for that write, before you send it. Read it from the store that took the write.",
+  };
 }
 
 /** Two successes of one request that took effect once. */
