@@ -35,6 +35,9 @@ interface Setting {
   readonly isSqlUnlikely: boolean;
 }
 
+export const NOT_SEEN =
+  "init sent no request and ran no seed, because the service was not seen to use a database of the run";
+
 /** Between the looks. A service may respond before its pool has connected. */
 const WAITS_MS = [0, 250, 500, 1_000];
 const FROM_A_VARIABLE =
@@ -68,7 +71,7 @@ export function databaseCheck(given: Given, { options, dialog, directory, isSqlU
     hasPassed ||= isRunning && mayBeLate && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
     if (hasPassed) return;
     const found = isRunning
-      ? "init sent no request and ran no seed, because the service was not seen to use a database of the run"
+      ? NOT_SEEN
       : "init did not run start.prepare, because the migration was not seen to use a database of the run";
     const [file] = await sqliteFilesIn(directory, performance.timeOrigin);
     const seen = file === undefined ? found : `${found}. It wrote to ./${file}`;

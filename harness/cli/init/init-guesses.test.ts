@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { projectAt, startOf } from "../../detect/project/project.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
+import { NOT_SEEN } from "./init-database-check.ts";
 import { retractions } from "./init-guesses.ts";
 import type { InitOptions } from "./init-options.ts";
 import { placeOf } from "./init-place.ts";
@@ -109,4 +110,13 @@ test("the files of SQL replace a migration of Prisma whose engine cannot be down
   const [start] = await tries(text, { ...built({}), ...prisma });
   expect(start?.["install"]).toMatch(/^export PRISMA_SCHEMA_ENGINE_BINARY=.*npx prisma generate/);
   expect(start?.["migrate"]).toMatch(/1_init\/migration.sql \S+2_keys\/migration.sql \| psql/);
+});
+
+test("a service that connects late gets the files of SQL only if it reads the address of the database", async () => {
+  const [text, files] = [`${NOT_SEEN}\n  Let it take`, built({ migrate: undefined })];
+  const reading = (code: string) => ({ ...files, "src/server.js": "", "src/server.ts": code });
+  expect(await tries(text, reading("process.env.DATABASE_URL"))).toMatchObject([
+    { migrate: expect.stringContaining("db/schema.sql") },
+  ]);
+  expect(await tries(text, reading(""))).toEqual([]);
 });

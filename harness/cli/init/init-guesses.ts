@@ -7,6 +7,7 @@ import { isShownAddress, type Variable } from "../../detect/project/variables.ts
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { NOT_SEEN } from "./init-database-check.ts";
 import type { Service } from "./init-project.ts";
 import { blockNotes } from "./init-sandbox.ts";
 
@@ -31,7 +32,9 @@ const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma gene
 export function retractions(text: string, given: Given, service: Service): readonly Retraction[] {
   const finders = text.startsWith("start.install")
     ? [withoutEngine, withTypeErrors, withoutBuild]
-    : [withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
+    : text.startsWith(NOT_SEEN)
+      ? [withSqlFiles]
+      : [withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
   return finders.flatMap((find) => find(text, given, service));
 }
 
@@ -105,15 +108,19 @@ function withoutBuild(_: string, given: Given, service: Service): readonly Retra
 }
 
 /** The tool of a migration may be missing, and a compose file may be all that runs the project's files of SQL. */
-function withSqlFiles(text: string, given: Given, { steps, project, title }: Service): readonly Retraction[] {
+function withSqlFiles(text: string, given: Given, service: Service): readonly Retraction[] {
+  const { steps, project, title } = service;
   const start = mapIn(given.place, ["start"]);
   const kind = sqlKindOf(project.stack?.libraries ?? "");
   const hasFailed = text.startsWith("start.migrate") && isProposed(given, ["migrate"], steps["migrate"]);
-  const isMissing = title !== undefined && start["migrate"] === undefined && NO_TABLE.test(text);
+  // A service that connects only at its first request has created no tables at its start.
+  const isLate =
+    text.startsWith(`${NOT_SEEN}\n`) && service.variables.some(({ value }) => value.includes(`\${${kind}`));
+  const isMissing = title !== undefined && start["migrate"] === undefined && (isLate || NO_TABLE.test(text));
   const migrate = hasFailed || isMissing ? sqlFilesCommand(project.files, kind) : undefined;
   const isUsed = JSON.stringify(start["env"] ?? {}).includes(`\${${kind}`);
   if (migrate === undefined || migrate === start["migrate"] || !isUsed || blockNotes(given).length > 0) return [];
-  const note = `${hasFailed ? `\`${start["migrate"]}\` failed` : "the service failed without a migration"}, so start.migrate runs the files of SQL`;
+  const note = `${hasFailed ? `\`${start["migrate"]}\` failed` : isLate ? "the service created no tables" : "the service failed without a migration"}, so start.migrate runs the files of SQL`;
   return [
     { subject: "migrate", title: "the project's files of SQL", given: noted(given, { ...start, migrate }, note) },
   ];

@@ -11,6 +11,7 @@ import type { Written } from "../../detect/sample.ts";
 import { takenPortIn } from "../../environment/likely-fix.ts";
 import { OtherPort } from "../../environment/other-port.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { NOT_SEEN } from "./init-database-check.ts";
 import { namesVariable, retractions } from "./init-guesses.ts";
 import type { Output } from "./init-output.ts";
 import type { Service } from "./init-project.ts";
@@ -73,7 +74,7 @@ function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
   const [, cause = failure] = causesOf(failure);
   const text = cause.message.replace(/\nlikely fix: .*/, "");
   if ("compose" in start) return null;
-  if (text.startsWith("start.install")) return guessLead(cause, text, given, service);
+  if (text.startsWith("start.install") || text.startsWith(NOT_SEEN)) return guessLead(cause, text, given, service);
   const port = otherPortOf(failure) ?? (cause.service?.replica === 0 ? takenPortIn(text) : undefined);
   if (port !== undefined) {
     const moves = portMoves(start, port, project.files);
