@@ -10,7 +10,7 @@ import type { Facts } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { amountOf } from "./standard.ts";
 import { type Bookings, booked, type Environment } from "./windows.ts";
-import { isControl, type WrittenUse } from "./written-uses.ts";
+import { isControl, isFirst, type WrittenUse } from "./written-uses.ts";
 
 export interface Evidence {
   readonly environments: readonly Environment[];
@@ -106,12 +106,4 @@ function factsOfOne(
     isOfRequests: isTied || isSampled || traits.has("amount"),
     isUneven: measure.isUneven && isTied,
   };
-}
-
-/** No other operation of its caller had been acknowledged when it began. */
-function isFirst({ attempts: [first] }: WrittenUse, all: readonly WrittenUse[]): boolean {
-  return !all.some(
-    ({ attempts: [other], due: [span] }) =>
-      other?.attempt.caller === first?.attempt.caller && span !== undefined && span.until < (first?.invokedAt ?? 0),
-  );
 }

@@ -15,6 +15,7 @@ import {
 import { extended } from "../extended.ts";
 import { factsOf } from "./facts.ts";
 import { samplesIn } from "./files.ts";
+import { isFirstValue } from "./first-values.ts";
 import { isQueriedLate, looksFinished } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount, withoutDoubledUnit } from "./measures.ts";
 import { Memory } from "./memory.ts";
@@ -126,7 +127,9 @@ function footprintsOf(
     const own = samples.filter((sample) => sample.endpoint === endpoint);
     const sent = environments.flatMap((one) => one.uses.filter(({ endpoints }) => endpoints.join() === endpoint));
     if (!hasEnoughSamples(own)) return [];
-    const learned = measuresOf(own, sent, others, rules, (site, learn) => memory.measureOf(endpoint, site, learn));
+    const all = measuresOf(own, sent, others, rules, (site, learn) => memory.measureOf(endpoint, site, learn));
+    // The first operation of a window is not the first of its load.
+    const learned = all.filter((one) => ofLoad !== undefined || !isFirstValue(one, own, environments, rules));
     const isDoubled = scenarios.some(({ outbound }) =>
       outbound?.footprints[endpoint]?.some((site) => site.repeats && movesMoney(site)),
     );

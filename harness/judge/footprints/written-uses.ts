@@ -110,3 +110,11 @@ function flightOf(history: History, one: Recorded): Span {
 export function isControl(use: WrittenUse): boolean {
   return use.attempts.length === 1 && use.isComparable && use.hasOwnKey && use.due.length > 0 && !use.isDisturbed;
 }
+
+/** No other operation of its caller had been acknowledged when it began. */
+export function isFirst({ attempts: [first] }: WrittenUse, all: readonly WrittenUse[]): boolean {
+  return !all.some(
+    ({ attempts: [other], due: [span] }) =>
+      other?.attempt.caller === first?.attempt.caller && span !== undefined && span.until < (first?.invokedAt ?? 0),
+  );
+}
