@@ -4,6 +4,7 @@ import { grouped } from "../core/grouped.ts";
 import { STORE_LOSSES } from "../model/run/fault-nature.ts";
 import type { Question } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
+import type { Verdict } from "../model/run/invariant.ts";
 import { dependencyLine, type Route, siteOf } from "../model/run/outbound.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { callFindings } from "./ledger/call-findings.ts";
@@ -12,6 +13,7 @@ export interface JudgedWork {
   readonly history: History;
   readonly awaitedWork?: number;
   readonly openRepeats?: readonly Route[];
+  readonly findings?: readonly { readonly verdict: Verdict }[];
 }
 
 /** The queues that show in the names of the tables, and the settings of their leases. */
@@ -69,8 +71,13 @@ function missingWork({ watchedTables }: RunHistory, scenarios: readonly JudgedWo
 }
 
 function repeatedCalls(scenarios: readonly JudgedWork[]): readonly Question[] {
+  // The run fails for a repeat of these calls, whatever the answer is.
+  const failed = scenarios
+    .flatMap(({ findings = [] }) => findings)
+    .flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations : []))
+    .flatMap(({ harm, call }) => (harm === "twice" && call !== undefined ? siteOf(call) : []));
   const calls = scenarios.flatMap(({ history, openRepeats = [] }) =>
-    openRepeats.map((call) => ({ call, scenario: history.scenario.id })),
+    openRepeats.flatMap((call) => (failed.includes(siteOf(call)) ? [] : { call, scenario: history.scenario.id })),
   );
   return [...grouped(calls, ({ call }) => siteOf(call))].map(([name, [{ call, scenario }, ...more]]) => ({
     name,

@@ -7,14 +7,18 @@ interface Explored {
 /** Further gaps are only in report.json. */
 const GAPS_LISTED_MAX = 4;
 
+/** The user can do nothing about this gap, so the terminal has it only with `--verbose`. */
+const OF_VARYING_STATEMENTS = /^some could not be run/;
+
 export function interleavingRemarks({
   orders = [],
 }: {
   readonly orders?: readonly Explored[] | undefined;
-}): readonly { readonly kind: "partial"; readonly text: string }[] {
+}): readonly { readonly kind: "partial" | "detail"; readonly text: string }[] {
   const gaps = [...new Set(orders.flatMap(({ gaps = [] }) => gaps))];
   if (gaps.length === 0) return [];
   const more = gaps.length > GAPS_LISTED_MAX ? [`and ${gaps.length - GAPS_LISTED_MAX} more in report.json`] : [];
   const listed = [...gaps.slice(0, GAPS_LISTED_MAX), ...more].join("; ");
-  return [{ kind: "partial", text: `not all interleavings ran: ${listed}` }];
+  const kind = gaps.every((gap) => OF_VARYING_STATEMENTS.test(gap)) ? "detail" : "partial";
+  return [{ kind, text: `not all interleavings ran: ${listed}` }];
 }

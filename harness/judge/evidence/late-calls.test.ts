@@ -6,6 +6,8 @@ import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { watchedCalls } from "../../report/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
+import { oneDownstreamOperation } from "../invariants/one-downstream-operation.ts";
+import { judge } from "../judge.ts";
 import { awaitedWorkIn } from "../late-work-notes.ts";
 import { callFindings } from "../ledger/call-findings.ts";
 import { openRepeatsIn, workQuestions, workReasons } from "../work-questions.ts";
@@ -52,6 +54,8 @@ function judged(sketch: HistorySketch, calls: OutboundCall[], site: object = {},
   if (history === undefined) throw new Error("a sketch has one scenario");
   const work = [{ history, awaitedWork: awaitedWorkIn(history), openRepeats: openRepeatsIn(history) }];
   return {
+    run,
+    work,
     answers: workQuestions(run, work).map(({ choices }) => choices.map(({ line }) => line)),
     reasons: workReasons(run, work),
     repeats: callFindings(history).findings.map(({ kind }) => kind),
@@ -125,6 +129,14 @@ test("a job that repeats a call without a key after a kill raises a question, un
     warnings: [],
   });
   expect(judged(killed(), calls, {}, STRICT)).toMatchObject({ answers: [], warnings: [expect.anything()] });
+});
+
+test("no question asks whether a call may repeat if the run fails for a repeat of it", () => {
+  const calls = [mail(30, "a"), mail(35, "b"), mail(500, "a"), mail(510, "b")];
+  const reading = { ...STRICT, isRepeatOpen: true } as const;
+  const { run, work } = judged(killed(), calls, {}, reading);
+  const { scenarios } = judge(judged(sent(), calls, {}, reading).run, [oneDownstreamOperation]);
+  expect([workQuestions(run, work).length, workQuestions(run, [...work, ...scenarios]).length]).toEqual([1, 0]);
 });
 
 test("a job that may have met the fault of another operation is left to a repeat", () => {

@@ -45,9 +45,10 @@ export function lockAdvice(history: History): readonly string[] {
     lock.holder === null
       ? "its retries timed out. Let a claim expire"
       : `other requests waited for its database locks. Let the database end idle transactions${settingFor(lock.holder)}`;
-  return [
-    `when Idemproof paused a request in the middle of its work, ${advice}, and set \`contract.leaseMs\` so that a run checks that limit`,
-  ];
+  const { key, endpoint } = lock.waiter.attempt;
+  const hasKey = key !== null && !history.run.isRelated && !history.run.endpoints[endpoint]?.keylessContract;
+  const check = hasKey ? ", and set `contract.leaseMs` so that a run checks that limit" : "";
+  return [`when Idemproof paused a request in the middle of its work, ${advice}${check}`];
 }
 
 /** More operations waited at one moment than sessions held locks. */

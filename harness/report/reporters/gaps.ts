@@ -33,7 +33,7 @@ export interface Gaps {
 }
 
 type Judged = Pick<Report["scenarios"][number], "id" | "verdict" | "reasons" | "skipKind">;
-type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Evidence;
+type Checks = Record<"scenarios" | "invariants", readonly Judged[]> & Evidence & Partial<Pick<Report, "ending">>;
 
 /** A time, or a count with its noun. A status such as the one in "got 401" is neither. */
 const MEASURES = /\b[\d.]+ (?:s|ms|µs)\b|\b\d+ of \d+\b|\b\d+ (attempt|burst|fault|key)s?\b/g;
@@ -47,8 +47,9 @@ export function gapsOf(checks: Checks): Gaps {
   );
   const idle = invariants.filter(({ verdict }) => verdict === "skip");
   const found = new Set<string | undefined>([...skipped, ...idle].map(({ skipKind }) => skipKind));
-  // Watched tables show effects and sums without a query.
-  if (watched?.tables.length) for (const kind of ["no-effects", "no-totals"]) found.delete(kind);
+  // Watched tables show effects and sums without a query. An interrupted run has not read them.
+  if (watched?.tables.length || checks.ending === "interrupted")
+    for (const kind of ["no-effects", "no-totals"]) found.delete(kind);
   const topics = Object.entries(GAP_TOPICS)
     .flatMap(([kind, topic]) => (found.has(kind) ? topic : []))
     .map((topic) => ({ rank: RANKS.optional, ...topic, ...topic.seen?.(checks) }))

@@ -58,8 +58,24 @@ test("a service that wrote rows to another database gets no advice about Postgre
   ]);
 });
 
-test("a scenario that could not run is a step, with its reason", () => {
-  expect(nextSteps(skipping(["no-invalid", "other"]))[0]).toBe("s1: Toxiproxy is missing");
+test("a skip without a line that adds its check is no step, and --verbose still has its reason", () => {
+  const report = skipping(["no-invalid", "other"]);
+  expect(topicsOf(report)).toEqual(["a retry after a validation error"]);
+  expect(terminalReport(report, OPTIONS)).toContain("s1: Toxiproxy is missing");
+});
+
+test("no step repeats an open question", () => {
+  const report = skipping(["no-comes-back", "one-worker"]);
+  const choices = [{ when: "if nothing does", line: "work: { comesBackMs: 0 }" }];
+  const weakEvidence = [{ name: "work", harms: ["lost" as const], message: "Does it come back?", choices }];
+  expect(topicsOf(report)).toHaveLength(2);
+  expect(topicsOf({ ...report, weakEvidence })).toEqual(["two workers at one job"]);
+});
+
+test("an interrupted run says that it has not read its tables, and advises no query", () => {
+  const report: Report = { ...skipping(["no-effects"], []), ending: "interrupted" };
+  expect(nextSteps(report)).toEqual([]);
+  expect(briefReport(report, OPTIONS)).toContain("read no effects: a run reads the tables that it watches at its end");
 });
 
 test("a quick run says that it has paused no worker", () => {

@@ -4,6 +4,7 @@ import type { Report } from "../report.ts";
 import { fromParts, isKeylessRun } from "../report-parts.ts";
 import { RANKS } from "./gap-topics.ts";
 import { type Gap, gapIn, gapsOf, gapText } from "./gaps.ts";
+import { questionsOf } from "./questions.ts";
 
 const STEPS_MAX = 3;
 
@@ -27,10 +28,17 @@ export function nextSteps(report: Report, isNarrowed = false): readonly string[]
   const narrowed = { topic: "the other scenarios", fix: "run without --only and --except", rank: RANKS.leftOut };
   const proposed = fromParts(report, (part) => PROPOSALS.flatMap((of) => of(part)), gapIn);
   return [...gapsOf(report).ranked, ...(isNarrowed ? [narrowed] : []), ...proposed]
-    .filter(({ rank }) => rank > RANKS.optional)
+    .filter(({ rank, fix }) => rank > RANKS.optional && fix !== undefined && !isAskedFor(fix, report))
     .sort((one, other) => other.rank - one.rank)
     .slice(0, STEPS_MAX)
     .map(gapText);
+}
+
+/** An open question offers that entry of the target file already. */
+function isAskedFor(fix: string, report: Report): boolean {
+  const [, entry] = /^\w+\.(\w+:)/.exec(fix) ?? [];
+  const lines = questionsOf(report).flatMap(({ choices }) => choices.map(({ line }) => line));
+  return entry !== undefined && lines.some((line) => line.includes(entry));
 }
 
 function leadSteps({ watched }: Report): readonly Gap[] {
