@@ -2,6 +2,7 @@
 
 import { UNTESTED_ORDER } from "../judge/applicable.ts";
 import { agedClaimNotes, endingClaimsText } from "../judge/evidence/claim-words.ts";
+import { unfollowedReasons } from "../judge/evidence/jobs.ts";
 import type { Finding, Judgement } from "../judge/judge.ts";
 import { goneRowNotes } from "../judge/owner-rule-reasons.ts";
 import { together } from "../judge/reconciliation.ts";
@@ -35,6 +36,9 @@ export function reportOf(judgement: Judgement): Report {
       abandoned,
       endingClaims,
       blindSpot,
+      unknownJob: judgement.scenarios.flatMap(({ result, history }) =>
+        result === "skip" ? [] : unfollowedReasons(history),
+      )[0],
       proof: judgement.proof,
     }),
   };

@@ -21,6 +21,8 @@ export interface Seen {
   readonly endingClaims?: string | null;
   /** Why an effect could not be counted. */
   readonly blindSpot?: string | undefined;
+  /** Why the outcome of a job is unknown. */
+  readonly unknownJob?: string | undefined;
   /** Left out if the run planted no defects, as after a failure. */
   readonly proof?: readonly PlaceProof[] | undefined;
 }
@@ -125,11 +127,15 @@ function ifProved(harm: "twice" | "lost", finding: Finding, { proof }: Seen): Fi
 }
 
 /** Only a place that was watched can show that no effect is doubled or missing. */
-function ofEffects(harm: "twice" | "lost", report: Report, { blindSpot }: Seen): Finding {
+function ofEffects(harm: "twice" | "lost", report: Report, { blindSpot, unknownJob }: Seen): Finding {
   const keys = report.reconciliation.counts[harm === "twice" ? "duplicated" : "lost"];
   // Earlier releases counted some keys as harmed without a violation.
   if (keys > 0)
     return { state: "inconclusive", reason: "some keys are counted as duplicated or lost, but no invariant failed" };
+  if (harm === "lost" && unknownJob !== undefined) return { state: "inconclusive", reason: unknownJob };
+  const [unresolved] = report.reconciliation.unresolved;
+  if (unresolved !== undefined)
+    return { state: "inconclusive", reason: `the outcome of ${unresolved.reference} is unresolved` };
   const { undecided = 0 } = report.reconciliation.counts;
   const noun = isKeylessRun(report) ? "trial" : "operation";
   if (harm === "lost" && undecided > 0 && blindSpot === undefined)

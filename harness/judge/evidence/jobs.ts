@@ -25,8 +25,14 @@ export function promisesEffect(history: History, success: Recorded): boolean {
   const job = jobOf(history, success);
   if (job === undefined || job.ending === "done") return true;
   const { retentionMs } = history.contract;
-  const forgottenAt = retentionMs === "undocumented" ? Infinity : success.invokedAt + retentionMs * 1000;
-  return job.ending === "gone" && (history.lastReadAt ?? Infinity) < forgottenAt;
+  if (job.ending !== "gone") return false;
+  const goneAt = history.lastReadAt ?? job.askedUntil ?? Infinity;
+  return retentionMs === "undocumented" || goneAt < success.invokedAt + retentionMs * 1000;
+}
+
+/** Did the job of this response vanish while it still owed its effect? */
+export function hasVanished(history: History, recorded: Recorded): boolean {
+  return jobOf(history, recorded)?.ending === "gone" && promisesEffect(history, recorded);
 }
 
 /** Do the two responses lead to two jobs? Two URLs of one job may differ in a signature, and then show the same. */
@@ -51,7 +57,9 @@ export function unfollowedReasons(history: History): readonly string[] {
 }
 
 function unfollowedJob(history: History, { reference, attempts }: OperationRecord): Job | undefined {
-  if (effectCounter(history)?.(reference)) return undefined;
+  const count = effectCounter(history);
+  // A job that vanished without its effect is missing work, which the ledger judges.
+  if (count !== null && (count(reference) > 0 || attempts.some((one) => hasVanished(history, one)))) return undefined;
   // A changed payload may have changed the marker that identifies the effect.
   const jobs = attempts.flatMap((one) => (one.attempt.payload.kind === "changed" ? [] : (jobOf(history, one) ?? [])));
   return jobs.some((job) => hasEnded(job) || job.ending === "open") ? undefined : jobs[0];

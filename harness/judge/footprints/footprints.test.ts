@@ -1,9 +1,12 @@
 import { expect, test } from "vitest";
-import { answer, HistorySketch, lost } from "../../dev/testing/history-builder.ts";
+import { answer, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../model/run/writes.ts";
+import type { Job } from "../../model/target/job.ts";
 import { historyOf } from "../../recording/history-builder.ts";
+import { reportOf } from "../../report/make-report.ts";
+import { extended } from "../extended.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 import { undecidedReasons } from "../ledger/questions.ts";
@@ -409,4 +412,55 @@ test("a run that asks about a likely effect asks about no key record, and has th
   const { history } = judge({ ...given, run }, invariants);
   expect(history.watchedTables?.warnings.map(({ name }) => name)).toEqual(["wallets.balance"]);
   expect(undecidedReasons(history)).toEqual([expect.stringContaining("whether writes to wallets.balance are effects")]);
+});
+
+test("a value that only the very first operation changes raises no question, and is no background work", () => {
+  const paid: Write = { table: "users", column: "paid", kind: "state", net: 1, commits: 1, states: { yes: 1 } };
+  const next = { operation: "next", reference: "next", key: KEY.replace("3f", "4f") };
+  const rolesAfter = (ofFirst: Write[], ofNext: Write[], untiedAtMs: number[] = []) => {
+    const written = [
+      { references: ["op"], writes: [rows("orders"), ...ofFirst] },
+      { references: ["next"], writes: [rows("orders"), ...ofNext] },
+    ];
+    const untied = untiedAtMs.map((ms) => ({ writes: [paid], spans: [{ from: ms * 1000, until: ms * 1000 }] }));
+    const history = recorded(retried().attempt(next, 10, 11), [ORDERS], [], { written, untied });
+    return judge(history, invariants).history.watchedTables?.footprints.map(({ role }) => role);
+  };
+  expect([rolesAfter([paid], []), rolesAfter([], [], [0.5])]).toEqual([["effect"], ["effect"]]);
+  for (const roles of [rolesAfter([], [paid]), rolesAfter([{ ...paid, commits: 2 }], [])])
+    expect(roles).toEqual(["effect", "unclear"]);
+  expect(rolesAfter([], [], [7])).toEqual(["effect", "background"]);
+});
+
+test("a table that has the marker already needs no field for it", () => {
+  const { watchedTables } = judge(recorded(retried(), [learned("jobs", ["key"])], [rows("jobs")]), invariants).history;
+  expect(watchedTables?.omitted.join()).toMatch(/each operation writes jobs, .* name that table in tables.count$/);
+});
+
+/** The job of `op` was accepted, and then its worker was killed. Only tables show effects. */
+function afterKilledJob(ending: Job["ending"], writes: readonly Write[], more: Partial<RunFacts> = {}) {
+  const sketch = new HistorySketch().attempt({ key: KEY }, 0, 1).fault("kill-worker", { operation: "op" }, 2, 3);
+  const attempts = sketch.build().attempts.map(({ attempt }) => attempt.id);
+  const job: Event = {
+    type: "job",
+    at: 0,
+    scenario: SCENARIO,
+    job: { path: "/jobs/1", attempts, ending, got: "404", askedUntil: 9_000 },
+  };
+  const history = recorded(sketch, [ORDERS], writes, {}, [job]);
+  const create = history.run?.endpoints["create"];
+  if (history.run === null || create === undefined) throw new Error("a sketch has this operation");
+  const run: RunFacts = { ...history.run, endpoints: { create: { ...create, hasQueue: true } }, ...more };
+  const scenarios = history.scenarios.map((one) => extended(one, { run }));
+  const report = reportOf(judge({ ...history, run, scenarios }, invariants));
+  const { state, questions } = report.summary?.lost ?? {};
+  return { state, questions, isUnknown: report.scenarios.some(({ reasons }) => reasons.join().includes("is unknown")) };
+}
+
+test("a job that is gone without its effect is missing work, and an unknown job takes the tick away", () => {
+  const questions = ["work after the response"];
+  expect(afterKilledJob("gone", [])).toEqual({ state: "inconclusive", questions, isUnknown: false });
+  expect(afterKilledJob("gone", [], { comesBackMs: 0 })).toEqual({ state: "broken", questions: [], isUnknown: false });
+  expect(afterKilledJob("gone", [rows("orders")])).toEqual({ state: "held", questions: [], isUnknown: false });
+  expect(afterKilledJob("unknown", [])).toMatchObject({ isUnknown: true, state: expect.not.stringMatching(/held/) });
 });

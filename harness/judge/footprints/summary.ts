@@ -59,7 +59,15 @@ export function summaryOf(
     : [];
   const isUnchanged = (name: string): boolean => footprints.get(name)?.parts.every(isAside) ?? false;
   const elsewhere = unseen.flatMap(({ name, isBlind }) => (isBlind && isUnchanged(name) ? name : []));
-  const noEffect = (some: typeof unseen) => (some.length === 0 ? [] : [noEffectOf(some.map(({ name }) => name))]);
+  const noEffect = (some: typeof unseen) =>
+    some.length === 0
+      ? []
+      : [
+          noEffectOf(
+            some.map(({ name }) => name),
+            footprints,
+          ),
+        ];
   // A stream that is lost early leaves no samples.
   const isLost = readings.some(
     ({ written, omitted }) => written === null && (hasStream || omitted.some((one) => one.startsWith(LOST_STREAM))),
@@ -100,8 +108,16 @@ function isCandidate({ role, kind, isOptional, isPerAttempt, isUneven }: Part): 
   return role === "unclear" && !isOptional && !isUneven && (kind === "sum" || !isPerAttempt);
 }
 
-function noEffectOf(endpoints: readonly string[]): string {
-  return `no table shows an effect of ${endpoints.join(", ")}: check that the service writes to the watched database. If it does, send \${operation} in a field that is stored, or name the table in tables.count`;
+function noEffectOf(endpoints: readonly string[], footprints: ReadonlyMap<string, Footprint>): string {
+  const named = endpoints.map((endpoint) =>
+    (footprints.get(endpoint)?.parts ?? []).flatMap(({ name, traits, isOptional }) =>
+      traits.has("named") && !isOptional ? name : [],
+    ),
+  );
+  const advice = named.every((names) => names.length > 0)
+    ? `each operation writes ${[...new Set(named.flat())].join(", ")}, which may be only bookkeeping. If its effect is there, name that table in tables.count`
+    : "check that the service writes to the watched database. If it does, send ${operation} in a field that is stored, or name the table in tables.count";
+  return `no table shows an effect of ${endpoints.join(", ")}: ${advice}`;
 }
 
 function isAside({ role }: Part): boolean {

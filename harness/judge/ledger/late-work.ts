@@ -1,6 +1,7 @@
 /** Keeps the writes that a job may still make from counting as lost. */
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
+import { hasVanished } from "../evidence/jobs.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
 import { endpointOf } from "../evidence/responses.ts";
 import { doubtAbout, type WorkDoubt } from "../evidence/work-doubt.ts";
@@ -20,13 +21,18 @@ export function withLateWork(
 ): { readonly tallies: readonly Tally[]; readonly awaited?: WorkDoubt } {
   const { use, must, tallies } = counted;
   const [first] = use.attempts;
-  if (first === undefined || !tallies.some(({ isLate, most }) => isLate && most < must)) return { tallies };
+  if (first === undefined || !tallies.some(({ most }) => most < must)) return { tallies };
+  // A job may have no status until its end. So one that is gone may still wait in its queue.
+  const isGone = use.attempts.some((one) => hasVanished(history, one));
+  const mayFollow = ({ source }: Tally): boolean => isGone && source === "table";
   const { hasQueue, pending } = endpointOf(history, first);
   // Only what the request has left somewhere can bring work back.
   if (!hasQueue && !tallies.some(({ isLate, source, least }) => !isLate && source !== "call" && least > 0))
     return { tallies };
   // A job that says it is done cannot come back.
-  const missing = tallies.filter(({ isLate, isMain, most }) => isLate && most < must && !(pending && isMain));
+  const missing = tallies.filter(
+    (one) => one.most < must && (mayFollow(one) || (one.isLate && !(pending && one.isMain))),
+  );
   if (missing.length === 0) return { tallies };
   const isOvertaken = all.some(
     (other) =>

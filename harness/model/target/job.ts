@@ -55,6 +55,8 @@ export interface Job extends JobSight {
   readonly path: string | null;
   /** The attempts whose responses led to it. */
   readonly attempts: readonly string[];
+  /** When the run had asked for the last time, in microseconds. Left out by a load, and by older releases. */
+  readonly askedUntil?: number;
 }
 
 const USUAL_FAILURES =

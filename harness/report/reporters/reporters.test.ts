@@ -131,7 +131,7 @@ const torn = reportOn(
 );
 
 test("what became of the keys is shown as one line of counts and one line for each unresolved key", () => {
-  const line = "1 operation took effect exactly once, 0 duplicated, 0 lost, 1 left inconsistent data";
+  const line = "1 operation without a finding, 1 left inconsistent data";
   const known = "last response a1: 503 (server error); 0 effects, 1 charge, record in_progress";
   const terminal = terminalReport(torn, { color: false, callerHeaders: {} });
   expect(terminal).toContain(`\nkeys: ${line}\n  ? op in tested, key key: ${known}\n`);

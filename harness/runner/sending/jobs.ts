@@ -64,7 +64,7 @@ export class Jobs {
     const jobs = [...this.#jobs.values()].flat();
     await follow(stage, jobs);
     for (const { attempt, attempts, path, sight } of jobs) {
-      const job = { path: path && redacted(path, secrets), attempts, ...sight };
+      const job = { path: path && redacted(path, secrets), attempts, askedUntil: now(), ...sight };
       journal.record({ type: "job", at: now(), scenario: attempt.scenario, job });
     }
     // A request whose response was lost, or a duplicate, may have started a job that no response named.
