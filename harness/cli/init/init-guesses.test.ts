@@ -114,9 +114,9 @@ test("the files of SQL replace a migration of Prisma whose engine cannot be down
 
 test("a service that connects late gets the files of SQL only if it reads the address of the database", async () => {
   const [text, files] = [`${NOT_SEEN}\n  Let it take`, built({ migrate: undefined })];
-  const reading = (code: string) => ({ ...files, "src/server.js": "", "src/server.ts": code });
+  const reading = (code: string) => ({ ...files, "src/db.js": `exports.url = ${code}; run("create table")` });
   expect(await tries(text, reading("process.env.DATABASE_URL"))).toMatchObject([
     { migrate: expect.stringContaining("db/schema.sql") },
   ]);
-  expect(await tries(text, reading(""))).toEqual([]);
+  expect(await tries(text, reading("null"))).toEqual([]);
 });
