@@ -1,6 +1,7 @@
 /** Asks a service that `init` has started at which of the possible paths it serves each route of its code. */
 import { isDestructive } from "./openapi/meaning.ts";
 import type { Route } from "./project/routes.ts";
+import { ranked } from "./sample.ts";
 import { sendCounted, type Traffic } from "./traffic.ts";
 
 const ROUTES_MAX = 40;
@@ -24,14 +25,19 @@ export async function servedRoutes(traffic: Traffic, routes: readonly Route[]): 
   // Another 404 is the route's own, for a resource that it did not find.
   const isMissing = (response: string): boolean =>
     response.startsWith("405") || (response.startsWith("404") && (response === usual || !usual.startsWith("404")));
-  const served: Route[] = [];
-  for (const route of routes.slice(0, ROUTES_MAX)) {
-    for (const path of [route.path, ...route.otherPaths]) {
-      const maySend = !isDestructive({ method: "POST", ownPath: path, operation: {} });
-      if (maySend && isMissing(await responseAt(path))) continue;
-      served.push({ ...route, path });
+  const maySend = (path: string): boolean => !isDestructive({ method: "POST", ownPath: path, operation: {} });
+  const found = new Map<Route, string>();
+  for (const route of ranked(routes.slice(0, ROUTES_MAX), ({ path }) => Number(!maySend(path)))) {
+    const paths = [route.path, ...route.otherPaths];
+    // A route that is not sent probably begins as the served ones do.
+    const isUnlike = (path: string): boolean =>
+      ![...found.values()].some((one) => one.split("/")[1] === path.split("/")[1]);
+    for (const path of maySend(route.path) ? paths : ranked(paths, (one) => Number(isUnlike(one)))) {
+      if (maySend(path) && isMissing(await responseAt(path))) continue;
+      found.set(route, path);
       break;
     }
   }
+  const served = routes.filter((one) => found.has(one)).map((one) => ({ ...one, path: found.get(one) ?? one.path }));
   return served.length === 0 ? routes : [...served, ...routes.slice(ROUTES_MAX)];
 }
