@@ -186,9 +186,11 @@ test.each([
   expect(causesOf(findings)).toHaveLength(count);
 });
 
-test("a message to the change stream cannot be the record of the key, but a procedure can write it", () => {
+test("a message to the change stream or a row lock cannot be the record of the key, but a procedure can write it", () => {
   const repairWith = (text: string) => adviceFor(failed().books(TWICE), [], [1, 2, 3], [text])?.id;
   expect(repairWith("select pg_logical_emit_message(true, ?, $1)")).toBe("commit-key-with-effect");
+  expect(repairWith("select ? from users where id = $1 for update")).toBe("commit-key-with-effect");
+  expect(repairWith("select id from finish($1) for update")).toBe("find-earlier-effect");
   expect(repairWith("call finish($1)")).toBe("find-earlier-effect");
 });
 

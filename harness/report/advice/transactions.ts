@@ -5,6 +5,9 @@ import type { Incident } from "./incident.ts";
 import { headOf, isMessage, tableOf, writesOf } from "./statements.ts";
 import { talliesOf } from "./tallies.ts";
 
+/** The proxy takes it for a write, but it calls no function that could store a key. */
+const ROW_LOCK = /^select [^(]* from [\w.$]+ /;
+
 export type KeyCommit =
   /** `maybe-together`: a write in the transaction of the effect may be the key's record. */
   | { readonly when: "unknown" | "maybe-together" }
@@ -20,7 +23,8 @@ export function keyCommitOf(incident: Incident): KeyCommit {
   const isOfKey = (one: PlainWrite): boolean =>
     one.hasKey || (tableOf(one) !== null && keyTables.includes(tableOf(one)));
   const beside = writes.filter(({ commit }) => writes.some((one) => one.isEffect && one.commit === commit));
-  const mayWriteAnywhere = (one: PlainWrite): boolean => tableOf(one) === null && !isMessage(one);
+  const mayWriteAnywhere = (one: PlainWrite): boolean =>
+    tableOf(one) === null && !isMessage(one) && !ROW_LOCK.test(one.text);
   if (beside.some((one) => isOfKey(one) || mayWriteAnywhere(one))) return { when: "maybe-together" };
   // A request log may have the key too. It comes last, so the first table with the key is the likelier record.
   const key = writes.findLast((one) => isOfKey(one) && tableOf(one) === keyTables[0]) ?? writes.findLast(isOfKey);
