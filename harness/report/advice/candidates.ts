@@ -29,7 +29,7 @@ export function candidatesOf(causes: readonly Cause[]): readonly Finding[] {
 function plainestOf({ lead, members }: Cause): Finding {
   const isAlike = (one: Finding): boolean =>
     isOpen(one) && hasSameSymptom(one, lead) && one.repair === lead.repair && one.trigger === lead.trigger;
-  if (lead.repair === null || lead.scenario === PLAINEST_SCENARIO) return lead;
+  if (lead.trigger !== "plain" || lead.scenario === PLAINEST_SCENARIO) return lead;
   return members.find((one) => one.scenario === PLAINEST_SCENARIO && isAlike(one)) ?? lead;
 }
 
