@@ -81,7 +81,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
         ((isMain || part.role === "effect" || isDue) && !isDoubtful && !mayDiffer),
       ...(isLate && { isLate }),
       amounts: amountsOf(part, use, counted),
-      ...(booking && { window: booking.window }),
+      ...(booking && !(isMissing && part.traits.has("named") && booking.window === 1) && { window: booking.window }),
       ...(!isMain && !part.isCounted && { permit }),
     };
     const isUsual = range.least < 2 && !isMissing && part.role !== "key record" && part.role !== "query";

@@ -57,7 +57,8 @@ function leaseSteps({ scenarios, invariants }: Report): readonly Gap[] {
 /** Its scenarios skip nothing, so no skip leads to the other checks for actions without a key. */
 function keylessSteps(report: Report): readonly Gap[] {
   const { groupKinds = [], tables = [], rules } = report.watched ?? {};
-  if (!isKeylessRun(report)) return [];
+  // What an interrupted run lacks is its own end.
+  if (!isKeylessRun(report) || report.ending === "interrupted") return [];
   const hasOnce = groupKinds.includes("once");
   return [
     ...(rules === undefined && tables.length > 0 ? [RULES] : []),

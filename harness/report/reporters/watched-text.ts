@@ -14,7 +14,7 @@ export function watchedText(report: Report): string {
   if (placesIn(report).length === 0 && candidates.length > 0)
     return `watched ${fewNames(candidates, TABLES_NAMED_MAX)}, which may be the effect`;
   if (isResponsesOnly(report) && report.ending === "interrupted")
-    return "read no effects: a run reads the tables that it watches at its end. This one was interrupted, so it judged responses only";
+    return "read no effects: a run reads the tables that it watches at its end, and this one was interrupted";
   return isResponsesOnly(report)
     ? "watched no effects: this run judged responses only, so it can miss a duplicate effect"
     : `watched ${placesIn(report).join("; ")}`;
