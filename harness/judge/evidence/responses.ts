@@ -46,7 +46,10 @@ export function isSuccess(history: History, recorded: Recorded): recorded is Rec
 }
 
 function meansSuccess(history: History, recorded: Recorded): boolean {
-  return hasResponse(recorded) && meaningIn(history, recorded).success;
+  if (!hasResponse(recorded)) return false;
+  const { success, refused } = meaningIn(history, recorded);
+  // One error status may stand for "already done" and for "invalid". An invalid request was refused with it.
+  return success && !(refused && recorded.attempt.payload.kind === "invalid" && recorded.outcome.status >= 400);
 }
 
 /** Was the attempt told that its duplicate is in flight? */

@@ -464,3 +464,20 @@ test("a job that is gone without its effect is missing work, and an unknown job 
   expect(afterKilledJob("gone", [rows("orders")])).toEqual({ state: "held", questions: [], isUnknown: false });
   expect(afterKilledJob("unknown", [])).toMatchObject({ isUnknown: true, state: expect.not.stringMatching(/held/) });
 });
+
+test("a status that also means `already done` is no success for an invalid request", () => {
+  const failedAfter = (kind: "invalid" | "original"): readonly string[] => {
+    const history = recorded(
+      new HistorySketch().attempt({ key: KEY, payload: { kind } }, 0, 1, answer(400)),
+      [ORDERS],
+      [],
+    );
+    const scenarios = history.scenarios.map((one) =>
+      extended(one, { contract: { ...one.contract, replay: { ...one.contract.replay, statuses: [400] } } }),
+    );
+    return judge({ ...history, scenarios }, invariants).invariants.flatMap(({ invariant: { id }, result }) =>
+      result === "fail" && HARM.includes(id) ? id : [],
+    );
+  };
+  expect([failedAfter("invalid"), failedAfter("original")]).toEqual([[], ["acknowledged-effect-exists"]]);
+});
