@@ -15,7 +15,7 @@ export interface KeyNeed {
   readonly isKnownByPayload?: boolean;
 }
 
-export const NEED_REQUESTS = 6;
+export const NEED_REQUESTS = 7;
 
 /** Null: the method says nothing. With the key in its path, a PUT creates something and relies on that key. */
 export function needlessByMethod({ method, path }: { readonly method: string; readonly path: string }): string | null {
@@ -34,12 +34,18 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   const written = new Set(rows.map(contentOf));
   const twin = await client.sendTwin(first);
   await settled(client);
-  const writtenAgain = (await database?.changes()) ?? [];
   const identity = new Identity(first, other);
   const getsSameResponse = identity.isSame(first, twin);
-  const isUnchanged = writtenAgain.every((row) => !row.isNew && written.has(contentOf(row)));
+  const changesNothing = async (): Promise<boolean> =>
+    ((await database?.changes()) ?? []).every((row) => !row.isNew && written.has(contentOf(row)));
   // With a setup, the id in a response may be that of the resource, which every effect shares.
   const hasSetup = client.operation.setup !== undefined;
+  let isUnchanged = await changesNothing();
+  // What was written may be a job of the first request, which another twin does not meet again.
+  if (!isUnchanged && !hasSetup && getsSameResponse && identity.isVisible && (await client.sendTwin(first)).isSuccess) {
+    await settled(client);
+    isUnchanged = await changesNothing();
+  }
   const isSameEffect = getsSameResponse && isUnchanged && !hasSetup && (written.size > 0 || identity.isVisible);
   const isOtherEffect = twin.isSuccess && (!getsSameResponse || !isUnchanged);
 
