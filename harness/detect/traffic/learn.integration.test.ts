@@ -247,3 +247,9 @@ test("a route that looks like a scheduled run is offered the earlier writes as i
   const { candidates } = await learned({ requests: [LOG_IN, TOP_UP, post("/billing/run", null, BEARER)] }, SEEDED);
   expect(candidates.find(({ name }) => name === "run")?.keyless).toEqual({ setups: [topUp(5000)] });
 });
+
+test("a change of the PIN stays a comment", async () => {
+  const found = await learned({ requests: [LOG_IN, TOP_UP, post("/pin/update", { newPin: "1111" }, BEARER)] }, SEEDED);
+  expect(found.candidates.map(({ line }) => line)).toEqual(["POST /top-ups"]);
+  expect(found.unfinished).toMatchObject([{ line: "POST /pin/update", reason: expect.stringContaining("sets a PIN") }]);
+});

@@ -20,7 +20,8 @@ import { candidateOf, withNewValues, withSmallAmounts } from "./recorded-candida
 import { type Refused, Replay } from "./replay.ts";
 import { type Roles, rolesOf } from "./roles.ts";
 import { isAboutAccount, isLogin, isWrite, lineOf } from "./routes.ts";
-import type { Secrets } from "./secrets.ts";
+import { isSecretSlot, type Secrets } from "./secrets.ts";
+import { slotsOf } from "./slots.ts";
 import type { Linked, Step } from "./step.ts";
 import { ChainWriter } from "./written-chain.ts";
 
@@ -77,7 +78,10 @@ export async function learnTraffic(
   const unfilled = offered.filter((one) => hasKey(one) && replay.refused.get(one.recorded)?.lacks === "value");
   const open = likely.some(hasKey) ? likely : [...unfilled, ...likely];
   const place = open[0] && placeInWords(plainOf(open[0]).key);
-  const chosen = open.filter((one) => !hasKey(one) || placeInWords(plainOf(one).key) === place).slice(0, TRIED_MAX);
+  const chosen = open
+    .filter((one) => !setsPin(one))
+    .filter((one) => !hasKey(one) || placeInWords(plainOf(one).key) === place)
+    .slice(0, TRIED_MAX);
   const { roles, deposits } = await fundingOf(
     chosen.filter((one) => "reply" in one),
     replayed,
@@ -112,6 +116,7 @@ export async function learnTraffic(
   }
   const reasonOf = (one: Step | Refused): string => {
     if ("reason" in one) return one.lacks === "credentials" ? `${one.reason}: ${CREDENTIALS}` : one.reason;
+    if (setsPin(one)) return "it has no key, and only sets a PIN that other requests may need";
     const choice = `give it a file of its own with --request '${lineOf(one.recorded.request)}'`;
     const isElsewhere = hasKey(one) && placeInWords(plainOf(one).key) !== place;
     return `${isElsewhere ? "its key is at another place" : `init tries ${TRIED_MAX} operations`}: ${choice}`;
@@ -145,6 +150,11 @@ function setupsBefore(
   return ranked(makers, (one) => Number(steps.indexOf(one) > steps.indexOf(run as Step))).flatMap((one) =>
     [writer.sampleOf(run, [...(chains.get(one)?.steps ?? []), one]).ownSetup].filter((setup) => setup !== undefined),
   );
+}
+
+function setsPin(one: Linked): boolean {
+  const fields = slotsOf(one.request).filter(({ kind }) => kind === "field");
+  return !hasKey(one) && fields.length > 0 && fields.every(isSecretSlot) && /(^|[^a-z])pin\b/i.test(one.request.path);
 }
 
 function isWanted({ recorded }: Linked, { requests }: Wishes): boolean {

@@ -56,6 +56,7 @@ const banks = new Set();
 app.post("/accounts", async (req) => [banks.size < banks.add(req.body.id).size ? 201 : 409]);
 app.post("/fees", async (req) => [banks.has(req.body.account) ? 201 : 404]);
 app.post("/billing/run", async () => [200]);
+app.post("/pin/update", async () => [200]);
 app.post("/exports", async (req) => [307, {}, { location: req.body.to }]);
 const server = require("node:http").createServer(async (request, response) => {
   const text = await require("node:stream/consumers").text(request);
