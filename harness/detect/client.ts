@@ -131,8 +131,8 @@ export class Client {
   }
 
   /** The request of an earlier operation with another key. */
-  sendTwin({ operation }: Pick<Exchange, "operation">): Promise<Exchange> {
-    return this.sendNew(() => ({ operation, key: `\${uuid:${randomUUID()}}` }));
+  sendTwin({ operation }: Pick<Exchange, "operation">, given: Partial<AttemptPlan> = {}): Promise<Exchange> {
+    return this.sendNew(() => ({ ...given, operation, key: `\${uuid:${randomUUID()}}` }));
   }
 
   /**

@@ -7,6 +7,8 @@ import type { PartialFile } from "./init-partial.ts";
 
 export interface GivenTraffic {
   readonly saved: Recording;
+  /** The arguments that give a later `init` the same recording. */
+  readonly words: readonly string[];
   /** What `--record` has recorded. The user does that once, however often `init` starts the service. */
   live?: readonly Recorded[];
 }
@@ -32,5 +34,6 @@ export function givenTraffic(
     );
   if (others.length > 0 || options.body !== undefined)
     throw new Failure("usage", `found ${source} and another source of requests, expected one of them`);
-  return { saved: paths.length === 0 ? { requests: [] } : readTraffic(paths) };
+  const hosts = [options.recordedHost ?? []].flat().flatMap((host) => ["--recorded-host", host]);
+  return { saved: paths.length === 0 ? { requests: [] } : readTraffic(paths), words: [...paths, ...hosts] };
 }

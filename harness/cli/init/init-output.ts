@@ -20,23 +20,31 @@ const STOPPED = "init stopped before it had finished this one";
 export class Output {
   readonly path: string;
   readonly #partial: PartialFile | null;
+  /** The command that completes this file. */
+  readonly #next: string;
   #exists: boolean;
 
-  private constructor(path: string, partial: PartialFile | null, exists: boolean) {
+  private constructor(path: string, partial: PartialFile | null, exists: boolean, recording: readonly string[]) {
     this.path = path;
+    this.#next = [ownCommand("init"), ...[path, ...recording].map(shellWord)].join(" ");
     this.#partial = partial;
     this.#exists = exists;
   }
 
-  static async at(chosen: string | undefined, partial: PartialFile | null): Promise<Output> {
+  /** `recording`: the arguments that name recorded traffic, which a draft does not hold. */
+  static async at(
+    chosen: string | undefined,
+    partial: PartialFile | null,
+    recording: readonly string[] = [],
+  ): Promise<Output> {
     const path = chosen ?? partial?.path ?? "target.yaml";
     const facts = await stat(path).catch(() => null);
-    const output = new Output(path, partial, facts !== null);
+    const output = new Output(path, partial, facts !== null, recording);
     if (facts === null || output.#isPartial || (facts.isFile() && isUneditedDraft(await readFile(path, "utf8"))))
       return output;
     throw new Failure(
       "usage",
-      `${path} exists, and is not replaced: name another file with --output, or complete it with \`${ownCommand("init")} ${shellWord(path)}\``,
+      `${path} exists, and is not replaced: name another file with --output, or complete it with \`${output.#next}\``,
     );
   }
 
@@ -89,7 +97,7 @@ export class Output {
   async interrupted(error: unknown, given: Given, source: InitSource): Promise<unknown> {
     if (!(error instanceof Error) || error.name !== "AbortError" || this.#isPartial) return error;
     await this.leaveDraft(given, source, ["init was interrupted", ...source.notes]);
-    process.stderr.write(`wrote a draft to ${this.path}. To go on: ${ownCommand("init")} ${shellWord(this.path)}\n`);
+    process.stderr.write(`wrote a draft to ${this.path}. To go on: ${this.#next}\n`);
     return error;
   }
 
@@ -111,7 +119,7 @@ export class Output {
       [],
       problemsOf(error),
     );
-    const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${ownCommand("init")} ${shellWord(this.path)}`;
+    const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${this.#next}`;
     return new Failure(error.code, [message, ...source.notes, next].join("\n  "), { cause: error });
   }
 }

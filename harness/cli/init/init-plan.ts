@@ -11,6 +11,9 @@ import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "./init-options.ts";
 import { type Service, textsIn } from "./init-project.ts";
 
+/** Such as `${redis}`, which holds no secret. */
+const ONLY_PLACEHOLDERS = /^(\$\{[\w.-]+(:\w+)?\})+$/;
+
 /** The user's own values and files are left out, because they may hold secrets. */
 export function planText(
   given: Given,
@@ -25,7 +28,7 @@ export function planText(
   ];
   const env = Object.entries(mapIn(given.place, ["start", "env"])).map(([name, value]) => [
     name,
-    own.includes(name) ? "(your value)" : value,
+    own.includes(name) && !ONLY_PLACEHOLDERS.test(String(value)) ? "(your value)" : value,
   ]);
   const dependencies = Object.entries(mapIn(given.place, ["dependencies"])).filter(
     ([, one]) => !("forward" in mapIn(one, [])),

@@ -50,7 +50,7 @@ export function initCommand(): Command {
   ).action(async (words: readonly string[], options: InitOptions) => {
     checkInitOptions(options);
     const given = await argumentsOf(words, options);
-    const output = await Output.at(options.output, given.partial);
+    const output = await Output.at(options.output, given.partial, given.traffic?.words);
     using dialog = new Dialog(options.yes ?? false);
     // Without a terminal and without --yes, a request alone still gives a file that was not tried.
     const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;

@@ -3,12 +3,14 @@ import { errorCodeOf } from "../../model/target/error-code.ts";
 import { retrySignalOf, USUAL_CONFLICTS } from "../../model/target/retry-signal.ts";
 import type { Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
+import { isRefusedAlike } from "./refused-alike.ts";
 
 const DUPLICATES_PER_BURST = 5;
 const BURSTS = 4;
 
 export async function ofDuplicates({ client, identity }: Trial): Promise<readonly Observation[]> {
   const refusals: Exchange[] = [];
+  let twin: Exchange | undefined;
   let isRace = false;
   let error: Exchange | undefined;
   for (let burst = 0; burst < BURSTS; burst += 1) {
@@ -21,11 +23,14 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
     if (winner === undefined) continue;
     isRace ||= others.some((one) => !identity.isSame(winner, one));
     refusals.push(...all.filter((one) => one.isRefusal || (one.answer.status === 503 && hasRetryAfter(one))));
+    if (refusals.length > 0) twin ??= await client.sendTwin(winner);
   }
   const isFinal = ({ answer }: Exchange): boolean => retrySignalOf(client.target.contract, answer) === "final";
-  const conflicts = refusals.filter((one) => !isFinal(one));
+  // Such a refusal comes from the handler, as "seat taken" does, and does not say that the first request is in flight.
+  const ofHandler = refusals.filter((one) => twin !== undefined && isRefusedAlike(one, twin));
+  const conflicts = refusals.filter((one) => !isFinal(one) && !ofHandler.includes(one));
   const final = refusals.find(isFinal);
-  let responses = ofResponses(conflicts);
+  let responses = ofResponses(conflicts, ofHandler);
   if (final !== undefined) {
     responses = withHarm(responses, `a duplicate of a success got ${final.shown}`, "duplicates get a final refusal");
   }
@@ -47,15 +52,22 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   return [responses, ofRetryAfter(conflicts)];
 }
 
-function ofResponses(conflicts: readonly Exchange[]): Observation {
+function ofResponses(conflicts: readonly Exchange[], ofHandler: readonly Exchange[]): Observation {
   const [conflict] = conflicts;
+  if (conflict === undefined && ofHandler[0] !== undefined)
+    return unseen(
+      "inFlight.answers",
+      `a duplicate got ${ofHandler[0].shown}, and a new key is refused in the same way`,
+    );
   // A service that holds duplicates back may still refuse them after a longer wait.
   if (conflict === undefined) {
     const seen = `no duplicate was told to wait in ${BURSTS} bursts of ${DUPLICATES_PER_BURST}. Write [] if duplicates always wait`;
     return unseen("inFlight.answers", seen);
   }
+  const isPlain = (status: number): boolean =>
+    USUAL_CONFLICTS.includes(status) && !ofHandler.some(({ answer }) => answer.status === status);
   const patterns = conflicts.map(
-    ({ answer }) => (USUAL_CONFLICTS.includes(answer.status) ? null : errorCodeOf(answer)) ?? answer.status,
+    ({ answer }) => (isPlain(answer.status) ? null : errorCodeOf(answer)) ?? answer.status,
   );
   return {
     ...answered("inFlight.answers", conflicts, `a duplicate at the same moment: ${conflict.shown}`),

@@ -11,7 +11,7 @@ import { sendSettled } from "./settled.ts";
 
 const SENTENCES = ["/detail/code", "/detail", "/error/message", "/message", "/title"];
 /** The whole of a body that is no JSON. */
-const PLAIN_TEXT = "^\\s*(.*?)\\s*$";
+export const PLAIN_TEXT = "^\\s*(.*?)\\s*$";
 const SENTENCE_CHARACTERS_MAX = 160;
 /** These statuses suggest a mismatch even without a code. */
 const TELLING = [409, 422];

@@ -44,6 +44,8 @@ export interface Observation {
    * reports it.
    */
   readonly actual?: unknown;
+  /** The refusal that a retry got, and the line that accepts it. */
+  readonly refusedRetry?: string;
   /** Nothing was seen that decides it. */
   readonly isOpen?: true;
   /** Does a contract allow what was seen? Default: it says the same, or lists it among others. */

@@ -11,8 +11,8 @@ import { ofReplay } from "./retries.ts";
 import { ofError, ofPayloads, ofScope } from "./reuse.ts";
 import { sendSettled } from "./settled.ts";
 
-/** For one operation of a file with one caller: 3 plain, 17 keys, 20 duplicates, 8 payloads, 3 invalid, 5 of another operation, 2 late retries. */
-export const OBSERVING_REQUESTS_MAX = 58;
+/** For one operation of a file with one caller: 3 plain, 17 keys, 21 duplicates, 9 payloads, 3 invalid, 5 of another operation, 2 late retries. */
+export const OBSERVING_REQUESTS_MAX = 60;
 /** For each further caller, query, or failure that a file names. */
 export const OPTIONAL_REQUESTS_MAX = 13;
 /** A busy service may store a response this long after it has sent it. */
@@ -54,7 +54,9 @@ export async function observe(client: Client, earlier?: Client): Promise<readonl
     await sleep(STORED_LATE_MS, undefined, { signal: client.traffic.signal });
     retry = await client.send({ operation: first.operation });
   }
-  const found = [...ofReplay(trial, retry), ...(await ofKeys(trial))];
+  const wrong =
+    retry.isRefusal && invalid !== undefined ? await client.send({ payload: { kind: "invalid" } }) : undefined;
+  const found = [...ofReplay(trial, retry, wrong), ...(await ofKeys(trial))];
   // Without a replay, a conflict or a mismatch looks the same as the response that every retry gets.
   if (!trial.identity.isSame(first, retry)) return found.filter(({ promise }) => promise !== "key.caseSensitive");
   const [, caller] = Object.keys(client.target.file.callers);

@@ -1,24 +1,27 @@
 /** What a retry gets after the first response. */
 import { type Contract, matchesAny, type Statuses } from "../../model/target/contract.ts";
-import { errorCodeOf } from "../../model/target/error-code.ts";
 import type { Exchange } from "../client.ts";
+import { alreadyDoneAdvice } from "./already-done.ts";
 import type { Observation, Trial } from "./observation.ts";
 
 const REPEATED_HEADERS = ["content-type", "location"];
 const MARKER = /replay|idempot|repeat|duplicate|cached?$/i;
 
-export function ofReplay({ first, identity }: Trial, retry: Exchange): readonly Observation[] {
+/** `invalid`: an invalid request, whose refusal must not be taken for that of the retry. */
+export function ofReplay(
+  { client, first, identity }: Trial,
+  retry: Exchange,
+  invalid?: Exchange,
+): readonly Observation[] {
   const [before, after] = [first.answer, retry.answer];
   if (!identity.isSame(first, retry)) {
     const seen = `a retry ${retry.isSuccess ? "got a different response than the first request" : `got ${retry.shown}`}, which a run reports`;
-    const done = JSON.stringify(errorCodeOf(after) ?? after.status);
-    const advice = retry.isRefusal
-      ? `. If this means "already done", write \`statuses: [${done}]\` below \`replay\``
-      : "";
     const actual = "a retry does not get the first response";
-    return [
-      { promise: "replay.body", value: retry.isSuccess ? "verbatim" : "current-state", seen: seen + advice, actual },
-    ];
+    const value = retry.isSuccess ? "verbatim" : "current-state";
+    if (!retry.isRefusal) return [{ promise: "replay.body", value, seen, actual }];
+    const advice = alreadyDoneAdvice(after, client.operation.invalidStatus, invalid?.answer);
+    const refusedRetry = `a retry got ${retry.shown}. ${advice}`;
+    return [{ promise: "replay.body", value, seen: `${seen}. ${advice}`, actual, refusedRetry }];
   }
   const isRepeated = (name: string): boolean =>
     before.headers[name.toLowerCase()] === after.headers[name.toLowerCase()];

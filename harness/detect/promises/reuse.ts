@@ -5,6 +5,7 @@ import { changeableFields, spellingsOf } from "../../model/target/payload.ts";
 import type { Client, Exchange } from "../client.ts";
 import { ofMismatch } from "./mismatch-code.ts";
 import { type Observation, type PromiseName, type Trial, unseen } from "./observation.ts";
+import { isRefusedAlike } from "./refused-alike.ts";
 import { sendSettled } from "./settled.ts";
 
 const ACCEPTED = "another payload is accepted";
@@ -20,12 +21,14 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
   const fingerprint = await ofSpellings({ client, identity, first });
   const other = await client.send({ operation: first.operation, payload });
   const seen = `a used key with another ${field}: ${other.shown}`;
+  if (other.isRefusal && isRefusedAlike(other, await client.sendTwin(first, { payload })))
+    return [fingerprint, unseen("mismatch", `${seen}, and a new key is refused in the same way`)];
   if (other.isRefusal) return [fingerprint, await ofMismatch(client, other, seen)];
   if (other.isError) return [fingerprint, harm("a server error", `${seen}, which a run reports`)];
   if (!other.isSuccess) return open(seen);
   // The fingerprint may lack only this field.
   const all = await client.send({ operation: first.operation, payload: { kind: "other" } });
-  if (all.isRefusal) {
+  if (all.isRefusal && !isRefusedAlike(all, await client.sendTwin(first, { payload: { kind: "other" } }))) {
     const lacking = `${seen}, although other fields are compared, which a run reports`;
     const { value } = await ofMismatch(client, all, seen);
     return [

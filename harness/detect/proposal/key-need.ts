@@ -4,6 +4,7 @@ import type { WrittenRow } from "../../stores/written-row.ts";
 import type { Client } from "../client.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { Identity } from "../identity.ts";
+import { isRefusedAlike } from "../promises/refused-alike.ts";
 import { sendSettled, settled } from "../promises/settled.ts";
 
 export interface KeyNeed {
@@ -13,9 +14,11 @@ export interface KeyNeed {
   readonly isKeyRead: boolean;
   /** It inserts a row, and knows a repeat by its payload. Concurrent duplicates can get past such a check. */
   readonly isKnownByPayload?: boolean;
+  /** It refuses a repeat whatever its key is, as a checkout does after it has emptied the basket. */
+  readonly refusesRepeats?: boolean;
 }
 
-export const NEED_REQUESTS = 7;
+export const NEED_REQUESTS = 8;
 
 /** Null: the method says nothing. With the key in its path, a PUT creates something and relies on that key. */
 export function needlessByMethod({ method, path }: { readonly method: string; readonly path: string }): string | null {
@@ -55,6 +58,8 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   if ("path" in client.target.contract.key.placement) return { needless: null, isKeyRead: true };
   const missing = await client.send({ key: null });
   const reused = await changed.send(hasSetup ? { operation: first.operation } : { key: first.key });
+  const isKeyRefused =
+    reused.isRefusal && !isRefusedAlike(reused, await (hasSetup ? changed.sendTwin(first) : changed.send()));
   const isKnownByPayload = isSameEffect && rows.some(({ isNew }) => isNew);
   const byEffect =
     isSameEffect && !isKnownByPayload
@@ -63,9 +68,10 @@ export async function keyNeedOf(client: Client, changed: Client, database: Watch
   return {
     needless: isOtherEffect ? null : (needlessByMethod(client.operation.request) ?? byEffect),
     isKnownByPayload,
+    refusesRepeats: isRefusedAlike(retry, twin),
     isKeyRead:
       first.isSuccess &&
-      (isStopped || missing.isRefusal || reused.isRefusal || (!getsSameResponse && identity.isSame(first, retry))),
+      (isStopped || missing.isRefusal || isKeyRefused || (!getsSameResponse && identity.isSame(first, retry))),
   };
 }
 

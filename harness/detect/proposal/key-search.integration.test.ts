@@ -35,6 +35,15 @@ function withUniqueReference(): Handler {
   return ({ reference }) => (used.size < used.add(reference).size ? [201, { id: made++ }] : [409, {}]);
 }
 
+/** It refuses a used id with another student. */
+function withOwnId(): Handler {
+  const students = new Map<unknown, unknown>();
+  return ({ id, student }) => {
+    if (!students.has(id)) students.set(id, student);
+    return students.get(id) === student ? [202, { id }] : [409, {}];
+  };
+}
+
 async function explored(handlers: readonly Handler[], body: object, more: Partial<Sample> = {}) {
   const urls: string[] = [];
   for (const handle of handlers) {
@@ -66,6 +75,13 @@ const HEADER = { header: "Idempotency-Key" };
 test.each<[string, Handler, object, object, object]>([
   ["a field with any name", keyed((body) => body["order_no"]), { order_no: "1" }, { body: "/order_no" }, {}],
   ["a field that refuses a retry", withUniqueReference(), { reference: "1" }, { body: "/reference" }, {}],
+  [
+    "a field that a replay only sends back",
+    withOwnId(),
+    { id: "a", student: "ada" },
+    { body: "/id" },
+    { student: "ada" },
+  ],
   ["a header of the code", keyed((_, headers) => headers["dedup-token"]), {}, { header: "Dedup-Token" }, {}],
   [
     "a header beside a field that must be unique",
@@ -86,10 +102,11 @@ test.each<[string, Handler, object, object, object]>([
   expect([key.placement, JSON.parse(sample.body)]).toEqual([placement, rest]);
 });
 
-test("a place that was not seen to work is not written", async () => {
+test("a place that was not seen to work is not written, and nothing is promised about keys", async () => {
   const service = await explored([keyed(() => undefined)], { request_id: "1" });
   const text = targetText(service.given, await triedProposal(service, [service.candidate], ""));
-  expect(parse(text).contract.key?.placement).toBeUndefined();
+  expect(parse(text).contract).toEqual({ extends: "neutral" });
+  expect(text).not.toContain("FOUND");
   expect(text).toContain("No header and no field was seen to stop a retry");
 }, 30_000);
 
@@ -121,3 +138,50 @@ test("keys in the memory of each replica are a finding, and shared ones are none
   expect(await findingsAt([replica(), replica()])).toEqual([expect.stringContaining("start.replicas: 1")]);
   expect(await findingsAt(Array(2).fill(replica()))).toEqual([]);
 });
+
+const SENT_KEY = { isKeyAssumed: false, isGuess: false };
+
+test("a key that the request has stays a promise if the service ignores it", async () => {
+  const service = await explored([keyed(() => undefined)], {});
+  const { findings } = await triedProposal(service, [{ ...service.candidate, ...SENT_KEY }], "");
+  expect(findings).toEqual([expect.stringContaining("a retry got a different response")]);
+});
+
+test("a recorded step that fills a guest's basket moves to the checkout, which reads no key", async () => {
+  const baskets = new Set<unknown>();
+  const handle: Handler = (body, headers, path) => {
+    made += 1;
+    if (path === "/basket") return [201, { session: [...baskets.add(`s${made}`)].at(-1) }];
+    if (body["email"] === null) return [400, { email: ["This field may not be null."] }];
+    return baskets.delete(headers["cookie"]) ? [201, { id: made }] : [400, { basket: ["Your basket is empty."] }];
+  };
+  const setup = { session: { request: { method: "POST", path: "/basket" }, value: "/session" } };
+  const more = { setup, headers: { cookie: "${session}" } };
+  const service = await explored([handle], { email: "a@example.com" }, more);
+  const proposal = await triedProposal(service, [{ ...service.candidate, isReplayed: true, isGuess: true }], "");
+  const { callers, operations, contract } = parse(targetText(service.given, proposal));
+  expect([callers, operations.orders.setup, contract]).toEqual([undefined, setup, { extends: "neutral" }]);
+  expect(proposal.findings).toEqual([]);
+  expect(proposal.notes.join()).toContain('[{"status":400,"pointer":"/basket/0","value":"Your basket is empty."}]');
+}, 60_000);
+
+test("seats that a conflict quotes get the marker, and that conflict is no promise about keys", async () => {
+  const taken = new Set(["A1", "A2"]);
+  const responses = new Map<unknown, ReturnType<Handler>>();
+  const handle: Handler = (body, headers) => {
+    const seats = [body["seats"] ?? []].flat();
+    const id = JSON.stringify([headers["idempotency-key"], body]);
+    const seat = seats.find((one) => taken.has(one));
+    if (seat !== undefined) return responses.get(id) ?? [409, { message: `seat ${seat} is taken` }];
+    for (const one of seats) taken.add(one);
+    const response = [201, { id: made++ }] as const;
+    // It stores the response late, so a duplicate runs the handler again.
+    setTimeout(() => responses.set(id, response), 50);
+    return response;
+  };
+  const service = await explored([handle], { seats: ["A1", "A2"], amount: 5 });
+  const proposal = await triedProposal(service, [{ ...service.candidate, ...SENT_KEY, isReplayed: true }], "");
+  const { operations, contract } = parse(targetText(service.given, proposal));
+  expect(operations.orders.request.body.seats).toEqual(["${operation}", "${operation}-2"]);
+  expect([contract.mismatch, contract.inFlight, contract.replay.body]).toEqual([undefined, undefined, "verbatim"]);
+}, 60_000);

@@ -17,16 +17,18 @@ import { isOn, type KeylessOperation, type Proposal, type ProposedOperation } fr
 import { spotsIn } from "./reference.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
 import { tryOperation } from "./try-operation.ts";
+import { refusedRepeatNotes, withoutKeyPromises } from "./without-keys.ts";
 
 /** All have their key at one place. */
 export type Candidates = readonly [Candidate, ...Candidate[]];
 
 const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets a run count the effects";
+const GUESSED_PLACE = "a guess: the service was not seen to read a key here";
 const GUESSED_FIELD = "a guess: no place was seen to stop a retry, and this field seems to name one request";
 
 /** Without operations if none is worth a test. Throws if none works. `on` names the database in the file. */
 export async function triedProposal(explored: Explored, candidates: Candidates, on: string): Promise<Proposal> {
-  const tried: TriedOperation[] = [];
+  const seen: TriedOperation[] = [];
   const notes: string[] = [];
   const failures: string[] = [];
   // These come first: the others make many items, and a scheduled run may take only some of them.
@@ -39,13 +41,13 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   }
   for (const candidate of rest) {
     try {
-      const found = await tryOperation(explored, candidate, tried[0]);
+      const found = await tryOperation(explored, candidate, seen[0]);
       const needless = typeof found === "string" ? found : found.needless;
       if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
       if (typeof found === "string") continue;
       if (found.isKeyGuessed || (found.isKeyRead === false && found.sample.ownSetup === undefined))
-        notes.push(unreadKeyNote(candidate, found));
-      tried.push(found);
+        notes.push(unreadKeyNote(candidate, found, seen.length === 0));
+      seen.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
       if (/^it got (?!40[13]\b|30[23]\b)/.test(error.message)) explored.onRefused?.(candidate);
@@ -55,6 +57,12 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       failures.push(`${candidate.line}: ${error.message}`);
     }
   }
+  // A key that a request or a document has is a promise, also if the service ignores it.
+  const hasNoKey =
+    !seen.some(({ isKeyRead }) => isKeyRead) &&
+    rest.every(({ line, isKeyAssumed }) => isKeyAssumed || !seen.some((one) => one.line === line));
+  const tried = hasNoKey ? seen.map(withoutKeyPromises) : seen;
+  if (hasNoKey) notes.push(...seen.flatMap(refusedRepeatNotes));
   const { keyless, obstacles, ...chosen } = chosenKeyless(
     unkeyed,
     candidates,
@@ -81,13 +89,13 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     const harms = observations.filter(
       ({ actual, promise }) => actual !== undefined && (isKeyRead !== false || promise !== "fingerprint"),
     );
-    return [...own, ...harms.map(({ seen }) => seen)].map((seen) => `${line}: ${seen}`);
+    return [...own, ...harms.map((one) => one.seen)].map((finding) => `${line}: ${finding}`);
   });
   // A run watches the databases that it starts, and those of its queries.
   const isFound =
     ("start" in explored.given.place && /^[\w.-]+$/.test(on)) || (groundTruth.effects && !groundTruth.effects.isOff);
   return {
-    key: keyLine(tried, candidates),
+    key: keyLine(tried, candidates, hasNoKey),
     // Many scenarios use only the first operation.
     operations: ranked(kept, ({ isKeyRead }) => Number(isKeyRead === false)),
     keyless,
@@ -105,7 +113,11 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
 }
 
 /** Asks for the place of the key only if `init` had to guess it, and the request has a place that may be meant. */
-function unreadKeyNote({ line, isKeyAssumed }: Candidate, { key, sample, isKeyGuessed }: TriedOperation): string {
+function unreadKeyNote(
+  { line, isKeyAssumed }: Candidate,
+  { key, sample, isKeyGuessed }: TriedOperation,
+  isSearched: boolean,
+): string {
   const { placement } = key;
   const seen = `${line} was not seen to read a key in the ${placeInWords(placement)}`;
   if (isKeyGuessed)
@@ -116,22 +128,24 @@ function unreadKeyNote({ line, isKeyAssumed }: Candidate, { key, sample, isKeyGu
   );
   return field === undefined
     ? `${seen}, or elsewhere. A run checks that the same request, sent again, takes effect once`
-    : `${seen}. If ${field} is its key, give --key-field ${field}`;
+    : `${seen}${isSearched ? `, or in ${field}` : ""}. If ${field} should be its key, give --key-field ${field}`;
 }
 
 /** A place that no user or document has named is written only if it was seen to work. */
-function keyLine(tried: readonly TriedOperation[], candidates: Candidates): Proposal["key"] {
+function keyLine(tried: readonly TriedOperation[], candidates: Candidates, hasNoKey: boolean): Proposal["key"] {
   const value = tried[0]?.key.placement ?? candidates[0].key;
   const isDefault =
     placeInWords(value) === placeInWords(USUAL_PLACE) && tried[0]?.key.maxLength === undefined && !("quoted" in value);
-  const isUnseen = candidates.every(({ isKeyAssumed }) => isKeyAssumed) && !tried.some(({ isKeyRead }) => isKeyRead);
-  return isDefault && isUnseen
+  return isDefault && hasNoKey
     ? {
         value,
         seen: "the default. No header and no field was seen to stop a retry: name the place if there is one",
         isOff: true,
       }
-    : { value, seen: tried[0]?.isKeyGuessed ? GUESSED_FIELD : "where the requests had their key" };
+    : {
+        value,
+        seen: tried[0]?.isKeyGuessed ? GUESSED_FIELD : hasNoKey ? GUESSED_PLACE : "where the requests had their key",
+      };
 }
 
 /** The service refused a UUID with its dashes, and no other request measured the length. */

@@ -22,10 +22,11 @@ import { RETRY_REQUESTS } from "./retry-evidence.ts";
 import { withSecondOperation } from "./second-operation.ts";
 import { VALUE_TRIES_MAX } from "./setup-values.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
+import { USED_UP_TRIES_MAX, withoutUsedUp } from "./used-up.ts";
 import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-writes.ts";
 
 export const NO_KEY_SEEN = "it declares no key, and was not seen to honour one: name the place of its key";
-const KNOWN_BY_PAYLOAD = "it knows a repeat by its payload and not by a key, so no other payload is sent";
+const KNOWN_BY_PAYLOAD = "it knows a repeat by its payload or its data, and not by a key, so no other payload is sent";
 const NO_BODY =
   "it has no body, in which the other operations have their key. If it takes no key, write it with `once` or `scheduled`";
 /** A request of `setup` is tried this often. */
@@ -55,6 +56,27 @@ export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): 
 
 /** A text says why the operation needs no key. Throws a `not-ready` failure if a run could not test it. */
 export async function tryOperation(
+  explored: Explored,
+  candidate: Candidate,
+  earlier?: TriedOperation,
+): Promise<TriedOperation | string> {
+  // The data of a service that `init` has not started stays, so it gets no more requests than were announced.
+  const triesMax = candidate.isReplayed || "start" in explored.given.place ? USED_UP_TRIES_MAX : 0;
+  let first: Failure | undefined;
+  for (let tries = 0, next = candidate; ; tries += 1) {
+    try {
+      return await tryAsItIs(explored, next, earlier);
+    } catch (error) {
+      if (!(error instanceof Failure) || error.code === "target-lost") throw error;
+      first ??= error;
+      const changed = tries < triesMax ? withoutUsedUp(next, error.message) : null;
+      if (changed === null) throw first;
+      next = changed;
+    }
+  }
+}
+
+async function tryAsItIs(
   explored: Explored,
   candidate: Candidate,
   earlier?: TriedOperation,
@@ -115,24 +137,24 @@ async function withPromises(
   const { sample } = plain;
   const { findings, ...outcome } = await outcomeOf(draft, sample, candidate, database, writes);
   const invalid = candidate.own?.["invalid"] === undefined ? await invalidOf(draft, sample) : {};
-  const client = draft.clientFor(sample, {
-    outcome: outcome.value,
-    ...(invalid["invalid"] && { invalid: invalid["invalid"].value }),
-  });
+  const invalidKeys = Object.fromEntries(Object.entries(invalid).map(([name, { value }]) => [name, value]));
+  const client = draft.clientFor(sample, { outcome: outcome.value, ...invalidKeys });
   const body = Object.entries(outcome.value).reduce(
     (text, [pointer, value]) => withValue(text, pointer, value),
     sample.body,
   );
-  const { needless, isKeyRead, isKnownByPayload } = await keyNeedOf(
+  const { needless, isKeyRead, isKnownByPayload, refusesRepeats } = await keyNeedOf(
     client,
     draft.clientFor({ ...sample, body }),
     database,
   );
   if (!isKeyRead && needless !== null) return needless;
-  if (!isKeyRead && !isKnownByPayload && candidate.isGuess) throw new Failure("not-ready", NO_KEY_SEEN);
-  if (!isKeyRead && isKnownByPayload && candidate.isKeyAssumed && earlier === undefined) {
+  const knowsRepeats = isKnownByPayload || refusesRepeats;
+  if (!isKeyRead && !isKnownByPayload && !(refusesRepeats && sample.ownSetup) && candidate.isGuess)
+    throw new Failure("not-ready", NO_KEY_SEEN);
+  if (!isKeyRead && knowsRepeats && candidate.isKeyAssumed && earlier === undefined) {
     // Whatever a used key gets is about a unique field, and another payload is another request.
-    const keyless = draft.clientFor(sample, invalid["invalid"] && { invalid: invalid["invalid"].value });
+    const keyless = draft.clientFor(sample, invalidKeys);
     const observations = (await observe(keyless)).filter(({ promise }) => /^(replay|inFlight)\./.test(promise));
     const lines = { ...plain.lines, outcome: { value: {}, seen: KNOWN_BY_PAYLOAD }, ...invalid };
     return { ...plain, lines, client: keyless, observations, needless, isKeyRead };

@@ -1,0 +1,15 @@
+/** A refusal is about a used key only if the same request with a new key does not get it too. */
+import { isDeepStrictEqual } from "node:util";
+import { errorCodeOf } from "../../model/target/error-code.ts";
+import type { Exchange } from "../client.ts";
+
+/** An id, a time, or a count. */
+const WORD_WITH_DIGIT = /[\w-]*\d[\w-]*/g;
+
+export function isRefusedAlike(one: Exchange, other: Exchange): boolean {
+  return one.isRefusal && other.isRefusal && isDeepStrictEqual(reasonOf(one), reasonOf(other));
+}
+
+function reasonOf({ answer }: Exchange): readonly unknown[] {
+  return [answer.status, errorCodeOf(answer), answer.body.text.replaceAll(WORD_WITH_DIGIT, "")];
+}
