@@ -49,7 +49,9 @@ export function requestsAtMost(candidate: Candidate, callers = 1, further = 0): 
   const fixed = JOB_REQUESTS_MAX + OWN_REQUESTS + NEED_REQUESTS + RESOURCE_REQUESTS + USUAL_WRITES_REQUESTS;
   const observing = OBSERVING_REQUESTS_MAX + (own !== undefined || callers > 1 ? OPTIONAL_REQUESTS_MAX : 0);
   const searching = candidate.isKeyAssumed ? KEY_SEARCH_REQUESTS : 0;
-  const steps = Math.max(...samples.map(({ ownSetup = {} }) => Object.keys(ownSetup).length));
+  // Recorded steps of the caller may move to the operation.
+  const ownSteps = ({ setup, ownSetup }: Sample): object => ({ ...(candidate.isReplayed && setup), ...ownSetup });
+  const steps = Math.max(...samples.map((one) => Object.keys(ownSteps(one)).length));
   const keyed = accepting + Math.max(...samples.map(varying)) + fixed + observing + searching + further;
   return (1 + steps) * keyed + keylessRequestsAtMost(candidate);
 }
