@@ -8,7 +8,7 @@ import type { PartialFile } from "./init-partial.ts";
 export interface GivenTraffic {
   readonly saved: Recording;
   /** The arguments that give a later `init` the same recording. */
-  readonly words: readonly string[];
+  readonly words?: readonly string[];
   /** What `--record` has recorded. The user does that once, however often `init` starts the service. */
   live?: readonly Recorded[];
 }
