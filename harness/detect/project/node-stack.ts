@@ -72,7 +72,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     prisma.length > 0
       ? `npx prisma ${files.paths.some((path) => path.endsWith("/migration.sql")) ? "migrate deploy" : "db push"}`
       : chained(...before.filter((step) => MIGRATES.test(step))) || otherMigration(files, scripts, packages);
-  const seed = ["db:seed", "seed", "prisma:seed"].find((name) => name in scripts);
+  const seed = ["db:seed", "seed", "prisma:seed", "seed:run", "seed:dev", "knex:seed"].find((name) => name in scripts);
   const hasPrismaSeed =
     prisma.length > 0 && /\bseed"?: *["']/.test(files.text("package.json") + files.text("prisma.config.ts"));
   const [, provider = ""] = /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(prisma.map(({ text }) => text).join()) ?? [];

@@ -110,7 +110,9 @@ async function checkOperation(
   // The first request may have reached a service that was still starting.
   const again = { operation: `${endpoint}-again`, endpoint, caller: callers[0] ?? "" };
   look = await checkPlainRequest(stage, builder, again);
-  return { ...look, notes: [`${first.message}; a second request got the expected response`] };
+  // The file works, so the advice of that failure would mislead.
+  const [whatHappened] = first.message.split(/; check |\n/);
+  return { ...look, notes: [`${whatHappened}; a second request got the expected response`] };
 }
 
 /** Checks that a slow handler really is slow. Otherwise the faults that must interrupt it would never fire. */
