@@ -481,3 +481,18 @@ test("a status that also means `already done` is no success for an invalid reque
   };
   expect([failedAfter("invalid"), failedAfter("original")]).toEqual([[], ["acknowledged-effect-exists"]]);
 });
+
+test.each([
+  [["with-key", "quantity", "amount"], false],
+  [["with-key", "marker", "in-response"], true],
+] as const)(
+  "rows with the traits %j that name neither of two operations with one key are lost: %s",
+  (traits, isLost) => {
+    const other = { key: KEY, operation: "other", payload: { kind: "changed", field: "/amount" } } as const;
+    const sketch = new HistorySketch().attempt({ key: KEY }, 0, 1).attempt(other, 2, 3, answer(422));
+    const rules = { count: ["entries"], ignore: [], queried: [], records: [] };
+    const found = judge(recorded(sketch, [learned("entries", traits)], [], { rules }), invariants);
+    const harms = found.invariants.flatMap(({ violations }) => violations.map(({ violation }) => violation.harm));
+    expect(harms.includes("lost")).toBe(isLost);
+  },
+);

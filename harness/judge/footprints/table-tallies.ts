@@ -107,13 +107,18 @@ function unstoredAt(part: Part, { attempts }: WrittenUse, { unstored }: Context)
   return ids.length === 0 ? [] : [{ ...siteOf(part, true), least: 0, most: Infinity, isProof: true, unstored: ids }];
 }
 
+/** Rows that are written with the key may name an operation only through it. A key that two share names neither. */
+function isNamedWithoutKey({ traits }: Part): boolean {
+  return traits.has("named") && (!traits.has("with-key") || traits.has("marker") || traits.has("in-response"));
+}
+
 /** By the changes that name the operation, and by its window. */
 function executionsAt(part: Part, use: WrittenUse): Range {
   const write = writeOf(part, use.writes);
   const [least, most] = [provedExecutions(part, write), possibleExecutions(part, write)];
   const due = use.due.length;
   // Without a window, a write is found only if it names the operation, or if its key does.
-  if (part.bookings === null) return { least, most: part.traits.has("named") || use.hasOwnKey ? most : Infinity };
+  if (part.bookings === null) return { least, most: isNamedWithoutKey(part) || use.hasOwnKey ? most : Infinity };
   const { surplus = 0, lacking = 0 } = part.bookings.get(use) ?? {};
   const executionsIn = (commits: number): number => Math.ceil(commits / Math.max(1, part.commits));
   if (surplus > 0) return { least: Math.max(least, use.allowed) + executionsIn(surplus), most: Infinity };
