@@ -72,6 +72,8 @@ function outboundOf(
   const uncertain = untied.flatMap((call) => [
     ...candidatesOf(call).map(({ reference }) => reference),
     ...call.names.filter((name) => log.owners.byReference.has(name)),
+    // Several operations may have its key.
+    ...call.names.flatMap((name) => log.owners.names.ownersOfWord(name).byKey.map(({ reference }) => reference)),
   ]);
   const compensation = undoingsOf(stage, dependencies);
   return {

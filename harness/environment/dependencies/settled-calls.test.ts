@@ -48,6 +48,15 @@ test("among several operations in flight, a marker, a key, or its hash names the
   expect(world.ties()).toEqual(["a by name", "b by name", "a by name", null]);
 });
 
+test("a call after the response that names two operations is not given to the one in flight", () => {
+  const world = environment();
+  world.request("a")();
+  world.request("b");
+  world.call(`${keyOf("a")} ${keyOf("b")}`);
+  expect(world.ties(true)).toEqual(["b by name"]);
+  expect(world.ties(false)).toEqual([null]);
+});
+
 test.each(["7:", "41|/pay|"])("one call shows that the provider key is a hash of %s and the key", (before) => {
   const world = environment();
   const call = (name: string): void => {

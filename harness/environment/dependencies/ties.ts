@@ -33,13 +33,13 @@ export class Ties {
   of(call: SeenCall): Tie | null {
     const named = this.#named(call);
     const flying = call.flights.map(({ owner }) => owner.reference);
+    const isLate = this.#options.isLate(siteOf(call));
     if (named.length > 0) {
-      const possible = narrowed(named, flying);
+      const possible = isLate ? named : narrowed(named, flying);
       return this.#only(call, possible, "name") ?? this.#only(call, this.#toldOf(call, possible), "id");
     }
     const near = [...flying, ...call.lingering.map(({ reference }) => reference)];
     const byId = this.#byId(call);
-    const isLate = this.#options.isLate(siteOf(call));
     const ofId = isLate || call.noun === null ? byId : byId.filter((reference) => near.includes(reference));
     return (
       this.#only(call, ofId, "id") ??
