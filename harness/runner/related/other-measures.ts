@@ -1,6 +1,6 @@
 /** Measures each object outside the change streams: its calls, its rows in the user's queries, and its read request. */
 import { parseJson, pointerTo } from "../../core/json.ts";
-import { movesMoney, NEW_TERMS, siteOf } from "../../model/run/outbound.ts";
+import { dependencyLine, movesMoney, NEW_TERMS, type Route, siteOf } from "../../model/run/outbound.ts";
 import { describe, type Outcome } from "../../model/target/operation.ts";
 import { ROW_SOURCES } from "../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../stage.ts";
@@ -16,8 +16,15 @@ type Readers = ReadonlyMap<Trial, CellReader>;
 const READ = "the read request";
 const READ_BYTES_MAX = 1024 * 1024;
 
-export function measureCalls({ running }: Stage, bookings: Bookings, measures: Measures, isRace: boolean): void {
-  const terms = new Set<string>();
+/** Returns what only the owner can decide, in sentences. */
+export function measureCalls(
+  { running, target }: Stage,
+  bookings: Bookings,
+  measures: Measures,
+  isRace: boolean,
+): readonly string[] {
+  const [terms, keys, open] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const mayAsk = target.file.tables?.undecided === "inconclusive";
   const undone = undoneCalls(isRace ? bookings.calls() : []);
   for (const { trial, call, isNamed: named, isLate: late } of bookings.calls()) {
     if (trial === null || call.noun === null || call.result !== "executed" || undone.has(call)) continue;
@@ -25,11 +32,27 @@ export function measureCalls({ running }: Stage, bookings: Bookings, measures: M
     if (call.noun === NEW_TERMS && terms.has(trial.marker + call.digest)) continue;
     terms.add(trial.marker + call.digest);
     const { atMostOnce = false, honoursKeys: keyed = false } = running.dependencies?.facts[call.dependency] ?? {};
+    if (mayAsk && !atMostOnce && call.undeclaredKey !== undefined) {
+      const id = `${trial.marker} ${siteOf(call)} ${call.undeclaredKey}`;
+      if (keys.has(id)) {
+        open.add(keyQuestion(call));
+        continue;
+      }
+      keys.add(id);
+    }
     const traits = { named, late, money: movesMoney({ noun: call.noun }), "at-most-once": atMostOnce, keyed };
     measures.add(trial, { source: "call", kind: "count", place: siteOf(call) }, 1, traits);
     if (call.likeness !== undefined)
       measures.add(trial, { source: "call", kind: "value", place: siteOf(call), column: "texts" }, call.likeness);
   }
+  return [...open];
+}
+
+function keyQuestion(call: Route): string {
+  const [honoured, ignored] = ["key: { header: Idempotency-Key }", "atMostOnce: true"].map((setting) =>
+    dependencyLine(call.dependency, setting),
+  );
+  return `${siteOf(call)} was repeated with the same Idempotency-Key. If ${call.dependency} honours that key, add \`${honoured}\`. If it does not, add \`${ignored}\``;
 }
 
 /** Resolves to the queries that show an object, or to why they cannot be read. */

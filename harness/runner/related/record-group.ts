@@ -44,7 +44,7 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   const measures = new Measures(isKeyless(kind));
   // A lost stream would show every later effect as missing.
   const overwritten = failure.length > 0 ? [] : measureTables(bookings, measures, readers, isKeyless(kind));
-  measureCalls(stage, bookings, measures, kind === "race");
+  const openKeys = measureCalls(stage, bookings, measures, kind === "race");
   if (kind === "race")
     for (const trial of trials)
       measures.add(trial, { source: "response", kind: "count", place: ACCEPTED }, trial.acceptedCount);
@@ -84,6 +84,7 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
     ...(typeof queries === "string" ? [queries] : []),
     ...(ofRead ? [ofRead] : []),
     ...new Set(undeclared),
+    ...openKeys,
   ];
   const clean = (text: string): string => redacted(text, stage.secrets);
   return {
