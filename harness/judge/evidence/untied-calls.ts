@@ -16,6 +16,7 @@ import {
   standingCalls,
   unitOf,
 } from "../../model/run/outbound.ts";
+import { BACKGROUND_CALLS_MAX } from "../../model/run/tolerances.ts";
 import { acceptanceByReference } from "./acceptance.ts";
 import { acknowledgementsByReference } from "./acknowledgement.ts";
 import { referenceUses } from "./reference-use.ts";
@@ -31,20 +32,23 @@ export interface UntiedCalls {
   readonly may: number;
   /** How many they must make. */
   readonly must: number;
+  /** No sample called the route, yet it got more calls than there were operations. A heartbeat is rarely so busy. */
+  readonly isUnexplained: boolean;
 }
 
 export function untiedCalls(scenarios: readonly History[]): readonly UntiedCalls[] {
   return [...grouped(scenarios, ({ outbound }) => outbound)].flatMap(([outbound, histories]) => {
     if (outbound === null) return [];
     const usual = new Set(Object.values(outbound.footprints).flat().map(siteOf));
+    const operations = Object.values(outbound.markers ?? { all: Infinity }).reduce((sum, one) => sum + one, 0);
     const standing = standingCalls(outbound.calls, (call) => usual.has(siteOf(call)));
     return [...grouped(standing, siteOf).values()].flatMap((calls) => {
       const untied = calls.filter(({ tie, result }) => tie === undefined && result === "executed");
       const [call] = untied;
       const distinct = new Set(untied.map((one) => one.undeclaredKey ?? one)).size;
-      return call === undefined
-        ? []
-        : { call, count: untied.length, distinct, ...boundsOf(histories, outbound, call, calls) };
+      if (call === undefined) return [];
+      const isUnexplained = !usual.has(siteOf(call)) && untied.length > Math.max(operations, BACKGROUND_CALLS_MAX);
+      return { call, count: untied.length, distinct, isUnexplained, ...boundsOf(histories, outbound, call, calls) };
     });
   });
 }

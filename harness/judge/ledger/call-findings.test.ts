@@ -14,6 +14,7 @@ import { judge } from "../judge.ts";
 import { reconcile } from "../reconciliation.ts";
 import { undeclaredCallReasons, unlessUnmodelled } from "../undeclared-calls.ts";
 import { callFindings } from "./call-findings.ts";
+import { callQuestions } from "./call-questions.ts";
 import { ledgerOf } from "./ledger.ts";
 import { undecidedReasons } from "./questions.ts";
 
@@ -284,4 +285,16 @@ test("a second Checkout Session is a duplicate, and is not called a charge", () 
   expect(report.causes).toMatchObject([{ harm: "twice", repair: "stable-provider-key" }]);
   expect(storiesOf(judgement, report)).toMatchObject([{ route: { noun: "Checkout Session", effects: 2 } }]);
   expect(JSON.stringify([report.causes, report.invariants])).not.toMatch(/charged|\d charge/);
+});
+
+test.each([
+  [20, 0],
+  [200, 1],
+])("%i mails that no sample and no operation explains raise %i questions", (count, questions) => {
+  const mails = Array.from(
+    { length: count },
+    (_, at): OutboundCall => ({ ...MAIL, at, key: null, result: "executed" }),
+  );
+  const { run } = judged(retried(), mails, { sites: [], markers: { create: 1 } });
+  expect(callQuestions(run)).toHaveLength(questions);
 });

@@ -32,6 +32,7 @@ export function callQuestions({ run, scenarios }: RunHistory): readonly Question
     count > may && distinct <= may && !run.dependencies?.[call.dependency]?.atMostOnce;
   return [
     ...unbalanced(untied.filter((one) => !dependsOnKey(one))),
+    ...unexplained(untied),
     ...identical(run.dependencies ?? {}, environments),
     ...onlyInSamples(scenarios, environments),
     ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)], run.dependencies ?? {}),
@@ -50,6 +51,20 @@ function unbalanced(untied: readonly UntiedCalls[]): readonly Question[] {
     harms: [count > may ? "twice" : "lost"],
     message: `${siteOf(call)} executed ${counted(count, "call")} that could not be matched to an operation, expected ${count > may ? `at most ${may}` : `at least ${must}`}. ${HOW_TO_TIE}`,
     choices: count > may ? safeChoices(call) : [optionalChoice(call)],
+  }));
+}
+
+/** Nothing limits the number of such calls, so a tick would not cover them. */
+function unexplained(untied: readonly UntiedCalls[]): readonly Question[] {
+  const found = untied.filter(({ isUnexplained }) => isUnexplained);
+  return [...grouped(found, ({ call }) => siteOf(call))].map(([name, all]) => ({
+    name,
+    harms: ["twice"],
+    message: `${name} executed ${counted(
+      all.reduce((sum, { count }) => sum + count, 0),
+      "call",
+    )} that could not be matched to an operation, which is more than there were operations. ${HOW_TO_TIE}`,
+    choices: safeChoices(all[0].call),
   }));
 }
 

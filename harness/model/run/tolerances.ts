@@ -116,6 +116,8 @@ export const THROTTLED_TRIES_MIN = 3;
 
 // Late effects
 
+/** So many calls to one route may be a heartbeat, even if they match no operation and outnumber the operations. */
+export const BACKGROUND_CALLS_MAX = 100;
 /** An effect may be written this long after its response. */
 export const EFFECT_WITHIN_MS = 3_000;
 /** A handler may write its log this long after the response of a sample. */
