@@ -26,7 +26,7 @@ test.each([
 });
 
 test("a part of its address, or a host, is enough to use a dependency", () => {
-  const dependencies = { smtp: { preset: "smtp" }, stripe: { ...stripe, host: "a.test" } };
+  const dependencies = { smtp: { preset: "smtp", required: ["DATA"] }, stripe: { ...stripe, host: "a.test" } };
   const file = fileWithDependencies(dependencies, { PORT: "${dependency.smtp.port}", CA: "${proxy.ca}" });
   expect(Object.keys(file.dependencies ?? {})).toEqual(["smtp", "stripe"]);
 });

@@ -44,7 +44,11 @@ export function isRead({ method, headers }: Incoming, text: string): boolean {
 /** Whether a route of the target file means this recorded route, which has no ids. */
 export function covers(pattern: string, route: string): boolean {
   const targetOf = (text: string): Target => ({ method: text.replace(/ .*/s, ""), path: text.replace(/^\S* ?/, "") });
-  return matches(pattern, targetOf(route)) || routeOf(targetOf(pattern)) === route.replaceAll(/\{\w+\}/g, "*");
+  return (
+    pattern === route ||
+    matches(pattern, targetOf(route)) ||
+    routeOf(targetOf(pattern)) === route.replaceAll(/\{\w+\}/g, "*")
+  );
 }
 
 function matches(pattern: string, { method, path }: Target): boolean {

@@ -22,6 +22,11 @@ export const field = z
   .refine((one) => !isPattern(one) || isValidPattern(one))
   .meta({ title: "a JSON pointer such as /amount, or a pattern with one group such as <amount>(.*?)</amount>" });
 export const route = text(/^[A-Z]+ \/[!-~]*$/, "a method and a path such as GET /health");
+/** The SMTP preset has the one route `DATA`. */
+export const calledRoute = text(
+  /^([A-Z]+ \/[!-~]*|DATA)$/,
+  "a method and a path such as GET /health, or DATA for mail",
+);
 export const headerName = text(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/, "a header name such as x-tenant");
 export const headerValue = text(/^[\t\x20-\x7e\x80-\x9f\xa1-\xff]*$/, "a header value of Latin characters on one line");
 export const headers = z.record(headerName, headerValue).meta({ title: "a map of headers" });

@@ -1,7 +1,7 @@
 /** `dependencies` in a target file: the services that the target calls, and how Idemproof stands in for each. */
 import { z } from "zod";
 import { status } from "./contract.ts";
-import { headers, json, jsonObject, path, pointer, route, text } from "./schema-text.ts";
+import { calledRoute, headers, json, jsonObject, path, pointer, route, text } from "./schema-text.ts";
 
 export const PRESET_IDS = ["stripe", "smtp", "processor"] as const;
 /** Stripe's "under 1 minute" (https://docs.stripe.com/search). */
@@ -104,12 +104,12 @@ const dependency = z.strictObject({
       "For a dependency without keys. `true`: a repeated call fails the run even after a fault. `false`: a fault may repeat it. Without it, the run asks if a job repeats a call",
     ),
   required: z
-    .array(route)
+    .array(calledRoute)
     .optional()
     .describe(
       "Routes that an operation must call to succeed, if a fault-free one calls them. Default: those that move money",
     ),
-  optional: z.array(route).optional().describe("Routes without which an operation may still succeed"),
+  optional: z.array(calledRoute).optional().describe("Routes without which an operation may still succeed"),
   varyingAmounts: z.array(route).optional().describe("Routes at which equal requests may move different amounts"),
   searchLagMs: z
     .int()

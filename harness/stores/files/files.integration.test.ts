@@ -50,6 +50,6 @@ test("a server in a variable and the service's own memory are named, without the
   expect(report.watched?.omitted).toEqual([
     "writes to MongoDB (MONGO_URL) are not watched",
     expect.stringContaining("no table shows an effect of order"),
-    expect.stringContaining("order succeeded and changed no watched data: the service keeps that in its own memory"),
+    expect.stringMatching(/order succeeded and changed no watched data: .* keeps that in its own memory/),
   ]);
 });

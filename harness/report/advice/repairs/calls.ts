@@ -124,7 +124,8 @@ function found({ history, violation }: Incident, kind: CallFinding["kind"]): Cal
 
 function withoutKeys(incident: Incident): CallFinding | undefined {
   const finding = found(incident, "twice");
-  return finding?.honoursKeys || finding?.isAlwaysRepeated ? undefined : finding;
+  const hasKeys = finding?.honoursKeys || finding?.calls.some(({ undeclaredKey }) => undeclaredKey !== undefined);
+  return hasKeys || finding?.isAlwaysRepeated ? undefined : finding;
 }
 
 function isDuring({ at }: OutboundCall, { invokedAt, completedAt }: Recorded): boolean {
