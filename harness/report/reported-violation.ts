@@ -65,6 +65,7 @@ function adviceOf({
   faults,
   repair,
   facts,
+  title,
   text,
   hasStatements,
 }: Finding): Pick<ReportedViolation, "trigger" | "faults" | "advice"> {
@@ -74,7 +75,7 @@ function adviceOf({
     ...(repair && {
       advice: {
         id: repair.id,
-        title: repair.title,
+        title: title ?? repair.title,
         // The service may have these statements already.
         code: hasStatements && SQL.test(repair.code) ? "" : repair.code,
         text: text ?? repair.text,

@@ -126,7 +126,7 @@ test("every format names each store that was not watched, and the writes that we
   for (const text of [printed(report), markdownReport(report), htmlReport(report, []), junitReport(report)]) {
     for (const line of omitted) expect(text).toContain(line);
     expect(text).toContain(
-      "not judged: jobs (it also changes without requests); views (not the same for each request)",
+      "not judged: jobs (its changes do not follow the requests); views (not the same for each request)",
     );
   }
 });

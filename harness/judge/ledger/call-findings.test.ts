@@ -276,6 +276,15 @@ test.each<[Changes, boolean]>([
   expect(reconcile(history, []).unresolved.length > 0).toBe(isUnresolved);
 });
 
+test.each([
+  [["one", "other"], "stable-provider-key"],
+  [[], "no-call-on-replay"],
+])("a retry that calls again, with the undeclared keys %j, gets the repair %s", (keys, repair) => {
+  const mails = [10, 40].map((ms, index) => mail(ms, keys[index] ? { undeclaredKey: keys[index] } : {}));
+  const report = reportOf(judge(judged(retried(), [charge(10), ...mails]).run, invariants));
+  expect(report.causes).toMatchObject([{ harm: "twice", repair }]);
+});
+
 test("a second Checkout Session is a duplicate, and is not called a charge", () => {
   const session = { ...CHARGE, route: "POST /v1/checkout/sessions", noun: "Checkout Session" };
   const main = { ...session, count: 1, isAwaited: true, isNamed: true };

@@ -90,7 +90,7 @@ function excusesOf(
       if (isSeenJob) return always("a job, whose work is judged");
       return always(isTemporary ? "it expires, as a cache does" : "a log of requests");
     case "background":
-      return always(traits.has("shared-folder") ? SHARED : "it also changes without requests");
+      return always(traits.has("shared-folder") ? SHARED : "its changes do not follow the requests");
     case "key record":
       return always(records.includes(baseNameOf(table)) ? "the key records of the file" : "it holds the key");
     default:

@@ -67,7 +67,7 @@ function ofSources({ streams, settings, tables, calls, parts: { clean } }: LoadW
       .flatMap((text) => (missing.some((one) => text.includes(one)) ? [] : omission(clean(text)))),
     ...(unexplained.length === 0
       ? []
-      : [omission(`not judged: ${unexplained.join(", ")} (it also changes without requests)`)]),
+      : [omission(`not judged: ${unexplained.join(", ")} (its changes do not follow the requests)`)]),
   ];
 }
 

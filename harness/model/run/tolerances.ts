@@ -139,6 +139,8 @@ export const PAUSES_TO_END = 3;
 
 // What a run learns
 
+/** A row may seem this much older than the operation that wrote it, because a database's clock is known only roughly. */
+export const CLOCK_MARGIN_MS = 50;
 /** A run needs this many clean samples to know what an operation writes. One could be the exception. */
 export const CLEAN_SAMPLES_MIN = 2;
 /** This many changes during the samples are the work of requests. A timer hardly fires so often. */

@@ -1,5 +1,6 @@
 /** The texts by which a row can name an operation: its marker, its key, and the ids of its setup and its responses. */
 import { NameIndex, type NameOwner } from "../../model/run/name-index.ts";
+import { CLOCK_MARGIN_MS } from "../../model/run/tolerances.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
@@ -11,8 +12,6 @@ const WORD = /[\w-]{12,}/g;
 const TIME = /^(\d{4}-\d\d-\d\d|\d{1,15}$)/;
 /** Only this many characters at the start of a text are searched for names. */
 const SEARCHED_CHARACTERS = 16_384;
-/** The clock of a database is known only roughly. */
-const CLOCK_MARGIN_MS = 50;
 
 /** The marker of any operation of any run. */
 export const ANY_MARKER = markerOf(null);

@@ -227,6 +227,7 @@ test.each([
   }
   const advice = toldCauses(reportOf(judge(historyOf(events), invariants)))[0]?.lead.advice;
   expect([advice?.id, advice?.text.includes("the id of the message")]).toEqual(["recognise-retries", mustStore]);
+  expect(advice?.title.includes("the id of each message")).toBe(mustStore);
 });
 
 test.each([

@@ -36,6 +36,8 @@ export interface Evidence {
   readonly attempts: readonly Recorded[];
   /** Replaces the text of the repair, if the trace shows more exactly what is missing. */
   readonly text?: string;
+  /** Replaces its title, if the usual one assumes something that this service lacks. */
+  readonly title?: string;
   /** These facts also fit this more specific repair. If the run proves that repair, the violation joins its cause. */
   readonly rival?: Repair;
 }

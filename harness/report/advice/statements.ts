@@ -21,7 +21,7 @@ const QUOTED_CHARACTERS = 160;
 const FACTS: Readonly<Record<KeyStatement, string>> = {
   "first-use": "The first statement with the key is",
   "first-write": "The first write with the key is",
-  "last-write": "The last write with the key is",
+  "last-write": "The last write to the key’s record is",
 };
 
 /** The writes of a fault-free request. Without an `effects` query, the change stream says which is the effect. */

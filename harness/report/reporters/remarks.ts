@@ -50,7 +50,7 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
 ];
 
 /** The roles of writes that no check counts. */
-const UNJUDGED = { background: "it also changes without requests", varies: "not the same for each request" };
+const UNJUDGED = { background: "its changes do not follow the requests", varies: "not the same for each request" };
 const UNJUDGED_NAMES_MAX = 4;
 
 /** One short line. If it leaves names out, a detail has all of them. */

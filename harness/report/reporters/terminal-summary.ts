@@ -98,7 +98,7 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
     return few === 0 ? [] : [`; ${few} of ${report.scenarios.length} scenarios ${VERDICT_WORDS[verdict]}`];
   });
   const known = broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
-  const scope = isResponsesOnly(report) ? "; judged responses only" : "";
+  const scope = isResponsesOnly(report) && report.ending !== "interrupted" ? "; judged responses only" : "";
   const figures = `${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
   const byLimit: readonly string[] =
     result === (report.known?.result ?? report.verdict)

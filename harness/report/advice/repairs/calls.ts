@@ -67,6 +67,20 @@ export function repeatedByJob(incident: Incident): Evidence | null {
   };
 }
 
+/** The calls of one operation had different values in a header for keys that the target file does not declare. */
+export function changedUndeclaredKey(incident: Incident): Evidence | null {
+  const calls = found(incident, "twice")?.effects ?? [];
+  const keys = new Set(calls.map(({ undeclaredKey }) => undeclaredKey));
+  if (calls[0] === undefined || keys.size < 2 || keys.has(undefined) || (incident.effects?.length ?? 0) > 1)
+    return null;
+  return {
+    facts: [
+      `${siteOf(calls[0])} got ${counted(calls.length, "call")} for the operation, with ${keys.size} different keys.`,
+    ],
+    attempts: incident.witnesses,
+  };
+}
+
 function calledOnReplay(incident: Incident): Evidence | null {
   const finding = withoutKeys(incident);
   const [success] = incident.successes.toSorted((one, other) => one.completedAt - other.completedAt);

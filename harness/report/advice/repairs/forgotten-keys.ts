@@ -182,12 +182,14 @@ export const recogniseRetries: Repair = {
     if (retry === undefined || (!isAlways && controls.harmlessRetry(first.attempt.endpoint, false))) return null;
     const fact = `Each of the ${successes.length} successful requests made an effect.`;
     const found = { facts: [...repeatFacts(incident, [first, retry]), fact], attempts: [first, retry] };
-    return writesNoKey(incident) || tracesNoKey(incident) ? { ...found, text: keylessText(incident) } : found;
+    return writesNoKey(incident) || tracesNoKey(incident) ? { ...found, ...keylessAdvice(incident) } : found;
   },
 };
 
-function keylessText({ history }: Incident): string {
-  return history.run.isReceiver ? WITHOUT_MESSAGE_ID : WITHOUT_KEY;
+function keylessAdvice({ history }: Incident): Pick<Evidence, "title" | "text"> {
+  return history.run.isReceiver
+    ? { title: "store the id of each message with its effect, and skip a known id", text: WITHOUT_MESSAGE_ID }
+    : { title: "store what identifies the request under a unique constraint", text: WITHOUT_KEY };
 }
 
 function oncePerReplica(incident: Incident): Evidence | null {
@@ -250,7 +252,7 @@ function addedWithoutKey(incident: Incident): Evidence | null {
   const main = talliesOf(history, first).find(({ isMain }) => isMain);
   if (isSameResponse(first, retry) && (main?.most ?? 1) < 2) return null;
   const facts = [`${violation.message}.`, NO_KEY];
-  return { facts, attempts: [first, retry], text: keylessText(incident) };
+  return { facts, attempts: [first, retry], ...keylessAdvice(incident) };
 }
 
 function plainRepeat(incident: Incident): Pair | null {

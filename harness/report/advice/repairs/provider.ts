@@ -10,7 +10,7 @@ import { isBefore } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Repair } from "../repair.ts";
-import { repeatedByJob } from "./calls.ts";
+import { changedUndeclaredKey, repeatedByJob } from "./calls.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { hasLateCall } from "./work.ts";
 
@@ -44,7 +44,7 @@ export const stableProviderKey: Repair = {
   explains: [askTheProvider],
   evidence(incident) {
     const { calls } = incident;
-    if (calls.length < 2) return repeatedByJob(incident);
+    if (calls.length < 2) return changedUndeclaredKey(incident) ?? repeatedByJob(incident);
     if (hasOneKey(incident)) return null;
     const keys = excerpt(calls.map(({ key }) => key ?? "none").join(", "));
     return {

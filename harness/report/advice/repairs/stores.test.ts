@@ -44,7 +44,7 @@ function adviceFor(sketch: HistorySketch, table: string, database: string, count
 }
 
 test.each([
-  ["bookings", "postgres", "commit-writes-together", "is lost if it fails"],
+  ["bookings", "postgres", "commit-writes-together", "so that a failure leaves nothing"],
   ["bookings", "mysql", "guard-in-own-store", "No transaction spans postgres and mysql"],
   ["redis:bookings:*", "redis", "guard-in-own-store", "No transaction spans postgres and Redis"],
   ["file:bookings/*", "postgres", "guard-in-own-store", "No transaction spans postgres and a file"],
