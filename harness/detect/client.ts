@@ -212,7 +212,6 @@ export class Client {
     const rules = { success, invalidStatus: [], refused: this.operation.refused ?? [] };
     const isSuccess = meaningOf(this.target.contract, rules, answer).success;
     const meant = meantStatus(answer);
-    const text = isSuccess ? "" : shownReason(body.text);
     return {
       operation,
       key: attempt.key ?? "",
@@ -222,7 +221,7 @@ export class Client {
       isSuccess,
       isRefusal: !isSuccess && meant >= 400 && meant < 500 && ![401, 408, 429].includes(meant),
       isError: !isSuccess && (status === 0 || meant >= 500),
-      shown: `${status || ""} ${text}`.trim(),
+      shown: shownResponse(status, isSuccess ? "" : body.text),
     };
   }
 
@@ -238,10 +237,10 @@ export class Client {
   }
 }
 
-/** The sentence of a refusal, in one short line. */
-export function shownReason(body: string): string {
-  const text = oneLine(reasonIn(body));
-  return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
+/** The status and the sentence of a refusal, in one short line. Status 0: there was no response. */
+export function shownResponse(status: number, body: string): string {
+  const text = oneLine(reasonIn(body)).replace(new RegExp(`^${status} `), "");
+  return `${status || ""} ${text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text}`.trim();
 }
 
 /** The sentence in an error, without its JSON or HTML. */

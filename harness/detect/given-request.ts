@@ -9,7 +9,7 @@ import type { Headers } from "../model/target/operation.ts";
 import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE, USUAL_PLACE } from "./key-place.ts";
 import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "./sample.ts";
 
-const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$/i;
+const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$|^webhook-id$/i;
 
 /** `place`: where the user says that the key is. */
 export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate {

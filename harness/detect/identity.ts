@@ -39,7 +39,10 @@ export class Identity {
     if (!one.isSuccess || !other.isSuccess) return false;
     const [mine, theirs] = [one, other].map(({ answer }) => parseJson(answer.body.text) ?? answer.body.text);
     const isEqual = (pointer: string): boolean => valueAt(mine, pointer) === valueAt(theirs, pointer);
-    if (this.ids.length > 0) return this.ids.every(isEqual) && this.#amounts.every(isEqual);
+    // A replay may be shorter than the first response.
+    const isInBoth = (pointer: string): boolean => [mine, theirs].every((body) => valueAt(body, pointer) !== undefined);
+    if (this.ids.length > 0)
+      return this.ids.some(isInBoth) && [...this.ids, ...this.#amounts].filter(isInBoth).every(isEqual);
     const places = new Set([one, other].flatMap(({ answer }) => answer.headers["location"] ?? []));
     return places.size < 2 && isDeepStrictEqual(mine, theirs);
   }

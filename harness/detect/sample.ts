@@ -33,6 +33,8 @@ export interface Candidate {
   readonly isNamed?: boolean;
   /** Its steps were seen to work as they are, in a replay of recorded traffic. */
   readonly isReplayed?: boolean;
+  /** The request itself worked in that replay. */
+  readonly hasWorked?: boolean;
   /** The operation as the user's partial target file has it. */
   readonly own?: Written;
   /** The likeliest first. */
@@ -56,6 +58,9 @@ interface Keyless {
   /** What a scheduler sends to it. */
   readonly headers?: Headers;
 }
+
+/** A form is accepted with a redirect. */
+export const REDIRECTS = [302, 303];
 
 export interface Leaf {
   /** A JSON pointer. */

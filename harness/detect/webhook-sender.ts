@@ -12,7 +12,8 @@ const LIBRARIES: Partial<Record<Scheme, RegExp>> = {
   paddle: /webhooks\.unmarshal|paddle_billing\.Notifications/i,
   slack: /slack[/_]bolt|slack_sdk\.signature/i,
 };
-const ID_HEADER = /["'`](?:HTTP_)?((?:[a-z\d]+[-_])+(?:(?:event|message|webhook)[-_]id|delivery(?:[-_]id)?))["'`]/i;
+const ID_HEADER =
+  /["'`](?:HTTP_)?((?:[a-z\d]+[-_])+(?:(?:event|message|webhook)[-_]id|delivery(?:[-_]id)?)|webhook[-_]id)["'`]/i;
 const SIGNATURE_HEADER = /["'`](x-[\w-]*(?:signature|hmac)[\w-]*)["'`]/i;
 
 /** Of several, the one whose name is in `hint`, such as the path of the webhook. Null: the code shows none. */

@@ -4,12 +4,14 @@ import { dirname, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { scheduledCommands } from "../../detect/keyless/scheduled-commands.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
+import { routesIn } from "../../detect/project/routes.ts";
 import { additionsTo } from "../../detect/proposal/additions.ts";
 import { draftTarget } from "../../detect/proposal/draft.ts";
 import type { Proposal, ProposedOperation } from "../../detect/proposal/proposal.ts";
 import { isOn, type KeylessOperation } from "../../detect/proposal/proposal.ts";
 import { untriedProposal } from "../../detect/proposal/propose.ts";
 import { targetText } from "../../detect/proposal/target-text.ts";
+import { untestedNotes } from "../../detect/proposal/untested-routes.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { withCallKeys } from "./init-call-keys.ts";
@@ -85,11 +87,15 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
       : null;
   const judged = ran === null ? drafted : withWrites(drafted, ran.judgement);
   const keyed = withCallKeys(found.given, ran?.judgement);
+  // Without a request of the user, `init` has listed every route by itself.
+  const routes = source.found === undefined && "start" in found.given.place ? routesIn(session.files) : [];
+  const explained = [...source.candidates, ...(source.webhooks ?? []), ...leftOut].map(({ line }) => line);
+  const untested = untestedNotes(routes, [...explained, ...routesNamedIn(found.given)]);
   const accepted = {
     ...judged,
     deliveries: webhooks.lines,
     tables: await dialog.writes({ ...judged.tables, open: [...(judged.tables.open ?? []), ...webhooks.questions] }),
-    notes: [...judged.notes, ...keyed.notes].map(withoutEnvironment),
+    notes: [...judged.notes, ...keyed.notes, ...untested].map(withoutEnvironment),
     findings: [...judged.findings, ...webhooks.findings].map(withoutEnvironment),
   };
   await output.save(targetText(keyed.given, accepted, ownText));
@@ -140,6 +146,11 @@ function effectsNotes({ given, seesEffects }: Findings, { effects }: Proposal): 
   if (!effects.isOff) return [`effects: ${effects.seen}`];
   const isUndecided = !seesEffects && valueIn(given.own, ["tables", "undecided"]) !== "warn";
   return [`no effects: ${effects.seen}`, ...(isUndecided ? [RESPONSES_ONLY] : [])];
+}
+
+/** Those of webhooks, groups, and the events of Stripe. */
+function routesNamedIn({ place, own }: Findings["given"]): readonly string[] {
+  return JSON.stringify([place, own]).match(/POST \/[^"\s?]*/g) ?? [];
 }
 
 function hasRedis({ place }: Findings["given"]): boolean {

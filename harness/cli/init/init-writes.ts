@@ -44,7 +44,7 @@ export function writesSeen(judgement: Judgement, lineOf: (name?: string) => stri
     .map(({ operation, name, role, seen }) => `${lineOf(operation)}: ${name}: ${seen} (${role})`);
   const isCutShort = verdict === "inconclusive" && warnings.length === 0;
   const notes = [...omitted, ...(isCutShort ? [`a short run was inconclusive: ${reasons[0]}`] : [])];
-  return { findings, notes, writes: seen, open: warnings, isWatched: tables.length > 0 };
+  return { findings: [...new Set(findings)], notes, writes: seen, open: warnings, isWatched: tables.length > 0 };
 }
 
 function uncheckedBecause(reason: string): string {

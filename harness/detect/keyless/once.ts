@@ -8,10 +8,10 @@ import { contentOf } from "../proposal/key-need.ts";
 import { KEY_SEARCH_REQUESTS } from "../proposal/key-search.ts";
 import type { KeylessOperation } from "../proposal/proposal.ts";
 import type { Explored } from "../proposal/tried-operation.ts";
-import { type Candidate, leavesIn, ranked, type Sample } from "../sample.ts";
+import { type Candidate, leavesIn, REDIRECTS, ranked, type Sample } from "../sample.ts";
 import { isAction, stateAfter } from "./route-words.ts";
 import { distinct, formsOf, withOwnSteps } from "./setups.ts";
-import { amountOf, REDIRECTS, type Watched, watched } from "./watch.ts";
+import { amountOf, type Watched, watched } from "./watch.ts";
 
 interface Twice {
   readonly first: Watched;
@@ -34,6 +34,8 @@ export async function tryOnce(explored: Explored, candidate: Candidate): Promise
     ? amountOf(seen.first) > 0 || exchange.answer.status === 202
     : !/log-?in|sign-?in/i.test(exchange.answer.headers["location"] ?? "");
   if (!exchange.isSuccess || !hasEffect) return null;
+  // Only a refusal shows that a request counts once for a whole session.
+  if (object === sessionOf(draft.sample) && seen.repeat.exchange.isSuccess) return null;
   for (const placement of [draft.key.placement, ...draft.otherPlaces]) {
     const keyed = await sentTwice(explored, draft.withKey({ placement }), `\${uuid:${randomUUID()}}`);
     if (keyed.first.exchange.isSuccess && outcomeOf(keyed) !== outcomeOf(seen)) return null;
@@ -78,10 +80,16 @@ function samplesOf({ samples, own, keyless, isReplayed }: Candidate): readonly S
   ).slice(0, SAMPLES_MAX);
 }
 
-/** The step that makes what the request acts on: the last one in its path, or else one in its body. */
-function objectOf({ path, body, ownSetup = {} }: Sample): string | undefined {
+/** The step that makes what the request acts on: the last one in its path, or else one in its body, or its session. */
+function objectOf(sample: Sample): string | undefined {
+  const { path, body, ownSetup = {} } = sample;
   const names = [...namesIn(path).toReversed(), ...namesIn(body)].filter((name) => name in ownSetup);
-  return ranked(names, (name) => Number(isLasting(name) && !path.includes(`\${${name}}`)))[0];
+  return ranked(names, (name) => Number(isLasting(name) && !path.includes(`\${${name}}`)))[0] ?? sessionOf(sample);
+}
+
+/** The token of a guest stands for its basket. */
+function sessionOf({ headers: { cookie: _, ...headers }, ownSetup = {} }: Sample): string | undefined {
+  return namesIn(Object.values(headers).join(" ")).find((name) => name in ownSetup);
 }
 
 async function sentTwice(explored: Explored, draft: Draft, key: string | null): Promise<Twice> {

@@ -15,6 +15,7 @@ const STATES: Readonly<Record<string, string>> = {
   cancellation: "cancelled",
   approval: "approved",
 };
+const LOGIN = /(log-?in|sign[-_]?in|token|sessions?|auth(enticate)?|jwt\/create)\/?$/i;
 const SCHEDULE = /\b(crons?|scheduler|daily|nightly|hourly|weekly|monthly)\b/i;
 /** With a body, such a route is more likely to start one job. */
 const BATCH = /\b(scheduled|sweep|tick|due|overdue|run|process)\b|\b(jobs?|tasks?|internal)\/\w/i;
@@ -28,6 +29,11 @@ export function isAction(path: string): boolean {
 /** `paid` for `/payments`. Undefined: the path names no such collection. */
 export function stateAfter(path: string): string | undefined {
   return new Map(Object.entries(STATES)).get(operationName(path).replace(/s$/, ""));
+}
+
+/** `name`: that of a GraphQL mutation. */
+export function isLoginPath(path: string, name = path.replace(/\?.*/, "")): boolean {
+  return LOGIN.test(name) && !/checkout|pay/i.test(path.replace(/\?.*/, ""));
 }
 
 export function looksScheduled(path: string, takesBody = false): boolean {

@@ -4,10 +4,9 @@ import { oneLine } from "../client.ts";
 import { acceptedDraft, keyFormsAt } from "../proposal/draft.ts";
 import type { KeylessOperation } from "../proposal/proposal.ts";
 import type { Explored } from "../proposal/tried-operation.ts";
-import type { Candidate } from "../sample.ts";
+import { type Candidate, REDIRECTS } from "../sample.ts";
 import { ONCE_REQUESTS_MAX, tryOnce } from "./once.ts";
 import { SCHEDULED_REQUESTS_MAX, tryScheduled } from "./scheduled.ts";
-import { REDIRECTS } from "./watch.ts";
 
 /** Null: it is to be tried with a key. Throws if the service refuses an operation that the user has declared. */
 export async function tryKeyless(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {

@@ -12,9 +12,6 @@ export interface Watched {
   readonly calls: number;
 }
 
-/** A form is accepted with a redirect. */
-export const REDIRECTS = [302, 303];
-
 /** Without a key, unless the plan has one. The writes of the operation's `setup` are not among its own. */
 export async function watched(explored: Explored, client: Client, plan: Partial<AttemptPlan> = {}): Promise<Watched> {
   const { database, tap } = explored;

@@ -6,7 +6,8 @@ import { parseTarget } from "../../target-file/target-file.ts";
 import { Client, type Exchange } from "../client.ts";
 import { withoutKey } from "../given-request.ts";
 import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn } from "../key-place.ts";
-import { type Candidate, openParameter, type Sample, type Written, writtenRequest } from "../sample.ts";
+import { isLoginPath } from "../keyless/route-words.ts";
+import { type Candidate, openParameter, REDIRECTS, type Sample, type Written, writtenRequest } from "../sample.ts";
 import type { Traffic } from "../traffic.ts";
 import { keyPlacesFor } from "./key-places.ts";
 import { callersOf, type Given } from "./proposal.ts";
@@ -60,7 +61,8 @@ export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Wr
 }
 
 const LIKELY_FIELDS_MAX = 2;
-export const KEY_FORMS_MAX = 4 + LIKELY_FIELDS_MAX;
+/** With the requests that follow a redirect and a refusal. */
+export const KEY_FORMS_MAX = 6 + LIKELY_FIELDS_MAX;
 
 /** A UUID, then one in quotes as the IETF draft writes it, then one without dashes. */
 export function keyFormsAt(placement: KeyPlace): readonly KeyForm[] {
@@ -98,10 +100,11 @@ export async function acceptedDraft(
 async function accepted(
   traffic: Traffic,
   given: Given,
-  { own, isKeyAssumed, key: placement }: Candidate,
+  candidate: Candidate,
   sample: Sample,
   forms: readonly KeyForm[],
 ): Promise<Draft> {
+  const { own, isKeyAssumed, hasWorked, isGuess, key: placement } = candidate;
   const open = openParameter(sample);
   if (open !== undefined)
     throw new Failure(
@@ -127,8 +130,12 @@ async function accepted(
       withKey,
     });
     if (first.isSuccess) return withKey(key);
-    if (![400, 422, 428, ...(isKeyAssumed ? [409] : [])].includes(first.answer.status))
-      return refusedWith(key === asked ? first : (refused ?? first));
+    const { status, headers } = first.answer;
+    const mayRedirect = own?.["success"] === undefined && (hasWorked || (sample.isForm && !isGuess));
+    if (mayRedirect && REDIRECTS.includes(status) && !isLoginPath(headers["location"] ?? ""))
+      return accepted(traffic, given, { ...candidate, own: { ...own, success: [status] } }, sample, [key]);
+    if (![400, 422, 428, ...(isKeyAssumed ? [409] : [])].includes(status))
+      return refusedWith(key === asked ? first : (refused ?? first), hasWorked);
     if (isKeyAssumed && refused === undefined) {
       const named = placeNamedIn(first.answer.body.text, sample.body.startsWith("{"));
       if (named !== null && placeInWords(named) !== placeInWords(key.placement)) {
@@ -144,20 +151,36 @@ async function accepted(
     // A refusal that only asked for the key says less than the next one.
     if (refused === undefined || key === asked) refused = first;
   }
-  return refusedWith(refused);
+  // A file has one place for all its keys, and a strict route refuses a field that it does not know.
+  const [key = { placement }] = forms;
+  if ("body" in key.placement && (await clientWith(key)(sample).send({ key: null })).isSuccess)
+    throw new Failure(
+      "not-ready",
+      `it takes no key in the ${placeInWords(key.placement)}: it works without that field, and got ${refused?.shown} with it`,
+    );
+  return refusedWith(refused, hasWorked);
 }
 
-function refusedWith(refused?: Exchange): never {
-  throw new Failure(
-    "not-ready",
-    `it got ${refused?.shown}, expected a 2xx: ${adviceOn(refused?.answer.status ?? 0, refused?.shown)}`,
-  );
+function refusedWith(refused: Exchange | undefined, hasWorked = false): never {
+  const { status = 0, headers = {} } = refused?.answer ?? {};
+  const place = headers["location"]?.replace(/\?.*/, "");
+  const advice =
+    status >= 300 && status < 400 && place !== undefined
+      ? adviceOnRedirect(status, place)
+      : adviceOn(status, refused?.shown, hasWorked);
+  throw new Failure("not-ready", `it got ${refused?.shown}, expected a 2xx: ${advice}`);
+}
+
+function adviceOnRedirect(status: number, place: string): string {
+  if (isLoginPath(place)) return `it redirects to ${place}, so give credentials in \`callers\``;
+  const asSuccess = REDIRECTS.includes(status) ? `, or write \`success: [${status}]\` if that is its success` : "";
+  return `it redirects to ${place}. Give that path${asSuccess}`;
 }
 
 export const NEEDS_DATA =
   "the request needs data that is not there. Create it with a command in `start.seed`, which runs when the service is ready";
 
-function adviceOn(status: number, shown = ""): string {
+function adviceOn(status: number, shown = "", hasWorked = false): string {
   if (status === 401 || status === 403)
     return "give credentials in `callers`, or with --header 'authorization: Bearer …'";
   if (/insufficient|out of stock|(account|user|customer|merchant|product|wallet).*not (found|exist)/i.test(shown))
@@ -165,6 +188,7 @@ function adviceOn(status: number, shown = ""): string {
   if (status >= 500) return "the service may lack a table, a variable, or data, or the body may be wrong";
   if (status === 404 || status === 405)
     return "correct the method and the path, and create the resources in the path with `setup`";
-  if (status >= 300 && status < 400) return "give the path to which the service redirects";
+  if (status === 409 || hasWorked)
+    return "an earlier request may have used up one of its values. Write ${operation} there, or create the resource with `setup`";
   return "correct the body of the request";
 }

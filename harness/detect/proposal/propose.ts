@@ -14,9 +14,9 @@ import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
 import { keyPlacesFor } from "./key-places.ts";
 import { leftOutOf, NoneAccepted } from "./left-out.ts";
 import { isOn, type KeylessOperation, type Proposal, type ProposedOperation } from "./proposal.ts";
-import { spotsIn } from "./reference.ts";
+import { spotsIn } from "./spots.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
-import { tryOperation } from "./try-operation.ts";
+import { NO_KEY_SEEN, tryOperation } from "./try-operation.ts";
 import { refusedRepeatNotes, withoutKeyPromises } from "./without-keys.ts";
 
 /** All have their key at one place. */
@@ -39,12 +39,12 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     if (found !== null) unkeyed.push(found);
     if (found === null || !isOn(found)) rest.push(candidate);
   }
-  for (const candidate of rest) {
+  const tryWithKey = async (candidate: Candidate): Promise<void> => {
     try {
       const found = await tryOperation(explored, candidate, seen[0]);
       const needless = typeof found === "string" ? found : found.needless;
       if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
-      if (typeof found === "string") continue;
+      if (typeof found === "string") return;
       if (found.isKeyGuessed || (found.isKeyRead === false && found.sample.ownSetup === undefined))
         notes.push(unreadKeyNote(candidate, found, seen.length === 0));
       seen.push(found);
@@ -56,6 +56,14 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
         throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });
       failures.push(`${candidate.line}: ${error.message}`);
     }
+  };
+  for (const candidate of rest) await tryWithKey(candidate);
+  // In a recording without any key, the likeliest write is tested as if the user had named it.
+  const ignoresKeys = ({ line }: Candidate): string => `${line}: ${NO_KEY_SEEN}`;
+  const recorded = rest.find((one) => one.hasWorked && failures.includes(ignoresKeys(one)));
+  if (recorded && seen.length + unkeyed.length === 0 && rest.every(({ isKeyAssumed }) => isKeyAssumed)) {
+    failures.splice(failures.indexOf(ignoresKeys(recorded)), 1);
+    await tryWithKey({ ...recorded, isGuess: false });
   }
   // A key that a request or a document has is a promise, also if the service ignores it.
   const hasNoKey =

@@ -1,8 +1,6 @@
 /** Finds a field that takes any text for `${operation}`, and the table where that text arrives once for each effect. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseJson, valueAt } from "../../core/json.ts";
-import { withValue } from "../../core/payload-text.ts";
 import type { CallTap } from "../../environment/dependencies/call-tap.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { bare, sqlText } from "../../stores/written-row.ts";
@@ -13,8 +11,9 @@ import { resourceLedgers } from "../ground-truth/resource-ledger.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { Identity } from "../identity.ts";
 import { settled } from "../promises/settled.ts";
-import { type Candidate, isMap, leavesIn, nameAt, operationName, ranked, type Sample } from "../sample.ts";
+import { type Candidate, leavesIn, nameAt, ranked, type Sample } from "../sample.ts";
 import type { Draft } from "./draft.ts";
+import { furtherSpots, OPERATION, type Spot, spotsIn } from "./spots.ts";
 import type { UsualWrites } from "./usual-writes.ts";
 
 export interface Referenced {
@@ -28,78 +27,8 @@ export interface Referenced {
   readonly mark?: string;
 }
 
-interface Spot {
-  readonly sample: Sample;
-  /** Its name says that it holds free text. */
-  readonly isFreeText: boolean;
-  /** The sample did not have the field, so the service may ignore it. */
-  readonly isAdded: boolean;
-  /** Its name or its value says that the service looks something up by it, or passes it on. */
-  readonly isLookup: boolean;
-}
-
-const OPERATION = "${operation}";
-const FREE_TEXTS = [
-  /reference|external|(^|_)ref$/i,
-  /description|statement|memo|note|comment|message/i,
-  /title|name|item/i,
-];
-const LOOKUP_NAME =
-  /(^|-)(id|sku|code|e?mail|phone|slug|token|method|type|status|url|iban|account|product|customer|user)$/;
-const LOOKUP_VALUE = /@|:\/\/|^[a-z]{2,5}_\w+$|^\d{4}-\d\d-\d\d/;
-const EMAIL = /^[^@\s]+@[^@\s]+$/;
-const USUAL_FIELDS = ["/reference", "/description", "/metadata/reference"];
-const SPOTS_MAX = 8;
-/** For each spot: one request, and three that check a table. */
-export const REQUESTS_PER_SPOT = 4;
-
-/** The sample with `${operation}` in one field after another, the likeliest first. */
-export function spotsIn(sample: Sample, { key, choices = {}, spareTexts = [] }: Candidate): readonly Spot[] {
-  const { path, body } = sample;
-  if (`${path}${body}`.includes(OPERATION)) return [{ sample, isFreeText: true, isAdded: false, isLookup: false }];
-  const fields = parseJson(body);
-  const present = leavesIn(body).flatMap(({ pointer, value }) =>
-    typeof value === "string" && !value.includes("${") ? [pointer] : [],
-  );
-  const absent = isMap(fields)
-    ? [...spareTexts, ...USUAL_FIELDS].filter((pointer) => valueAt(fields, `/${pointer.split("/")[1]}`) === undefined)
-    : [];
-  const inJson = [...new Set([...present, ...absent])]
-    .filter((pointer) => !(pointer in choices) && !("body" in key && key.body === pointer))
-    .map((pointer) => ({
-      name: nameAt(pointer),
-      body: withValue(
-        body,
-        pointer,
-        EMAIL.test(String(valueAt(fields, pointer))) ? `${OPERATION}@example.com` : OPERATION,
-      ),
-      isAdded: ![...present, ...spareTexts].includes(pointer),
-      isLookup: looksUp(nameAt(pointer), valueAt(fields, pointer)),
-    }));
-  const inXml = [...(fields === undefined ? body : "").matchAll(/<([\w:.-]+)>[^<]+<\//g)].map(([whole, name = ""]) => ({
-    name,
-    body: body.replace(whole, () => `<${name}>${OPERATION}</`),
-    isAdded: false,
-    isLookup: looksUp(name, whole),
-  }));
-  const kindOf = (name: string): number =>
-    [...FREE_TEXTS, /^(?!.*(currency|country|amount))/i, /^/].findIndex((pattern) => pattern.test(name));
-  return ranked([...inJson, ...inXml], ({ name, isAdded, isLookup }) =>
-    isAdded ? FREE_TEXTS.length - 0.5 : isLookup ? Math.max(FREE_TEXTS.length + 0.5, kindOf(name)) : kindOf(name),
-  )
-    .slice(0, SPOTS_MAX)
-    .map(({ name, body, isAdded, isLookup }) => ({
-      sample: { ...sample, body },
-      isFreeText: kindOf(name) < FREE_TEXTS.length && !isLookup,
-      isAdded,
-      isLookup,
-    }));
-}
-
-function looksUp(name: string, value: unknown): boolean {
-  const isOwnId = /external|reference|client/i.test(name);
-  return !isOwnId && (LOOKUP_NAME.test(operationName(name)) || LOOKUP_VALUE.test(String(value)));
-}
+/** For each spot: one request, three that check a table, and those that try it together with others. */
+export const REQUESTS_PER_SPOT = 8;
 
 /** `jobMs`: how long the work goes on after a response. */
 export async function findReference(
@@ -113,9 +42,47 @@ export async function findReference(
   const { ownSetup } = draft.sample;
   // The rows of such a setup contain the marker too, and would be mistaken for effects.
   const isInSetup = JSON.stringify(ownSetup ?? {}).includes(OPERATION);
-  const byText = await findText(draft, candidate, isInSetup ? null : database, jobMs, writes, tap);
+  const find = (one: Draft) => findText(one, candidate, isInSetup ? null : database, jobMs, writes, tap);
+  let byText = await find(draft);
+  if (byText.sample === draft.sample && !draft.sample.body.includes(OPERATION)) {
+    const sample = await withUniqueFields(draft, candidate, writes);
+    if (sample !== null) byText = await find({ ...draft, sample });
+  }
+  if (tap !== undefined && byText.sample !== draft.sample && (writes.isIgnored || !writes.isRepeatable))
+    byText = { ...byText, ...(await withMarkedCalls(draft, byText.sample, candidate, writes, tap)) };
   if (ownSetup === undefined || database === null || byText.ledgers.length > 0) return byText;
   return { ...byText, ...(await resourceLedgers(draft.clientFor(byText.sample), database)) };
+}
+
+/** Several fields may have to be unique, so that a marker in one of them is not enough. Null: markers do not help. */
+async function withUniqueFields(draft: Draft, candidate: Candidate, { refusal }: UsualWrites): Promise<Sample | null> {
+  if (refusal === undefined) return null;
+  const send = (sample: Sample) => draft.clientFor(sample).send();
+  const marked = (spots: readonly Spot[]): Sample => ({
+    ...draft.sample,
+    body: spots.reduce((body, { mark }) => mark(body), draft.sample.body),
+  });
+  // A field that takes no such text gets another refusal.
+  let spots: readonly Spot[] = [];
+  for (const spot of furtherSpots(draft.sample, candidate))
+    if ((await send(spot.sample)).answer.status === refusal) spots = [...spots, spot];
+  if (spots.length < 2 || !(await send(marked(spots))).isSuccess) return null;
+  for (const spot of spots.toReversed()) {
+    const others = spots.filter((one) => one !== spot);
+    if ((await send(marked(others))).isSuccess) spots = others;
+  }
+  return marked(spots);
+}
+
+/** A unique field, such as a slug, is often in no mail. If the calls come later, a free text is likeliest to be in them. */
+async function withMarkedCalls(draft: Draft, sample: Sample, candidate: Candidate, writes: UsualWrites, tap: CallTap) {
+  const texts = furtherSpots(sample, candidate).filter(({ isLookup }) => !isLookup);
+  for (const spot of [{ sample, isFreeText: false }, ...texts]) {
+    const { sent, lacks, calls } = await withCalls(tap, () => writes.send(draft.clientFor(spot.sample)));
+    const isTied = calls.some((call) => call.includes(sent.reference)) || spot.isFreeText;
+    if (sent.isSuccess && lacks === undefined && isTied) return { sample: spot.sample, sent };
+  }
+  return null;
 }
 
 async function findText(
@@ -130,16 +97,20 @@ async function findText(
   let plain: Referenced | undefined;
   /** Its marker is in the rows, and in no call. */
   let untied: Referenced | undefined;
+  /** Its marker makes the service take the request as a new one. */
+  let unique: Referenced | undefined;
   let isCalling = false;
   for (const { sample, isAdded, isLookup } of spotsIn(draft.sample, candidate)) {
     // Operations that share a user or a product meet at its row. That is given up only if nothing else ties their calls.
     const isLastResort = isLookup && writes.isRepeatable;
-    if (isLastResort && (!isCalling || plain !== undefined)) continue;
-    const { sent, lacks, calls } = await withCalls(tap, () => writes.send(draft.clientFor(sample)));
+    if (isLastResort && !writes.isIgnored && (!isCalling || plain !== undefined)) continue;
+    const { sent, lacks, hasInserted, calls } = await withCalls(tap, () => writes.send(draft.clientFor(sample)));
     isCalling ||= calls.length > 0;
     const isInCall = calls.some((call) => call.includes(sent.reference));
-    if (!sent.isSuccess || (lacks !== undefined && sample !== draft.sample) || (isLastResort && !isInCall)) continue;
+    const isNeeded = !isLastResort || isInCall || (writes.isIgnored && hasInserted);
+    if (!sent.isSuccess || (lacks !== undefined && sample !== draft.sample) || !isNeeded) continue;
     const tried = { sample, sent, ledgers: [] };
+    if (writes.isIgnored && hasInserted) unique ??= tried;
     if (!isAdded || sent.answer.body.text.includes(sent.reference)) plain ??= tried;
     if (database === null) {
       if (plain === undefined) continue;
@@ -152,7 +123,7 @@ async function findText(
   }
   if (untied !== undefined) return untied;
   const late = database === null ? null : await lateLedgers(draft, waiting, database);
-  return late ?? plain ?? { sample: draft.sample, sent: draft.first, ledgers: [] };
+  return late ?? unique ?? plain ?? { sample: draft.sample, sent: draft.first, ledgers: [] };
 }
 
 /** `calls`: the text of each call that the stand-ins got meanwhile. */

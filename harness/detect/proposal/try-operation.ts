@@ -16,11 +16,12 @@ import { invalidOf, outcomeOf, plainFields, REQUESTS_PER_FIELD } from "./fields.
 import { JOB_REQUESTS_MAX, jobOf } from "./job.ts";
 import { keyNeedOf, NEED_REQUESTS, needlessByMethod } from "./key-need.ts";
 import { KEY_SEARCH_REQUESTS, withKeyFound } from "./key-search.ts";
-import { findReference, REQUESTS_PER_SPOT, spotsIn } from "./reference.ts";
+import { findReference, REQUESTS_PER_SPOT } from "./reference.ts";
 import { keysInMemory } from "./replicas.ts";
 import { RETRY_REQUESTS } from "./retry-evidence.ts";
 import { withSecondOperation } from "./second-operation.ts";
 import { VALUE_TRIES_MAX } from "./setup-values.ts";
+import { spotsIn } from "./spots.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
 import { USED_UP_TRIES_MAX, withoutUsedUp } from "./used-up.ts";
 import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-writes.ts";

@@ -13,11 +13,22 @@ import type { Draft } from "./draft.ts";
 
 export const USUAL_WRITES_REQUESTS = 2;
 
+interface Sent {
+  readonly sent: Exchange;
+  /** A table to which it did not write. */
+  readonly lacks: string | undefined;
+  readonly hasInserted: boolean;
+}
+
 export interface UsualWrites {
   /** The request can be sent again as it is, so none of its fields has to be unique. */
   readonly isRepeatable: boolean;
-  /** Sends a new operation. `lacks`: a table to which it did not write. */
-  send(client: Client): Promise<{ readonly sent: Exchange; readonly lacks: string | undefined }>;
+  /** Sent again as it is, it got this status and no success. */
+  readonly refusal: number | undefined;
+  /** Sent again as it is, it succeeded and wrote nothing. The service may know it by a unique field. */
+  readonly isIgnored: boolean;
+  /** Sends a new operation. */
+  send(client: Client): Promise<Sent>;
 }
 
 /** `jobMs`: how long the work goes on after a response. */
@@ -27,7 +38,8 @@ export async function usualWrites(draft: Draft, database: WatchedDatabase | null
     await written();
     const sent = await client.send();
     if (database?.hasLog) await settled(client, jobMs);
-    return { sent, tables: await written() };
+    const rows = (await database?.changes()) ?? [];
+    return { sent, tables: rows.map(({ table }) => table), hasInserted: rows.some(({ isNew }) => isNew) };
   };
   const client = draft.clientFor(draft.sample);
   const [one, other] = [await watched(client), await watched(client)];
@@ -37,13 +49,15 @@ export async function usualWrites(draft: Draft, database: WatchedDatabase | null
   const usual = one.tables.filter((table) => other.tables.includes(table) && one.sent.isSuccess);
   return {
     isRepeatable: one.sent.isError || (one.sent.isSuccess && (identity.isVisible || !isMerged)),
+    refusal: one.sent.isRefusal ? one.sent.answer.status : undefined,
+    isIgnored: one.sent.isSuccess && database?.hasLog === true && usual.length === 0,
     async send(changed) {
-      const { sent, tables } = await watched(changed);
+      const { sent, tables, hasInserted } = await watched(changed);
       const missing = sent.isSuccess ? usual.filter((table) => !tables.includes(table)) : [];
-      if (missing.length === 0) return { sent, lacks: undefined };
+      if (missing.length === 0) return { sent, hasInserted, lacks: undefined };
       await sleep(EFFECT_WITHIN_MS, undefined, { signal: client.traffic.signal });
       const late = await written();
-      return { sent, lacks: missing.find((table) => !late.includes(table)) };
+      return { sent, hasInserted, lacks: missing.find((table) => !late.includes(table)) };
     },
   };
 }

@@ -76,7 +76,7 @@ async function works(steps: readonly Step[], roles: Roles, player: Player): Prom
   const marker = player.marker();
   for (const step of steps) {
     const reply = await player.send({ request: withTexts(step.request, texts), links: step.links }, replies, marker);
-    if (hasWorked(step.request, reply)) replies.set(step, reply);
+    if (hasWorked(step.request, reply, step.reply)) replies.set(step, reply);
     // What exists only once is still there from the replay.
     else if (!roles.get(step)?.isShared || step === steps.at(-1)) return false;
   }

@@ -111,11 +111,12 @@ export async function learnTraffic(
     const isScheduled = !hasKey(one) && looksScheduled(one.request.path, leavesIn(one.request.body).length > 0);
     candidates.push({
       ...(isLimited && (hasKey(one) || !candidate.samples[0].ownSetup) ? withSmallAmounts(candidate) : candidate),
+      hasWorked: "reply" in one,
       ...(isScheduled && { keyless: { setups: setupsBefore(one, chains, roles, writer) } }),
     });
   }
   const reasonOf = (one: Step | Refused): string => {
-    if ("reason" in one) return one.lacks === "credentials" ? `${one.reason}: ${CREDENTIALS}` : one.reason;
+    if ("reason" in one) return one.lacks === "credentials" ? `${one.reason}: ${whyLockedOut(replay)}` : one.reason;
     if (setsPin(one)) return "it has no key, and only sets a PIN that other requests may need";
     const choice = `give it a file of its own with --request '${lineOf(one.recorded.request)}'`;
     const isElsewhere = hasKey(one) && placeInWords(plainOf(one).key) !== place;
@@ -136,6 +137,13 @@ export async function learnTraffic(
     needless: needless.map(({ recorded }) => lineOf(recorded.request)),
     variables: secrets.movedIn([candidates, caller?.written]),
   };
+}
+
+function whyLockedOut({ steps, refused }: Replay): string {
+  const login = [...refused.values()].find(({ request }) => isLogin(request));
+  return login === undefined || steps.some(({ request }) => isLogin(request))
+    ? CREDENTIALS
+    : `the recorded login ${lineOf(login.request)} was refused. Record the registration too, or create its user with --prepare '<command>'`;
 }
 
 /** Each recorded write may make an item due for a scheduled run. The last one before it is the likeliest. */

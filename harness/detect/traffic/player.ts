@@ -11,11 +11,12 @@ import type { SetupRequest } from "../../model/target/setup.ts";
 import { requestOf } from "../../runner/sending/caller-request.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
 import { isKeyHeader } from "../key-place.ts";
-import { type Sample, writtenRequest } from "../sample.ts";
+import { isLoginPath } from "../keyless/route-words.ts";
+import { REDIRECTS, type Sample, writtenRequest } from "../sample.ts";
 import { sendCounted, type Traffic, timeoutOf } from "../traffic.ts";
 import { valueIn } from "./offers.ts";
 import type { Reply } from "./recorded.ts";
-import { isAboutAccount, isLogin } from "./routes.ts";
+import { isAboutAccount, isLogin, isWrite } from "./routes.ts";
 import type { Link, Linked, Step } from "./step.ts";
 
 /** The responses that links read. A step that is missing has the response of the replay. */
@@ -23,6 +24,7 @@ export type Replies = ReadonlyMap<Step, Reply>;
 
 /** All waits for a rate limit together. */
 const WAIT_MS_MAX = 20_000;
+const PASSWORD_INPUT = /<input\b[^>]*\btype=["']?password/i;
 
 export class Player {
   readonly traffic: Traffic;
@@ -65,20 +67,21 @@ export class Player {
   }
 }
 
-/** A form redirects when it has done its work, but also to its login page. GraphQL refuses with 200. */
-export function hasWorked(request: Sample, { status, headers, body }: Reply): boolean {
+/**
+ * A form redirects when it has done its work, but also to its login page. It refuses with 200 and shows itself again,
+ * and GraphQL refuses with 200 too. `before`: what the request got when it worked.
+ */
+export function hasWorked(request: Sample, { status, headers, body }: Reply, before?: Reply): boolean {
   const isSignUp = isAboutAccount(request) && !isLogin(request);
-  if (status === 302 || status === 303) return isSignUp || !isLoginPage(headers["location"] ?? "");
+  if (REDIRECTS.includes(status)) return isSignUp || !isLoginPath(headers["location"] ?? "");
+  const hasRedirected = isWrite(request) && REDIRECTS.includes(before?.status ?? 0);
+  if (hasRedirected ? /^\s*</.test(body) : isLogin(request) && PASSWORD_INPUT.test(body)) return false;
   const meant = meantStatus({ status, body: { text: body } });
   return meant >= 200 && meant < 300 && valueAt(parseJson(body), "/errors/0/message") === undefined;
 }
 
 export function refusesCaller(reply: Reply): boolean {
-  return [401, 403, 419].includes(reply.status) || isLoginPage(reply.headers["location"] ?? "");
-}
-
-function isLoginPage(path: string): boolean {
-  return isLogin({ method: "POST", path, headers: {}, body: "" });
+  return [401, 403, 419].includes(reply.status) || isLoginPath(reply.headers["location"] ?? "");
 }
 
 function linkedValue({ step, source }: Link, replies: Replies): string | number {

@@ -59,7 +59,7 @@ export const UPLOADS = "it uploads a file, which a target file cannot do";
 
 /** What a browser, a tool, or a proxy adds by itself. Some of it names the user's machine, or an earlier response. */
 const OF_THE_CLIENT =
-  /^(:.*|host|connection|keep-alive|te|expect|upgrade.*|transfer-encoding|content-(length|encoding)|accept-.*|user-agent|origin|referer|cookie|sec-.*|priority|dnt|pragma|cache-control|if-.*|via|forwarded|x-forwarded-.*|x-real-ip|proxy-.*|postman-token|trace(parent|state)|baggage|sentry-trace|x-(b3|datadog)-.*)$/;
+  /^(:.*|host|alt-used|connection|keep-alive|te|expect|upgrade.*|transfer-encoding|content-(length|encoding)|accept-.*|user-agent|origin|referer|cookie|sec-.*|priority|dnt|pragma|cache-control|if-.*|via|forwarded|x-forwarded-.*|x-real-ip|proxy-.*|postman-token|trace(parent|state)|baggage|sentry-trace|x-(b3|datadog)-.*)$/;
 const ADDRESS = /^(?:[a-z]+:\/\/)?(?:([^/?#]*)@)?([^/?#]*)([^#]*)/i;
 const LOOPBACK = /^(127\.0\.0\.1|0\.0\.0\.0|\[::1\])(?=:|$)/;
 

@@ -3,7 +3,7 @@
  * ways, and again after the others, because a collection may list a login last.
  */
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { shownReason } from "../client.ts";
+import { shownResponse } from "../client.ts";
 import { ranked } from "../sample.ts";
 import { basesFor, SAME_BASE } from "./base-path.ts";
 import { type Known, Linking, type Way } from "./linking.ts";
@@ -80,7 +80,7 @@ export class Replay implements Known {
       const { request, links, open } = linking;
       if (sent.size === WAYS_MAX || sent.size === sent.add(JSON.stringify(request)).size) continue;
       const reply = open.length > 0 && !isLast ? null : await this.#player.send(linking);
-      if (reply !== null && hasWorked(request, reply)) {
+      if (reply !== null && hasWorked(request, reply, recorded.reply)) {
         this.base = way.base ?? this.base;
         return this.#keep(linking, reply);
       }
@@ -103,7 +103,7 @@ export class Replay implements Known {
     for (const request of [withTexts(model.request, variants), model.request]) {
       const copy = { recorded: { ...spare, request }, request, links: model.links };
       const reply = await this.#player.send(copy);
-      if (!hasWorked(request, reply)) continue;
+      if (!hasWorked(request, reply, model.reply)) continue;
       this.#keep({ ...copy, guesses: new Map() }, reply);
       break;
     }
@@ -141,7 +141,9 @@ export class Replay implements Known {
     const body = this.secrets
       .movedIn(request)
       .reduce((text, { value }) => text.replaceAll(value, "[redacted]"), withoutEnvironment(reply?.body ?? ""));
-    const got = `it got ${`${reply?.status || ""} ${shownReason(body)}`.trim()}`;
+    const got = `it got ${shownResponse(reply?.status ?? 0, body)}`;
+    if (reply?.status === 200 && /^\s*</.test(body))
+      return { reason: `${got}, a page that refuses the form: check that its user and its data exist`, lacks: "data" };
     if (reply !== null && refusesCaller(reply)) return { reason: `${got}, expected a 2xx`, lacks: "credentials" };
     if (open.length === 0) return { reason: got, lacks: "data" };
     return { reason: `no response and no environment gives a value for {{${open[0]}}}`, lacks: "value" };

@@ -4,6 +4,7 @@
  */
 import { isLasting } from "../openapi/setup-plan.ts";
 import type { Sample } from "../sample.ts";
+import { hasKey } from "./chosen-requests.ts";
 import { isId } from "./links.ts";
 import { offersIn } from "./offers.ts";
 import { hasWorked, type Player } from "./player.ts";
@@ -29,8 +30,22 @@ const SINGLE_TRIES_MAX = 5;
 const NO_MARKS: Texts = new Map();
 
 export async function rolesOf(steps: readonly Step[], player: Player): Promise<Roles> {
-  const roles = new Map<Step, Role>();
   const credentials = steps.flatMap(credentialSteps);
+  const roles = await rolesWith(steps, credentials, player);
+  // The session of a guest is no credential of the caller if a later request uses it up, as a payment does with a basket.
+  const usedUp = steps
+    .filter((one) => isWrite(one.request) && !isAboutAccount(one.request) && !credentials.includes(one))
+    .filter((one) => roles.get(one)?.isShared && roles.get(one)?.unique.length === 0)
+    .flatMap(credentialSteps);
+  const lasting = [...new Set(credentials)];
+  for (const step of steps.some(hasKey) ? [] : new Set(usedUp))
+    if (isWrite(step.request) && !isAboutAccount(step.request) && (await isRepeatable(step, NO_MARKS, player)))
+      lasting.splice(lasting.indexOf(step), 1);
+  return credentials.every((one) => lasting.includes(one)) ? roles : rolesWith(steps, lasting, player);
+}
+
+async function rolesWith(steps: readonly Step[], credentials: readonly Step[], player: Player): Promise<Roles> {
+  const roles = new Map<Step, Role>();
   for (const step of steps) {
     const hasOwnParent = parentsOf(step, roles).some((one) => !roles.get(one)?.isShared);
     const role = await roleOf(step, steps.slice(steps.indexOf(step) + 1), hasOwnParent, player);
@@ -59,7 +74,7 @@ export async function isRepeatable(step: Step, texts: Texts, player: Player): Pr
 /** `odd`: it worked, but the response may be that to a duplicate. */
 async function repeated(step: Step, texts: Texts, player: Player): Promise<"new" | "odd" | "unfunded" | "refused"> {
   const reply = await player.send({ request: withTexts(step.request, texts), links: step.links });
-  if (!hasWorked(step.request, reply))
+  if (!hasWorked(step.request, reply, step.reply))
     return reply.status === 402 || /insufficient/i.test(reply.body) ? "unfunded" : "refused";
   const sent = [...step.links.flatMap((link) => link.step.offers.map(({ value }) => value)), ...valuesOf(step.request)];
   const made = step.offers.filter(({ name, value }) => isId(name) && !sent.includes(value));

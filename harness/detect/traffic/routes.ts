@@ -1,11 +1,11 @@
 /** What a recorded request is for, by its method, its path, and its fields. */
 import { parseJson } from "../../core/json.ts";
 import { isKeyHeader } from "../key-place.ts";
+import { isLoginPath } from "../keyless/route-words.ts";
 import { leavesIn, nameAt, operationName, type Sample } from "../sample.ts";
 import { textAt } from "./har.ts";
 
 export const PASSWORD_FIELD = /passw|passphrase|^(pwd|pass)$/i;
-const LOGIN = /(log-?in|sign[-_]?in|token|sessions?|auth(enticate)?|jwt\/create)\/?$/i;
 /** These would end a session, or change a password that later requests need. */
 const ENDS_A_SESSION = /log[-_]?out|sign[-_]?out|passw|refresh/i;
 
@@ -21,11 +21,7 @@ export function isAboutAccount(request: Sample): boolean {
 }
 
 export function isLogin(request: Sample): boolean {
-  return (
-    request.method === "POST" &&
-    LOGIN.test(mutationOf(request) ?? pathOf(request)) &&
-    !/checkout|pay/i.test(request.path)
-  );
+  return request.method === "POST" && isLoginPath(request.path, mutationOf(request));
 }
 
 /** A header that may be the key, or only an id for tracing. */
