@@ -40,6 +40,8 @@ interface StageState {
   respondedAt: Micros;
   /** It did not recover from a fault. Further checks would take as long and show the same. */
   isBroken: boolean;
+  /** The probes of a recovery check failed together and succeeded alone. Later checks send them alone from the start. */
+  hasCollidingProbes?: true;
   /** By id: the scenarios that have run to their end here. */
   readonly played: Map<string, Again>;
   /** By id: the steps of each scenario that has begun here, and the target with the links that they use. */

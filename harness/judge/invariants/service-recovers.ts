@@ -38,10 +38,15 @@ export const serviceRecovers = {
   },
 } as const satisfies Invariant;
 
-/** A final refusal can be a business rule, so it proves no defect. */
+/** A final refusal can be a business rule, and an error beside other probes a collision with them. Neither is a proof. */
 function proofsAmong(history: History, check: RecoveryCheck, failed: readonly Recorded[]): readonly Recorded[] {
+  const together = new Set(check.attempts.slice(0, check.together ?? 0));
+  const mayHaveCollided = ({ attempt, outcome }: Recorded) => outcome.kind === "responded" && together.has(attempt.id);
   return lateFailures(failed, check.deadConnections, recoversWithinMs(history.run.patienceMs)).filter(
-    (one) => !isFinal(history.contract, one.outcome) && explanationOf(history, one, ACCEPTED) === null,
+    (one) =>
+      !isFinal(history.contract, one.outcome) &&
+      !mayHaveCollided(one) &&
+      explanationOf(history, one, ACCEPTED) === null,
   );
 }
 

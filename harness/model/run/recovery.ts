@@ -15,6 +15,8 @@ export interface RecoveryCheck {
   readonly hasRecovered: boolean;
   /** The replica's pools can hold at most this many connections that the scenario cut. */
   readonly deadConnections: number;
+  /** How many of the first attempts were sent beside others. The rest came alone. Older histories do not say. */
+  readonly together?: number;
 }
 
 export interface Probe {

@@ -37,48 +37,90 @@ interface Sent extends Probe {
   readonly hasSucceeded: boolean;
 }
 
+/** What one replica has got so far. */
+interface Probing {
+  readonly replica: number;
+  readonly deadConnections: number;
+  readonly sent: readonly Sent[];
+  readonly hasRecovered: boolean;
+  /** How many of the first requests were sent beside others. */
+  readonly together: number;
+}
+
 /** `cut`: for each replica, how many connections the scenario has cut. */
 export async function checkRecovery(parts: Parts, cut: readonly number[]): Promise<void> {
   const { stage, scenario, sender } = parts;
-  if (stage.state.isBroken || sender.callers.size === 0) return;
-  const checks = stage.running.urls.map(async (_, replica) => {
-    const deadConnections = cut[replica] ?? 0;
-    const { sent, hasRecovered } = await probe(parts, replica, deadConnections);
-    const check = { replica, attempts: sent.map(({ id }) => id), hasRecovered, deadConnections };
+  const { state } = stage;
+  if (state.isBroken || sender.callers.size === 0) return;
+  const all = stage.running.urls.map(
+    (_, replica): Probing => ({
+      replica,
+      deadConnections: cut[replica] ?? 0,
+      sent: [],
+      hasRecovered: false,
+      together: 0,
+    }),
+  );
+  if (!state.hasCollidingProbes) {
+    await settleAll(all.map(async (one) => (all[one.replica] = await probe(parts, one, "together"))));
+  }
+  for (const one of all) {
+    const done = one.hasRecovered ? one : await probeAlone(parts, one);
+    all[one.replica] = done;
+    const { sent, ...found } = done;
+    const check = { ...found, attempts: sent.map(({ id }) => id) };
     stage.journal.record({ type: "recovery", at: stage.now(), scenario, check });
-    if (hasRecovered) await retry(parts, sent.filter(hasFailed));
-    else stage.state.isBroken = true;
-  });
-  await settleAll(checks);
-  if (parts.operations.failure !== null && !stage.state.isBroken) throw parts.operations.failure;
+    if (!done.hasRecovered) state.isBroken = true;
+  }
+  await settleAll(all.map(async ({ sent, hasRecovered }) => hasRecovered && retry(parts, sent.filter(hasFailed))));
+  if (parts.operations.failure !== null && !state.isBroken) throw parts.operations.failure;
 }
 
-async function probe(parts: Parts, replica: number, deadConnections: number) {
+/** Probes may collide with each other, as under `serializable`. So a replica must also fail those that come alone. */
+async function probeAlone(parts: Parts, before: Probing): Promise<Probing> {
+  const { state } = parts.stage;
+  if (before.sent.length > 0 && !lateIn(parts, before).some(({ outcome }) => outcome.kind === "responded"))
+    return before;
+  const after = await probe(parts, before, "alone");
+  if (after.hasRecovered && !after.sent.slice(before.sent.length).some(hasFailed)) state.hasCollidingProbes = true;
+  return after;
+}
+
+function lateIn({ stage }: Parts, { sent, deadConnections }: Probing): readonly Sent[] {
+  return lateFailures(sent.filter(hasFailed), deadConnections, recoversWithinMs(stage.target.file.patienceMs));
+}
+
+async function probe(parts: Parts, before: Probing, how: "together" | "alone"): Promise<Probing> {
   const { now, signal, target, load = {} } = parts.stage;
-  const withinMs = recoversWithinMs(target.file.patienceMs);
-  const deadline = now() + withinMs * 1000;
+  const { replica, deadConnections } = before;
+  const deadline = (before.sent[0]?.invokedAt ?? now()) + recoversWithinMs(target.file.patienceMs) * 1000;
+  const end = Math.max(deadline, now()) + OVERTIME_MS * 1000;
   // A smaller load has opened fewer connections.
   const waveSize = scaled(load, WAVE, WAVE / 2);
   const streakAfterCut = scaled(load, RECOVERED_STREAK, RECOVERED_STREAK / 2);
   const streakMin = Math.max(deadConnections > 0 ? streakAfterCut : waveSize, parts.sender.callers.size);
-  const sent: Sent[] = [];
-  while (now() < deadline + OVERTIME_MS * 1000) {
+  const sent = [...before.sent];
+  const ended = (hasRecovered: boolean): Probing => {
+    return { ...before, sent, hasRecovered, together: how === "together" ? sent.length : before.together };
+  };
+  while (now() < end) {
     const refusal = sent.findLast(({ outcome }) => isThrottled(outcome) || isToldToWait(target.contract, outcome));
     // Our own load may be the reason for refusals. So the requests that decide come alone and obey `Retry-After`.
     const isPaced = refusal !== undefined && now() >= deadline;
     if (isPaced) await sleep(retryAfterMs(refusal.outcome), undefined, { signal });
-    const wave = await send(parts, replica, sent.length, isPaced ? 1 : waveSize);
+    const wave = await send(parts, replica, sent.length, isPaced || how === "alone" ? 1 : waveSize);
     sent.push(...wave);
     const failed = sent.filter(hasFailed);
     const streak = sent.length - 1 - sent.findLastIndex(hasFailed);
     // Each failure requires more successes in a row, or a replica that fails at random would pass by luck.
     const needed = isPaced ? streakMin : Math.min(streakMin + waveSize * failed.length, RECOVERED_STREAK_MAX);
-    if (streak >= needed) return { sent, hasRecovered: true };
-    if (lateFailures(failed, deadConnections, withinMs).length >= LATE_FAILURES_MIN) break;
+    if (streak >= needed) return ended(true);
+    const late = lateIn(parts, { ...before, sent }).filter((one) => !before.sent.includes(one));
+    if (late.length >= LATE_FAILURES_MIN) break;
     if (refusesEverything(parts.stage, sent)) break;
     if (wave.some(hasFailed)) await sleep(PAUSE_MS, undefined, { signal });
   }
-  return { sent, hasRecovered: false };
+  return ended(false);
 }
 
 async function send(
