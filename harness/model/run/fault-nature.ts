@@ -25,6 +25,8 @@ export interface FaultNature {
   readonly cutsConnections: boolean;
   /** It can pause a request inside a transaction, so that requests beyond its reach wait for that request's locks. */
   readonly keepsLocks: boolean;
+  /** Concurrent requests bring it about too, so its harm can appear in a scenario that injects nothing. */
+  readonly occursByItself?: true;
 }
 
 const OPERATION: FaultNature = {
@@ -72,7 +74,7 @@ export const FAULT_NATURES: Readonly<Record<FaultName, FaultNature>> = {
   "sessions-ended": { ...DATABASE, cutsConnections: true },
   "database-crash": { ...DATABASE, cutsConnections: true },
   "serialization-failure": DATABASE,
-  deadlock: DATABASE,
+  deadlock: { ...DATABASE, occursByItself: true },
   "statement-timeout": DATABASE,
   "connections-exhausted": DATABASE,
   "reply-lost": { ...DATABASE, cutsConnections: true },

@@ -1,5 +1,6 @@
 /** Replaces what a history suggests about a violation by what its recipe proves. */
 import { historyNamed } from "../../judge/trials.ts";
+import { natureOf } from "../../model/run/fault-nature.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { type BrokenInvariant, foundFor, type Ingredient, isSameFailure, trialIn } from "../../model/run/recipe.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
@@ -67,8 +68,8 @@ export function agreesWith(one: Finding, other: Finding): boolean {
   if (recipe === undefined) return true;
   const needs = ({ ingredients }: Finding): string => ingredients.filter((each) => !INCIDENTAL.includes(each)).join();
   if (other.experiment !== undefined) return needs(one) === needs(other);
-  // A database has deadlocks without an injected fault too.
-  const needsInjection = one.ingredients.includes("fault") && !one.faults.some(({ fault }) => fault === "deadlock");
+  const needsInjection =
+    one.ingredients.includes("fault") && !one.faults.some(({ fault }) => natureOf(fault)?.occursByItself);
   if (needsInjection && !other.ingredients.includes("fault")) return false;
   // A lost row says nothing about a lost call.
   const { harm, call } = other.violation;
