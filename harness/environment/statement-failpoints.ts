@@ -142,8 +142,11 @@ export class StatementFailpoints {
     else this.#conditions.set(owner, { condition, requests, refusals: new RefusalLimit(requests) });
   }
 
-  /** The statements that pass while `send` runs, and whether they are those of this request. */
-  async statementsOf({ key, reference }: Sender, send: () => Promise<unknown>): Promise<readonly Sighting[]> {
+  /** The statements that pass while `send` runs, and whether they are those of this request. `send` sees the list grow. */
+  async statementsOf(
+    { key, reference }: Sender,
+    send: (seen: readonly Sighting[]) => Promise<unknown>,
+  ): Promise<readonly Sighting[]> {
     const seen: Sighting[] = [];
     const names = key === null ? [] : namesOfKey(key);
     this.#record = (passing) => {
@@ -156,7 +159,7 @@ export class StatementFailpoints {
     };
     const stop = this.#watch.begin();
     try {
-      await send();
+      await send(seen);
     } finally {
       stop();
       this.#record = null;

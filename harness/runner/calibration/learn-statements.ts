@@ -37,6 +37,7 @@ import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import { withIds } from "../sending/request-identity.ts";
 import { sendAttempt } from "../sending/send-attempt.ts";
 import type { Stage } from "../stage.ts";
+import { untilLateCommit } from "./late-commit.ts";
 import { firstCallerOf } from "./plain-request.ts";
 import { leavesEffectOpen, plainWritesOf } from "./plain-writes.ts";
 import { stillProcessingIn } from "./still-processing.ts";
@@ -146,6 +147,12 @@ async function learnTakeovers({ target, signal }: Stage, lessons: readonly Lesso
   for (const lesson of leaving) await lesson.learnTakeover();
 }
 
+interface Uses extends Sightings {
+  readonly replay: readonly Sighting[];
+  /** With the statements that follow the response until the commit. */
+  readonly untilCommit: Pick<Sightings, "first" | "second">;
+}
+
 /** What is learned of one operation. */
 class Lesson {
   readonly #stage: Stage;
@@ -183,16 +190,19 @@ class Lesson {
   async learnUses(): Promise<void> {
     const sightings = await this.#twoUses();
     const ofTimers = this.#stage.running.storeProxies.flatMap(({ backgroundWrites }) => [...backgroundWrites]);
-    this.#firstUse = recurringOf(sightings);
     const replay = sightings.replay.filter(isOwn);
     const { effects } = this.#stage.target.file;
     const tables =
       effects !== undefined && "sql" in effects ? readStatement(effects.sql).reads : await this.#sampledTables();
+    const isCommitLate = [sightings.first, sightings.second].some((one) =>
+      leavesEffectOpen(withUnnamedStart(one), tables),
+    );
+    this.#firstUse = recurringOf(isCommitLate ? { ...sightings, ...sightings.untilCommit } : sightings);
     this.#uses = {
       habits: { ...habitsOf(sightings, ofTimers), places: placesOf(sightings) },
       writes: plainWritesOf(sightings.second.filter(isOwn), tables),
       effectTables: tables,
-      isCommitLate: [sightings.first, sightings.second].some((one) => leavesEffectOpen(withUnnamedStart(one), tables)),
+      isCommitLate,
     };
     this.#learn(
       momentsOfFirstUse(this.#firstUse, tables),
@@ -205,13 +215,15 @@ class Lesson {
     return (await this.#stage.state.tables?.effectTablesOf(this.#endpoint)) ?? [];
   }
 
-  async #twoUses(): Promise<Sightings & { readonly replay: readonly Sighting[] }> {
+  async #twoUses(): Promise<Uses> {
     await this.#builder.prepare([this.#planOf("before"), this.#planOf("used")]);
     const from = performance.now();
-    const seen = { first: await this.#send("before"), second: await this.#send("used"), idle: [] };
+    const [first, second] = [await this.#send("before"), await this.#send("used")];
+    const untilCommit = { first: first.untilCommit, second: second.untilCommit };
+    const seen = { first: first.untilResponse, second: second.untilResponse, idle: [], untilCommit };
     // A timer that fired during both requests fires again within that time.
     const idleMs = Math.min(performance.now() - from, IDLE_MS_MAX);
-    const replay = await this.#send("used");
+    const replay = (await this.#send("used")).untilResponse;
     if (anonymousWritesOf(seen).length === 0) return { ...seen, replay };
     const wait = () => sleep(idleMs, undefined, { signal: this.#stage.signal });
     return { ...seen, replay, idle: await this.#watch("used", wait) };
@@ -257,7 +269,7 @@ class Lesson {
   }
 
   async learnTakeover(): Promise<void> {
-    const seen = (await this.#send("lost")).filter(isOwn);
+    const seen = (await this.#send("lost")).untilResponse.filter(isOwn);
     // A lease that is not documented may still run. Then these are the statements of a conflict.
     const isTakenOver = isFinal(this.#stage.target.contract, await this.#request("lost"));
     if (isTakenOver) this.#learn(momentsOfTakeover(seen, this.#firstUse));
@@ -273,12 +285,19 @@ class Lesson {
     return `${this.#endpoint}-${operation}`;
   }
 
-  async #send(operation: string): Promise<readonly Sighting[]> {
+  async #send(operation: string): Promise<Record<"untilResponse" | "untilCommit", readonly Sighting[]>> {
     await this.#builder.prepare([this.#planOf(operation)]);
-    return this.#watch(operation, async () => this.finished.push(await this.#request(operation)));
+    let untilResponse: readonly Sighting[] = [];
+    let late: readonly Sighting[] = [];
+    await this.#watch(operation, async (seen) => {
+      this.finished.push(await this.#request(operation));
+      untilResponse = [...seen];
+      late = await untilLateCommit(seen, this.#stage.signal);
+    });
+    return { untilResponse, untilCommit: [...untilResponse, ...late] };
   }
 
-  #watch(operation: string, work: () => Promise<unknown>): Promise<readonly Sighting[]> {
+  #watch(operation: string, work: (seen: readonly Sighting[]) => Promise<unknown>): Promise<readonly Sighting[]> {
     const { uuid: key, reference } = this.#builder.namesOf(this.#nameOf(operation));
     return this.#statements.statementsOf({ key, reference, endpoint: this.#endpoint }, work);
   }

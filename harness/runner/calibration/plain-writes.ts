@@ -42,8 +42,13 @@ export function plainWritesOf(seen: readonly Seen[], effectTables: readonly stri
  * may be those of a quick worker. The key alone is often stored just after the response.
  */
 export function leavesEffectOpen(seen: readonly SeenStatement[], effectTables: readonly string[]): boolean {
-  const end = seen.findLastIndex(({ isPublished, statement }) => isPublished || statement.kind === "rollback");
-  const open = seen.slice(end + 1).filter(({ statement }) => statement.writes.length > 0);
+  const open = openWritesOf(seen);
   const tables = new Set(open.flatMap(({ statement }) => statement.writes));
   return open.some(({ hasKey }) => hasKey) && (tables.size > 1 || effectTables.some((one) => tables.has(one)));
+}
+
+/** The writes that are neither committed nor rolled back. */
+export function openWritesOf(seen: readonly SeenStatement[]): readonly SeenStatement[] {
+  const end = seen.findLastIndex(({ isPublished, statement }) => isPublished || statement.kind === "rollback");
+  return seen.slice(end + 1).filter(({ statement }) => statement.writes.length > 0);
 }

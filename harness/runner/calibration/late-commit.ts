@@ -1,0 +1,26 @@
+/** Some frameworks send the response first and commit afterwards. Faults can be placed at that commit only if it is seen. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Sighting, withUnnamedStart } from "../../environment/own-statements.ts";
+import { openWritesOf } from "./plain-writes.ts";
+
+/** The commit follows at once. The limit is for a busy machine. */
+const LATE_COMMIT_MS = 1_000;
+const LOOK_EVERY_MS = 5;
+
+/**
+ * Call it at the response, with the list of statements that still grows. Returns those that follow until the write of
+ * the key is committed. Empty if it is committed already, or not in time.
+ */
+export async function untilLateCommit(seen: readonly Sighting[], signal: AbortSignal): Promise<readonly Sighting[]> {
+  const isOpenAt = (length: number): boolean =>
+    openWritesOf(withUnnamedStart(seen.slice(0, length))).some(({ hasKey }) => hasKey);
+  const from = seen.length;
+  const end = performance.now() + LATE_COMMIT_MS;
+  let length = from;
+  while (isOpenAt(length)) {
+    if (length < seen.length) length += 1;
+    else if (performance.now() > end) return [];
+    else await sleep(LOOK_EVERY_MS, undefined, { signal });
+  }
+  return seen.slice(from, length);
+}
