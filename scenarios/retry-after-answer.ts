@@ -1,7 +1,8 @@
 /**
  * The simplest retry: after the response, the client sends the request again, to each replica in turn and then many
  * times at once. If the operation has a job, the concurrent retries come after its end, because many queues forget
- * finished jobs.
+ * finished jobs. They also come after a new request of every operation, because a fingerprint or a replay may depend on
+ * data that other requests change.
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
@@ -30,6 +31,10 @@ const scenario: Scenario = {
       ),
     );
     const [caller] = callers;
+    const others = endpoints.map(({ name: endpoint }) => ({ operation: `${endpoint}-between`, endpoint, caller }));
+    // The later samples of a single operation are such requests already.
+    const between: readonly Step[] =
+      endpoints.length === 1 && inTurn.length > 1 ? [] : [{ do: "send", attempts: others }];
     // Reading a stored response needs no lock, so these retries must not block each other.
     const atOnce = endpoints.map(({ name: endpoint }, index): Step => {
       const attempt = { operation: `${endpoint}-${caller}-1`, endpoint, caller, afterJob: true };
@@ -40,7 +45,7 @@ const scenario: Scenario = {
         attempts: copies(RETRIES_AT_ONCE, attempt),
       };
     });
-    return [...inTurn, ...atOnce, { do: "observe" }];
+    return [...inTurn, ...between, ...atOnce, { do: "observe" }];
   },
 };
 
