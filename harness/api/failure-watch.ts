@@ -5,12 +5,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
+import { extended } from "../judge/extended.ts";
 import { withFootprints } from "../judge/footprints/footprints.ts";
 import { type ScenarioVerdict, weight } from "../judge/judge.ts";
 import { ledgerOf } from "../judge/ledger/ledger.ts";
 import type { Event, StageName } from "../model/run/event.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import type { Violation } from "../model/run/invariant.ts";
+import type { RelatedGroup } from "../model/run/related.ts";
 import { excerpt, type Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { isCertainlyNew } from "../report/known.ts";
@@ -18,7 +20,7 @@ import type { KnownFile } from "../report/known-file.ts";
 import { readInterim } from "../runner/interim-reading.ts";
 import type { Progress } from "../runner/progress.ts";
 import type { ScenarioWatch } from "../runner/running-order.ts";
-import type { Stage } from "../runner/stage.ts";
+import type { Stage, TrialWatch } from "../runner/stage.ts";
 import { type CertainFrom, certainFrom } from "./certain-violations.ts";
 import { RecordSoFar } from "./record-so-far.ts";
 
@@ -85,6 +87,28 @@ export class FailureWatch implements ScenarioWatch {
       this.#isOver = true;
       warn(`failures are named only at the end of this run: ${redacted(messageOf(error), stage.secrets)}`);
     }
+  }
+
+  groupsOf(stage: Stage, id: string): Pick<TrialWatch, "harmIn" | "fail"> {
+    return {
+      harmIn: (group) => {
+        const verdict = this.#judgeGroup(id, group);
+        if (verdict?.findings.every((one) => one.verdict.result !== "fail")) return "none";
+        return verdict && this.#suspectsIn(verdict, stage, stage.now()).some(isTwice) ? "twice" : "other";
+      },
+      fail: (group) => {
+        const verdict = this.#failed.has(id) ? undefined : this.#judgeGroup(id, group);
+        const worst = verdict && this.#suspectsIn(verdict, stage, stage.now()).find(isTwice);
+        if (worst !== undefined) this.#tell(id, worst, stage);
+      },
+    };
+  }
+
+  #judgeGroup(id: string, group: RelatedGroup): ScenarioVerdict | undefined {
+    if (this.#isOver) return undefined;
+    const run = this.#record.history();
+    const own = run.scenarios.flatMap((one) => (one.scenario.id === id ? extended(one, { related: [group] }) : []));
+    return this.#record.judged(run, withFootprints({ ...run, scenarios: own }).scenarios)[0];
   }
 
   #lookInTurn(stage: Stage): Promise<Micros> {

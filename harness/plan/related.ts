@@ -2,6 +2,7 @@
 import { GROUP_SCENARIOS } from "../model/run/related.ts";
 import type { Need, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
 import type { GroupKind } from "../model/target/related.ts";
+import { isQuick } from "./quick-run.ts";
 
 /** The interleavings find races between statements, so a few bursts are enough. */
 const ROUNDS = { least: 3, most: 12 };
@@ -19,10 +20,11 @@ export function groupNeed(kind: GroupKind): Need {
   };
 }
 
-export function groupSteps(kind: GroupKind, { rounds, interleavings }: PlanContext): readonly Step[] {
+export function groupSteps(kind: GroupKind, context: PlanContext): readonly Step[] {
+  const { rounds, interleavings } = context;
   const withoutInterleavings = "skip" in interleavings ? interleavings.skip : null;
   const fitted = Math.min(Math.max(rounds, ROUNDS.least), ROUNDS.most);
-  return [{ do: "related", kind, rounds: fitted, withoutInterleavings }];
+  return [{ do: "related", kind, rounds: fitted, withoutInterleavings, ...(isQuick(context) && { isQuick: true }) }];
 }
 
 export function runsGroups({ id }: Scenario, kinds: readonly GroupKind[]): boolean {

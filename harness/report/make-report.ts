@@ -110,6 +110,7 @@ function withoutSummary(judgement: Judgement): Report {
         ...(verdict === "skip" && {
           skipKind: scenario.skipKind ?? (reasons[0] === UNTESTED_ORDER ? "no-related" : skipKindOf(reasons[0], own)),
         }),
+        ...(verdict === "fail" && scenario.isCutShort && scenario.skipKind && { skipKind: scenario.skipKind }),
         ...(verdict === "pass" && excuse !== null && { skipKind: skipKindOf(excuse, own) }),
         attempts: attemptCount,
         failed: own.flatMap((finding) => (finding.verdict.result === "fail" ? [finding.invariant.id] : [])),

@@ -92,6 +92,8 @@ export function cleanResult(ids: readonly string[], report: Report, { abandoned 
   if (result === "inconclusive") return { state: "inconclusive", reason };
   if (report.scenarios.some(({ skipKind }) => skipKind === "bail"))
     return { state: "unchecked", reason: "--bail ended the run before all its scenarios" };
+  if (report.scenarios.some(({ skipKind, verdict }) => skipKind === "quick" && verdict === "fail"))
+    return { state: "unchecked", reason: "--quick ended a slow group at its first failure" };
   return report.ending === "done" ? { state: "held" } : { state: "inconclusive", reason: report.reasons.join("; ") };
 }
 

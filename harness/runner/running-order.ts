@@ -16,7 +16,7 @@ import type { Progress } from "./progress.ts";
 import { untilRefundsAreDue } from "./record-calls.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import { play } from "./scenario-runner.ts";
-import type { Stage } from "./stage.ts";
+import type { Stage, TrialWatch } from "./stage.ts";
 import { overhear } from "./trace/overheard.ts";
 import { WorkLesson } from "./work/work-lesson.ts";
 
@@ -29,6 +29,8 @@ export interface ScenarioWatch {
   readonly bail?: AbortSignal | undefined;
   /** Called when a scenario has ended. The next one in its lane waits for it. */
   after(stage: Stage): Promise<void>;
+  /** Judges the groups of a scenario that has not ended. */
+  groupsOf?(stage: Stage, scenario: string): Pick<TrialWatch, "harmIn" | "fail">;
 }
 
 interface Setting {
@@ -42,6 +44,11 @@ interface Setting {
 const OPENING_YIELD = 10;
 
 const ENDED_EARLY = "left out, because the run ended early";
+const FAILED_EARLY = {
+  reason: "--quick left out the remaining trials of a slow group, because it had failed",
+  kind: "quick",
+  isCutShort: true,
+} as const;
 
 /** Throws the first error, which also stops all other scenarios. The history names every scenario, even then. */
 export async function runAll(
@@ -89,8 +96,21 @@ async function runWaiting(
       // If the search for jobs was cut short, a skip would wrongly say that there are none.
       const isSkipped = "skip" in planned && !(scenario.usesWork && on.running.workers?.patterns === null);
       const plan = budget.signal.aborted && !isSkipped ? budget.skip : planned;
-      if (Array.isArray(plan)) progress.scenario(scenarios.length - waiting.size, scenarios.length, scenario.title);
-      await runOne(budget.timingRestarts(on), { ...scenario, exercises: exercisesOf(scenario, size) }, plan, budget);
+      const number = scenarios.length - waiting.size;
+      if (Array.isArray(plan)) progress.scenario(number, scenarios.length, scenario.title);
+      let hasEndedEarly = false;
+      const ofGroups = watch?.groupsOf?.(on, scenario.id);
+      const trialWatch: TrialWatch | undefined = ofGroups && {
+        ...ofGroups,
+        bails: watch?.bail !== undefined,
+        tell: (text) => progress.scenario(number, scenarios.length, `${scenario.title}: ${text}`),
+        endEarly: () => {
+          hasEndedEarly = true;
+        },
+      };
+      const stage = { ...budget.timingRestarts(on), ...(trialWatch && { trialWatch }) };
+      await runOne(stage, { ...scenario, exercises: exercisesOf(scenario, size) }, plan, budget);
+      if (hasEndedEarly) skip(on, scenario, FAILED_EARLY);
       if (scenarios.length > 1) await watch?.after(on);
     }
   };

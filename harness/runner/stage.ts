@@ -1,6 +1,7 @@
 /** Everything that a plan needs to run: the running target, its ground truth, the clock, and the history writer. */
 
 import { randomBytes } from "node:crypto";
+import type { RelatedGroup } from "../model/run/related.ts";
 import type { Repeat } from "../model/run/repeat.ts";
 import type { Step } from "../model/run/scenario.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
@@ -29,6 +30,21 @@ export interface Stage extends StageParts {
   readonly afterSteps?: () => Promise<void>;
   /** A person watches the service, so that check sends no requests. */
   readonly skipsRecovery?: true;
+  /** Left out if groups are judged only at their end. */
+  readonly trialWatch?: TrialWatch;
+}
+
+/** Follows the trials of the groups of one scenario. */
+export interface TrialWatch {
+  /** The first failure ends the run. */
+  readonly bails: boolean;
+  tell(progress: string): void;
+  /** What this record would be accused of. `other`: no second effect that is new, or the record was not judged. */
+  harmIn(group: RelatedGroup): "none" | "twice" | "other";
+  /** The second effect in this record is certain. */
+  fail(group: RelatedGroup): void;
+  /** A quick run has left out the remaining trials of a group that failed. */
+  endEarly(): void;
 }
 
 /** Repeats a scenario that has run, in the same environment. `stage` may have another signal and timeout. */

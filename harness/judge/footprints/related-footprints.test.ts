@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import { groupOf as sketchOf } from "../../dev/testing/group-sketch.ts";
 import type { RelatedGroup, RelatedMeasure, RelatedTrait, RelatedTrial } from "../../model/run/related.ts";
-import { relatedFootprints } from "./related-footprints.ts";
+import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 
 type Values = RelatedTrial["values"];
 
@@ -82,4 +83,13 @@ test("a member that is never accepted, or members that change nothing, are no pa
     expect.stringContaining("b was never accepted"),
   ]);
   expect(judged("same", {}, clean, {}).obstacles).toEqual([expect.stringContaining("changed only logs")]);
+});
+
+test("a call that a group repeats under an undeclared key is a question with both answers", () => {
+  const resentCalls = [{ dependency: "mail", route: "POST /emails" }];
+  const { warnings } = relatedTables([sketchOf({ kind: "scheduled", measures: {}, resentCalls }, [])]);
+  expect(warnings.flatMap(({ choices }) => choices.map(({ line }) => line))).toEqual([
+    "dependencies: { mail: { key: { header: Idempotency-Key } } }",
+    "dependencies: { mail: { atMostOnce: true } }",
+  ]);
 });

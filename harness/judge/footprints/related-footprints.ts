@@ -1,6 +1,7 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 import { grouped } from "../../core/grouped.ts";
-import type { Footprints, WatchedTables } from "../../model/run/footprint.ts";
+import type { Footprints, Question, WatchedTables } from "../../model/run/footprint.ts";
+import { dependencyLine, siteOf } from "../../model/run/outbound.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
@@ -31,7 +32,24 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
   const blindSpots = all.flatMap(undecidedOf);
   const omitted = [...new Set([...all.flatMap(omittedOf), ...blindSpots])];
   const distinct = [...grouped(footprints, ({ operation, name }) => `${operation} ${name}`).values()];
-  return { tables, footprints: distinct.map(([first]) => first), omitted, warnings: [], blindSpots };
+  const warnings = groups.flatMap(keyQuestions);
+  return { tables, footprints: distinct.map(([first]) => first), omitted, warnings, blindSpots };
+}
+
+/** Only the owner knows whether the provider has made one effect or two. */
+function keyQuestions({ name, resentCalls = [] }: RelatedGroup): readonly Question[] {
+  return resentCalls.map((call) => ({
+    name: siteOf(call),
+    harms: ["twice"],
+    message: `${name} repeated ${siteOf(call)} with the same Idempotency-Key`,
+    choices: [
+      {
+        when: `if ${call.dependency} honours that key`,
+        line: dependencyLine(call.dependency, "key: { header: Idempotency-Key }"),
+      },
+      { when: "if it does not", line: dependencyLine(call.dependency, "atMostOnce: true") },
+    ],
+  }));
 }
 
 /** Why the trials of a group cannot show a pass. */

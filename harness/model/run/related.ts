@@ -1,5 +1,6 @@
 /** What the trials of a group of related messages left behind. Each trial has an object of its own. */
 import type { GroupKind } from "../target/related.ts";
+import type { Route } from "./outbound.ts";
 import type { TableRules } from "./writes.ts";
 
 /** The scenario that runs the groups of each kind. */
@@ -129,6 +130,8 @@ export interface RelatedGroup {
   /** What was watched. */
   readonly tables: readonly string[];
   readonly dependencies: readonly string[];
+  /** A trial repeated such a call with the same Idempotency-Key, which the file does not declare. The repeat is not counted. */
+  readonly resentCalls?: readonly Route[];
   readonly queries: readonly ("effects" | "totals")[];
   /** The fields of the read request that are left out. Null: the group has no such request. */
   readonly ignoredFields: readonly string[] | null;

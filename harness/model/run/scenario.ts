@@ -257,6 +257,8 @@ export type Step =
       readonly kind: GroupKind;
       readonly rounds: number;
       readonly withoutInterleavings: string | null;
+      /** It limits the search of a slow group, and ends one that has failed. */
+      readonly isQuick?: true;
       /** Only this group runs, with its clean trials and these. */
       readonly only?: { readonly group: string; readonly trials: readonly TrialPlan[] };
       readonly search?: GroupSearch;

@@ -16,14 +16,14 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-async function run(name: string, command: string) {
+async function run(name: string, command: string, ...more: string[]) {
   const target = await writeTargetFolder(join(folder, name), {
     start: { command: `exec ${PROGRAM}`, env: { PORT: "${port}", DATABASE_URL: "${postgres}" }, replicas: 2 },
     operations: { payout: { setup: SETUP, command } },
     effects: undefined,
   });
   const reports = join(target, "reports");
-  const ran = await idemproof(["run", target, "--quick", "--no-minimise", "--report-dir", reports]);
+  const ran = await idemproof(["run", target, "--quick", "--no-minimise", "--report-dir", reports, ...more]);
   return { ...ran, read: (file: string) => readFile(join(reports, file), "utf8") };
 }
 
@@ -54,6 +54,15 @@ test.concurrent("a command that pays twice fails, and the report says how each o
   const { trials }: RelatedGroup = events.find(({ type }) => type === "related").group;
   const killed = trials.filter(({ fault }) => fault?.id === "kill");
   expect(killed.map(({ values }) => values["payouts"])).toEqual([3, 2, 3]);
+}, 180_000);
+
+test.concurrent("--bail ends a group at its first second effect, keeps its trials, and gives no tick", async () => {
+  const { code, stdout, stderr, read } = await run("bailed", `${PROGRAM} unguarded`, "--bail");
+  expect(code, stdout).toBe(1);
+  expect(stderr).toContain("failed: scenario scheduled-run violated each-item-once");
+  expect(stdout).toMatch(/only the first \d+ trials of payout were judged/);
+  expect(stdout).not.toContain("✓");
+  expect(await read("history.ndjson")).not.toContain('"type":"fault"');
 }, 180_000);
 
 test.concurrent("a command that always fails ends the run with the end of its output", async () => {

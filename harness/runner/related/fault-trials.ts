@@ -4,6 +4,7 @@ import type { HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { faultOf, faultTrials, killsAtCalls } from "../../plan/handler-faults.ts";
 import { type Faulted, faultInWords, membersIn } from "../../plan/trial-steps.ts";
+import { touchesOldItems } from "./due-items.ts";
 import { pointsDuring } from "./handler-fault.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 
@@ -12,6 +13,7 @@ export async function playFaults(
   runner: ObjectRunner,
   all: readonly Faulted[],
   killsMax: number,
+  isQuick = false,
 ): Promise<readonly string[]> {
   if (all.every(({ events }) => events.length === 0)) return [];
   const { running, target } = runner.tools.stage;
@@ -22,11 +24,15 @@ export async function playFaults(
   // A kill would also end the jobs of other objects.
   const canKill = running.controls.kill !== undefined && !runner.pace.isInStep && target.file.start !== undefined;
   const isCommand = runner.group.members.some(({ command }) => command !== undefined);
-  const spared = isCommand ? [] : canKill ? spread(kills).slice(killsMax) : kills;
+  // A command that handles all old items again has a kill for each. Its first and its last items stand for the others.
+  const half = Math.ceil(killsMax / 2);
+  const ofOldItems = isCommand && isQuick && (await touchesOldItems(runner)) ? kills.slice(half, -half) : [];
+  const spared = isCommand ? ofOldItems : canKill ? spread(kills).slice(killsMax) : kills;
   const due = plans.filter((plan) => !spared.includes(plan));
   await runner.play(due);
   const left = due.flatMap((plan) => (runner.trials.some((trial) => trial.plan === plan) ? [] : (faultOf(plan) ?? [])));
-  const why = canKill ? "`fuzz` injects all" : "they need a started service without work after its responses";
+  const why =
+    canKill || isCommand ? "`fuzz` injects all" : "they need a started service without work after its responses";
   const words = left.map(({ member, fault }) => `${member} with ${faultInWords(fault)}`);
   return [
     ...(words.length === 0 ? [] : [`these faults were not reached: ${[...new Set(words)].join("; ")}`]),

@@ -14,6 +14,7 @@ import { randomTrial } from "../../plan/random-trials.ts";
 import type { Disturbable, GroupPlan } from "../../plan/trial-steps.ts";
 import { Bookings } from "./bookings.ts";
 import { dropIfLocked } from "./due-items.ts";
+import { EarlyLooks, TrialsLeft } from "./early-looks.ts";
 import { playFaults } from "./fault-trials.ts";
 import { playInterleavings } from "./interleaved-trials.ts";
 import { type Lateness, overdueIn, settle } from "./late-work.ts";
@@ -38,28 +39,45 @@ export interface Course {
   slowedBy(late: Lateness): Promise<Course>;
 }
 
+/** `complete`: adds what only the caller knows to a record. */
 export async function runGroup(
   step: RelatedStep,
   tools: TrialTools,
   begin: (bookings: Bookings) => Promise<Course>,
+  complete = (group: RelatedGroup) => group,
 ): Promise<RelatedGroup> {
   const beganMs = Date.now();
   const bookings = await Bookings.begin(tools.stage);
   const first = await begin(bookings);
   const respondedAt = performance.now();
-  const isDone = await playOrders(first, step, true);
-  const late = await settle(bookings, respondedAt);
-  const course = late.quietMs > 0 ? await first.slowedBy(late) : first;
-  if (course !== first || !isDone) await playOrders(course, step, false);
-  const omitted = [...course.omitted, ...(await playLast(course, step))];
-  await course.runner.play(course.plan.twins);
-  const obstacles = await dropIfLocked(course.runner, tools.stage.target.file.work?.comesBackMs !== undefined);
-  const group = await recordOf(course.runner, { beganMs, omitted, obstacles, isQuiet: late.isQuiet });
-  return step.search?.do === "fuzz" ? { ...group, hasRandomTrials: true } : group;
+  const settled = () => settle(bookings, respondedAt);
+  const { trialWatch: watch } = tools.stage;
+  const setting = { tools, isQuick: step.isQuick ?? false, beganMs, complete, settle: settled };
+  using looks = watch && !step.only && !step.search ? new EarlyLooks({ ...setting, watch }) : undefined;
+  try {
+    const isDone = await playOrders(first, step, true, looks).catch((error: unknown) =>
+      error instanceof TrialsLeft && error.group === undefined ? false : Promise.reject(error),
+    );
+    const late = await settled();
+    if (looks) looks.late = late;
+    const course = late.quietMs > 0 ? await first.slowedBy(late) : first;
+    if (course !== first || !isDone) await playOrders(course, step, false, looks);
+    const omitted = [...course.omitted, ...(await playLast(course, step))];
+    course.runner.afterTrial = undefined;
+    await course.runner.play(course.plan.twins);
+    const obstacles = await dropIfLocked(course.runner, tools.stage.target.file.work?.comesBackMs !== undefined);
+    const group = complete(await recordOf(course.runner, { beganMs, omitted, obstacles, isQuiet: late.isQuiet }));
+    return step.search?.do === "fuzz" ? { ...group, hasRandomTrials: true } : group;
+  } catch (error) {
+    if (error instanceof TrialsLeft && error.group !== undefined) return error.group;
+    throw error;
+  }
 }
 
 /** The trials without faults. Resolves to false if it has stopped early. */
-async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: boolean): Promise<boolean> {
+async function playOrders(course: Course, step: RelatedStep, isFirst: boolean, looks?: EarlyLooks): Promise<boolean> {
+  const { runner, plan } = course;
+  runner.afterTrial = looks && (() => looks.afterTrial(course));
   const { only, search, withoutInterleavings } = step;
   const chosen = only?.trials.filter((one) => !faultOf(one)) ?? (search?.do === "explore" ? [] : undefined);
   // Without its repeats, the judge cannot tell a second effect of one fact from a row for each attempt.
@@ -73,8 +91,10 @@ async function playOrders({ runner, plan }: Course, step: RelatedStep, isFirst: 
     if (isHasty && (await overdueIn(runner.bookings)).length > 0) return false;
     await runner.play(others);
   }
+  if (looks) looks.ready = course;
+  await runner.afterTrial?.();
   if (runner.group.kind !== "inOrder" && !only && !search && withoutInterleavings === null)
-    await playInterleavings(runner, plan.races);
+    await playInterleavings(runner, plan.races, { isQuick: step.isQuick ?? false });
   // Late work without a name shows only after the last trial. A held request may outlast it, so a clean one comes last.
   if (isFirst) await runner.play(plan.twins.filter(({ story }) => story === undefined).slice(-1));
   return true;
@@ -92,7 +112,7 @@ async function playLast({ runner, plan }: Course, step: RelatedStep): Promise<re
     return [];
   }
   if (search?.do === "explore") {
-    if (withoutInterleavings === null) await playInterleavings(runner, plan.races, search.ms);
+    if (withoutInterleavings === null) await playInterleavings(runner, plan.races, { ms: search.ms });
     return [
       ...unexplored,
       isKeyless(runner.group.kind)
@@ -101,7 +121,7 @@ async function playLast({ runner, plan }: Course, step: RelatedStep): Promise<re
     ];
   }
   const killsMax = isKeyless(runner.group.kind) ? Math.max(rounds, KEYLESS_KILLS) : rounds;
-  const unfaulted = await playFaults(runner, plan.faulted, search === undefined ? killsMax : Infinity);
+  const unfaulted = await playFaults(runner, plan.faulted, search === undefined ? killsMax : Infinity, step.isQuick);
   if (search !== undefined) await playRandom(runner, plan.disturbable, search.seed, endsAt);
   return [...unexplored, ...unfaulted];
 }

@@ -12,21 +12,38 @@ import type { ObjectRunner } from "./object-runner.ts";
 
 /** Limit for the interleavings with one switch of one pair. The report says how many were left. */
 const FLOOR_MS = { usual: 60_000, growing: 3_000 };
+/** A quick run ends the search of a pair when it has had as many interleavings as one with a key, and this much time. */
+const QUICK = { count: 16, ms: 8_000 };
+
+interface Limits {
+  /** For all interleavings with more switches. */
+  readonly ms?: number;
+  readonly isQuick?: boolean;
+}
 
 type Parts = Omit<SchedulerParts, "isHarmless">;
 
-/** `races`: each has one step that delivers two members at once. `ms`: for all interleavings with more switches. */
-export async function playInterleavings(runner: ObjectRunner, races: readonly TrialPlan[], ms = 0): Promise<void> {
+/** `races`: each has one step that delivers two members at once. */
+export async function playInterleavings(
+  runner: ObjectRunner,
+  races: readonly TrialPlan[],
+  { ms = 0, isQuick = false }: Limits,
+): Promise<void> {
   if (races.length === 0) return;
   const { running, signal } = runner.tools.stage;
   await using waits = await running.lockWaits(signal);
   const parts = await schedulerPartsOf(waits);
   const endsAt = performance.now() + ms;
   for (const [index, race] of races.entries())
-    await playRace(runner, race, parts, (endsAt - performance.now()) / (races.length - index));
+    await playRace(runner, race, parts, { ms: (endsAt - performance.now()) / (races.length - index), isQuick });
 }
 
-async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms: number): Promise<void> {
+async function playRace(
+  runner: ObjectRunner,
+  race: TrialPlan,
+  parts: Parts,
+  { ms, isQuick }: Required<Limits>,
+): Promise<void> {
   const { tools } = runner;
   const { now, journal } = tools.stage;
   const index = race.steps.findIndex((step) => step.do === "deliver" && step.members.length === 2);
@@ -39,6 +56,7 @@ async function playRace(runner: ObjectRunner, race: TrialPlan, parts: Parts, ms:
   let [played, missed] = [0, 0];
   const gaps: string[] = [];
   while (performance.now() - from < (search.level <= FLOOR_SWITCHES ? Math.max(floorMs, ms) : ms)) {
+    if (isQuick && played >= QUICK.count && performance.now() - from >= QUICK.ms) break;
     const interleaving = search.next();
     if (interleaving === null) break;
     const step: Interleave = { do: "interleave", members, moves: interleaving.plan };

@@ -28,6 +28,8 @@ export class ObjectRunner {
   readonly group: Group;
   readonly bookings: Bookings;
   pace: Pace;
+  /** Called between two trials. It may play trials itself. */
+  afterTrial: (() => Promise<void>) | undefined;
   readonly #steps: ObjectSteps;
 
   constructor(tools: TrialTools, group: Group, bookings: Bookings, pace: Pace) {
@@ -52,6 +54,7 @@ export class ObjectRunner {
         const isWithheld = batch.some(({ withheld }) => withheld !== undefined);
         if (!(isWithheld && error instanceof Failure && error.code === "not-ready")) throw error;
       }
+      await this.afterTrial?.();
     }
   }
 
@@ -65,6 +68,7 @@ export class ObjectRunner {
       this.trials.push(trial);
     }
     await takeDueItems(this, trial);
+    await this.afterTrial?.();
   }
 
   /** Takes a step within `playOwn`, and waits for its work. `around` sees the step without that wait. */

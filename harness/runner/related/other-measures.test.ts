@@ -5,7 +5,7 @@ import { Measures } from "./measures.ts";
 import { measureCalls } from "./other-measures.ts";
 
 /** What stays open after one trial has sent a mail with each of these keys. */
-function openAfter(keys: readonly string[], atMostOnce: boolean): readonly string[] {
+function openAfter(keys: readonly string[], atMostOnce: boolean) {
   const running = { dependencies: { facts: { mail: { atMostOnce } } } };
   const stage = { running, target: { file: { tables: { undecided: "inconclusive" } } } } as unknown as Stage;
   const mail = { dependency: "mail", route: "POST /emails", noun: "call", result: "executed", digest: "text" };
@@ -15,7 +15,7 @@ function openAfter(keys: readonly string[], atMostOnce: boolean): readonly strin
 }
 
 test("a call that a group repeats under an undeclared key is left to the owner, unless the file has decided", () => {
-  expect(openAfter(["one", "one"], false)).toEqual([expect.stringContaining("If mail honours that key")]);
+  expect(openAfter(["one", "one"], false)).toEqual([{ dependency: "mail", route: "POST /emails" }]);
   expect(openAfter(["one", "two"], false)).toEqual([]);
   expect(openAfter(["one", "one"], true)).toEqual([]);
 });

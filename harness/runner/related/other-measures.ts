@@ -1,6 +1,6 @@
 /** Measures each object outside the change streams: its calls, its rows in the user's queries, and its read request. */
 import { parseJson, pointerTo } from "../../core/json.ts";
-import { dependencyLine, movesMoney, NEW_TERMS, type Route, siteOf } from "../../model/run/outbound.ts";
+import { movesMoney, NEW_TERMS, type Route, siteOf } from "../../model/run/outbound.ts";
 import { describe, type Outcome } from "../../model/target/operation.ts";
 import { ROW_SOURCES } from "../sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../stage.ts";
@@ -16,14 +16,14 @@ type Readers = ReadonlyMap<Trial, CellReader>;
 const READ = "the read request";
 const READ_BYTES_MAX = 1024 * 1024;
 
-/** Returns what only the owner can decide, in sentences. */
+/** Returns the routes whose calls were repeated under a key that the file does not declare. Those repeats are not counted. */
 export function measureCalls(
   { running, target }: Stage,
   bookings: Bookings,
   measures: Measures,
   isRace: boolean,
-): readonly string[] {
-  const [terms, keys, open] = [new Set<string>(), new Set<string>(), new Set<string>()];
+): readonly Route[] {
+  const [terms, keys, open] = [new Set<string>(), new Set<string>(), new Map<string, Route>()];
   const mayAsk = target.file.tables?.undecided === "inconclusive";
   const undone = undoneCalls(isRace ? bookings.calls() : []);
   for (const { trial, call, isNamed: named, isLate: late } of bookings.calls()) {
@@ -35,7 +35,7 @@ export function measureCalls(
     if (mayAsk && !atMostOnce && call.undeclaredKey !== undefined) {
       const id = `${trial.marker} ${siteOf(call)} ${call.undeclaredKey}`;
       if (keys.has(id)) {
-        open.add(keyQuestion(call));
+        open.set(siteOf(call), { dependency: call.dependency, route: call.route });
         continue;
       }
       keys.add(id);
@@ -45,14 +45,7 @@ export function measureCalls(
     if (call.likeness !== undefined)
       measures.add(trial, { source: "call", kind: "value", place: siteOf(call), column: "texts" }, call.likeness);
   }
-  return [...open];
-}
-
-function keyQuestion(call: Route): string {
-  const [honoured, ignored] = ["key: { header: Idempotency-Key }", "atMostOnce: true"].map((setting) =>
-    dependencyLine(call.dependency, setting),
-  );
-  return `${siteOf(call)} was repeated with the same Idempotency-Key. If ${call.dependency} honours that key, add \`${honoured}\`. If it does not, add \`${ignored}\``;
+  return [...open.values()];
 }
 
 /** Resolves to the queries that show an object, or to why they cannot be read. */

@@ -19,6 +19,16 @@ interface Played extends Pick<RelatedGroup, "omitted" | "obstacles" | "isQuiet">
 }
 
 export async function recordOf(runner: ObjectRunner, played: Played): Promise<RelatedGroup> {
+  const { bookings, pace, tools } = runner;
+  // A job for an early or a failed event may come back.
+  const { comesBackMs } = tools.stage.target.file.work ?? {};
+  const lastMs = Math.max(pace.afterMessageMs, EFFECT_WITHIN_MS, comesBackMs ?? 0);
+  const waits = pace.afterMessageMs > 0 || comesBackMs !== undefined;
+  return recordSoFar(runner, { ...played, isQuiet: waits ? await bookings.untilQuiet(lastMs) : played.isQuiet });
+}
+
+/** It waits for nothing. */
+export async function recordSoFar(runner: ObjectRunner, played: Played): Promise<RelatedGroup> {
   const {
     bookings,
     trials,
@@ -27,13 +37,10 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   } = runner;
   const { name, kind, members, read, winners } = runner.group;
   const repeat = members[0]?.responses?.repeat;
-  const { beganMs } = played;
+  const { beganMs, isQuiet } = played;
   const { file } = stage.target;
-  // A job for an early or a failed event may come back.
   const { comesBackMs } = file.work ?? {};
-  const lastMs = Math.max(pace.afterMessageMs, EFFECT_WITHIN_MS, comesBackMs ?? 0);
   const isLate = pace.afterMessageMs > 0;
-  const isQuiet = isLate || comesBackMs !== undefined ? await bookings.untilQuiet(lastMs) : played.isQuiet;
   await bookings.activity();
   const hasPolls = stage.running.storeProxies.some((proxy) => proxy.hasBackground);
   const hasJobs =
@@ -44,7 +51,7 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
   const measures = new Measures(isKeyless(kind));
   // A lost stream would show every later effect as missing.
   const overwritten = failure.length > 0 ? [] : measureTables(bookings, measures, readers, isKeyless(kind));
-  const openKeys = measureCalls(stage, bookings, measures, kind === "race");
+  const resentCalls = measureCalls(stage, bookings, measures, kind === "race");
   if (kind === "race")
     for (const trial of trials)
       measures.add(trial, { source: "response", kind: "count", place: ACCEPTED }, trial.acceptedCount);
@@ -84,7 +91,6 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
     ...(typeof queries === "string" ? [queries] : []),
     ...(ofRead ? [ofRead] : []),
     ...new Set(undeclared),
-    ...openKeys,
   ];
   const clean = (text: string): string => redacted(text, stage.secrets);
   return {
@@ -101,6 +107,7 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
     measures: measures.all,
     trials: trials.map((trial) => trial.record(measures.valuesOf(trial))),
     dependencies: [...new Set(stage.running.dependencies?.log.calls.map(({ dependency }) => dependency))],
+    ...(resentCalls.length > 0 && { resentCalls }),
     queries: typeof queries === "string" ? [] : queries,
     ignoredFields: read?.ignore ?? null,
     omitted: omitted.map(clean),

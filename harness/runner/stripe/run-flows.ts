@@ -31,6 +31,7 @@ export async function runFlows(step: RelatedStep, tools: TrialTools): Promise<vo
   if (feed === undefined || sessions.events === undefined) return;
   const { operations, deliveries } = target.file;
   const played: Played[] = [];
+  const record = (group: RelatedGroup): void => journal.record({ type: "related", at: now(), scenario, group });
   for (const name of Object.keys(operations).filter((one) => one === (step.only?.group ?? one))) {
     if (deliveries?.[name] !== undefined || target.onlyMembers?.includes(name)) continue;
     const flow = new Flow(stage, name);
@@ -38,7 +39,11 @@ export async function runFlows(step: RelatedStep, tools: TrialTools): Promise<vo
     try {
       const first = await firstFlow(flow, tools);
       checkAccepted(flow, first);
-      if (first.messages.length + first.ofSetup.length > 0) played.push(await runFlow(flow, first, step, tools));
+      if (first.messages.length + first.ofSetup.length === 0) continue;
+      const one = await runFlow(flow, first, step, tools);
+      played.push(one);
+      // An interrupt keeps the flows that have ended.
+      if (!one.isIgnored) record(one.group);
     } finally {
       feed.otherwise = null;
     }
@@ -49,10 +54,8 @@ export async function runFlows(step: RelatedStep, tools: TrialTools): Promise<vo
       "no operation made an event at Stripe, so `webhook` cannot be tested: add an operation that starts a payment, or more types to `webhook.events`",
     );
   const unused = step.only === undefined && played.every(({ isIgnored }) => isIgnored) ? [IGNORED] : [];
-  for (const { group } of played) {
-    const obstacles = [...group.obstacles, ...unused.splice(0)];
-    journal.record({ type: "related", at: now(), scenario, group: { ...group, obstacles } });
-  }
+  for (const { group, isIgnored } of played)
+    if (isIgnored) record({ ...group, obstacles: [...group.obstacles, ...unused.splice(0)] });
 }
 
 async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, tools: TrialTools): Promise<Played> {
@@ -73,12 +76,12 @@ async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, tools: T
       slowedBy: () => courseOf(bookings, true),
     };
   };
-  const found = await runGroup(step, tools, courseOf);
-  const obstacles = [...found.obstacles, ...remarks.obstacles.map((text) => redacted(text, tools.stage.secrets))];
-  return {
-    group: { ...found, obstacles, sameFacts: sameFactsAmong(found.members, first) },
-    isIgnored: !hasWritten && found.queries.length === 0,
-  };
+  const group = await runGroup(step, tools, courseOf, (found) => ({
+    ...found,
+    obstacles: [...found.obstacles, ...remarks.obstacles.map((text) => redacted(text, tools.stage.secrets))],
+    sameFacts: sameFactsAmong(found.members, first),
+  }));
+  return { group, isIgnored: !hasWritten && group.queries.length === 0 };
 }
 
 /** The request comes first. It announces what its own calls have done. */
