@@ -30,3 +30,25 @@ test.each([
 ])("a command with %s is one mistake, with its line and its fix", async (_, text, expected) => {
   expect(await mistakesIn(text)).toEqual([expect.stringMatching(expected)]);
 });
+
+const SEEDED = `name: shop
+${START}
+operations:
+  invoice:
+    setup: { plan: { command: "./add-plan \${operation}", value: '(\\d+)' } }
+    request: { method: POST, path: "/plans/\${plan}/invoice" }
+    once: plan
+`;
+
+test("a step of a setup may be a command", async () => {
+  expect(await mistakesIn(SEEDED)).toEqual([]);
+});
+
+test.each([
+  ["a key", SEEDED.replace("    once: plan\n", ""), /only the setup of an operation with `once` or `scheduled`/],
+  ["a request too", SEEDED.replace("plan: {", "plan: { request: { path: /a },"), /`request` beside `command`/],
+  ["another placeholder", SEEDED.replace("${operation}", "${key}"), /expected only \$\{operation\} in a command/],
+  ["urls", SEEDED.replace(START, "urls: [http://localhost:3000]"), /no `start.command`/],
+])("a step with a command and %s is a mistake", async (_, text, expected) => {
+  expect(await mistakesIn(text)).toEqual([expect.stringMatching(expected)]);
+});

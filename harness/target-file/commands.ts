@@ -4,7 +4,7 @@ import { RUN } from "../model/target/command.ts";
 import type { TargetFile, TargetOperation } from "../model/target/target.ts";
 import { operation as operationSchema } from "../model/target/target-operation.ts";
 import { usesCompose } from "./compose-rules.ts";
-import { isMap, type Json, mapIn } from "./file-value.ts";
+import { isMap, type Json, mapIn, type Path } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { namesForBodies } from "./placeholder-rules.ts";
 
@@ -13,18 +13,27 @@ export function withScheduledCommands(value: unknown): unknown {
   return withCommands(value, (one) => (one["once"] === undefined ? { scheduled: true, ...one } : one));
 }
 
-/** For the schema, which asks every operation for a request. */
+/** For the schema, which asks every operation and every step for a request. */
 export function withAnyRequests(value: unknown): unknown {
-  return withCommands(value, (one) => ({ ...one, request: { path: "/" } }));
+  const withRequest = (one: Json): Json => ({ ...one, request: { path: "/" } });
+  const withSteps = (one: Json): Json => withEach(one, "setup", isCommand, withRequest);
+  const file = withCommands(value, withRequest);
+  return isMap(file) ? withEach(file, "operations", () => true, withSteps) : file;
 }
 
 function withCommands(value: unknown, change: (operation: Json) => Json): unknown {
-  if (!isMap(value) || !isMap(value["operations"])) return value;
-  const operations = Object.entries(value["operations"]).map(([name, one]) => [
-    name,
-    isMap(one) && one["command"] !== undefined ? change(one) : one,
-  ]);
-  return { ...value, operations: Object.fromEntries(operations) };
+  return isMap(value) ? withEach(value, "operations", isCommand, change) : value;
+}
+
+function isCommand(one: Json): boolean {
+  return one["command"] !== undefined;
+}
+
+function withEach(owner: Json, key: string, isMeant: (one: Json) => boolean, change: (one: Json) => Json): Json {
+  const all = owner[key];
+  if (!isMap(all)) return owner;
+  const changed = Object.entries(all).map(([name, one]) => [name, isMap(one) && isMeant(one) ? change(one) : one]);
+  return { ...owner, [key]: Object.fromEntries(changed) };
 }
 
 /** Whatever shows the request of such an operation then shows its command. */
@@ -71,4 +80,29 @@ function placeholderProblems(file: Json, name: string, command: string): readonl
       : `it gets the variables of start.env, so write one such as $${/^[A-Z_\d]+$/.test(one) ? one : "DATABASE_URL"}`;
     return `found \${${one}}, expected no placeholder in a command: ${fix}`;
   });
+}
+
+/** For a step of a `setup` that has a `command`. */
+export function stepCommandProblems(file: Json, owner: Path, step: Json): readonly string[] {
+  const { once, scheduled } = mapIn(file, owner);
+  if (owner[0] !== "operations" || (once === undefined && !scheduled))
+    return [
+      "found a `command`, expected a `request`: only the setup of an operation with `once` or `scheduled` runs commands",
+    ];
+  if (file["start"] === undefined || usesCompose(file))
+    return [
+      "found a `command` and no `start.command`, expected a `request`: a command runs with `start.env`, outside of any stack",
+    ];
+  return [
+    ...["request", "header", "follow"]
+      .filter((key) => key in step)
+      .map((key) => `found \`${key}\` beside \`command\`, expected only one of them`),
+    // A value from the service must never reach a shell.
+    ...[...new Set(namesIn(String(step["command"])))]
+      .filter((name) => name !== "operation")
+      .map(
+        (name) =>
+          `found \${${name}}, expected only \${operation} in a command: it gets the variables of start.env, such as $DATABASE_URL`,
+      ),
+  ];
 }

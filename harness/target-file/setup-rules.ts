@@ -1,6 +1,7 @@
 /** Rules for the steps of `setup` and the names that they give, for callers, operations, deliveries, and groups. */
 import { isPattern } from "../core/field.ts";
 import { namesIn } from "../core/placeholder.ts";
+import { stepCommandProblems } from "./commands.ts";
 import { isMap, type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 import { membersOf, pathOfMember } from "./related-groups.ts";
@@ -56,8 +57,10 @@ function stepRules(file: Json, owner: Path, made: readonly string[], needed: rea
   return steps.flatMap((name, index) => {
     const path = [...owner, "setup", name];
     const early = usedAt(file, path).filter((one) => made.includes(one) && !steps.slice(0, index).includes(one));
+    const step = mapIn(file, path);
     const problems = [
-      problemOf(name, mapIn(file, path), used.includes(name)),
+      ...(step["command"] === undefined ? [] : stepCommandProblems(file, owner, step)),
+      problemOf(name, step, used.includes(name)),
       ...early.map((one) => `found \${${one}}, expected setup.${one} before this request`),
     ];
     return problems.flatMap((problem) => (problem === null ? [] : { path, isName: true, problem }));

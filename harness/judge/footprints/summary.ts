@@ -125,7 +125,7 @@ function isAside({ role }: Part): boolean {
 }
 
 function elsewhereOf(endpoints: readonly string[]): string {
-  return `${endpoints.join(", ")} succeeded and changed no watched data: either each request repeats the first, so that a field needs \${operation}, or the service keeps that in its own memory or in a store that is not watched`;
+  return `${endpoints.join(", ")} succeeded and changed no watched data: either each request repeats the first, so that a field needs \${operation} or each request its own object (\`once\`, with a request or a \`command\` in \`setup\`), or the service keeps that in its own memory or in a store that is not watched`;
 }
 
 function seenOf(part: Part): string {

@@ -17,6 +17,13 @@ export const setup = z
     stepName,
     z.strictObject({
       request: setupRequest.describe("The request that makes it"),
+      command: z
+        .string()
+        .min(1)
+        .optional()
+        .describe(
+          "Instead of `request`, if no route makes the object: a shell command with the variables of `start.env`. `value` reads its output. Only for `once` and `scheduled`",
+        ),
       value: field
         .optional()
         .describe("Where the value is in the body of the response, or a pattern for `header`. A step needs no value"),

@@ -37,7 +37,7 @@ export function groupsOf(stage: Stage): readonly Group[] {
 }
 
 function makesSeveral(setup: Setup): boolean {
-  const routes = Object.values(setup).map(({ request }) => `${request.method} ${request.path}`);
+  const routes = Object.values(setup).map(({ request, command }) => command ?? `${request.method} ${request.path}`);
   return new Set(routes).size < routes.length;
 }
 

@@ -26,7 +26,7 @@ export const RENEWALS_MAX = 4;
 interface SessionOptions extends AskOptions {
   readonly target: Target;
   /** Set if the target's statements pass through store proxies. */
-  readonly running?: Pick<RunningTarget, "storeProxies" | "urls" | "dependencies">;
+  readonly running?: Pick<RunningTarget, "storeProxies" | "urls" | "dependencies" | "commands">;
 }
 
 export class CallerSessions {
@@ -84,6 +84,7 @@ export class CallerSessions {
     return runSteps(steps, {
       ...this.#options,
       ...how,
+      commands: this.#options.running?.commands,
       given: { ...this.valuesOf(caller), ...given },
       callerHeaders: () => this.headersOf(caller),
       senderFor: (headers) => (this.loginOf(caller)?.isIn(headers) ? this.send.bind(this, caller) : null),

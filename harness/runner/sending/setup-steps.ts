@@ -1,12 +1,13 @@
 /** Sends the requests of a `setup` one after another, and collects their values. */
 import { randomUUID } from "node:crypto";
-import { sendOnce } from "../../burst/send-once.ts";
+import { outcomeOf, sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
 import { fieldIn, fieldText } from "../../core/field.ts";
+import type { Commands } from "../../environment/commands.ts";
 import { fittedKey } from "../../model/target/contract.ts";
-import type { Headers, Responded } from "../../model/target/operation.ts";
+import { describe, type Headers, type Responded } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
-import { isCredential, keepToken } from "../../model/target/secrets.ts";
+import { isCredential, keepToken, redacted } from "../../model/target/secrets.ts";
 import type { Setup } from "../../model/target/setup.ts";
 import type { Target } from "../../model/target/target.ts";
 import { quoted } from "./attempt-headers.ts";
@@ -25,6 +26,8 @@ export interface StepOptions extends AskOptions {
   readonly senderFor: (headers: Headers) => typeof sendOnce | null;
   /** Adds what follows a step and its redirects. `cookies`: those that the earlier steps have set. */
   readonly andThen?: (send: typeof sendOnce, cookies: Cookies) => typeof sendOnce;
+  /** Left out where no step may be a command. */
+  readonly commands?: Commands | undefined;
   /** Gets the cookies that the steps set. */
   readonly jar?: Map<string, string>;
 }
@@ -45,7 +48,9 @@ export async function runSteps(steps: Setup, options: StepOptions): Promise<Valu
     );
     const once = options.senderFor(written.headers) ?? sendOnce;
     const send = follow ? following(once, (sent) => options.senderFor(sent) ?? sendOnce) : once;
-    const response = await ask(place, written, { ...options, accepts: isDone }, options.andThen?.(send, jar) ?? send);
+    const response = await (step.command === undefined
+      ? ask(place, written, { ...options, accepts: isDone }, options.andThen?.(send, jar) ?? send)
+      : runCommand(step.command, place, options));
     for (const cookie of cookiesIn(response.headers)) jar.set(...cookie);
     for (const [own, source] of Object.entries({ [name]: { value, header }, ...step.more })) {
       const at = own === name ? place : `${place}.more.${own}`;
@@ -56,6 +61,21 @@ export async function runSteps(steps: Setup, options: StepOptions): Promise<Valu
     }
   }
   return values;
+}
+
+/** Its output takes the place of a response. */
+async function runCommand(command: string, place: string, options: StepOptions): Promise<Responded> {
+  const { commands, given, timeoutMs, signal, secrets } = options;
+  if (commands === undefined)
+    throw new Failure(
+      "usage",
+      `${place}: found a command, expected a request: only \`run\`, \`explore\`, and \`fuzz\` run the commands of a setup`,
+    );
+  const filled = command.replaceAll("${operation}", () => String(given["operation"]));
+  const outcome = await outcomeOf(commands.exchange(filled, 0, timeoutMs), signal);
+  if (outcome.kind === "responded" && outcome.exitCode === 0) return outcome;
+  const message = `${place}.command failed (${describe(outcome)}), expected exit 0; ${await commands.endInWords()}`;
+  throw new Failure("not-ready", redacted(message, secrets));
 }
 
 /** Many targets require a key for every write, also for those of `setup`. */
