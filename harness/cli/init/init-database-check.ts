@@ -43,7 +43,7 @@ const WAITS_MS = [0, 250, 500, 1_000];
 const FROM_A_VARIABLE =
   'Let it take its database from a variable, and set that in start.env or with --env, such as DATABASE_URL: "${postgres}" or DB_FILE: "${scratch}/app.db".';
 const OR_MIGRATE =
-  "If it needs tables, name the command that creates them in start.migrate or with --migrate '<command>'.";
+  "If it needs tables, name the command that creates them in start.migrate or with --migrate '<command>'. If it creates them when another command starts it, add --start '<command>'.";
 const OR_SKIP =
   "If it has no database, or connects to that of the run only at its first request, add --skip-database-check";
 

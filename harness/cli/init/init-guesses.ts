@@ -1,4 +1,5 @@
 /** Takes back a guess of `init` that has made a start fail: a variable, a step, or the command. */
+import { ENTERS_COPY } from "../../detect/project/edited-copy.ts";
 import { NO_HOST, upperName } from "../../detect/project/env-values.ts";
 import { BROKER } from "../../detect/project/kafka-broker.ts";
 import { sqlFilesCommand } from "../../detect/project/sql-files.ts";
@@ -162,7 +163,7 @@ function withOtherCommands(text: string, given: Given, service: Service): readon
   return isOfReplica ? otherCommands(given, service, `\`${command}\` did not find a file of the project`) : [];
 }
 
-function otherCommands(given: Given, { steps, project }: Service, why: string): readonly Retraction[] {
+export function otherCommands(given: Given, { steps, project }: Service, why: string): readonly Retraction[] {
   const { command = "", otherCommands: others = [] } = project.stack ?? {};
   const start = mapIn(given.place, ["start"]);
   const whole = String(start["command"]);
@@ -173,17 +174,19 @@ function otherCommands(given: Given, { steps, project }: Service, why: string): 
     given: noted(
       given,
       { ...start, command: whole.replace(command, () => other) },
-      `${why}, so start.command is another script of the project`,
+      `${why}, so start.command is another command of the project`,
     ),
   }));
 }
 
 /** `start` still has the value that `init` proposed there, and the user's file has none. */
-function isProposed({ place, own }: Given, path: readonly string[], proposed: unknown): boolean {
+export function isProposed({ place, own }: Given, path: readonly string[], proposed: unknown): boolean {
   const at = ["start", ...path];
-  return proposed !== undefined && valueIn(place, at) === proposed && valueIn(own, at) === undefined;
+  const value = valueIn(place, at);
+  const plain = typeof value === "string" ? value.replace(ENTERS_COPY, "") : value;
+  return proposed !== undefined && plain === proposed && valueIn(own, at) === undefined;
 }
 
-function noted(given: Given, start: Written, note: string): Given {
+export function noted(given: Given, start: Written, note: string): Given {
   return { ...given, place: { ...given.place, start }, notes: [...(given.notes ?? []), note] };
 }

@@ -2,35 +2,23 @@
 import { readFile } from "node:fs/promises";
 import { Failure } from "../../core/fail.ts";
 import { askedHeaders, askedVariables } from "../../detect/project/asked-for.ts";
-import { dependenciesIn, STRIPE_BY_HOST } from "../../detect/project/dependencies.ts";
+import { STRIPE_BY_HOST } from "../../detect/project/dependencies.ts";
 import { ownTokens } from "../../detect/project/own-token.ts";
 import { portMoves, provenMove } from "../../detect/project/port-moves.ts";
 import { hasStripeKey } from "../../detect/project/variables.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
-import type { Written } from "../../detect/sample.ts";
 import { takenPortIn } from "../../environment/likely-fix.ts";
 import { OtherPort } from "../../environment/other-port.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { NOT_SEEN } from "./init-database-check.ts";
 import { namesVariable, retractions } from "./init-guesses.ts";
+import { type Change, causesOf, changed, type Lead } from "./init-lead.ts";
+import { evidentLeads, lastLeads } from "./init-other-plans.ts";
 import type { Output } from "./init-output.ts";
 import type { Service } from "./init-project.ts";
 
-interface Change {
-  readonly title: string;
-  readonly given: Given;
-}
-
-/** What a failure shows. Two failures with one `subject` have the same cause. */
-interface Lead {
-  readonly subject: string;
-  readonly changes: readonly Change[];
-  /** Whether a failure with another subject is the fault of the change. */
-  readonly isUnsolved?: (failure: Failure) => boolean;
-}
-
 /** Each is a start of the service. */
-const TRIES_MAX = 12;
+const TRIES_MAX = 16;
 const PORT = "port";
 
 /** `attempt` leaves a draft when it fails. A change stays only if it has removed the failure that suggested it. */
@@ -41,31 +29,45 @@ export async function withObservation<Result>(
   attempt: (given: Given) => Promise<Result>,
 ): Promise<Result> {
   let given = first;
-  let open: { failure: Failure; draft: string; base: Given; lead: Lead; left: Change[] } | undefined;
+  let open: { failure: Failure; draft: string; base: Given; left: (Change & { lead: Lead })[] } | undefined;
+  let tried: Lead | undefined;
   for (let tries = 1; ; tries += 1) {
     const failure = await attempt(given).then(
       (result) => ({ result }),
       (error: unknown) => (error instanceof Failure ? error : Promise.reject(error)),
     );
     if (!(failure instanceof Failure)) return failure.result;
-    const lead = leadOf(failure, given, service);
-    if (open === undefined || (lead?.subject !== open.lead.subject && !open.lead.isUnsolved?.(failure))) {
-      if (lead === null) throw failure;
+    const leads = [
+      ...evidentLeads(failure, given, service),
+      ...[leadOf(failure, given, service) ?? []].flat(),
+      ...lastLeads(failure, given, service),
+    ];
+    const isSolved = !leads.some(({ subject }) => subject === tried?.subject) && !tried?.isUnsolved?.(failure);
+    if (open === undefined || isSolved) {
       const draft = await readFile(output.path, "utf8").catch(() => "");
-      open = { failure, draft, base: given, lead, left: [...lead.changes] };
+      const left = leads.flatMap((lead) => lead.changes.map((change) => ({ ...change, lead })));
+      open = { failure, draft, base: given, left: withoutRepeats(left) };
     }
     const proven = provenMove(mapIn(open.base.place, ["start"]), otherPortOf(failure) ?? "");
-    const next = proven ? changed(open.base, proven.title, proven.start, "moves the port") : open.left.shift();
+    const next = proven
+      ? { ...changed(open.base, proven.title, proven.start, "moves the port"), lead: tried }
+      : open.left.shift();
     if (next === undefined || tries === TRIES_MAX) {
       if (open.draft !== "") await output.save(open.draft);
       throw open.failure;
     }
+    tried = next.lead;
     process.stderr.write(
-      `${open.lead.subject === PORT ? "the service does not listen on its ${port}" : "that failed"}, so init tries ${next.title}\n`,
+      `${tried?.subject === PORT ? "the service does not listen on its ${port}" : "that failed"}, so init tries ${next.title}\n`,
     );
-    const [before, after] = [open.base, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
-    given = { ...next.given, isInstalled: before === after };
+    const installs = [open.base, given, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
+    given = { ...next.given, isInstalled: new Set(installs).size === 1 };
   }
+}
+
+function withoutRepeats<One extends Change>(changes: readonly One[]): One[] {
+  const texts = changes.map(({ given }) => JSON.stringify([given.place, given.headers]));
+  return changes.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
 }
 
 function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
@@ -80,7 +82,9 @@ function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
     const moves = portMoves(start, port, project.files);
     const changes = moves.map((one) => changed(given, one.title, one.start, "moves the port"));
     // A command may end at an argument that it does not know.
-    return { subject: PORT, changes, isUnsolved: (next) => causesOf(next).some((one) => one.service?.replica === 0) };
+    const isUnsolved = (next: Failure) =>
+      causesOf(next).some((one) => one.service?.replica === 0 || one.message.startsWith("start.install"));
+    return { subject: PORT, changes, isUnsolved };
   }
   const [, status, refusal = ""] = /\bgot ([45]\d\d) (.*), expected a 2xx/.exec(text) ?? [];
   const headers = status?.startsWith("4") ? askedHeaders(refusal) : [];
@@ -142,24 +146,8 @@ function withOwnTokens(given: Given, { project, variables }: Service): readonly 
   });
 }
 
-function causesOf(error: unknown): readonly Failure[] {
-  return error instanceof Failure ? [error, ...causesOf(error.cause)] : [];
-}
-
 function otherPortOf(failure: Failure): string | undefined {
   return causesOf(failure).find((one) => one instanceof OtherPort)?.written;
-}
-
-function changed(given: Given, title: string, start: Written, why: string): Change {
-  const before = mapIn(given.place, ["start"]);
-  const reasons = ["env", "files"].flatMap((part) =>
-    Object.entries(mapIn(start, [part]))
-      .filter(([name, value]) => value !== valueIn(before, [part, name]))
-      .map(([name]) => [`start/${part}/${name}`, why]),
-  );
-  const dependencies = { ...dependenciesIn(start), ...mapIn(given.place, ["dependencies"]) };
-  const place = { ...given.place, start, ...(Object.keys(dependencies).length > 0 && { dependencies }) };
-  return { title, given: { ...given, place, reasons: { ...given.reasons, ...Object.fromEntries(reasons) } } };
 }
 
 function withStripe({ title, given }: Change): Change {

@@ -36,6 +36,10 @@ export function checkOrigin(name: string, origin: string, line: string, { allowH
 /** `origin`: that of a curl command. Beside a project, whatever listens there may be another program. */
 export function withOtherProgram(error: unknown, origin: string): unknown {
   const isLocal = isLoopback(new URL(origin).hostname.replaceAll(/[[\]]/g, ""));
+  if (error instanceof Failure && isLocal && error.message.includes("ECONNREFUSED")) {
+    const way = "init found no project that it can start in this folder. Start the service, or add --start '<command>'";
+    return projectsIn(".").length > 0 ? error : new Failure(error.code, `${error.message}\n  ${way}`, { cause: error });
+  }
   if (!(error instanceof Failure) || !/\bgot [345]\d\d\b/.test(error.message)) return error;
   if (!isLocal || projectsIn(".").length === 0) return error;
   const advice = [

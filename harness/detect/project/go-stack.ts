@@ -1,6 +1,8 @@
 /** A project for Go. */
 import { dirname } from "node:path";
 import { ranked } from "../sample.ts";
+import { documentedSubcommands } from "./documented-commands.ts";
+import { withOverlay } from "./go-overlay.ts";
 import { isAside, type ProjectFiles } from "./project-files.ts";
 import { chained, type SqlKind, type Stack } from "./stack.ts";
 import { kindIn } from "./store-variables.ts";
@@ -63,26 +65,30 @@ export function goStack(files: ProjectFiles): Stack | null {
     return address === undefined ? [] : ` -${name} '${address}'`;
   });
   const replacements = replacementsIn(files, flags.join(), addressLike);
-  const overlay = replacements.length === 0 ? "" : " -overlay .idemproof/overlay.json";
   const build = (name: string, program: string | undefined): string | undefined =>
     program &&
-    `go build${files.has("go.sum") || libraries.search(/^require/m) < 0 ? "" : " -mod=mod"}${overlay} -o .idemproof/${name} ${program}`;
+    `go build${files.has("go.sum") || libraries.search(/^require/m) < 0 ? "" : " -mod=mod"} -o .idemproof/${name} ${program}`;
   const [worker, migrator, seeder] = [WORKER, MIGRATOR, SEEDER].map((pattern) =>
     programs.find((one) => pattern.test(one)),
   );
   const direction = migrator && /"up"/.test(textOf(migrator)) && !/flag\.String/.test(textOf(migrator)) ? " up" : "";
+  const builds = chained(
+    build("server", server),
+    build("worker", worker),
+    build("migrate", migrator),
+    build("seed", seeder),
+  );
+  const edits = replacements.map(({ path, text, name }) => ({
+    path,
+    script: `\\|${text}|s|^const |var |; s|${text}|run_.Getenv("${name}")|`,
+  }));
   return {
     title: "Go",
-    install: chained(
-      ...overlaySteps(replacements),
-      build("server", server),
-      build("worker", worker),
-      build("migrate", migrator),
-      build("seed", seeder),
-    ),
+    install: withOverlay(builds ?? "", edits),
     migrate: migrator && `.idemproof/migrate${direction}`,
     seed: seeder && ".idemproof/seed",
     command: `.idemproof/server${flags.join("")}`,
+    otherCommands: documentedSubcommands(files).map((word) => `.idemproof/server${flags.join("")} ${word}`),
     workers: worker ? { worker: ".idemproof/worker" } : {},
     env: Object.fromEntries(replacements.map(({ name, value }) => [name, value])),
     libraries,
@@ -109,18 +115,4 @@ function replacementsIn(
     const text = `"${/^[\w:]+@/.test(found?.match[1] ?? "") ? '[^"]*@tcp(' : (found?.match[1]?.replace(/(:\/\/|=).*/, "$1") ?? "")}[^"]*"`;
     return found && value && /^[\w/.-]+\.go$/.test(found.path) ? { path: found.path, text, name, value } : [];
   });
-}
-
-/** The project's own files stay as they are. */
-function overlaySteps(replacements: readonly Replacement[]): readonly string[] {
-  const paths = [...new Set(replacements.map(({ path }) => path))];
-  const copies = paths.map((path, index) => [path, `.idemproof/${index}.go`] as const);
-  const steps = copies.map(([path, copy]) => {
-    const edits = replacements
-      .filter((one) => one.path === path)
-      .map(({ text, name }) => `\\|${text}|s|^const |var |; s|${text}|run_.Getenv("${name}")|`);
-    return `sed 's|^package [[:alnum:]_]*|&; import run_ "os"|; ${edits.join("; ")}' ${path} > ${copy}`;
-  });
-  const overlay = `echo '${JSON.stringify({ Replace: Object.fromEntries(copies) })}' > .idemproof/overlay.json`;
-  return paths.length === 0 ? [] : ["mkdir -p .idemproof", ...steps, overlay];
 }

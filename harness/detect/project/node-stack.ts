@@ -2,6 +2,7 @@
 
 import { parseJson } from "../../core/json.ts";
 import { isMap, ranked } from "../sample.ts";
+import { nodeCommands } from "./documented-commands.ts";
 import { hasFixedRedis, NODE_REDIS_FILES } from "./hooks.ts";
 import { isBuildStep, withoutSecrets } from "./package-scripts.ts";
 import type { ProjectFiles } from "./project-files.ts";
@@ -94,7 +95,10 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     seed: seed ? `npm run ${seed}` : hasPrismaSeed ? "npx prisma db seed" : undefined,
     command,
     otherCommands: [
-      ...new Set([...START_SCRIPTS, "start:dev"].map((name) => onFreePort(stepsOf(name).at(-1) ?? ""))),
+      ...new Set([
+        ...[...START_SCRIPTS, "start:dev"].map((name) => onFreePort(stepsOf(name).at(-1) ?? "")),
+        ...nodeCommands(files),
+      ]),
     ].filter((other) => other !== command && RUNS_FILE.test(other)),
     workers: workersOf(files, scripts, stepsOf),
     env: {

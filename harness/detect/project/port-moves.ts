@@ -1,6 +1,8 @@
 /** Changes of `start` that may move a service from the port on which it was seen to listen. Each has to be tried. */
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Written } from "../sample.ts";
+import { withPortInCopy } from "./edited-copy.ts";
+import { withPortInBuild } from "./go-overlay.ts";
 import { NODE_PORT, PYTHON_PORT } from "./hooks.ts";
 import type { ProjectFiles } from "./project-files.ts";
 
@@ -49,6 +51,8 @@ export function portMoves(start: Written, port: string, files: ProjectFiles): re
     ...hooked(start, port, files),
     // Each gets a port of its own, so that one start shows which of them the service reads.
     withEnv(start, "the usual variables", Object.fromEntries(usual.map(([name, at]) => [name, at + probeOf(name)]))),
+    ...moveTo("a copy of the config with ${port}", withPortInCopy(start, port, files)),
+    ...moveTo("a build with ${port}", withPortInBuild(start, port, files)),
     withFlag({ name: "--port", value: "${port}" }),
   ];
   return moves.filter(({ title }, index) => moves.findIndex((one) => one.title === title) === index);
@@ -58,6 +62,10 @@ export function portMoves(start: Written, port: string, files: ProjectFiles): re
 export function provenMove(start: Written, port: string): Move | undefined {
   const [name, at] = Object.entries(USUAL).find(([one]) => probeOf(one) === port) ?? [];
   return name === undefined ? undefined : withEnv(start, name, { [name]: `${at}\${port}` });
+}
+
+function moveTo(title: string, start: Written | null): readonly Move[] {
+  return start === null ? [] : [{ title, start }];
 }
 
 function probeOf(name: string): string {

@@ -18,7 +18,7 @@ import { pythonStack } from "./python-stack.ts";
 import { readVariables } from "./read-variables.ts";
 import { scratchCopy } from "./scratch-copy.ts";
 import { springAssignments, springStack } from "./spring-stack.ts";
-import { sqlMigration } from "./sql-files.ts";
+import { sqlMigration, sqlSeed } from "./sql-files.ts";
 import { chained, onFreePort, type Stack, type StackFinder, sqlKindOf } from "./stack.ts";
 import { hasStripeKey, type Variable, variablesFor } from "./variables.ts";
 
@@ -106,7 +106,8 @@ export function startOf(
   const hasMongo = needsMongo(stack.libraries);
   // MongoDB starts only with the replicas.
   const isLate = schema === undefined || (hasMongo && sqlKindOf(stack.libraries) === null);
-  const [prepare, seed] = isLate ? [undefined, chained(schema, stack.seed)] : [stack.seed, undefined];
+  const data = stack.seed ?? sqlSeed(files, sqlKindOf(stack.libraries), schema);
+  const [prepare, seed] = isLate ? [undefined, chained(schema, data)] : [data, undefined];
   const migrate = chained(stack.preparation, !isLate && schema);
   const commands = withScripts(files, [stack.command, migrate, prepare, seed, ...workers.flat()].join("\n"));
   const assignments = [

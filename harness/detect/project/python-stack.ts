@@ -3,6 +3,7 @@
 import { basename, dirname, join, relative } from "node:path";
 import { ranked } from "../sample.ts";
 import { djangoSettings } from "./django-settings.ts";
+import { pythonCommands } from "./documented-commands.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "./hooks.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 import { environmentOf, inEnvironment } from "./python-environment.ts";
@@ -28,7 +29,12 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const requirements = isAlone ? own : ["../requirements.txt"].filter((one) => files.has(one));
   const listed = [...requirements, "pyproject.toml", "Pipfile", "setup.py"].map((one) => files.text(one)).join("\n");
   const libraries = `${listed}${files.find(/^import sqlite3/) ? "\nsqlite" : ""}`;
-  const found = djangoOf(files, libraries) ?? applicationOf(files) ?? scriptOf(files);
+  const commands = pythonCommands(files, listed.toLowerCase());
+  // Beside another project, such a command may only serve its documentation.
+  const hasRival = files.paths.some((path) => /(^|\/)(package\.json|go\.mod|pom\.xml|mkdocs\.yml)$/.test(path));
+  const documented: Server | null =
+    commands[0] === undefined || hasRival ? null : { title: "Python", command: commands[0], root: "." };
+  const found = djangoOf(files, libraries) ?? applicationOf(files) ?? scriptOf(files) ?? documented;
   const isDeclared = listed.trim() !== "" || files.has("manage.py");
   // With a list of packages below, that folder is the project.
   const hasOtherList = files.paths.some((path) =>
@@ -77,6 +83,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     migrate: migrate && local(migrate),
     seed: seed && local(seed),
     command: local(server.command),
+    otherCommands: commands.filter((one) => one !== server.command).map(local),
     workers: celery ? { worker: local(`celery -A ${moduleOf(celery, root)} worker --concurrency 2`) } : {},
     env: {
       ...server.env,

@@ -1,6 +1,7 @@
 /** The variables of the environment that a project's code reads. */
 import { parse } from "node:path";
 import type { ProjectFiles, SourceFile } from "./project-files.ts";
+import { viperReads } from "./viper.ts";
 
 export interface Read {
   readonly name: string;
@@ -26,7 +27,8 @@ const DECLARED = [
 const IN_SPRING = new RegExp(`\\$\\{${NAME}(:([^}]*))?\\}`, "g");
 const TEST_SCRIPT = /(^|[-_])(tests?|smoke|stress|bench(mark)?)([-_A-Z]|$)|[a-z]Tests?$/;
 
-export function readVariables({ sources }: ProjectFiles): readonly Read[] {
+export function readVariables(files: ProjectFiles): readonly Read[] {
+  const { sources } = files;
   const reads = sources.flatMap((source) => {
     if (isTestScript(source, sources)) return [];
     const text = source.text.replaceAll(/^\s*(#|\/\/|\/?\*).*/gm, "");
@@ -43,7 +45,7 @@ export function readVariables({ sources }: ProjectFiles): readonly Read[] {
       ...settingsIn(source).filter((read) => read.fallback === undefined || isUsed(read, source, sources)),
     ];
   });
-  return [...new Map(reads.map((read) => [read.name, read])).values()];
+  return [...new Map([...viperReads(files), ...reads].map((read) => [read.name, read])).values()];
 }
 
 /** Such as `raceConditionTest.ts`, which no other code loads. It calls the service, and is no part of it. */

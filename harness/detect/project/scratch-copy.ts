@@ -5,7 +5,8 @@
 import { isAside, type ProjectFiles } from "./project-files.ts";
 import { chained } from "./stack.ts";
 
-const OWN_FILE = /["'`](sqlite[\w+]*:\/\/\/|file:)?(\.\.?\/)*[\w/-]*\w\.(db|sqlite3?)["'`?]/;
+/** After `GetString(`, such a text is the key of a setting. */
+const OWN_FILE = /(?<!\.Get\w*\()["'`](sqlite[\w+]*:\/\/\/|file:)?(\.\.?\/)*[\w/-]*\w\.(db|sqlite3?)["'`?]/;
 const DATA = ["'*.db'", "'*.sqlite'", "'*.sqlite3'", "'*-wal'", "'*-shm'"];
 /** They are large, and a link to them does as well. */
 const LINKED = ["node_modules", ".venv", "venv", "env", "vendor"];

@@ -16,8 +16,8 @@ const SERVES = /\.(listen|post)\(|\bexports?\b|\b(FastAPI|Starlette|Flask|serve_
 const DOWN = "goose Down|migrate:down|migrate Down";
 /** Such a line would lead the others away from the database of the run. */
 const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use )";
-/** This statement may have several lines. */
-const WHOLE_DATABASE = "^ *(create|drop) database";
+/** These statements may have several lines. The run has a database and a user of its own. */
+const WHOLE_DATABASE = "^ *((create|drop) database|(grant|revoke) |alter .* owner to )";
 const TABLE = /create table (?:if not exists )?(?:\S+\.)?\W?(\w+)/g;
 
 export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
@@ -58,6 +58,16 @@ export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): stri
   return steps.length === 1 && rules === ""
     ? `${SQL_CLIENTS[kind]} < ${first}`
     : `${reader} ${paths.join(" ")} | ${SQL_CLIENTS[kind]}`;
+}
+
+/** Sample data for tables that the service or its own tool creates. `migration`: it may load that file already. */
+export function sqlSeed(files: ProjectFiles, kind: SqlKind | null, migration = ""): string | undefined {
+  const path = files.paths.find((one) => /^(?!.*(migrat|resources\/))[\w/.-]*seed[\w/.-]*\.sql$/i.test(one));
+  if (path === undefined || (kind !== "postgres" && kind !== "mysql")) return undefined;
+  const isLoaded =
+    migration.includes(SQL_CLIENTS[kind]) || files.sources.some(({ text }) => text.includes(basename(path)));
+  const leaves = new RegExp(`${OTHER_DATABASE}|${WHOLE_DATABASE}|\\b(create|drop) table`, "im").test(files.text(path));
+  return isLoaded || leaves ? undefined : `${SQL_CLIENTS[kind]} < ${path}`;
 }
 
 /** A repository with several services may keep their schemas in one place. That of this service has the tables that its code names. */

@@ -15,7 +15,7 @@ export interface Stack {
   /** The project's own command for sample data. */
   readonly seed?: string | undefined;
   readonly command: string;
-  /** To try if the file of `command` does not exist. */
+  /** To try if `command` gives no working service. */
   readonly otherCommands?: readonly string[];
   readonly workers?: Readonly<Record<string, string>>;
   /** Variables that the framework reads. */

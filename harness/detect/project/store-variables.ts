@@ -48,6 +48,8 @@ export function storeValue(name: string, value: string, usual: SqlKind, drivers:
   const sql = /POSTGRES|PG/.test(name) ? "postgres" : (sqlKindOf(name) ?? usual);
   const store = /REDIS|VALKEY/.test(name) ? "redis" : /RABBIT|AMQP/.test(name) ? "amqp" : SQL_NAME.test(name) && sql;
   if (store === false) return undefined;
+  // In spite of its name, such a variable holds no URL.
+  if (store === "redis" && /^[\w.-]*:\d+$/.test(value)) return "${redis.host}:${redis.port}";
   if (WHOLE.test(name)) return store === "redis" || store === "amqp" ? `\${${store}}` : sqlUrl(store, "", drivers);
   const hasPort = /ADDR(ESS)?$/.test(name) || (PARTS.host.test(name) && /:\d+$/.test(value));
   if (hasPort && store !== "sqlite") return `\${${store}.host}:\${${store}.port}`;
@@ -78,8 +80,12 @@ export function nameInFamily(name: string, values: ReadonlyMap<string, string>, 
   if (family === undefined || !has("HOST") || SQL_NAME.test(family) || OTHER_STORE.test(family)) return name;
   const port = values.get(`${family}_PORT`) ?? "";
   const isSql = port === "" && usual !== "sqlite" && has("DB", "DATABASE", "DBNAME") && has("USER", "USERNAME");
-  const store = isSql ? usual : USUAL_PORTS.find(([, pattern]) => pattern.test(port))?.[0];
+  const store = isSql ? usual : storeOnPort(port);
   return store === undefined ? name : `${store.toUpperCase()}_${part}`;
+}
+
+export function storeOnPort(port: string): "postgres" | "mysql" | "redis" | undefined {
+  return USUAL_PORTS.find(([, pattern]) => pattern.test(port))?.[0];
 }
 
 /** In the form that the project has, because its driver reads that form. */

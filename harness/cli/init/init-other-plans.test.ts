@@ -1,0 +1,94 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { Failure } from "../../core/fail.ts";
+import { withPortInBuild } from "../../detect/project/go-overlay.ts";
+import { projectAt, startOf } from "../../detect/project/project.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { NOT_SEEN } from "./init-database-check.ts";
+import { evidentLeads, lastLeads } from "./init-other-plans.ts";
+import { placeOf } from "./init-place.ts";
+
+const GO = { "go.mod": "module shop\nrequire github.com/lib/pq v1.10.9", "go.sum": "" };
+const main = (body: string) => ({ ...GO, "main.go": `package main\nfunc main() {\n${body}\n}\n` });
+const ENDED = "replica 0 ended with exit code 0 before it was ready";
+const NO_DATABASE = 'replica 0 ended:\nFATAL: database "shop" does not exist';
+
+/** The first `start`, and that of each try. */
+async function plans(text: string, files: Readonly<Record<string, string>>, own = {}) {
+  const directory = await temporaryFiles(files);
+  const project = projectAt(directory);
+  if (project.stack === null) throw new Error("found no project");
+  const service = { ...startOf(project, project.stack, []), project, title: "Shop", workers: [], notes: [] };
+  const { place = {} } = placeOf({}, null, service, null, "target.yaml") ?? {};
+  const given = { name: "shop", place, caller: {}, directory, own };
+  const leads = [evidentLeads, lastLeads].flatMap((find) => find(new Failure("not-ready", text), given, service));
+  const tries = leads.flatMap(({ changes }) => changes.map((one) => mapIn(one.given.place, ["start"])));
+  return { first: mapIn(place, ["start"]), tries, project };
+}
+
+test("a switch with which the program ends moves to the preparation", async () => {
+  const { tries } = await plans(ENDED, { ...main(""), ".env.example": "DEBUG=true\nSEED=true" });
+  expect(tries[0]?.["prepare"]).toBe("(export SEED=true; exec .idemproof/server)");
+  expect(tries[0]?.["env"]).not.toHaveProperty("SEED");
+  expect(tries[0]?.["env"]).toHaveProperty("DEBUG");
+});
+
+test("a program that prints its commands is started with the one that serves", async () => {
+  const { tries } = await plans(`${ENDED}\nAvailable Commands:\n  migrate  Run them\n  serve  Listen`, main(""));
+  expect(tries.map(({ command }) => command)).toEqual(["exec .idemproof/server serve"]);
+});
+
+test("Go compiles a copy that opens the database of the run, and listens on its port", async () => {
+  const files = main('os.Getenv("DB_HOST")\nsql.Open("postgres", dsn)\nlisten(Options{\nPort: 8080,\n})');
+  const { tries, project } = await plans(NO_DATABASE, files);
+  const start = withPortInBuild(tries[0] ?? {}, "8080", project.files);
+  expect(start?.["env"]).toMatchObject({ RUN_DATABASE: "${postgres}?sslmode=disable", RUN_PORT: "${port}" });
+  const cwd = project.files.directory;
+  execFileSync("sh", ["-c", String(start?.["install"]).replace(/ && go build -overlay .*/, "")], { cwd });
+  const read = (path: string) => readFileSync(join(cwd, path), "utf8");
+  const copy = read(JSON.parse(read(".idemproof/overlay.json")).Replace["main.go"]);
+  expect(copy).toContain('return sql.Open(first, run_.Getenv("RUN_DATABASE")) }("postgres", dsn)');
+  expect(copy).toMatch(/Port: func.*RUN_PORT/);
+  expect(copy.match(/import run_/g)).toHaveLength(1);
+  expect((await plans(NO_DATABASE, files, { start: {} })).tries).toEqual([]);
+});
+
+test("the keys of Viper's config are variables, if it reads them", async () => {
+  const config = { "config/local.yml": "postgres:\n  host: localhost\n  db: shop\n" };
+  const code = 'v.SetEnvPrefix("shop")\nv.SetEnvKeyReplacer(strings.NewReplacer(".", "_"))\nv.GetString("postgres.db")';
+  const { first } = await plans("", { ...main(`${code}\nv.AutomaticEnv()`), ...config });
+  expect(first["env"]).toMatchObject({
+    SHOP_POSTGRES_HOST: "${postgres.host}",
+    SHOP_POSTGRES_DB: "${postgres.database}",
+  });
+  const fixed = await plans("the service tried to connect to localhost:5432", { ...main(code), ...config });
+  expect(fixed.first["env"]).not.toHaveProperty("SHOP_POSTGRES_HOST");
+  expect(fixed.tries[0]?.["command"]).toBe(". ${files}/copy.sh && exec .idemproof/server");
+});
+
+test("a service that creates its tables gets the project's sample data, and Redis in the form of its sample", async () => {
+  const files = {
+    ...main('db.AutoMigrate()\nos.Getenv("REDIS_URL")\n"github.com/redis/go-redis"'),
+    "db/seed.sql": "insert into wallets values (1);",
+    ".env.example": "REDIS_URL=localhost:6379",
+  };
+  const { first } = await plans("", files);
+  expect(first["seed"]).toMatch(/^psql .* < db\/seed.sql$/);
+  expect(first["env"]).toMatchObject({ REDIS_URL: "${redis.host}:${redis.port}" });
+});
+
+test("the command of the README is the next plan, or the first for a program of a package", async () => {
+  const app = 'app = Flask(__name__)\nif __name__ == "__main__":\n    make_tables()\n    app.run()\n';
+  const readme =
+    "    python drop_all.py\n    python report.py\n    .venv/bin/python app.py --debug  # makes the tables";
+  const flask = await plans(NOT_SEEN, { "requirements.txt": "flask", "app.py": app, "README.md": readme });
+  expect(flask.tries.map(({ command }) => command)).toEqual([
+    "exec .venv/bin/python3 app.py --debug",
+    "exec .venv/bin/python3 app.py",
+  ]);
+  const packaged = await plans("", { "requirements.txt": "notes==1.0", "README.md": "Run `notes -c notes.cfg run`." });
+  expect(packaged.first["command"]).toBe("exec .venv/bin/notes -c notes.cfg run");
+});
