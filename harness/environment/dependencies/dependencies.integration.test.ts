@@ -8,6 +8,7 @@ import Stripe from "stripe";
 import { expect, test } from "vitest";
 import { PROJECT } from "../../dev/testing/command.ts";
 import { openStandIns } from "../../dev/testing/stand-ins.ts";
+import type { Attempt } from "../../model/target/operation.ts";
 import { readClient } from "../../target-file/client-file.ts";
 import { ownEnvironment, Reaper } from "../process/reaper.ts";
 import { listen } from "../processor/addresses.ts";
@@ -159,19 +160,39 @@ test("every call is forwarded, and those with one key are one effect", async () 
   expect(standIns.results()).toEqual(["executed", "replayed", "executed", "failed"]);
 });
 
-test("a mail is an effect, and its names are found inside base64", async () => {
-  await using standIns = await openStandIns({ smtp: { preset: "smtp" } });
-  const marker = "ip01234567-0123456789abcdef";
-  const message = `Content-Transfer-Encoding: base64\r\n\r\n${Buffer.from(`Order ${marker}`).toString("base64")}\r\n.`;
+const MARKER = "ip01234567-0123456789abcdef";
+
+/** Sends a mail with `MARKER` in base64, and resolves to the codes of the server. */
+async function mailTo({ port }: URL): Promise<readonly string[]> {
+  const message = `Content-Transfer-Encoding: base64\r\n\r\n${Buffer.from(`Order ${MARKER}`).toString("base64")}\r\n.`;
   const commands = ["HELO a", "MAIL FROM:<a@example.com>", "RCPT TO:<b@example.com>", "DATA", message, "QUIT"];
-  const socket = connect(Number(standIns.urlOf("smtp").port), "127.0.0.1");
+  const socket = connect(Number(port), "127.0.0.1");
   const codes: string[] = [];
   for await (const line of createInterface(socket)) {
     const command = commands[codes.push(line.slice(0, 3)) - 1];
     if (command !== undefined) socket.write(`${command}\r\n`);
   }
-  expect(codes).toEqual(["220", "250", "250", "250", "354", "250", "221"]);
-  expect(standIns.dependencies.log.calls).toMatchObject([{ result: "executed", noun: "mail", names: [marker] }]);
+  return codes;
+}
+
+test("a mail is an effect, and its names are found inside base64", async () => {
+  await using standIns = await openStandIns({ smtp: { preset: "smtp" } });
+  expect(await mailTo(standIns.urlOf("smtp"))).toEqual(["220", "250", "250", "250", "354", "250", "221"]);
+  expect(standIns.dependencies.log.calls).toMatchObject([{ result: "executed", noun: "mail", names: [MARKER] }]);
+});
+
+test.each([
+  ["fail-before", "failed", ["451", "221"]],
+  ["fail-after", "executed", []],
+  ["close-after", "executed", []],
+] as const)("a mail gets an error code only if it was not accepted: %s", async (behaviour, result, codes) => {
+  await using standIns = await openStandIns({ smtp: { preset: "smtp" } });
+  const { log, faults } = standIns.dependencies;
+  const attempt = { reference: MARKER, key: null, endpoint: "pay", request: {}, payload: { kind: "original" } };
+  log.owners.request(attempt as Attempt, 0);
+  await faults.instruct(MARKER, [{ do: behaviour }], "DATA at smtp");
+  expect((await mailTo(standIns.urlOf("smtp"))).slice(5)).toEqual(codes);
+  expect(standIns.results()).toEqual([result]);
 });
 
 test("a script ends after Stripe's SDK has retried an error", async () => {

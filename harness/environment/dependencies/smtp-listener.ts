@@ -2,21 +2,32 @@
 import type { Server } from "node:net";
 import PostalMime from "postal-mime";
 import { SMTPServer } from "smtp-server";
-import { type Api, BODY_BYTES_MAX, type Reaction, tooLong, wholeBody } from "../processor/processor-server.ts";
+import { type Api, BODY_BYTES_MAX, type Reply, tooLong, wholeBody } from "../processor/processor-server.ts";
 
-/** RFC 5321 section 4.2.3. The library closes the connection after a 421. */
-const CODES = { closing: 421, tryLater: 451, refused: 550, tooLarge: 552 } as const;
+/** RFC 5321 section 4.2.3. */
+const CODES = { tryLater: 451, refused: 550, tooLarge: 552 } as const;
+
+/** The library greets after 100 ms, to catch spammers. A job would then need minutes for the mails of one run. */
+class PromptServer extends SMTPServer {
+  override connect(...given: Parameters<SMTPServer["connect"]>): void {
+    super.connect(...given);
+    const connection = [...this.connections].at(-1);
+    if (connection === undefined) return;
+    connection.connectionReady();
+    connection.connectionReady = () => undefined;
+  }
+}
 
 /** With `tls` it offers STARTTLS. It does not by default: many clients would take it, and then refuse its certificate. */
 export function smtpServer(api: Api, tls?: { readonly key: string; readonly cert: string }): Server {
-  const smtp = new SMTPServer({
+  const smtp = new PromptServer({
     authOptional: true,
     allowInsecureAuth: true,
     ...(tls === undefined ? { disabledCommands: ["STARTTLS"] } : { key: tls.key, cert: tls.cert }),
     disableReverseLookup: true,
     size: BODY_BYTES_MAX,
     onAuth: ({ username }, _, done) => done(null, { user: username }),
-    onData: (stream, { envelope }, done) => {
+    onData: (stream, { id, envelope }, done) => {
       wholeBody(stream)
         .then((message) => {
           if (message === null) throw Object.assign(tooLong(), { responseCode: CODES.tooLarge });
@@ -28,7 +39,11 @@ export function smtpServer(api: Api, tls?: { readonly key: string; readonly cert
         .then((body) =>
           api({ method: "DATA", path: "", query: "", headers: {}, body, left: new AbortController().signal }),
         )
-        .then((reaction) => done(errorOf(reaction)), done);
+        .then((reaction) => {
+          if (typeof reaction !== "string" && !reaction.isTruncated) return done(errorOf(reaction));
+          // Even a 421 would tell the client that the mail was not accepted.
+          for (const connection of smtp.connections) if (connection.id === id) connection.close();
+        }, done);
     },
   });
   // A replica that is killed resets its connection.
@@ -42,10 +57,8 @@ async function readable(message: Buffer, recipients: readonly string[]): Promise
   return Buffer.from([subject, ...recipients, ...headers.map(({ value }) => value), text, html].join("\n"));
 }
 
-function errorOf(reaction: Reaction): Error | null {
-  const isLost = typeof reaction === "string" || reaction.isTruncated;
-  if (!isLost && reaction.status < 400) return null;
-  const isTemporary = !isLost && (reaction.status >= 500 || reaction.status === 429);
-  const responseCode = isLost ? CODES.closing : isTemporary ? CODES.tryLater : CODES.refused;
+function errorOf({ status }: Reply): Error | null {
+  if (status < 400) return null;
+  const responseCode = status >= 500 || status === 429 ? CODES.tryLater : CODES.refused;
   return Object.assign(new Error("Idemproof injected a fault"), { responseCode });
 }

@@ -7,6 +7,8 @@ import { NO_PRESET, newId, type Preset } from "../preset.ts";
 export function smtpPreset(): Preset {
   return {
     ...NO_PRESET,
+    // An error code says that the mail was not accepted, so a client may send it again. Only silence leaves that open.
+    reactions: { "fail-after": "close", "outage-after": "close" },
     handlerFor: () => ({
       route: "DATA",
       noun: "mail",
