@@ -7,6 +7,7 @@ import type { Watch } from "../environment/process/supervision.ts";
 import { hasLongLease, isRetryInTime } from "../model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../model/run/scenario.ts";
 import { RETRY_MS } from "../model/run/tolerances.ts";
+import { isWorkFault } from "../model/run/work.ts";
 import { meantStatus } from "../model/target/inner-error.ts";
 import type { Attempt, Outcome } from "../model/target/operation.ts";
 import { wavesOf } from "../plan/sizes.ts";
@@ -22,7 +23,7 @@ import type { RetryingClient } from "./sending/retrying-client.ts";
 import { Sender } from "./sending/sender.ts";
 import type { Again, Stage } from "./stage.ts";
 import { runFlows } from "./stripe/run-flows.ts";
-import { settle } from "./work/settle.ts";
+import { settle, withTheirJobs } from "./work/settle.ts";
 
 /** How often a burst that did not overlap is repeated before it counts as unable to overlap. */
 const BURST_TRIES = 5;
@@ -102,7 +103,10 @@ class Runner {
       await this.run(steps);
       await this.join();
       await this.#stage.afterSteps?.();
-      if (!this.#stage.skipsRecovery) await this.#faults.checkRecovery();
+      if (this.#stage.skipsRecovery) return;
+      const check = () => this.#faults.checkRecovery();
+      const isInWork = steps.some((step) => step.do === "during" && isWorkFault(step.fault.fault));
+      await (isInWork && this.#placedFaults.hasAnyEnded ? withTheirJobs(this.#stage, check) : check());
     } finally {
       await this.join();
     }

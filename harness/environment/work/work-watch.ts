@@ -44,6 +44,8 @@ interface Progress {
 const PASSED_BY_MS = 2_000;
 /** Work that has taken its last step may still acknowledge its message. */
 const AFTER_WORK_MS = 60;
+/** The steps of a job are counted for this long after its fault, unless a wait for the job ends sooner. */
+const FOLLOW_MS_MAX = 30_000;
 
 export class WorkWatch {
   readonly #processes: readonly WatchedProcess[];
@@ -54,6 +56,7 @@ export class WorkWatch {
   #record: { readonly sightings: Sighting[]; readonly keyNames: readonly string[] } | null = null;
   #progress: Progress | null = null;
   #armed: Armed | null = null;
+  #unfollow: () => void = () => undefined;
 
   constructor(processes: readonly WatchedProcess[]) {
     this.#processes = processes;
@@ -94,10 +97,14 @@ export class WorkWatch {
     ]);
     const place = places.find((one) => one.phase === phase);
     this.#armed = place === undefined ? null : { ...place, strike };
+    this.#unfollow();
     const stop = this.#watch.begin();
     return () => {
       this.#armed = null;
-      stop();
+      if (this.#progress?.isComplete) return stop();
+      // A job often runs while its fault heals. If its steps passed unseen, `untilSettled` would wait for a whole lease.
+      this.#unfollow = stop;
+      setTimeout(stop, FOLLOW_MS_MAX).unref();
     };
   }
 
@@ -139,6 +146,7 @@ export class WorkWatch {
       });
     } finally {
       stop();
+      this.#unfollow();
     }
   }
 
@@ -180,6 +188,7 @@ export class WorkWatch {
     const { steps } = progress.pattern;
     if (steps.some((step) => step.name === name)) progress.activeAt = performance.now();
     progress.isComplete = steps.length > 0 && steps.every((step) => (progress.passes.get(step.name) ?? 0) >= step.pass);
+    if (progress.isComplete) this.#unfollow();
     return pass;
   }
 

@@ -14,6 +14,13 @@ import { type WatchedProcess, WorkWatch } from "./work-watch.ts";
 const START_MS = 20_000;
 const LOOK_EVERY_MS = 20;
 
+/** Requests whose jobs a wait expects. */
+interface NewJobs {
+  send(): Promise<void>;
+  /** When a job last called a dependency. 0: none has since `send` began. */
+  calledAt(): number;
+}
+
 export class Workers implements WorkerControls, AsyncDisposable {
   /** The processes beside the replicas. */
   readonly all: readonly Worker[];
@@ -56,19 +63,18 @@ export class Workers implements WorkerControls, AsyncDisposable {
   }
 
   /** Waits until no job has taken a step for as long as a clean one may need to begin. Without jobs it returns at once. */
-  async untilIdle(withinMs: number, signal: AbortSignal): Promise<void> {
+  async untilIdle(withinMs: number, signal: AbortSignal, newJobs?: NewJobs): Promise<void> {
     this.mayHaveBacklog = false;
-    if (this.delayMs === 0) return;
+    if (this.delayMs === 0) return newJobs?.send();
     const names = new Set([...(this.patterns?.values() ?? [])].flatMap(({ steps }) => steps.map(({ name }) => name)));
-    const quietMs = quietMsOf(this);
-    await this.watch.record([], (seen) =>
-      untilQuiet({
-        quietMs: () => quietMs,
-        activeAt: () => seen.findLast(({ name, isEmpty }) => !isEmpty && names.has(name))?.at ?? 0,
-        withinMs,
-        signal,
-      }),
-    );
+    await this.watch.record([], async (seen) => {
+      await newJobs?.send();
+      const activeAt = (): number =>
+        Math.max(seen.findLast(({ name, isEmpty }) => !isEmpty && names.has(name))?.at ?? 0, newJobs?.calledAt() ?? 0);
+      // A worker that reconnects after a fault is silent too. So the silence counts only once a job has begun.
+      const quietMs = (): number => (newJobs !== undefined && activeAt() === 0 ? Infinity : quietMsOf(this));
+      await untilQuiet({ quietMs, activeAt, withinMs, signal });
+    });
   }
 
   async kill(name: string): Promise<void> {

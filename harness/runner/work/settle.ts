@@ -1,6 +1,7 @@
 /** Waits for the work that follows responses: within a scenario, and before the last reading. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { stretchedMs } from "../../model/run/load.ts";
+import { siteOf } from "../../model/run/outbound.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { Stage } from "../stage.ts";
 
@@ -34,6 +35,18 @@ export async function settle(stage: Stage, step: Extract<Step, { do: "settle" }>
   ]);
   // Only then do calls without a name belong to the next operation.
   if (running.dependencies?.plans.late?.unnamed.size) await running.dependencies.late.settle(signal);
+}
+
+/**
+ * Sends requests after faults in the work, and waits for their jobs. Else the next scenario would aim its faults at a
+ * worker that is not back yet, or hit these jobs, and it would have to be repeated.
+ */
+export function withTheirJobs({ running, signal }: Stage, send: () => Promise<void>): Promise<void> {
+  const { workers, dependencies } = running;
+  const from = dependencies?.log.calls.length;
+  const calledAt = (): number =>
+    dependencies?.log.calls.slice(from).findLast((call) => dependencies.plans.isLate(siteOf(call)))?.at ?? 0;
+  return workers?.untilIdle(BACKLOG_MS, signal, { send, calledAt }) ?? send();
 }
 
 /** Resolves when the job has ended without coming to the step of its fault, or when `signal` is aborted. */
