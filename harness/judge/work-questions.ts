@@ -5,7 +5,7 @@ import { STORE_LOSSES } from "../model/run/fault-nature.ts";
 import type { Question } from "../model/run/footprint.ts";
 import type { History, RunHistory } from "../model/run/history.ts";
 import type { Verdict } from "../model/run/invariant.ts";
-import { dependencyLine, type Route, siteOf } from "../model/run/outbound.ts";
+import { dependencyLine, keyOf, type Route, siteOf } from "../model/run/outbound.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { callFindings } from "./ledger/call-findings.ts";
 
@@ -45,9 +45,7 @@ export function openRepeatsIn(history: History): readonly Route[] {
   const late = sites.filter((site) => !site.isAwaited && run.dependencies?.[site.dependency]?.isRepeatOpen).map(siteOf);
   if (late.length === 0) return [];
   return callFindings(history).findings.flatMap(({ kind, calls: [call] }) =>
-    kind === "after-fault" && late.includes(siteOf(call)) && call.key === null && call.undeclaredKey === undefined
-      ? call
-      : [],
+    kind === "after-fault" && late.includes(siteOf(call)) && keyOf(call) === null ? call : [],
   );
 }
 
@@ -55,7 +53,8 @@ function missingWork({ watchedTables }: RunHistory, scenarios: readonly JudgedWo
   const count = scenarios.reduce((sum, { awaitedWork = 0 }) => sum + awaitedWork, 0);
   const first = scenarios.find(({ awaitedWork }) => awaitedWork);
   if (first === undefined) return [];
-  const queue = LEASES.find(({ table }) => watchedTables?.tables.some((name) => table.test(name)));
+  const places = [...(watchedTables?.tables ?? []), ...(watchedTables?.footprints ?? []).map(({ name }) => name)];
+  const queue = LEASES.find(({ table }) => places.some((name) => table.test(name)));
   const hint = queue === undefined ? "" : ` Shorten its lease for the test (${queue.settings})`;
   return [
     {
@@ -82,7 +81,7 @@ function repeatedCalls(scenarios: readonly JudgedWork[]): readonly Question[] {
   return [...grouped(calls, ({ call }) => siteOf(call))].map(([name, [{ call, scenario }, ...more]]) => ({
     name,
     harms: ["twice"],
-    message: `after a fault, the job of ${counted(more.length + 1, "operation")} repeated ${name} without a key, first in ${scenario}. May that happen?`,
+    message: `after a fault, the job of ${counted(more.length + 1, "operation")} repeated ${name} without an Idempotency-Key, first in ${scenario}. May that happen?`,
     choices: [
       { when: "if it must not happen twice", line: dependencyLine(call.dependency, "atMostOnce: true") },
       { when: "if a fault may repeat it", line: dependencyLine(call.dependency, "atMostOnce: false") },

@@ -3,6 +3,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import {
   type CallSite,
+  effectsIfKeyed,
   movesMoney,
   type OutboundCall,
   siteOf,
@@ -93,7 +94,7 @@ export function successesAfter(history: History, { attempts }: ReferenceUse, cal
 export function dependsOnKey({ run, scenario }: History, { calls, effects, allowed }: RouteCalls): boolean {
   const mayAsk = run.undecided !== undefined && scenario.id !== LOAD_SCENARIO;
   if (!mayAsk || effects.length <= allowed || run.dependencies?.[calls[0].dependency]?.atMostOnce) return false;
-  return new Set(effects.map((call) => call.undeclaredKey ?? call)).size <= allowed;
+  return effectsIfKeyed(effects) <= allowed;
 }
 
 /** A call to this route that has no tie may be one of this operation. */

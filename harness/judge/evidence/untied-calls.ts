@@ -7,6 +7,7 @@ import type { Share } from "../../model/run/footprint.ts";
 import type { History } from "../../model/run/history.ts";
 import {
   type CallSite,
+  effectsIfKeyed,
   mayBeRequired,
   movesMoney,
   type Outbound,
@@ -32,8 +33,8 @@ export interface UntiedCalls {
   readonly may: number;
   /** How many they must make. */
   readonly must: number;
-  /** No sample called the route, yet it got more calls than there were operations. A heartbeat is rarely so busy. */
-  readonly isUnexplained: boolean;
+  /** The number of operations, if no sample called the route and it got more calls. A heartbeat is rarely so busy. */
+  readonly outnumbered: number | null;
 }
 
 export function untiedCalls(scenarios: readonly History[]): readonly UntiedCalls[] {
@@ -45,10 +46,11 @@ export function untiedCalls(scenarios: readonly History[]): readonly UntiedCalls
     return [...grouped(standing, siteOf).values()].flatMap((calls) => {
       const untied = calls.filter(({ tie, result }) => tie === undefined && result === "executed");
       const [call] = untied;
-      const distinct = new Set(untied.map((one) => one.undeclaredKey ?? one)).size;
+      const distinct = effectsIfKeyed(untied);
       if (call === undefined) return [];
       const isUnexplained = !usual.has(siteOf(call)) && untied.length > Math.max(operations, BACKGROUND_CALLS_MAX);
-      return { call, count: untied.length, distinct, isUnexplained, ...boundsOf(histories, outbound, call, calls) };
+      const outnumbered = isUnexplained ? operations : null;
+      return { call, count: untied.length, distinct, outnumbered, ...boundsOf(histories, outbound, call, calls) };
     });
   });
 }

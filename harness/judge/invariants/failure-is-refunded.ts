@@ -2,7 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
-import { dependencyLine, siteOf } from "../../model/run/outbound.ts";
+import { keyLines, siteOf } from "../../model/run/outbound.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { isCompensated } from "../evidence/reference-use.ts";
 import { names } from "../evidence/responses.ts";
@@ -39,12 +39,10 @@ export const failureIsRefunded = {
 /** Which call counts as the refund, and what a pass leaves open. */
 export function refundNotes(history: History): readonly string[] {
   const notes = refundAccounts(history).flatMap(({ state, undoing: { charge, undo } }) => {
-    const [key, once] = ["key: { header: Idempotency-Key }", "atMostOnce: true"].map((setting) =>
-      dependencyLine(charge.dependency, setting),
-    );
+    const { honoured, ignored } = keyLines(charge.dependency);
     if (state !== "unavoidable")
       return undo ? `for a request that fails by design, ${siteOf(undo)} must take back ${siteOf(charge)}, once` : [];
-    return `a charge or a refund was repeated after its response was lost, which only a key can prevent. If ${charge.dependency} honours one, add ${key}. To forbid the repeat, add ${once}`;
+    return `a charge or a refund was repeated after its response was lost, which only a key can prevent. If ${charge.dependency} honours one, add ${honoured}. To forbid the repeat, add ${ignored}`;
   });
   return [...new Set(notes)];
 }

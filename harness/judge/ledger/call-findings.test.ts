@@ -307,3 +307,18 @@ test.each([
   const { run } = judged(retried(), mails, { sites: [], markers: { create: 1 } });
   expect(callQuestions(run)).toHaveLength(questions);
 });
+
+test("the question about a flood of mails offers a marker in each steady text of the request", () => {
+  const sketch = new HistorySketch();
+  for (const [index, one] of ["a", "b"].entries()) {
+    const body = JSON.stringify({ slug: `sale ${one}`, currency: "usd", mail: { subject: "Winter sale" } });
+    sketch.attempt({ operation: one, reference: one, key: one, body }, index * 100, index * 100 + 20, answer(201));
+  }
+  const flood = { ...MAIL, noun: "mail", key: null, result: "executed" } as const;
+  const mails = Array.from({ length: 200 }, (_, at) => ({ ...flood, at }));
+  const [question] = callQuestions(judged(sketch, mails, { sites: [], markers: { create: 2 } }).run);
+  expect(question?.message).toContain("200 calls that could not be matched to an operation, after only 2 operations");
+  expect(question?.choices.map(({ line }) => line)).toEqual([
+    'operations.create.request.body.mail.subject: "Winter sale ${operation}"',
+  ]);
+});

@@ -7,6 +7,7 @@ import type { History, RunHistory } from "../../model/run/history.ts";
 import {
   type DependencyFacts,
   dependencyLine,
+  keyLines,
   mayBeSafe,
   movesMoney,
   type Outbound,
@@ -20,10 +21,12 @@ import {
 import { lackedByOthers, type Moved, unequalCallsIn } from "../evidence/unequal-calls.ts";
 import { type UntiedCalls, untiedCalls } from "../evidence/untied-calls.ts";
 import { callFindings } from "./call-findings.ts";
+import { markerChoices } from "./marker-choices.ts";
 
 export const HOW_TO_TIE = "To match them, put ${operation} into a request field that the service copies into this call";
 
-export function callQuestions({ run, scenarios }: RunHistory): readonly Question[] {
+export function callQuestions(history: RunHistory): readonly Question[] {
+  const { run, scenarios } = history;
   if (run === null || (run.dependencies === undefined && !run.books.downstream)) return [];
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
   const unequal = scenarios.map(unequalCallsIn);
@@ -31,8 +34,10 @@ export function callQuestions({ run, scenarios }: RunHistory): readonly Question
   const dependsOnKey = ({ call, count, distinct, may }: UntiedCalls): boolean =>
     count > may && distinct <= may && !run.dependencies?.[call.dependency]?.atMostOnce;
   return [
-    ...unbalanced(untied.filter((one) => !dependsOnKey(one))),
-    ...unexplained(untied),
+    ...unbalanced(
+      history,
+      untied.filter((one) => !dependsOnKey(one)),
+    ),
     ...identical(run.dependencies ?? {}, environments),
     ...onlyInSamples(scenarios, environments),
     ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)], run.dependencies ?? {}),
@@ -44,28 +49,22 @@ export function callQuestions({ run, scenarios }: RunHistory): readonly Question
   ];
 }
 
-function unbalanced(untied: readonly UntiedCalls[]): readonly Question[] {
-  const found = untied.filter(({ count, may, must }) => count > may || count < must);
-  return [...grouped(found, ({ call }) => siteOf(call)).values()].map(([{ call, count, may, must }]) => ({
-    name: siteOf(call),
-    harms: [count > may ? "twice" : "lost"],
-    message: `${siteOf(call)} executed ${counted(count, "call")} that could not be matched to an operation, expected ${count > may ? `at most ${may}` : `at least ${must}`}. ${HOW_TO_TIE}`,
-    choices: count > may ? safeChoices(call) : [optionalChoice(call)],
-  }));
-}
-
-/** Nothing limits the number of such calls, so a tick would not cover them. */
-function unexplained(untied: readonly UntiedCalls[]): readonly Question[] {
-  const found = untied.filter(({ isUnexplained }) => isUnexplained);
-  return [...grouped(found, ({ call }) => siteOf(call))].map(([name, all]) => ({
-    name,
-    harms: ["twice"],
-    message: `${name} executed ${counted(
-      all.reduce((sum, { count }) => sum + count, 0),
-      "call",
-    )} that could not be matched to an operation, which is more than there were operations. ${HOW_TO_TIE}`,
-    choices: safeChoices(all[0].call),
-  }));
+/** Calls without an operation are a question if they are too many or too few, or if nothing limits a flood of them. */
+function unbalanced(history: RunHistory, untied: readonly UntiedCalls[]): readonly Question[] {
+  const found = untied.filter(
+    ({ count, may, must, outnumbered }) => count > may || count < must || outnumbered !== null,
+  );
+  return [...grouped(found, ({ call }) => siteOf(call))].map(([name, [{ call, count, may, must, outnumbered }]]) => {
+    const isTooFew = count < must;
+    const bound = isTooFew ? `expected at least ${must}` : `expected at most ${may}`;
+    const why = outnumbered === null ? bound : `after only ${counted(outnumbered, "operation")}`;
+    return {
+      name,
+      harms: [isTooFew ? "lost" : "twice"],
+      message: `${name} executed ${counted(count, "call")} that could not be matched to an operation, ${why}. ${HOW_TO_TIE}`,
+      choices: [...markerChoices(history, call), ...(isTooFew ? [optionalChoice(call)] : safeChoices(call))],
+    };
+  });
 }
 
 /** Only the owner knows whether a call to an API without a preset moves money. */
@@ -134,11 +133,8 @@ function resent(tied: readonly OutboundCall[], untied: readonly OutboundCall[]):
     harms: ["twice"],
     message: `${whoAt(call)} repeated ${siteOf(call)} with the same Idempotency-Key`,
     choices: [
-      {
-        when: `if ${call.dependency} honours that key`,
-        line: dependencyLine(call.dependency, "key: { header: Idempotency-Key }"),
-      },
-      { when: "if it does not", line: dependencyLine(call.dependency, "atMostOnce: true") },
+      { when: `if ${call.dependency} honours that key`, line: keyLines(call.dependency).honoured },
+      { when: "if it does not", line: keyLines(call.dependency).ignored },
     ],
   }));
 }

@@ -3,7 +3,14 @@ import { grouped } from "../../core/grouped.ts";
 import { type Balance, balanceOf } from "../../model/run/compensation.ts";
 import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
-import { type OutboundCall, siteOf, totalOfCalls, totalText, type Undoing } from "../../model/run/outbound.ts";
+import {
+  effectsIfKeyed,
+  type OutboundCall,
+  siteOf,
+  totalOfCalls,
+  totalText,
+  type Undoing,
+} from "../../model/run/outbound.ts";
 import { isFinal, isThrottled } from "../../model/run/retry-policy.ts";
 import { THROTTLED_TRIES_MIN } from "../../model/run/tolerances.ts";
 import { dependencyCallsOf } from "../evidence/calls-of.ts";
@@ -94,7 +101,7 @@ export function mayBeEvicted(history: History, { operation, calls }: Omit<Refund
 function isRepeatUnavoidable({ run }: History, calls: readonly OutboundCall[], allowed: number): boolean {
   const facts = run.dependencies?.[calls[0]?.dependency ?? ""];
   if (facts === undefined || facts.honoursKeys || facts.atMostOnce) return false;
-  const distinct = new Set(calls.map((call) => call.undeclaredKey ?? call)).size;
+  const distinct = effectsIfKeyed(calls);
   return Math.min(distinct, calls.filter(({ cut }) => cut !== "after").length) <= allowed;
 }
 

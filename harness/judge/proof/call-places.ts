@@ -11,6 +11,7 @@ import { isSuccess } from "../evidence/responses.ts";
 import { untiedSitesOf } from "../evidence/route-calls.ts";
 import { faultsNear } from "../evidence/work-doubt.ts";
 import { neededChoices, safeChoices } from "../ledger/call-questions.ts";
+import { markerChoices } from "../ledger/marker-choices.ts";
 import type { Place, Victim } from "./place.ts";
 import { type CallVictim, withPlantedCalls } from "./planted-calls.ts";
 
@@ -54,6 +55,9 @@ function placeOf(recorded: RunHistory, operation: string, site: CallSite, candid
   );
   const victims = hasNoTies ? [...tied, ...untied] : tied;
   const isOptional = site.isRequired === false;
+  const markers = hasNoTies ? markerChoices(recorded, site) : [];
+  // A call that is due is required already. If its loss would pass, only a marker helps.
+  const needed = markers.length > 0 && site.due !== undefined ? [] : neededChoices(site);
   return {
     operation,
     name,
@@ -63,7 +67,7 @@ function placeOf(recorded: RunHistory, operation: string, site: CallSite, candid
       ...(isOptional && { missing: "optional by the file" }),
       ...((isOptional || site.hasVaryingAmounts) && { "wrong-amount": "its amount may vary by the file" }),
     },
-    choices: site.dependency === PROCESSOR ? [] : [...neededChoices(site), ...safeChoices(site)],
+    choices: site.dependency === PROCESSOR ? [] : [...markers, ...needed, ...safeChoices(site)],
     victims,
     isShared: hasNoTies,
     plant(defect, chosen) {

@@ -165,6 +165,16 @@ export function siteOf({ dependency, route }: Route): string {
   return `${route} at ${dependency}`;
 }
 
+/** The idempotency key of a call, even if the target file does not say that its dependency honours keys. */
+export function keyOf({ key, undeclaredKey }: Pick<OutboundCall, "key" | "undeclaredKey">): string | null {
+  return key ?? undeclaredKey ?? null;
+}
+
+/** How many of these effects remain if the dependency honours the keys that the target file does not declare. */
+export function effectsIfKeyed(effects: readonly OutboundCall[]): number {
+  return new Set(effects.map((call) => call.undeclaredKey ?? call)).size;
+}
+
 /** The noun of a call that sets the terms of a subscription, such as the price of an item. */
 export const NEW_TERMS = "subscription change";
 
@@ -224,6 +234,14 @@ export function phaseOfPoint(position: CallPosition, point: Route & Pick<CallPoi
 /** The line of the target file that sets one key of a dependency. */
 export function dependencyLine(dependency: string, setting: string): string {
   return `dependencies: { ${dependency}: { ${setting} } }`;
+}
+
+/** The two answers to whether a dependency honours the `Idempotency-Key` of its calls. */
+export function keyLines(dependency: string): { readonly honoured: string; readonly ignored: string } {
+  return {
+    honoured: dependencyLine(dependency, "key: { header: Idempotency-Key }"),
+    ignored: dependencyLine(dependency, "atMostOnce: true"),
+  };
 }
 
 /** The line that lets an undeclared call through. */

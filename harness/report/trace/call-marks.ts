@@ -1,6 +1,7 @@
 /** Marks the call that a violation is about, and says how each repeated call differs from the first. */
 import { grouped } from "../../core/grouped.ts";
 import { findingOf } from "../../judge/ledger/call-findings.ts";
+import { keyOf } from "../../model/run/outbound.ts";
 import type { TracedCall } from "../../model/run/trace.ts";
 import type { Case } from "./case.ts";
 import { type Deed, isCall, isChange, isWrite, mark, note, placeOf, type Remark } from "./timeline.ts";
@@ -113,10 +114,6 @@ function differenceNotes(first: TracedCall, step: TracedCall): readonly Remark[]
     ...fields.slice(0, FIELDS_MAX).map((field) => note(step, () => field)),
     ...(more > 0 ? [note(step, () => `and ${more} more`)] : []),
   ];
-}
-
-function keyOf({ key, undeclaredKey }: TracedCall): string | null {
-  return key ?? undeclaredKey ?? null;
 }
 
 function keyWords(first: TracedCall, second: TracedCall): string {

@@ -4,7 +4,7 @@
  */
 
 import type { Recorded } from "../../model/run/history.ts";
-import { movesMoney } from "../../model/run/outbound.ts";
+import { keyOf, movesMoney } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
 import type { ReportedAction, Symptom } from "../keyless.ts";
 import { entryOf, hasSucceeded, wasRefused } from "../keyless-symptom.ts";
@@ -91,7 +91,7 @@ function repeatedCall(first: TracedCall, second: TracedCall): readonly Remark[] 
   const what = first.digest === second.digest ? `the same ${noun} again` : `another ${noun}`;
   const again = mark(second, (stepOf) => `${what}: ${stepOf(first)} has taken effect`);
   if (first.key !== second.key) return [again, note(second, (stepOf) => `${stepOf(first)} has another provider key`)];
-  return first.key === null && first.undeclaredKey === undefined && movesMoney({ noun })
+  return keyOf(first) === null && movesMoney({ noun })
     ? [again, note(second, () => "neither call has a provider key")]
     : [again];
 }

@@ -1,0 +1,48 @@
+/** The lines that put `${operation}` into a request, for calls that name no operation. No other line makes them countable. */
+import { parseJson, stepsOf } from "../../core/json.ts";
+import { bodyFields, type Fields } from "../../model/client/request-fields.ts";
+import type { Question } from "../../model/run/footprint.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import { type Route, siteOf } from "../../model/run/outbound.ts";
+import type { Attempt } from "../../model/target/operation.ts";
+
+const CHOICES_MAX = 3;
+/** A longer text would not fit its line. */
+const TEXT_CHARACTERS_MAX = 80;
+
+/** One choice for each free text that is the same in all requests. Only the owner knows which of them the call has. */
+export function markerChoices({ run, scenarios }: RunHistory, route: Route): Question["choices"] {
+  if (run === null || run.isReceiver || run.isRelated) return [];
+  const all = Object.keys(run.endpoints);
+  const callers = all.filter((name) =>
+    scenarios.some(({ outbound }) => outbound?.footprints[name]?.some((site) => siteOf(site) === siteOf(route))),
+  );
+  const choices = (callers.length > 0 ? callers : all).flatMap((endpoint) => {
+    const [one = [], other] = twoBodies(scenarios, endpoint);
+    return [...one].flatMap(([pointer, json]) => {
+      const [text, field] = [parseJson(json), stepsOf(pointer).join(".")];
+      if (other?.get(pointer) !== json || !isFreeText(text) || !/^[a-z_]\w*(\.[a-z_]\w*)*$/i.test(field)) return [];
+      const line = `operations.${endpoint}.request.body.${field}: ${JSON.stringify(`${text} \${operation}`)}`;
+      return { when: `if the call has the text of ${field}`, line };
+    });
+  });
+  return choices.slice(0, CHOICES_MAX);
+}
+
+/** A value without a space may be a code or an id, which the service would refuse with a marker. */
+function isFreeText(value: unknown): value is string {
+  return typeof value === "string" && /\p{L} /u.test(value) && value.length <= TEXT_CHARACTERS_MAX;
+}
+
+/** Of the plain requests of two operations. */
+function twoBodies(scenarios: readonly History[], endpoint: string): readonly Fields[] {
+  const bodies = new Map<string, Fields>();
+  const isPlain = (attempt: Attempt): boolean => attempt.endpoint === endpoint && attempt.payload.kind === "original";
+  for (const history of scenarios) {
+    if (bodies.size > 1) break;
+    for (const { attempt } of history.operations.flatMap(({ attempts }) => attempts.slice(0, 1)))
+      if (bodies.size < 2 && isPlain(attempt)) bodies.set(attempt.reference, bodyFields(attempt.request.body, ""));
+    history.putAway();
+  }
+  return [...bodies.values()];
+}
