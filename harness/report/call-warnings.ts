@@ -11,6 +11,8 @@ import type { History, RunHistory } from "../model/run/history.ts";
 import {
   dependencyLine,
   hostLine,
+  keyLines,
+  keyOf,
   mayBeSafe,
   type Outbound,
   type OutboundCall,
@@ -21,6 +23,7 @@ import {
 } from "../model/run/outbound.ts";
 import { missingCallWarnings } from "./missing-call-warnings.ts";
 import type { Report } from "./report.ts";
+import { uncalledText } from "./uncalled.ts";
 
 type Warning = NonNullable<Report["weakEvidence"]>[number];
 
@@ -43,9 +46,7 @@ export function watchedCalls(history: RunHistory): WatchedCalls {
   const unmatched = questions.flatMap(({ name, message }) => (message.endsWith(HOW_TO_TIE) ? name : []));
   return {
     dependencies: [...processor, ...declared.filter((name) => called.has(name))],
-    omitted: silent.map(
-      (name) => `no call reached ${name}: check that the target uses \${dependency.${name}}, or HTTPS_PROXY for a host`,
-    ),
+    omitted: silent.map(uncalledText),
     warnings: [
       ...refused(environments, calls),
       ...untied(
@@ -104,17 +105,15 @@ function repeats(scenarios: readonly History[]): readonly Warning[] {
     message: `after a fault, ${counted(group.length, "operation")} repeated ${siteOf(group[0])}, first in ${group[0].history.scenario.id}. ${whyRepeated(group[0])}`,
     choices: [
       { when: "if a repeat is worse than a loss", line: dependencyLine(group[0].dependency, "atMostOnce: true") },
-      ...(mayBeSafe(group[0])
-        ? [{ when: "if it takes keys", line: dependencyLine(group[0].dependency, "key: { header: Idempotency-Key }") }]
-        : []),
+      ...(mayBeSafe(group[0]) ? [{ when: "if it takes keys", line: keyLines(group[0].dependency).honoured }] : []),
     ],
   }));
 }
 
-function whyRepeated({ dependency, key, undeclaredKey }: OutboundCall): string {
-  return key === null && undeclaredKey === undefined
+function whyRepeated(call: OutboundCall): string {
+  return keyOf(call) === null
     ? "Without keys, a call that a fault interrupts is either repeated or lost"
-    : `The call has a key, but the target file does not say that ${dependency} honours it`;
+    : `The call has a key, but the target file does not say that ${call.dependency} honours it`;
 }
 
 function retriedDeclines(scenarios: readonly History[]): readonly Warning[] {

@@ -10,6 +10,7 @@ import { resultOf } from "./reporters/known-text.ts";
 import type { Warning } from "./reporters/questions.ts";
 import { isIdleShard } from "./shard-report.ts";
 import { sourcesOf } from "./sources.ts";
+import { omittedIn } from "./uncalled.ts";
 import type { PartFolder, PartName } from "./whole.ts";
 
 export interface PlannedPart {
@@ -120,7 +121,7 @@ function joinedWatched(reports: readonly Report[]): Report["watched"] {
     tables: union("tables"),
     dependencies: union("dependencies"),
     queries: union("queries"),
-    omitted: [...new Set(reports.flatMap(({ watched }) => watched?.omitted ?? []))],
+    omitted: [...new Set(reports.flatMap((report) => omittedIn(report, reports)))],
     rules: reports.find(({ watched }) => watched?.rules)?.watched?.rules,
     groups: reports.find(({ watched }) => watched?.groups)?.watched?.groups,
     ...(reports.every(({ watched }) => watched?.isReceiver) && { isReceiver: true }),

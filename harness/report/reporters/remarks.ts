@@ -6,8 +6,9 @@ import { interleavingRemarks } from "../interleaving-remarks.ts";
 import { loadRemarks } from "../load-remarks.ts";
 import { repeatRemarks } from "../repeat-remarks.ts";
 import type { Report } from "../report.ts";
-import { fromParts } from "../report-parts.ts";
+import { fromParts, reportsIn } from "../report-parts.ts";
 import { searchRemarks } from "../sequence-report.ts";
+import { omittedIn } from "../uncalled.ts";
 import { fewNames } from "./few-names.ts";
 import { isQuestion } from "./questions.ts";
 import { TABLES_NAMED_MAX } from "./watched-text.ts";
@@ -27,7 +28,7 @@ export interface Remark {
   readonly fixes?: readonly string[];
 }
 
-const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
+const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[] = [
   // A pass has 22 lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
   repeatRemarks,
@@ -42,7 +43,7 @@ const SOURCES: readonly ((report: Report) => readonly Remark[])[] = [
         text: message,
         fixes: choices.map(({ when, line }) => `${line} (${when})`),
       })),
-  ({ watched }) => (watched?.omitted ?? []).map((text) => ({ kind: "unwatched", text })),
+  (part, whole) => omittedIn(part, reportsIn(whole)).map((text) => ({ kind: "unwatched", text })),
   unjudgedRemarks,
   ({ watched: { tables = [] } = {} }) =>
     tables.length > TABLES_NAMED_MAX ? [{ kind: "detail", text: `tables: ${tables.join(", ")}` }] : [],
@@ -69,7 +70,7 @@ export function unjudgedRemarks({ watched }: Pick<Report, "watched">): readonly 
 export function remarksOf(report: Report): readonly Remark[] {
   return fromParts(
     report,
-    (part) => SOURCES.flatMap((source) => source(part)),
+    (part) => SOURCES.flatMap((source) => source(part, report)),
     (remark, prefix) => ({ ...remark, text: prefix + remark.text }),
   );
 }
