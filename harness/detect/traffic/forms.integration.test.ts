@@ -5,14 +5,18 @@ import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import Database from "libsql";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { CallTap } from "../../environment/dependencies/call-tap.ts";
 import { givenCandidate } from "../given-request.ts";
+import { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import { withKeyless } from "../keyless/candidates.ts";
 import { ProjectFiles } from "../project/project-files.ts";
 import { triedProposal } from "../proposal/propose.ts";
 import { targetText } from "../proposal/target-text.ts";
+import type { Explored } from "../proposal/tried-operation.ts";
 import type { Candidate, Written } from "../sample.ts";
 import { trafficTo } from "../traffic.ts";
 import { learnTraffic } from "./learn.ts";
@@ -35,12 +39,17 @@ async function served(handle: Handler): Promise<URL> {
   return new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
 }
 
-async function fileFor(url: URL, candidates: readonly Candidate[], caller: Written = {}): Promise<string> {
+async function fileFor(
+  url: URL,
+  candidates: readonly Candidate[],
+  caller: Written = {},
+  watching: Partial<Explored> = {},
+): Promise<string> {
   const given = { name: "shop", place: { urls: [url.origin] }, caller };
   const [first, ...others] = withKeyless(candidates, new ProjectFiles(await temporaryFiles({})), given);
   if (first === undefined) throw new Error("no candidate");
   const explored = { given, traffic: trafficTo([url], new AbortController().signal), database: null, processor: null };
-  return targetText(given, await triedProposal(explored, [first, ...others], ""));
+  return targetText(given, await triedProposal({ ...explored, ...watching }, [first, ...others], ""));
 }
 
 async function learnedFrom(entries: readonly object[], url: URL) {
@@ -225,6 +234,23 @@ test("every field that must be unique gets the marker, and no other", async () =
   const body = { title: "Hat", slug: "hat", sku: "h-1", currency: "EUR" };
   const { operations } = parse(await fileFor(url, [posted("/products", body)]));
   expect(operations.products.request.body).toEqual({ ...body, slug: "${operation}", sku: "${operation}" });
+});
+
+test("a slug whose repeat writes nothing gets the marker, and so does the subject of a later mail", async () => {
+  const file = join(await temporaryFiles(), "app.db");
+  const writer = new Database(file, { timeout: 10_000 });
+  onTestFinished(() => void writer.close());
+  writer.exec("pragma journal_mode = wal; create table campaigns (slug text primary key not null, subject text)");
+  const url = await served((_, body) => {
+    const { slug, subject } = JSON.parse(body);
+    writer.prepare("insert or ignore into campaigns values (?, ?)").run([slug, subject]);
+    return [201, { slug }];
+  });
+  const ownership = { isOwnDatabase: true, isOwnServer: true };
+  await using database = await WatchedDatabase.open(`sqlite://${file}`, new AbortController().signal, ownership);
+  const candidate = posted("/campaigns", { slug: "winter-sale", subject: "Winter sale" });
+  const { operations } = parse(await fileFor(url, [candidate], {}, { database, tap: new CallTap() }));
+  expect(operations.campaigns.request.body).toEqual({ slug: "${operation}", subject: "${operation}" });
 });
 
 /** Its replay is shorter than its first response, and `/events` knows no key. */
