@@ -64,6 +64,12 @@ export function columnsNamedBy(field: string, value: unknown, columns: readonly 
   return [...(found === undefined ? [] : [found]), ...funded];
 }
 
+/** The columns that hold values of this key, by a foreign key or by their name. */
+export function childrenOf(key: Column, columns: readonly Column[]): readonly Column[] {
+  const name = `${thingIn(key.table)}_${plainName(key.name)}`;
+  return columns.filter((one) => one !== key && (parentOf(one, columns) === key || plainName(one.name) === name));
+}
+
 /** Such as that of users: each of its rows owns other rows. */
 export function isOfHolders(table: string): boolean {
   return HOLDER.test(thingIn(table));

@@ -2,7 +2,7 @@
 import { sqlText } from "../../stores/written-row.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
 import type { Column } from "./seed-columns.ts";
-import { isFunds, isOfHolders, isOfRequests, NUMERIC, parentOf, plainName } from "./seed-names.ts";
+import { childrenOf, isFunds, isOfHolders, isOfRequests, NUMERIC, parentOf, plainName } from "./seed-names.ts";
 
 /** Enough for every operation of a run, and little enough for `numeric(10, 2)`. */
 const PLENTY = 10_000_000;
@@ -16,6 +16,9 @@ const BY_TYPE: readonly (readonly [RegExp, string])[] = [
 
 export class NewRows {
   readonly statements: string[] = [];
+  /** The statements change keys, so foreign keys must not be checked between them. */
+  hasNewKeys = false;
+  readonly #adopted = new Set<string>();
   readonly #columns: readonly Column[];
   readonly #database: WatchedDatabase;
   /** For each table, the column that names its rows, and the values that have a row by now. */
@@ -40,11 +43,11 @@ export class NewRows {
   async add(key: Column, value: string, fields: ReadonlyMap<string, string>): Promise<void> {
     const { table } = key;
     const { key: earlier, values: made } = this.#made.get(table) ?? { key, values: new Set<string>() };
-    if (made.has(value) || earlier !== key) return;
+    if (made.has(value) || this.#adopted.has(value) || earlier !== key) return;
     this.#made.set(table, { key, values: made.add(value) });
     const own = this.#columns.filter((one) => one.table === table && one !== key);
     const existing = await this.#database.query(`select 1 from ${table} where ${key.name} = ${literal(key, value)}`);
-    if (existing.length > 0) return;
+    if (existing.length > 0 || (await this.#adopt(key, value, made))) return;
     // A table with one number, such as `energy`, may call its funds by any name.
     const numbers = own.filter(
       (one) => one.isRequired && NUMERIC.test(one.type) && !/id$|version|price|cents/i.test(plainName(one.name)),
@@ -80,6 +83,29 @@ export class NewRows {
       this.statements.push(
         `select setval(${sqlText(sequence)}, greatest(max(${name}), nextval(${sqlText(sequence)}))) from ${table}`,
       );
+  }
+
+  /**
+   * Sample data often gets random ids, so those of a recording are stale. A new currency would lack the rows that belong to
+   * it, such as the treasury's wallet. So one of the sample data gets the recorded id. `taken`: the ids that requests name.
+   */
+  async #adopt(key: Column, value: string, taken: ReadonlySet<string>): Promise<boolean> {
+    const { table, name } = key;
+    if (!key.isPrimary || isOfHolders(table) || !/^[\da-f-]{36}$/i.test(value)) return false;
+    const children = childrenOf(key, this.#columns);
+    const free = `from ${table} where ${name} not in (${[...taken].map((one) => literal(key, one)).join(", ")})`;
+    const count = (await this.#database.query(`select 1 from ${table} limit ${taken.size}`)).length;
+    let isShared = false;
+    for (const child of children) isShared ||= await this.#isShared(child);
+    if (!isShared || count < taken.size) return false;
+    // Its name, unlike its id, is the same at each start.
+    const order = this.#columns.find((one) => one.table === table && one !== key && /char|text/.test(one.type)) ?? key;
+    const old = `(select ${name} from (select ${name} ${free} order by ${order.name} limit 1) one)`;
+    for (const one of [...children, key])
+      this.statements.push(`update ${one.table} set ${one.name} = ${literal(one, value)} where ${one.name} = ${old}`);
+    this.#adopted.add(value);
+    this.hasNewKeys = true;
+    return true;
   }
 
   /** Rows of the sample data share a parent, such as a currency. A new one would lack the rows that belong to it. */

@@ -43,6 +43,16 @@ async function expectSeeded(on: string, url: string, run: (sql: string) => unkno
   expect(await seedOf(BODY)).toBeNull();
   expect(await rows("select id from transfers")).toEqual([]);
   expect(JSON.parse(seed?.samples.get("POST /pay")?.body ?? "")).toEqual({ ...BODY, fromWalletId: 1 });
+
+  // A recording names an asset by the id that it had in another database.
+  const [sampled, recorded] = ["1", "2"].map((digit) => `${digit.repeat(8)}-1111-4111-8111-111111111111`);
+  await run("create table assets (id varchar(36) primary key, name varchar(9))");
+  await run("create table purses (asset_id varchar(36), balance int, foreign key (asset_id) references assets (id))");
+  await run(`insert into assets values ('${sampled}', 'gold')`);
+  await run(`insert into purses values ('${sampled}', 10000000), ('${sampled}', 10000000)`);
+  for (const sql of (await seedOf({ assetId: recorded }))?.command.split("\n").slice(1, -1) ?? []) await run(sql);
+  const joined = "select id, name from assets join purses on id = asset_id";
+  expect(await rows(joined)).toEqual([`${recorded} gold`, `${recorded} gold`]);
 }
 
 async function started(store: string): Promise<string> {

@@ -27,6 +27,12 @@ interface Field {
 }
 
 const SQLITE = "sqlite://";
+/** Each holds only for the session of the seed. */
+const WITHOUT_FOREIGN_KEYS = {
+  postgres: "set session_replication_role = replica",
+  mysql: "set foreign_key_checks = 0",
+  sqlite: "pragma foreign_keys = off",
+};
 
 /** The code refuses requests for a lack of funds or stock. */
 export function hasLimits(files: ProjectFiles): boolean {
@@ -62,8 +68,9 @@ export async function seedFor(
     }
   }
   if (rows.statements.length === 0) return null;
+  const statements = [...(rows.hasNewKeys ? [WITHOUT_FOREIGN_KEYS[kind]] : []), ...rows.statements];
   return {
-    command: `${clientFor(kind, on)} <<'SQL'\n${rows.statements.map((one) => `${one};\n`).join("")}SQL`,
+    command: `${clientFor(kind, on)} <<'SQL'\n${statements.map((one) => `${one};\n`).join("")}SQL`,
     samples,
   };
 }
