@@ -4,6 +4,7 @@
  * - `dead-connections`: each connection that was cut costs one later request.
  * - `slow-reconnect`: it serves nothing for 5 s after a connection was cut.
  * - `never-recovers`: after that, every third request fails permanently.
+ * - `commits-late`: it responds, and then commits the order with its claim.
  * - `shared-row`: each order locks one counter until its commit. `IDLE_MS` limits idle transactions.
  * - `retries-inside`: it commits a claim, then repeats the order until the database accepts it.
  * - `lease`, `lease-without-fence`: a claim expires after 1 s, and the order is a single statement. Without the fence, a
@@ -74,6 +75,17 @@ function order(key: string, reference: string, isSlow: boolean): Promise<unknown
   });
 }
 
+function orderAndCommitLate(key: string, reference: string): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    transaction(async (query) => {
+      await query(`insert into claims values ($1) ${UNLESS_THERE}`, [key]);
+      await query(`insert into orders (name, reference) values ($1, $2) ${UNLESS_THERE}`, [key, reference]);
+      resolve((await query("select id from orders where name = $1", [key]))[0]);
+      await sleep(50);
+    }).catch(reject);
+  });
+}
+
 /** Null: another request has the claim. */
 async function orderWithLease(key: string, reference: string): Promise<unknown> {
   const find = async () =>
@@ -98,6 +110,7 @@ async function serve(key: string, reference: string, isSlow: boolean): Promise<u
   }
   if (behaviour === "slow-reconnect" && performance.now() < cutAt + 5_000) throw new Error("reconnecting");
   if (behaviour === "never-recovers" && dead > 0 && requests % 3 === 0) throw new Error("dead connection");
+  if (behaviour === "commits-late") return orderAndCommitLate(key, reference);
   if (behaviour?.startsWith("lease")) return orderWithLease(key, reference);
   if (behaviour !== "retries-inside") return order(key, reference, isSlow);
   await transaction((query) => query(`insert into claims values ($1) ${UNLESS_THERE}`, [key]));

@@ -40,6 +40,14 @@ test.each([
   expect(causesOf([minimised(injected), unprovoked])).toHaveLength(causes);
 });
 
+test.each([
+  [["overlap", "other-key"], 1],
+  [["overlap"], 2],
+] as const)("a loss in the same scenario, beside a recipe that needs %j, makes %i causes", (needs, causes) => {
+  const sibling = { ...lost("busy", ["other-key"], { key: "other" }), repair: { id: "guess" } } as Finding;
+  expect(causesOf([minimised(lost("busy", needs)), sibling])).toHaveLength(causes);
+});
+
 test("a retry that is refused leads its cause, and not the retry after it", () => {
   const broken = (invariant: string): Finding => ({ ...lost("retry", ["retry"], { harm: undefined }), invariant });
   const causes = causesOf(["original-survives-rejection", "once-completed-always-completed"].map(broken));

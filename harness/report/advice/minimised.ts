@@ -56,7 +56,9 @@ export function covers(one: Finding, other: Finding): boolean {
     invariant === other.invariant && violation.kind === "extra-effect" && other.violation.harm === "twice";
   if (!recipe.violations.some((broken) => isSameFailure(broken, other) || isAlike(broken))) return false;
   const needed = one.ingredients.filter((each) => each !== "second-replica" || isFineWithout(recipe, each));
-  if (!needed.every((ingredient) => other.ingredients.includes(ingredient))) return false;
+  // The ingredients of `other` name only the overlap of its own requests. Other keys overlap with it as with `one`.
+  const sharesOverlap = one.scenario === other.scenario && needed.includes("other-key");
+  if (!needed.every((each) => other.ingredients.includes(each) || (each === "overlap" && sharesOverlap))) return false;
   // Faults differ from each other, and so do the ways in which two requests differ.
   const isParticular = one.ingredients.includes("fault") || one.ingredients.includes("other-request");
   return !isParticular || (one.scenario === other.scenario && one.trigger === other.trigger && !other.experiment);

@@ -13,7 +13,7 @@ async function run(behaviour: string, scenario: string, leaseMs: number | "undoc
   const folder = await mkdtemp(join(tmpdir(), "idemproof-faulted-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const request = { method: "POST", path: "/orders", body: { reference: "${operation}" } };
-  const slow = behaviour.startsWith("lease") ? undefined : { headers: { "x-slow": "1" }, ms: 400 };
+  const slow = /^(lease|commits-late)/.test(behaviour) ? undefined : { headers: { "x-slow": "1" }, ms: 400 };
   await writeTargetFolder(folder, {
     start: {
       command: `exec ${process.execPath} ${SERVICE} ${behaviour}`,
@@ -46,6 +46,14 @@ test("a service that fails every third request after a lost connection fails", a
   expect(report.verdict).toBe("fail");
   expect(violations.map(({ invariant }) => invariant)).toContain("service-recovers");
   expect(report.causes).toHaveLength(1);
+});
+
+test("a service that commits after its response loses the effect at a fault before the commit", async () => {
+  const { violations, stdout } = await run("commits-late", "fault-before-commit");
+  expect(
+    violations.map(({ invariant }) => invariant),
+    stdout,
+  ).toContain("acknowledged-effect-exists");
 });
 
 test.each(["dead-connections", "slow-reconnect"])(
