@@ -12,8 +12,11 @@ import type { ObjectRunner } from "./object-runner.ts";
 
 /** Limit for the interleavings with one switch of one pair. The report says how many were left. */
 const FLOOR_MS = { usual: 60_000, growing: 3_000 };
-/** A quick run ends the search of a pair when it has had as many interleavings as one with a key, and this much time. */
-const QUICK = { count: 16, ms: 8_000 };
+/**
+ * After `ms`, a quick run ends the search of a pair that has had as many interleavings as a request with a key gets. It
+ * also ends one whose plans keep missing, as they do if each run lists all old items.
+ */
+const QUICK = { ms: 8_000, played: 16, missed: 4 };
 
 interface Limits {
   /** For all interleavings with more switches. */
@@ -56,7 +59,8 @@ async function playRace(
   let [played, missed] = [0, 0];
   const gaps: string[] = [];
   while (performance.now() - from < (search.level <= FLOOR_SWITCHES ? Math.max(floorMs, ms) : ms)) {
-    if (isQuick && played >= QUICK.count && performance.now() - from >= QUICK.ms) break;
+    const hasEnough = played >= QUICK.played || missed >= QUICK.missed;
+    if (isQuick && hasEnough && performance.now() - from >= QUICK.ms) break;
     const interleaving = search.next();
     if (interleaving === null) break;
     const step: Interleave = { do: "interleave", members, moves: interleaving.plan };
