@@ -163,8 +163,8 @@ test("every call is forwarded, and those with one key are one effect", async () 
 const MARKER = "ip01234567-0123456789abcdef";
 
 /** Sends a mail with `MARKER` in base64, and resolves to the codes of the server. */
-async function mailTo({ port }: URL): Promise<readonly string[]> {
-  const message = `Content-Transfer-Encoding: base64\r\n\r\n${Buffer.from(`Order ${MARKER}`).toString("base64")}\r\n.`;
+async function mailTo({ port }: URL, headers = ""): Promise<readonly string[]> {
+  const message = `${headers}Content-Transfer-Encoding: base64\r\n\r\n${Buffer.from(`Order ${MARKER}`).toString("base64")}\r\n.`;
   const commands = ["HELO a", "MAIL FROM:<a@example.com>", "RCPT TO:<b@example.com>", "DATA", message, "QUIT"];
   const socket = connect(Number(port), "127.0.0.1");
   const codes: string[] = [];
@@ -179,6 +179,14 @@ test("a mail is an effect, and its names are found inside base64", async () => {
   await using standIns = await openStandIns({ smtp: { preset: "smtp" } });
   expect(await mailTo(standIns.urlOf("smtp"))).toEqual(["220", "250", "250", "250", "354", "250", "221"]);
   expect(standIns.dependencies.log.calls).toMatchObject([{ result: "executed", noun: "mail", names: [MARKER] }]);
+});
+
+test("two copies of a mail are identical, although each has its own Message-ID", async () => {
+  await using standIns = await openStandIns({ smtp: { preset: "smtp" } });
+  for (const header of ["Message-ID: <1@a>", "Message-ID: <2@a>", "Subject: other"])
+    await mailTo(standIns.urlOf("smtp"), `${header}\r\n`);
+  const [first, ...others] = standIns.dependencies.log.calls.map(({ digest }) => digest);
+  expect(others.map((digest) => digest === first)).toEqual([true, false]);
 });
 
 test.each([

@@ -2,10 +2,19 @@
 import type { Server } from "node:net";
 import PostalMime from "postal-mime";
 import { SMTPServer } from "smtp-server";
-import { type Api, BODY_BYTES_MAX, type Reply, tooLong, wholeBody } from "../processor/processor-server.ts";
+import {
+  type Api,
+  BODY_BYTES_MAX,
+  type Incoming,
+  type Reply,
+  tooLong,
+  wholeBody,
+} from "../processor/processor-server.ts";
 
 /** RFC 5321 section 4.2.3. */
 const CODES = { tryLater: 451, refused: 550, tooLarge: 552 } as const;
+/** A mail library makes these anew when it sends the same mail again. `content-type` has the boundary of the parts. */
+const NEW_IN_EACH_COPY = ["date", "message-id", "content-type", "dkim-signature"];
 
 /** The library greets after 100 ms, to catch spammers. A job would then need minutes for the mails of one run. */
 class PromptServer extends SMTPServer {
@@ -36,9 +45,7 @@ export function smtpServer(api: Api, tls?: { readonly key: string; readonly cert
             envelope.rcptTo.map(({ address }) => address),
           );
         })
-        .then((body) =>
-          api({ method: "DATA", path: "", query: "", headers: {}, body, left: new AbortController().signal }),
-        )
+        .then((mail) => api({ method: "DATA", path: "", query: "", ...mail, left: new AbortController().signal }))
         .then((reaction) => {
           if (typeof reaction !== "string" && !reaction.isTruncated) return done(errorOf(reaction));
           // Even a 421 would tell the client that the mail was not accepted.
@@ -52,9 +59,13 @@ export function smtpServer(api: Api, tls?: { readonly key: string; readonly cert
 }
 
 /** Base64 and quoted-printable would hide the names in a message. Only `recipients` has those of Bcc. */
-async function readable(message: Buffer, recipients: readonly string[]): Promise<Buffer> {
-  const { headers, subject, text, html } = await PostalMime.parse(message);
-  return Buffer.from([subject, ...recipients, ...headers.map(({ value }) => value), text, html].join("\n"));
+async function readable(message: Buffer, recipients: readonly string[]): Promise<Pick<Incoming, "headers" | "body">> {
+  const { headers, subject, text, html, messageId, attachments } = await PostalMime.parse(message);
+  const values = headers.flatMap(({ key, value }) => (NEW_IN_EACH_COPY.includes(key) ? [] : value));
+  const files = attachments.map(({ filename, content }) => `${filename} ${Buffer.byteLength(content)}`);
+  const body = Buffer.from([subject, ...recipients, ...values, text, html, ...files].join("\n"));
+  // The id may name the operation.
+  return { headers: { "message-id": messageId }, body };
 }
 
 function errorOf({ status }: Reply): Error | null {

@@ -188,3 +188,13 @@ test.each([
 ])("of two operations, with calls without a name at %j ms, these lack one: %j", (times, missing) => {
   expect(judged(withNext(), times.map(untied), { isNamed: false, count: 1, due: 1 }).missing).toEqual(missing);
 });
+
+test("the mails that the samples sent twice are a question, and no other operation owes them", () => {
+  const site = { count: 4, due: 4, repeats: 2 };
+  const { missing, warnings } = judged(sent(), [mail(30, "a"), mail(40, "b")], site, { isRepeatOpen: true });
+  expect(missing).not.toContain("op lost");
+  expect(warnings.find(({ message }) => message.includes("repeats an identical call"))?.choices).toMatchObject([
+    { line: "dependencies: { mail: { atMostOnce: true } }" },
+    { line: "dependencies: { mail: { atMostOnce: false } }" },
+  ]);
+});

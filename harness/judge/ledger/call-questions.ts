@@ -7,6 +7,7 @@ import type { History, RunHistory } from "../../model/run/history.ts";
 import {
   type DependencyFacts,
   dependencyLine,
+  hasOpenRepeats,
   keyLines,
   mayBeSafe,
   movesMoney,
@@ -67,17 +68,20 @@ function unbalanced(history: RunHistory, untied: readonly UntiedCalls[]): readon
   });
 }
 
-/** Only the owner knows whether a call to an API without a preset moves money. */
+/** Only the owner knows whether a second mail does harm, or whether a call to an API without a preset moves money. */
 function identical(facts: Readonly<Record<string, DependencyFacts>>, environments: readonly Outbound[]): Question[] {
   const sites = environments.flatMap(({ footprints }) => Object.values(footprints).flat());
-  const open = sites.filter((site) => site.repeats && mayBeSafe(site) && !facts[site.dependency]?.atMostOnce);
+  const open = sites.filter((site) => hasOpenRepeats(site, facts[site.dependency]));
   return [...grouped(open, siteOf).values()].map(([site]) => ({
     name: siteOf(site),
     harms: ["twice"],
     message: `one request without a fault repeats an identical call to ${siteOf(site)}`,
     choices: [
       { when: "if it must happen once", line: dependencyLine(site.dependency, "atMostOnce: true") },
-      ...safeChoices(site),
+      safeChoices(site)[0] ?? {
+        when: "if it may happen twice",
+        line: dependencyLine(site.dependency, "atMostOnce: false"),
+      },
     ],
   }));
 }

@@ -213,7 +213,14 @@ export function unitOf(site: CallSite, facts: DependencyFacts | undefined): numb
 
 /** The effects that every operation must have after its response. The repeats of a sample are not among them. */
 export function dueOf(site: CallSite, facts: DependencyFacts | undefined): number | undefined {
-  return site.due === undefined ? undefined : Math.min(site.due, unitOf(site, facts));
+  const most = hasOpenRepeats(site, facts) ? site.count - (site.repeats ?? 0) : unitOf(site, facts);
+  return site.due === undefined ? undefined : Math.min(site.due, most);
+}
+
+/** A sample made an identical call twice, and only the owner knows whether it may. */
+export function hasOpenRepeats(site: CallSite, facts: DependencyFacts | undefined): boolean {
+  if (!site.repeats || facts?.atMostOnce) return false;
+  return mayBeSafe(site) || (site.noun === "mail" && facts?.isRepeatOpen === true);
 }
 
 /** Without failpoints, these phases are before and after the main call. */
