@@ -4,11 +4,8 @@ import { bodyFields, type Fields } from "../../model/client/request-fields.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { type Route, siteOf } from "../../model/run/outbound.ts";
+import { MARKED_TEXT_CHARACTERS_MAX, MARKER_CHOICES_MAX } from "../../model/run/tolerances.ts";
 import type { Attempt } from "../../model/target/operation.ts";
-
-const CHOICES_MAX = 3;
-/** A longer text would not fit its line. */
-const TEXT_CHARACTERS_MAX = 80;
 
 /** One choice for each free text that is the same in all requests. Only the owner knows which of them the call has. */
 export function markerChoices({ run, scenarios }: RunHistory, route: Route): Question["choices"] {
@@ -26,12 +23,12 @@ export function markerChoices({ run, scenarios }: RunHistory, route: Route): Que
       return { when: `if the call has the text of ${field}`, line };
     });
   });
-  return choices.slice(0, CHOICES_MAX);
+  return choices.slice(0, MARKER_CHOICES_MAX);
 }
 
 /** A value without a space may be a code or an id, which the service would refuse with a marker. */
 function isFreeText(value: unknown): value is string {
-  return typeof value === "string" && /\p{L} /u.test(value) && value.length <= TEXT_CHARACTERS_MAX;
+  return typeof value === "string" && /\p{L} /u.test(value) && value.length <= MARKED_TEXT_CHARACTERS_MAX;
 }
 
 /** Of the plain requests of two operations. */

@@ -118,6 +118,10 @@ export const THROTTLED_TRIES_MIN = 3;
 
 /** So many calls to one route may be a heartbeat, even if they match no operation and outnumber the operations. */
 export const BACKGROUND_CALLS_MAX = 100;
+/** A question about such calls offers a marker in at most so many texts of the request. */
+export const MARKER_CHOICES_MAX = 3;
+/** A longer text would not fit the line of that answer. */
+export const MARKED_TEXT_CHARACTERS_MAX = 80;
 /** An effect may be written this long after its response. */
 export const EFFECT_WITHIN_MS = 3_000;
 /** A handler may write its log this long after the response of a sample. */
