@@ -253,3 +253,27 @@ test("a change of the PIN stays a comment", async () => {
   expect(found.candidates.map(({ line }) => line)).toEqual(["POST /top-ups"]);
   expect(found.unfinished).toMatchObject([{ line: "POST /pin/update", reason: expect.stringContaining("sets a PIN") }]);
 });
+
+const XID = "ea0212d3-abd6-406f-8c67-868e814a2436";
+const AS_CUSTOMER = { "x-api-key": TOKEN };
+const CUSTOMER = post("/open/customers", { customer_xid: XID }, {}, { token: TOKEN });
+const CARD_ON = post("/open/card/on", null, AS_CUSTOMER);
+const CARD_OFF = post("/open/card/off", null, AS_CUSTOMER);
+const LOAD = post("/open/card/loads", { amount: 5 }, AS_CUSTOMER);
+
+test("a step of the caller that works only once is no operation too, also if its repeat gets a 500", async () => {
+  const { candidates, unfinished } = await learned({ requests: [CUSTOMER, CARD_ON, LOAD] });
+  expect(candidates.map(({ line }) => line)).toEqual(["POST /open/card/loads"]);
+  expect(Object.keys(candidates[0]?.samples[0].setup ?? {})).toEqual(["token", "on"]);
+  expect(unfinished.map(({ reason }) => reason)).toEqual(Array(2).fill(expect.stringContaining("works only once")));
+});
+
+test.each([
+  ["before", [CARD_OFF, LOAD]],
+  ["after", [LOAD, CARD_OFF]],
+])("a write that switches off what an operation needs is left out, if it was recorded %s it", async (_, last) => {
+  const { candidates, unfinished } = await learned({ requests: [CUSTOMER, CARD_ON, ...last] });
+  expect(candidates.map(({ line }) => line)).toEqual(["POST /open/card/loads"]);
+  expect(Object.keys(candidates[0]?.samples[0].setup ?? {})).toEqual(["token", "on"]);
+  expect(unfinished.find(({ line }) => line.endsWith("/off"))?.reason).toContain("refuses POST /open/card/loads");
+});

@@ -62,6 +62,7 @@ export async function learnTraffic(
   const replay = new Replay(player, secrets, recording.defaults ?? {}, wishes.routes);
   const all = recording.requests.map((one) => withWishes(one, wishes));
   await replay.run(worthSending(all), wishes.signUps);
+  await replay.dropSwitches((one) => wishes.requests.length > 0 && isWanted(one, wishes));
   const replayed = await rolesOf(replay.steps, player);
   const plainOf = (one: Linked, sample = one.request): Candidate =>
     candidateOf(one.recorded.request, sample, wishes.key);
@@ -101,12 +102,18 @@ export async function learnTraffic(
   const writer = new ChainWriter(roles, caller ?? { written: {}, headers: {} }, inFile);
   const writtenOf = (one: Linked): Candidate => plainOf(one, writer.sampleOf(one, chains.get(one)?.steps ?? []));
   const candidates: Candidate[] = [];
+  const onlyOnce = new Set<Linked>();
   for (const one of chosen) {
     const role = "reply" in one ? roles.get(one) : undefined;
+    const isSetup = role?.isShared === true && chosen.some((other) => chains.get(other)?.steps.includes(one as Step));
     const candidate =
       role && "reply" in one
-        ? await withNewValues(writtenOf(one), one, { role, mayBeKey: !chosen.some(hasKey) }, player)
+        ? await withNewValues(writtenOf(one), one, { role, mayBeKey: !chosen.some(hasKey), isSetup }, player)
         : writtenOf(one);
+    if (candidate === null) {
+      onlyOnce.add(one);
+      continue;
+    }
     const isLimited = wishes.hasLimits || chains.get(one)?.isPrepared;
     const isScheduled = !hasKey(one) && looksScheduled(one.request.path, leavesIn(one.request.body).length > 0);
     candidates.push({
@@ -117,6 +124,7 @@ export async function learnTraffic(
   }
   const reasonOf = (one: Step | Refused): string => {
     if ("reason" in one) return one.lacks === "credentials" ? `${one.reason}: ${whyLockedOut(replay)}` : one.reason;
+    if (onlyOnce.has(one)) return "it works only once, and the other operations need it in the caller's `setup`";
     if (setsPin(one)) return "it has no key, and only sets a PIN that other requests may need";
     const choice = `give it a file of its own with --request '${lineOf(one.recorded.request)}'`;
     const isElsewhere = hasKey(one) && placeInWords(plainOf(one).key) !== place;
@@ -130,10 +138,12 @@ export async function learnTraffic(
     candidates,
     caller,
     second: caller && (await secondUserOf(caller, inFile, roles, player)),
-    unfinished: [...failedLogins, ...offered.filter((one) => !chosen.includes(one))].map((one) => ({
-      ...writtenOf(one),
-      reason: reasonOf(one),
-    })),
+    unfinished: [...failedLogins, ...offered.filter((one) => !chosen.includes(one) || onlyOnce.has(one))].map(
+      (one) => ({
+        ...writtenOf(one),
+        reason: reasonOf(one),
+      }),
+    ),
     needless: needless.map(({ recorded }) => lineOf(recorded.request)),
     variables: secrets.movedIn([candidates, caller?.written]),
   };

@@ -44,23 +44,31 @@ export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace |
 
 /**
  * An id that the client chooses, and that the service accepts once, may be the key. Other such values get the marker.
- * `mayBeKey`: no other operation has a key, for which a file has one place.
+ * `mayBeKey`: no other operation has a key, for which a file has one place. `isSetup`: the caller's `setup` sends it
+ * too, and needs the recorded values. Null: it works with no others.
  */
 export async function withNewValues(
   candidate: Candidate,
   step: Step,
-  { role, mayBeKey }: { readonly role: Role; readonly mayBeKey: boolean },
+  { role, mayBeKey, isSetup }: { readonly role: Role; readonly mayBeKey: boolean; readonly isSetup: boolean },
   player: Player,
-): Promise<Candidate> {
+): Promise<Candidate | null> {
   const [sample] = candidate.samples;
   const [field, second] = leavesIn(sample.body).filter(({ value }) => role.unique.includes(String(value)));
-  if (field === undefined) return candidate;
-  if (mayBeKey && candidate.isKeyAssumed && second === undefined && isId(slotName(field.pointer))) {
+  if (
+    field !== undefined &&
+    mayBeKey &&
+    candidate.isKeyAssumed &&
+    second === undefined &&
+    isId(slotName(field.pointer))
+  ) {
     const key = { body: field.pointer };
     if (await isRepeatable(step, marksOf(role.unique, "${key}"), player)) return { ...candidate, key };
   }
-  const marked = withTexts(sample, marksOf(role.unique, "${operation}"));
-  return { ...candidate, samples: [marked, sample] };
+  const marks = marksOf(role.unique, "${operation}");
+  const marked = withTexts(sample, marks);
+  if (isSetup) return (await isRepeatable(step, marks, player)) ? { ...candidate, samples: [marked] } : null;
+  return field === undefined ? candidate : { ...candidate, samples: [marked, sample] };
 }
 
 /** A lack of funds would refuse a duplicate, and so hide it. A run also sends hundreds of requests. */

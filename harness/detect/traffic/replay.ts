@@ -11,16 +11,17 @@ import { tokenLinks } from "./links.ts";
 import { offersIn } from "./offers.ts";
 import { hasWorked, type Player, refusesCaller } from "./player.ts";
 import type { Recorded, Reply } from "./recorded.ts";
-import { isAboutAccount, isLogin, isWrite } from "./routes.ts";
+import { isAboutAccount, isLogin, isWrite, lineOf } from "./routes.ts";
 import type { Secrets } from "./secrets.ts";
 import { type Link, type Linked, Names, type Step } from "./step.ts";
+import { switchesIn } from "./switches.ts";
 import { uniqueValuesOf, variantsOf, withTexts } from "./unique-values.ts";
 import type { Variables } from "./variables.ts";
 
 export interface Refused extends Linked {
   readonly reason: string;
-  /** `data`: rows that `init` can seed may help. */
-  readonly lacks: "credentials" | "value" | "data";
+  /** `data`: rows that `init` can seed may help. `isolation`: it works, but spoils other requests. */
+  readonly lacks: "credentials" | "value" | "data" | "isolation";
 }
 
 const WAYS_MAX = 10;
@@ -58,6 +59,23 @@ export class Replay implements Known {
       if (own.length > 0) await this.#playAll([...this.refused.keys()], false);
     }
     await this.#playAll([...this.refused.keys()], true);
+  }
+
+  /** `isChosen`: the user has asked for that operation, so it stays. */
+  async dropSwitches(isChosen: (step: Step) => boolean): Promise<void> {
+    const blocked = [...this.refused.values()].filter(({ lacks }) => lacks === "data");
+    const switches = await switchesIn(this.steps, blocked, isChosen, this.#player);
+    for (const { off, victim } of switches) {
+      const { recorded, request, links } = off;
+      const reason = `after it the service refuses ${lineOf(victim.recorded.request)}. Give it a file of its own with --request '${lineOf(recorded.request)}'`;
+      this.steps.splice(this.steps.indexOf(off), 1);
+      this.refused.set(recorded, { recorded, request, links, reason, lacks: "isolation" });
+    }
+    if (switches.length > 0)
+      await this.#playAll(
+        blocked.map(({ recorded }) => recorded),
+        true,
+      );
   }
 
   /** `isLast`: recorded secrets and made-up ids may be sent, because nothing else has worked. */

@@ -55,6 +55,17 @@ app.post("/withdrawals", routes.get("POST /payouts"));
 const banks = new Set();
 app.post("/accounts", async (req) => [banks.size < banks.add(req.body.id).size ? 201 : 409]);
 app.post("/fees", async (req) => [banks.has(req.body.account) ? 201 : 404]);
+const customers = new Map();
+const customerOf = (req) => customers.get(req.headers["x-api-key"]);
+app.post("/open/customers", async ({ body: { customer_xid: xid } }) => {
+  if (xid.length !== 36 || customers.has("key-" + xid)) return [500];
+  customers.set("key-" + xid, { isOn: false });
+  return [200, { token: "key-" + xid }];
+});
+const switchTo = (isOn) => async (req) => customerOf(req).isOn === isOn ? [400] : [200, Object.assign(customerOf(req), { isOn })];
+app.post("/open/card/on", switchTo(true));
+app.post("/open/card/off", switchTo(false));
+app.post("/open/card/loads", async (req) => [customerOf(req).isOn ? 201 : 404]);
 app.post("/billing/run", async () => [200]);
 app.post("/pin/update", async () => [200]);
 app.post("/exports", async (req) => [307, {}, { location: req.body.to }]);
@@ -65,7 +76,7 @@ const server = require("node:http").createServer(async (request, response) => {
   const answer = async () => {
     if (!handler) return [request.url === "/" ? 200 : 404];
     const [session] = await find("sessions", { token: token ?? "" });
-    if (!session && !/register|login/.test(request.url)) return [401, { error: "log in first" }];
+    if (!session && !/register|login|open/.test(request.url)) return [401, { error: "log in first" }];
     const body = text.startsWith("{") ? JSON.parse(text) : Object.fromEntries(new URLSearchParams(text));
     return handler({ id: /\\d+/.exec(request.url)?.[0], headers: request.headers, user: session?.owner, body });
   };
