@@ -23,6 +23,7 @@ import type { Output } from "./init-output.ts";
 import { commandNamesIn } from "./init-partial.ts";
 import { ASSUMED_LINE } from "./init-place.ts";
 import { shortRun } from "./init-run.ts";
+import { refusalIn, runnable } from "./init-runnable.ts";
 import { blockNotes } from "./init-sandbox.ts";
 import { SeededFailure, tryWithSeed } from "./init-seed.ts";
 import { NOTHING_SEEN, type Summary } from "./init-summary.ts";
@@ -74,17 +75,19 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const ownText = isDropped ? output.ownText?.replace(ASSUMED_LINE, "") : output.ownText;
   const operations: ProposedOperation[] = [];
   for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
-  const drafted = { ...proposal, operations };
-  const ran =
+  const run = (one: Proposal, sent: number) =>
+    shortRun(targetText(found.given, one, ownText), {
+      directory: dirname(resolve(output.path)),
+      requestsMax: requestsMax - found.requests - sent,
+      allowHost: options.allowHost ?? [],
+      sandbox: valueIn(found.given.place, ["start", "sandbox"]),
+      ...("start" in found.given.place && { database: databaseOf(options, true) }),
+    });
+  const named = trial.candidates.filter(({ own, isNamed }) => own !== undefined || isNamed).map(({ line }) => line);
+  const { drafted, ran } =
     (found.seesEffects || hasRedis(found.given)) && hasKeys
-      ? await shortRun(targetText(found.given, drafted, ownText), {
-          directory: dirname(resolve(output.path)),
-          requestsMax: requestsMax - found.requests,
-          allowHost: options.allowHost ?? [],
-          sandbox: valueIn(found.given.place, ["start", "sandbox"]),
-          ...("start" in found.given.place && { database: databaseOf(options, true) }),
-        })
-      : null;
+      ? await runnable({ ...proposal, operations }, named, run)
+      : { drafted: { ...proposal, operations }, ran: null };
   const judged = ran === null ? drafted : withWrites(drafted, ran.judgement);
   const keyed = withCallKeys(found.given, ran?.judgement);
   // Without a request of the user, `init` has listed every route by itself.
@@ -99,10 +102,16 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     findings: [...judged.findings, ...webhooks.findings].map(withoutEnvironment),
   };
   await output.save(targetText(keyed.given, accepted, ownText));
+  const refusal = refusalIn(ran);
   return {
+    ...(refusal !== undefined && { refusal }),
     file: output.path,
     requests: found.requests + (ran?.requests ?? 0) + webhooks.requests,
-    operations: [...[...operations, ...keyless.filter(isOn)].map(({ line }) => line), ...commands, ...webhooks.routes],
+    operations: [
+      ...[...drafted.operations, ...keyless.filter(isOn)].map(({ line }) => line),
+      ...commands,
+      ...webhooks.routes,
+    ],
     findings: accepted.findings,
     notes: [...accepted.findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
     questions: accepted.tables.open ?? [],

@@ -19,6 +19,8 @@ export interface Summary {
   /** Writes that may or may not be effects. A run exits with 3 until the file settles them. */
   readonly questions: readonly Question[];
   readonly additions: readonly string[];
+  /** A run of the file cannot begin, because the service refuses this. */
+  readonly refusal?: string;
   /** The file is a draft that has only `start`. */
   readonly needsRequest?: true;
 }
@@ -44,6 +46,7 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
   }
   if (operations.length === 0)
     return [...notes, `wrote only a draft to ${file}: there is no operation to test`].join("\n");
+  if (summary.refusal !== undefined) return [...notes, `wrote ${file}, which does not run yet`].join("\n");
   const environment =
     isStarted && options.database !== undefined ? environmentArguments({ database: databaseOf(options, true) }) : [];
   const words = [
