@@ -1,9 +1,9 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 import { grouped } from "../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../model/run/footprint.ts";
-import { dependencyLine, siteOf } from "../../model/run/outbound.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import { isKeyless } from "../../model/target/related.ts";
+import { keyQuestion } from "../evidence/key-question.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
@@ -36,20 +36,8 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
   return { tables, footprints: distinct.map(([first]) => first), omitted, warnings, blindSpots };
 }
 
-/** Only the owner knows whether the provider has made one effect or two. */
 function keyQuestions({ name, resentCalls = [] }: RelatedGroup): readonly Question[] {
-  return resentCalls.map((call) => ({
-    name: siteOf(call),
-    harms: ["twice"],
-    message: `${name} repeated ${siteOf(call)} with the same Idempotency-Key`,
-    choices: [
-      {
-        when: `if ${call.dependency} honours that key`,
-        line: dependencyLine(call.dependency, "key: { header: Idempotency-Key }"),
-      },
-      { when: "if it does not", line: dependencyLine(call.dependency, "atMostOnce: true") },
-    ],
-  }));
+  return resentCalls.map((call) => keyQuestion(name, call));
 }
 
 /** Why the trials of a group cannot show a pass. */

@@ -8,7 +8,6 @@ import {
   type DependencyFacts,
   dependencyLine,
   hasOpenRepeats,
-  keyLines,
   mayBeSafe,
   movesMoney,
   type Outbound,
@@ -19,6 +18,7 @@ import {
   safeLine,
   siteOf,
 } from "../../model/run/outbound.ts";
+import { keyQuestion } from "../evidence/key-question.ts";
 import { lackedByOthers, type Moved, unequalCallsIn } from "../evidence/unequal-calls.ts";
 import { type UntiedCalls, untiedCalls } from "../evidence/untied-calls.ts";
 import { callFindings } from "./call-findings.ts";
@@ -132,15 +132,7 @@ function resent(tied: readonly OutboundCall[], untied: readonly OutboundCall[]):
     const count = tied.filter((one) => siteOf(one) === siteOf(call)).length;
     return count === 0 ? "the service" : counted(count, "operation");
   };
-  return [...grouped([...tied, ...untied], siteOf).values()].map(([call]) => ({
-    name: siteOf(call),
-    harms: ["twice"],
-    message: `${whoAt(call)} repeated ${siteOf(call)} with the same Idempotency-Key`,
-    choices: [
-      { when: `if ${call.dependency} honours that key`, line: keyLines(call.dependency).honoured },
-      { when: "if it does not", line: keyLines(call.dependency).ignored },
-    ],
-  }));
+  return [...grouped([...tied, ...untied], siteOf).values()].map(([call]) => keyQuestion(whoAt(call), call));
 }
 
 function otherAmounts(moved: readonly Moved[]): readonly Question[] {

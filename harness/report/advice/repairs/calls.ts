@@ -3,7 +3,7 @@ import { counted } from "../../../core/counted.ts";
 import { name } from "../../../judge/evidence/responses.ts";
 import { type CallFinding, findingOf } from "../../../judge/ledger/call-findings.ts";
 import type { Recorded } from "../../../model/run/history.ts";
-import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
+import { keyOf, type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { isBefore, overlap } from "../attempts.ts";
 import { type Incident, inOrder } from "../incident.ts";
@@ -59,7 +59,7 @@ export const recordEachCall: Repair = {
 export function repeatedByJob(incident: Incident): Evidence | null {
   const finding = withoutKeys(incident);
   if (finding?.site?.isAwaited !== false || !finding.followsFault || (incident.effects?.length ?? 0) > 1) return null;
-  if (finding.calls.some(({ key, undeclaredKey }) => key !== null || undeclaredKey !== undefined)) return null;
+  if (finding.calls.some((call) => keyOf(call) !== null)) return null;
   return {
     facts: [`A job called ${siteOf(finding.calls[0])} again after a fault, and no call had a key.`],
     attempts: incident.attempts.slice(0, 1),
