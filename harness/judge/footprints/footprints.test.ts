@@ -214,6 +214,13 @@ test("a failed or reversed order is no second order, and neither are its lines",
   }
 });
 
+test("without a fault, a second order in another state is a question, and fails if orders count", () => {
+  const orders = [rows("orders", 2, { states: { usual: 1, created: 1 } })];
+  expect(judged(retried(), [ORDERS], orders)).toMatchObject({ failed: [], warnings: ["tables.count: [orders]"] });
+  const rules = { count: ["orders"], ignore: [], queried: [], records: [] };
+  expect(judged(retried(), [ORDERS], orders, { rules }).failed).toEqual(["totals-count-once"]);
+});
+
 test("the row of a failed attempt does not excuse a write that the successful one lacks", () => {
   const footprint = [ORDERS, learned("shipments", ["link"], { transactions: [1] })];
   const orders = rows("orders", 2, { states: { usual: 1, failed: 1 } });

@@ -5,7 +5,7 @@ import { isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { amountOf, isNear } from "./standard.ts";
-import { isControl, type WrittenUse } from "./written-uses.ts";
+import type { WrittenUse } from "./written-uses.ts";
 
 /**
  * Whole copies too many, or rows too few, are harm where evidence shows an effect. Any other difference may be a discount
@@ -45,6 +45,11 @@ function isSimple(part: Part, use: WrittenUse, { main, parts }: Footprint): bool
   );
 }
 
+/** A row in another state may record a failure, or reverse another row. Equal requests without a fault need neither. */
+function mayHaveFailedRow({ isDisturbed, attempts }: WrittenUse): boolean {
+  return isDisturbed || attempts.some(({ attempt }) => attempt.payload.kind !== "original");
+}
+
 function differenceAt(part: Part, use: WrittenUse) {
   const { name, kind, unit, copied } = part;
   const write = writeOf(part, use.writes);
@@ -63,9 +68,8 @@ function differenceAt(part: Part, use: WrittenUse) {
   const isMultiple = found / unit > 1 && isNear(Math.round(found / unit), found / unit);
   if (kind === "sum")
     return { what: `the change to ${name}`, expected: unit, found, isWhole: isMultiple && booking === undefined };
-  // After a retry or a fault, a row in another state may record a failure, or reverse another.
   const hasUnusual = unusualRowsOf(part, write) > 0;
-  if (hasUnusual && found > unit && !isControl(use)) return null;
+  if (hasUnusual && found > unit && mayHaveFailedRow(use)) return null;
   const areCopies = isMultiple && !hasUnusual && copied !== null && isNear(write?.amount ?? 0, (copied * found) / unit);
   const isWhole = kind === "rows" && (found < unit || areCopies);
   return {

@@ -3,17 +3,24 @@ import { isInRedis, type SampleWrite } from "../../model/run/writes.ts";
 import type { Stage } from "../stage.ts";
 
 /** True: each operation has its effect in Redis, and none elsewhere. A loss of keys then takes their effects along. */
-export async function hasOnlyRedisEffects({ target, running, state }: Stage): Promise<boolean> {
+export async function hasOnlyRedisEffects({ running, state, target }: Stage): Promise<boolean> {
   if (state.tables === undefined || !Object.values(running.databases).some((url) => url.startsWith("redis")))
     return false;
-  const counted = target.file.tables?.count ?? [];
-  const isEffect = ({ table, isTemporary, deleted, traits }: SampleWrite): boolean =>
-    counted.some((name) => name.startsWith(table)) ||
-    (!isTemporary && deleted === undefined && (traits.includes("amount") || traits.includes("in-response")));
   for (const name of Object.keys(target.file.operations)) {
     const writes = (await state.tables.samplesOf(name)).flatMap((sample) => sample.writes);
-    const isAllThere = writes.some(isEffect) && writes.every(isInRedis);
+    const isAllThere = writes.every(isInRedis) && hasEffect(writes, target.file.tables?.count ?? []);
     if (!isAllThere || running.dependencies?.plans.of(name)?.sites.length) return false;
   }
   return true;
+}
+
+/** An effect stays. It has the amount or the id of the operation, or it stands beside the record of the key. */
+export function hasEffect(writes: readonly SampleWrite[], counted: readonly string[]): boolean {
+  const hasKeyRecord = writes.some(({ traits }) => traits.includes("key"));
+  return writes.some(({ table, isTemporary, deleted, traits }) => {
+    if (counted.some((name) => name.startsWith(table))) return true;
+    const isBesideKey = hasKeyRecord && traits.includes("named") && !traits.includes("key");
+    const isResult = isBesideKey || traits.includes("amount") || traits.includes("in-response");
+    return isResult && !isTemporary && deleted === undefined;
+  });
 }
