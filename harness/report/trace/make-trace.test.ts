@@ -455,6 +455,14 @@ test("a statement that a replica also sends by itself is not given to the reques
   expect(lines).toContain("A2 insert");
 });
 
+test("a statement of a job that overlaps several requests is given to none, if a clean request does not send it", () => {
+  const job = (ms: number) => sql(ms, "delete from outbox where id = $1", "DELETE 1");
+  const steps = [sql(2, INSERT, "INSERT 0 1"), job(10), job(32), sql(35, INSERT, "INSERT 0 1")];
+  const lines = linesOf(withSteps(twice(0, 30), steps), [sql(2, INSERT, "INSERT 0 1"), job(25)]);
+  expect(lines).not.toMatch(/A\d delete/);
+  expect(lines).toContain("A2 insert");
+});
+
 test("a poll that came too early gets no note if a later one finds the job", () => {
   const poll = (ms: number, rows: number) =>
     sql(ms, "select ? from jobs where state = ?", `SELECT ${rows}`, { worker: "mailer", names: ["a1"] });

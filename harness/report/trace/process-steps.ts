@@ -8,10 +8,18 @@ import { type Deed, isStatement, isUnnamed } from "./timeline.ts";
 /** Says whether such a statement also ran while no request was at work there, and nothing shows that requests send it. */
 export function processStepsIn(shown: History, trials: readonly History[]): (step: TracedStep) => boolean {
   const own = statementsIn(shown);
-  const shapes = grouped([...own, ...trials.flatMap(statementsIn)], ({ step }) => shapeOf(step));
+  const ofTrials = trials.map(statementsIn);
+  const shapes = grouped([...own, ...ofTrials.flat()], ({ step }) => shapeOf(step));
+  // A busy worker overlaps several requests. A trial without faults, in which no request sent the statement, shows that.
+  const calm = ofTrials.filter((_, index) => trials[index]?.faults.length === 0);
+  const isOfJob = (same: readonly Deed[]): boolean =>
+    calm.some((deeds) => {
+      const sent = deeds.filter((one) => same.includes(one));
+      return sent.length > 0 && sent.every(isUnnamed);
+    });
   const isOfRequests = (same: readonly Deed[]): boolean =>
     same.some(({ makers, names }) => makers.length > 0 && names.length > 0) ||
-    new Set(own.flatMap((one) => (same.includes(one) ? one.makers : []))).size > 1;
+    (new Set(own.flatMap((one) => (same.includes(one) ? one.makers : []))).size > 1 && !isOfJob(same));
   const unasked = new Set(
     [...shapes].flatMap(([shape, same]) => (same.some(isUnnamed) && !isOfRequests(same) ? shape : [])),
   );

@@ -14,7 +14,7 @@ import {
   wrongResponse,
 } from "./response-marks.ts";
 import type { Deed, Remark } from "./timeline.ts";
-import { outsideWrites, takenJob } from "./transaction-notes.ts";
+import { outsideWrites } from "./transaction-notes.ts";
 import { lastWrite, lostWrites, secondFunction, secondWrites } from "./write-marks.ts";
 
 export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; readonly missing: readonly Deed[] } {
@@ -39,7 +39,6 @@ export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; r
   const notes = [
     ...callDifferences(found),
     ...outsideWrites(found),
-    ...(harm === "lost" ? takenJob(found) : []),
     ...(harm === "twice" ? [] : [...sharedLookup(found), ...turningPoint(found)]),
     ...(isBlocked || harm === "lost" ? leftovers(found) : []),
     ...(first && second ? repeatNotes(found, first, second) : isBlocked ? [] : missedLookup(found)),

@@ -1,4 +1,4 @@
-/** Notes on writes that are committed earlier than their place in a trace suggests, or than their work is done. */
+/** Notes on writes that are committed earlier than their place in a trace suggests. */
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { Case } from "./case.ts";
 import { type Deed, isLasting, isSameActor, isStatement, note, type Remark } from "./timeline.ts";
@@ -26,20 +26,4 @@ export function outsideWrites(found: Case): readonly Remark[] {
       return note(write.step, (stepOf) => `on another connection, outside the transaction of ${stepOf(begin.step)}`);
     });
   return remarks.slice(0, NOTES_MAX);
-}
-
-/** For lost work: the last update or delete that a worker made to a table of the request, before the fault. */
-export function takenJob({ own, deeds, history: { faults } }: Case): readonly Remark[] {
-  const tables = own.filter(isStatement).flatMap((one) => (one.makers.length > 0 ? one.step.writes : []));
-  const hit = deeds.find(({ step }) => step.type === "call" && step.noun !== null && step.result !== "executed");
-  const fault = faults.find((one) => one.fault.includes("worker") || (one.fault === "processor" && hit));
-  if (fault === undefined) return [];
-  const at = fault.fault === "processor" ? (hit?.step.at ?? 0) : fault.firedAt;
-  const take = deeds
-    .filter(isStatement)
-    .filter(({ step }) => !step.text.startsWith("insert"))
-    .filter((one) => one.makers.length === 0 && (one.names.length === 0 || own.includes(one)))
-    .filter(({ step }) => step.at > (own[0]?.step.at ?? 0) && step.writes.some((table) => tables.includes(table)))
-    .findLast((one) => isLasting(one) && (one.end ?? one.step).at < at);
-  return take === undefined ? [] : [note(take.step, () => "this is committed before the job has done its work")];
 }
