@@ -24,6 +24,7 @@ import { invariantsOfRun, untestedOrder } from "./applicable.ts";
 import { abandonedNotes } from "./evidence/abandoned-keys.ts";
 import { endedNotes } from "./evidence/ended-replicas.ts";
 import { type Excuse, excusedCounts } from "./evidence/excuses.ts";
+import { hasFailedRead } from "./evidence/failed-read.ts";
 import { lockAdvice } from "./evidence/outlasted-lease.ts";
 import { refusalNotes } from "./evidence/refusals.ts";
 import { tellsReplays } from "./evidence/relevance.ts";
@@ -314,9 +315,13 @@ function reconcileSafely(history: History, findings: readonly Finding[]): Reconc
 }
 
 /** A scenario names the invariants that it exercises. If one had nothing to check, the scenario proves nothing. */
-function notExercised({ scenario }: History, findings: readonly Finding[]): Reason[] {
+function notExercised(history: History, findings: readonly Finding[]): Reason[] {
+  // After a failed read there may be no writing call. Other invariants say whether the work was done.
+  const exercises = history.scenario.exercises.filter(
+    (id) => id !== "one-downstream-operation" || !hasFailedRead(history),
+  );
   return findings.flatMap(({ invariant, verdict }): Reason[] =>
-    verdict.result === "skip" && scenario.exercises.includes(invariant.id) && !verdict.excused
+    verdict.result === "skip" && exercises.includes(invariant.id) && !verdict.excused
       ? [
           {
             text: `this scenario should test ${invariant.id}, but there was nothing to check: ${verdict.reason}`,

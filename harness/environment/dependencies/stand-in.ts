@@ -75,7 +75,7 @@ export class StandIn {
     const handler = handlerOf(this.file, this.announced.over(this.#preset), request, text);
     const keyPlace = this.#preset.keysOnlyPosts && method !== "POST" ? null : this.keyPlace;
     const key = (keyPlace && valueIn(request, text, fields, keyPlace)) || null;
-    const usualKey = headers["idempotency-key"];
+    const usualKey = this.file.ignoresKeys ? undefined : headers["idempotency-key"];
     const call = this.#log.add({
       dependency: this.name,
       route: handler?.route ?? routeOf(request),

@@ -10,8 +10,11 @@ import { oneDownstreamOperation } from "../invariants/one-downstream-operation.t
 import { judge } from "../judge.ts";
 import { awaitedWorkIn } from "../late-work-notes.ts";
 import { callFindings } from "../ledger/call-findings.ts";
+import { callQuestions } from "../ledger/call-questions.ts";
 import { openRepeatsIn, workQuestions, workReasons } from "../work-questions.ts";
+import { hasFailedRead } from "./failed-read.ts";
 import { missingLateCalls } from "./missing-late-calls.ts";
+import { doubtAbout } from "./work-doubt.ts";
 
 const MAIL = { dependency: "mail", route: "DATA", noun: "mail" };
 const SITE: CallSite = { ...MAIL, count: 2, due: 2, payloads: { a: 1, b: 1 }, isAwaited: false, isNamed: true };
@@ -23,6 +26,7 @@ interface Reading {
   readonly isLoad?: boolean;
   readonly undecided?: "inconclusive";
   readonly isRepeatOpen?: true;
+  readonly atMostOnce?: true;
 }
 
 const tieTo = (reference: string) => ({ tie: { reference, endpoint: "create", by: "name" } }) as const;
@@ -37,11 +41,11 @@ const failedCall = () => sent().fault("processor", { replica: 0, operation: "op"
 const killed = (sketch = sent(), ms = 40) => sketch.fault("kill-replica", { replica: 0 }, ms, ms + 20);
 
 function judged(sketch: HistorySketch, calls: OutboundCall[], site: object = {}, reading: Reading = {}) {
-  const { isSettled = true, isLoad, isRepeatOpen, ...lease } = reading;
+  const { isSettled = true, isLoad, isRepeatOpen, atMostOnce = false, ...lease } = reading;
   const late = { isSettled };
   const footprints = { create: [{ ...SITE, ...site }] };
   const outbound = { calls, footprints, late, uncertain: [], called: ["mail"], refusedHosts: [] };
-  const dependencies = { mail: { honoursKeys: false, atMostOnce: false, ...(isRepeatOpen && { isRepeatOpen }) } };
+  const dependencies = { mail: { honoursKeys: false, atMostOnce, ...(isRepeatOpen && { isRepeatOpen }) } };
   const events = sketch
     .events()
     .map(
@@ -197,4 +201,44 @@ test("the mails that the samples sent twice are a question, and no other operati
     { line: "dependencies: { mail: { atMostOnce: true } }" },
     { line: "dependencies: { mail: { atMostOnce: false } }" },
   ]);
+});
+
+test.each<[string, string, Reading, string, number]>([
+  ["the same key is a question", "a", STRICT, "pass", 1],
+  ["the same key is inconclusive where no question stops a pass", "a", {}, "inconclusive", 0],
+  ["the same key is inconclusive in a load", "a", { ...STRICT, isLoad: true }, "inconclusive", 0],
+  ["a new key fails", "new", STRICT, "fail", 0],
+])("with `atMostOnce`, a repeat with %s", (_, key, reading, result, questions) => {
+  const calls = [
+    mail(30, "a", { undeclaredKey: "a", cut: "after" }),
+    mail(40, "b", { undeclaredKey: "b" }),
+    mail(500, "a", { undeclaredKey: key }),
+  ];
+  const { run } = judged(failedCall(), calls, {}, { ...reading, atMostOnce: true });
+  expect(run.scenarios.map((one) => oneDownstreamOperation.check(one).result)).toEqual([result]);
+  expect(callQuestions(run)).toHaveLength(questions);
+});
+
+test("a fault that hit a read has fired, and one outside of this scenario's faults has not", () => {
+  const hits = (call: OutboundCall) => judged(failedCall(), [call]).run.scenarios.map(hasFailedRead);
+  const read = { noun: "read", result: "read", cut: "before" } as const;
+  expect([hits(mail(30, "a", read)), hits(mail(2_000, "a", read)), hits(refused(30, "a"))].flat()).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
+test("a loss of Redis data in another scenario does not excuse the job of a failed call", () => {
+  const [loss] = judged(sent().fault("store-evicts", {}, 950, 960), []).run.scenarios;
+  const doubtAfter = (sketch: HistorySketch, reading: Reading) =>
+    judged(sketch, [], {}, reading).run.scenarios.map((one) =>
+      doubtAbout(Object.create(one, { otherFaults: { value: loss?.faults } }), {
+        attempts: one.attempts,
+        isOvertaken: true,
+      }),
+    );
+  expect(doubtAfter(failedCall(), LEASE)).toEqual(["met-again"]);
+  expect(doubtAfter(failedCall(), {})).toEqual(["no-limit"]);
+  expect(doubtAfter(sent(), LEASE)).toEqual(["store-lost"]);
 });

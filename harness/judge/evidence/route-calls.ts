@@ -91,10 +91,18 @@ export function successesAfter(history: History, { attempts }: ReferenceUse, cal
 }
 
 /** Its repeats had the key of the first call, and only the owner knows whether the real dependency honours that key. */
-export function dependsOnKey({ run, scenario }: History, { calls, effects, allowed }: RouteCalls): boolean {
-  const mayAsk = run.undecided !== undefined && scenario.id !== LOAD_SCENARIO;
-  if (!mayAsk || effects.length <= allowed || run.dependencies?.[calls[0].dependency]?.atMostOnce) return false;
-  return effectsIfKeyed(effects) <= allowed;
+export function dependsOnKey({ effects, allowed }: RouteCalls): boolean {
+  return effects.length > allowed && effectsIfKeyed(effects) <= allowed;
+}
+
+/** Its repeats are a defect, unless the dependency honours a key that the target file does not declare. */
+export function isRepeatAvoidable({ run }: History, { calls, honoursKeys, followsFault }: RouteCalls): boolean {
+  return honoursKeys || run.dependencies?.[calls[0].dependency]?.atMostOnce === true || !followsFault;
+}
+
+/** An open question about a key keeps this run from passing. */
+export function asksAboutKeys({ run, scenario }: History): boolean {
+  return run.undecided !== undefined && scenario.id !== LOAD_SCENARIO;
 }
 
 /** A call to this route that has no tie may be one of this operation. */

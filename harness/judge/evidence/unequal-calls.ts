@@ -15,7 +15,7 @@ import { equalOperations } from "./equal-operations.ts";
 import { missingCalls } from "./missing-calls.ts";
 import { missingLateCalls } from "./missing-late-calls.ts";
 import { referenceUses } from "./reference-use.ts";
-import { dependsOnKey, routeCallsOf, untiedSitesOf } from "./route-calls.ts";
+import { asksAboutKeys, dependsOnKey, routeCallsOf, untiedSitesOf } from "./route-calls.ts";
 import { faultsNear } from "./work-doubt.ts";
 
 /** The money that one operation moved at one route. */
@@ -48,7 +48,9 @@ export function unequalCallsIn(history: History): UnequalCalls {
   const found = {
     skipped: missing.flatMap(({ site, absence }) => (absence === "maybe-optional" ? site : [])),
     resent: referenceUses(history).flatMap(({ reference }) =>
-      routeCallsOf(history, reference).flatMap((route) => (dependsOnKey(history, route) ? route.calls[0] : [])),
+      routeCallsOf(history, reference).flatMap((route) =>
+        asksAboutKeys(history) && dependsOnKey(route) ? route.calls[0] : [],
+      ),
     ),
     moved: equal.flatMap(([reference, { attempt }]) => movedBy(history, reference, attempt.endpoint)),
     undisturbed: equal.flatMap(([reference, witness]) => {

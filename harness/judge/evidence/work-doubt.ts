@@ -35,12 +35,26 @@ export function doubtAbout(history: History, { attempts, isOvertaken }: MissingW
   const isTouched = isInWork
     ? met.some(isOwn) || (met.length < all.length && !isOvertaken)
     : all.length > 0 || attempts.some((one) => !hasResponse(one) || isServerError(one));
-  if (!isInWork && met.some(({ fault }) => STORE_LOSSES.includes(fault))) return "store-lost";
-  if (isUnderLoad(scenario) && all.length > 0) return isLostUnderLoad(history, attempts, met) ? null : "no-limit";
-  if (isTouched && (run.comesBackMs === undefined || isUnderLoad(scenario))) return "no-limit";
   // A repeat runs alone, and waits for each job before the next fault.
   const isRepeat = from >= (scenario.repeats?.[0]?.at ?? Infinity);
-  return isInWork && !isRepeat && !met.every(isOwn) ? "met-again" : null;
+  const mayBeGone = mayHaveLostJob(history, attempts);
+  // The loss of data in a later scenario must not hide what a failed call did to the job.
+  const hadFailedCall = met.some((one) => one.fault === "processor" && isOwn(one)) && !faults.some(isStoreLoss);
+  if (mayBeGone && (!hadFailedCall || isRepeat || isUnderLoad(scenario))) return "store-lost";
+  if (isUnderLoad(scenario) && all.length > 0) return isLostUnderLoad(history, attempts, met) ? null : "no-limit";
+  if (isTouched && (run.comesBackMs === undefined || isUnderLoad(scenario))) return "no-limit";
+  return (isInWork || mayBeGone) && !isRepeat && !met.every(isOwn) ? "met-again" : null;
+}
+
+/** The run took data from the store of its queue after the operation had begun. */
+export function mayHaveLostJob(history: History, attempts: readonly Recorded[]): boolean {
+  if (history.faults.some(({ fault }) => isWorkFault(fault))) return false;
+  const from = Math.min(...attempts.map(({ invokedAt }) => invokedAt));
+  return faultsNear(history, attempts).some((one) => one.until >= from && isStoreLoss(one));
+}
+
+function isStoreLoss({ fault }: FaultWindow): boolean {
+  return STORE_LOSSES.includes(fault);
 }
 
 /**

@@ -90,6 +90,6 @@ test("a call that a group repeats under an undeclared key is a question with bot
   const { warnings } = relatedTables([sketchOf({ kind: "scheduled", measures: {}, resentCalls }, [])]);
   expect(warnings.flatMap(({ choices }) => choices.map(({ line }) => line))).toEqual([
     "dependencies: { mail: { key: { header: Idempotency-Key } } }",
-    "dependencies: { mail: { atMostOnce: true } }",
+    "dependencies: { mail: { ignoresKeys: true, atMostOnce: true } }",
   ]);
 });

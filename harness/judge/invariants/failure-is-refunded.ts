@@ -2,7 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
-import { keyLines, siteOf } from "../../model/run/outbound.ts";
+import { dependencyLine, keyLines, siteOf } from "../../model/run/outbound.ts";
 import { jobOf } from "../evidence/jobs.ts";
 import { isCompensated } from "../evidence/reference-use.ts";
 import { names } from "../evidence/responses.ts";
@@ -38,11 +38,13 @@ export const failureIsRefunded = {
 
 /** Which call counts as the refund, and what a pass leaves open. */
 export function refundNotes(history: History): readonly string[] {
-  const notes = refundAccounts(history).flatMap(({ state, undoing: { charge, undo } }) => {
+  const notes = refundAccounts(history).flatMap(({ state, calls, undoing: { charge, undo } }) => {
     const { honoured, ignored } = keyLines(charge.dependency);
+    const hasKeys = calls.some(({ undeclaredKey }) => undeclaredKey !== undefined);
+    const forbidden = hasKeys ? ignored : dependencyLine(charge.dependency, "atMostOnce: true");
     if (state !== "unavoidable")
       return undo ? `for a request that fails by design, ${siteOf(undo)} must take back ${siteOf(charge)}, once` : [];
-    return `a charge or a refund was repeated after its response was lost, which only a key can prevent. If ${charge.dependency} honours one, add ${honoured}. To forbid the repeat, add ${ignored}`;
+    return `a charge or a refund was repeated after its response was lost, which only a key can prevent. If ${charge.dependency} honours one, add ${honoured}. To forbid the repeat, add ${forbidden}`;
   });
   return [...new Set(notes)];
 }

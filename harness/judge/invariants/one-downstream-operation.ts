@@ -6,13 +6,15 @@
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation, withoutGroundTruth } from "../../model/run/invariant.ts";
-import { movesMoney, type OutboundCall } from "../../model/run/outbound.ts";
+import { movesMoney, type OutboundCall, overwrites } from "../../model/run/outbound.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { mainWritesOf } from "../evidence/calls-of.ts";
 import { keepsDeclines } from "../evidence/declines.ts";
 import { effectCounter } from "../evidence/effect-counts.ts";
+import { keyQuestion } from "../evidence/key-question.ts";
 import { nothingRemembered, type ReferenceUse } from "../evidence/reference-use.ts";
 import { endpointOf, names } from "../evidence/responses.ts";
+import { asksAboutKeys, dependsOnKey, isRepeatAvoidable, routeCallsOf } from "../evidence/route-calls.ts";
 import { callFindings } from "../ledger/call-findings.ts";
 import { callViolations } from "../ledger/call-violations.ts";
 import { isTwice } from "../ledger/harm.ts";
@@ -43,9 +45,23 @@ export const oneDownstreamOperation = {
         severalCharges(entry) ?? severalKeys(use, keepsDeclines(history.contract) ? calls : withoutDeclined(calls));
       if (found !== null) violations.push(found);
     }
-    return verdictOf(checked, violations, nothingRemembered(history, "the processor was never called"));
+    const open = violations.length === 0 ? openKey(history) : null;
+    if (open !== null) return { result: "inconclusive", reason: open };
+    const nothing = history.run.dependencies ? "no operation made a writing call" : "the processor was never called";
+    return verdictOf(checked, violations, nothingRemembered(history, nothing));
   },
 } as const satisfies Invariant;
+
+/** A run that asks no question must neither fail nor pass for a repeat with the same key. */
+function openKey(history: History): string | null {
+  if (history.outbound === null || asksAboutKeys(history)) return null;
+  const route = ledgerOf(history)
+    .flatMap(({ use, may }) => (Number.isFinite(may) ? routeCallsOf(history, use.reference) : []))
+    .find((one) => dependsOnKey(one) && isRepeatAvoidable(history, one) && !one.effects.every(overwrites));
+  if (route === undefined) return null;
+  const { message, choices } = keyQuestion("the service", route.calls[0]);
+  return `${message}: ${choices.map(({ when, line }) => `${when}, set ${line}`).join("; ")}`;
+}
 
 function chargeWithoutEffect(history: History, { use: { reference, attempts } }: Entry, tally: Tally): Violation {
   const { least: charged, may: due = 1 } = tally;

@@ -32,8 +32,7 @@ export function callQuestions(history: RunHistory): readonly Question[] {
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
   const unequal = scenarios.map(unequalCallsIn);
   const untied = untiedCalls(scenarios);
-  const dependsOnKey = ({ call, count, distinct, may }: UntiedCalls): boolean =>
-    count > may && distinct <= may && !run.dependencies?.[call.dependency]?.atMostOnce;
+  const dependsOnKey = ({ count, distinct, may }: UntiedCalls): boolean => count > may && distinct <= may;
   return [
     ...unbalanced(
       history,

@@ -18,7 +18,7 @@ import { jobOf } from "../evidence/jobs.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { isCompensated } from "../evidence/reference-use.ts";
 import { isServerError } from "../evidence/responses.ts";
-import { doubtAbout, faultsNear } from "../evidence/work-doubt.ts";
+import { faultsNear, mayHaveLostJob } from "../evidence/work-doubt.ts";
 
 /**
  * `unavoidable`: a fault hid the outcome of a call without a key, so the service had to guess. `unfinished`: the operation
@@ -91,7 +91,7 @@ function stateOf(history: History, account: Omit<RefundAccount, "state">): Refun
 /** Redis may have lost the job of its refund. A loss after the refund was overdue excuses nothing. */
 export function mayBeEvicted(history: History, { operation, calls }: Omit<RefundAccount, "state">): boolean {
   const { attempts, lastAt } = operation;
-  if (doubtAbout(history, { attempts, isOvertaken: true }) !== "store-lost") return false;
+  if (!mayHaveLostJob(history, attempts)) return false;
   const waitedMs = history.outbound?.compensation?.waitedMs ?? Infinity;
   const dueAt = Math.max(lastAt, ...calls.map(({ at }) => at)) + waitedMs * 1000;
   return faultsNear(history, attempts).some(({ fault, from }) => STORE_LOSSES.includes(fault) && from <= dueAt);
@@ -100,9 +100,9 @@ export function mayBeEvicted(history: History, { operation, calls }: Omit<Refund
 /** Each call that is too many follows one whose response a fault took away, or repeats a key that may be honoured. */
 function isRepeatUnavoidable({ run }: History, calls: readonly OutboundCall[], allowed: number): boolean {
   const facts = run.dependencies?.[calls[0]?.dependency ?? ""];
-  if (facts === undefined || facts.honoursKeys || facts.atMostOnce) return false;
-  const distinct = effectsIfKeyed(calls);
-  return Math.min(distinct, calls.filter(({ cut }) => cut !== "after").length) <= allowed;
+  if (facts === undefined || facts.honoursKeys) return false;
+  if (effectsIfKeyed(calls) <= allowed) return true;
+  return !facts.atMostOnce && calls.filter(({ cut }) => cut !== "after").length <= allowed;
 }
 
 /** Its client has learned the outcome, or has got only errors until it gave up. */

@@ -29,7 +29,14 @@ import { type MissingLateCall, missingLateCalls } from "../evidence/missing-late
 import { oncePerHistory } from "../evidence/once.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
 import { endpointOf, firstSuccess, isSuccess, withinRetention } from "../evidence/responses.ts";
-import { dependsOnKey, type RouteCalls, routeCallsOf, sharedCallOf, successesAfter } from "../evidence/route-calls.ts";
+import {
+  dependsOnKey,
+  isRepeatAvoidable,
+  type RouteCalls,
+  routeCallsOf,
+  sharedCallOf,
+  successesAfter,
+} from "../evidence/route-calls.ts";
 import { CHARGES } from "./words.ts";
 
 const PART = { source: "call", least: 0, most: Infinity, isProof: true, isMain: false } as const;
@@ -80,9 +87,9 @@ const nearUntiedCalls = oncePerHistory(({ outbound }): ReadonlySet<string> => ne
 
 /** Without keys, a call that a fault interrupts is either repeated or lost. So such a repeat proves no defect. */
 function repeats(history: History, route: RouteCalls): readonly Tally[] {
-  const { calls, effects, unit, honoursKeys, followsFault } = route;
-  if (effects.length <= unit || effects.every(overwrites) || dependsOnKey(history, route)) return [];
-  const isProof = honoursKeys || history.run.dependencies?.[calls[0].dependency]?.atMostOnce || !followsFault;
+  const { calls, effects, unit } = route;
+  if (effects.length <= unit || effects.every(overwrites) || dependsOnKey(route)) return [];
+  const isProof = isRepeatAvoidable(history, route);
   return [{ ...PART, site: siteOf(calls[0]), least: Math.ceil(effects.length / unit), isProof }];
 }
 

@@ -66,7 +66,7 @@ export interface OutboundCall extends Route {
   readonly throttled?: number;
   /** Only for a write without a key. Equal for payloads that differ only in ids, numbers, and times. */
   readonly likeness?: string;
-  /** The digest of its `Idempotency-Key`, if the target file does not say that the dependency has keys. */
+  /** The digest of its `Idempotency-Key`, if the target file does not say whether the dependency honours it. */
   readonly undeclaredKey?: string;
 }
 
@@ -243,11 +243,11 @@ export function dependencyLine(dependency: string, setting: string): string {
   return `dependencies: { ${dependency}: { ${setting} } }`;
 }
 
-/** The two answers to whether a dependency honours the `Idempotency-Key` of its calls. */
+/** The two answers to whether a dependency honours the `Idempotency-Key` of its calls. `atMostOnce` alone is neither. */
 export function keyLines(dependency: string): { readonly honoured: string; readonly ignored: string } {
   return {
     honoured: dependencyLine(dependency, "key: { header: Idempotency-Key }"),
-    ignored: dependencyLine(dependency, "atMostOnce: true"),
+    ignored: dependencyLine(dependency, "ignoresKeys: true, atMostOnce: true"),
   };
 }
 

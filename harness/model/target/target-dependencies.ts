@@ -90,6 +90,12 @@ const dependency = z.strictObject({
   key: keyPlace
     .optional()
     .describe("Where a call has its idempotency key. Default: as in the preset, or else the dependency has no keys"),
+  ignoresKeys: z
+    .boolean()
+    .optional()
+    .describe(
+      "For a dependency without `key` and `preset`. `true`: it executes every call, even one with a used `Idempotency-Key`. Without it, the run asks if the service repeats a call with the same key",
+    ),
   host: text(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, "a host name such as api.stripe.com, without scheme or port")
     .optional()
     .describe("For an SDK with a fixed address: calls to this host reach the stand-in through `HTTPS_PROXY`"),

@@ -61,7 +61,9 @@ export function repeatedByJob(incident: Incident): Evidence | null {
   if (finding?.site?.isAwaited !== false || !finding.followsFault || (incident.effects?.length ?? 0) > 1) return null;
   if (finding.calls.some((call) => keyOf(call) !== null)) return null;
   return {
-    facts: [`A job called ${siteOf(finding.calls[0])} again after a fault, and no call had a key.`],
+    facts: [
+      `A job called ${siteOf(finding.calls[0])} again after a fault, and no call had a key that the dependency honours.`,
+    ],
     attempts: incident.attempts.slice(0, 1),
     text: "A job cannot know whether an interrupted call took effect. Send a key that is the same in every try, such as the id of the job’s row, and declare it as the dependency’s `key`. If the dependency takes no keys, mark the call as made before you make it, and accept that a fault can lose it.",
   };
@@ -69,9 +71,9 @@ export function repeatedByJob(incident: Incident): Evidence | null {
 
 /** The calls of one operation had different values in a header for keys that the target file does not declare. */
 export function changedUndeclaredKey(incident: Incident): Evidence | null {
-  const calls = found(incident, "twice")?.effects ?? [];
+  const { effects: calls = [], allowed = 1 } = found(incident, "twice") ?? {};
   const keys = new Set(calls.map(({ undeclaredKey }) => undeclaredKey));
-  if (calls[0] === undefined || keys.size < 2 || keys.has(undefined) || (incident.effects?.length ?? 0) > 1)
+  if (calls[0] === undefined || keys.size <= allowed || keys.has(undefined) || (incident.effects?.length ?? 0) > 1)
     return null;
   return {
     facts: [

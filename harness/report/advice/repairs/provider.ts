@@ -37,7 +37,7 @@ export const askTheProvider: Repair = {
 
 export const stableProviderKey: Repair = {
   id: "stable-provider-key",
-  title: "send every provider call of one operation with the same key",
+  title: "use one key for each provider call, the same in every try",
   code: 'POST /charges   idempotency-key: caller + ":" + client’s key',
   text: "A provider recognises a repeated call only by its key. Derive that key from values that survive an error, a crash, and a cleanup. Stripe’s SDKs make up a new key for each call unless you pass one. If your provider ignores keys, ask it about the first call instead.",
   requires: "the provider got several calls for one operation, with different keys or without a key",

@@ -47,7 +47,7 @@ export const finishJobLast: Repair = {
   id: "finish-job-last",
   title: "keep a job until its work is done, and run it again after a failure",
   code: "take the job with a lease; do the work; then acknowledge it or mark it as done",
-  text: "A job does not survive a failure of its worker if it lives only in memory, is acknowledged or marked as done before its work, or has no retries.",
+  text: "A job does not survive a failure of its worker if it lives only in memory, is acknowledged or marked as done before its work, has a handler that swallows the error, or has no retries.",
   requires: "a single request succeeded, its worker or a call of it failed, and its work did not come back",
   recipe: { with: ["fault"] },
   evidence: (incident) =>
