@@ -18,6 +18,8 @@ export interface Arrival extends Route {
   /** As in `OutboundCall`. */
   readonly likeness?: string | undefined;
   readonly undeclaredKey?: string | undefined;
+  /** As in `TracedCall`. */
+  readonly hasIgnoredKey?: true;
   /** The marker that it states, as `Handler.marker`. */
   readonly marker?: string | undefined;
   isGuarded: boolean;

@@ -84,6 +84,7 @@ export class StandIn {
       digest: digestWithoutKey(request, fields, this.keyPlace),
       likeness: handler?.noun && this.keyPlace === null ? likenessOf(text) : undefined,
       undeclaredKey: this.file.preset === undefined && keyPlace === null && usualKey ? digestOf(usualKey) : undefined,
+      ...(this.file.ignoresKeys && "idempotency-key" in headers && { hasIgnoredKey: true }),
       isGuarded: handler?.isGuarded ?? false,
       marker: handler?.marker,
       ...(typeof caller === "string" ? { replica: null, worker: caller } : { replica: caller }),

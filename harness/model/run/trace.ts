@@ -77,6 +77,8 @@ export interface TracedCall extends Step, Route {
   readonly key: string | null;
   /** The digest of its `Idempotency-Key`, if the target file does not say that the dependency has keys. */
   readonly undeclaredKey?: string;
+  /** It has an `Idempotency-Key`, and the target file says that the dependency ignores it. */
+  readonly hasIgnoredKey?: true;
   readonly result: OutboundResult;
   /** Of what it made or repeated. */
   readonly id?: string;

@@ -16,11 +16,13 @@ import { toldCauses } from "../reporters/told-causes.ts";
 interface Setting {
   readonly writes?: readonly PlainWrite[];
   readonly scenario?: string;
+  readonly facts?: object;
 }
 
-function judged(sketch: HistorySketch, { writes = [], scenario = SCENARIO }: Setting = {}) {
+function judged(sketch: HistorySketch, { writes = [], scenario = SCENARIO, facts }: Setting = {}) {
   const events: Event[] = JSON.parse(JSON.stringify(sketch.events()).replaceAll(`"${SCENARIO}"`, `"${scenario}"`));
   for (const event of events) if (event.type === "run") Object.assign(event.run.endpoints["create"] ?? {}, { writes });
+  for (const event of events) if (event.type === "run") Object.assign(event.run, facts);
   const judgement = judge(historyOf(events), invariants);
   const report = reportSchema.parse(reportOf(judgement));
   return { report, stories: storiesOf(judgement, report), leads: toldCauses(report).map(({ lead }) => lead) };
@@ -249,6 +251,23 @@ describe("a request without a retry, and a fault in its work", () => {
   ])("%s after %s for %s, with %i effects", (repair, fault, operation, effects) => {
     const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).fault(fault, { operation }, 30, 40);
     expect(repairOf(sketch.books(rows(effects)))).toBe(repair);
+  });
+
+  test.each([
+    [35, true],
+    [10, false],
+  ])("a read that fails at %i ms is that of a job: %s", (ms, isOfJob) => {
+    const tie = { reference: "op", endpoint: "create", by: "name" } as const;
+    const route = { dependency: "dns", route: "GET /records", noun: "read", key: null };
+    const calls = [{ ...route, at: ms * 1000, result: "read", cut: "before", tie } as const];
+    const outbound = { calls, footprints: {}, uncertain: [], called: ["dns"], refusedHosts: [] };
+    const sketch = new HistorySketch()
+      .attempt({}, 0, 20, created(1))
+      .fault("processor", { operation: "op" }, 0, 40)
+      .books(rows(0))
+      .event({ type: "calls", at: 0, stage: "calm", outbound });
+    const facts = { dependencies: { dns: { honoursKeys: false, atMostOnce: false } } };
+    expect(repairOf(sketch, { facts }) === "finish-job-last").toBe(isOfJob);
   });
 });
 

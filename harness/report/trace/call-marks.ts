@@ -118,6 +118,7 @@ function differenceNotes(first: TracedCall, step: TracedCall): readonly Remark[]
 
 function keyWords(first: TracedCall, second: TracedCall): string {
   const [before, key] = [keyOf(first), keyOf(second)];
+  if (key === null && second.hasIgnoredKey) return "the provider ignores keys";
   if (before === key) return key === null ? "neither has an idempotency key" : "the same key";
   return "another key";
 }

@@ -10,14 +10,10 @@ export function processStepsIn(shown: History, trials: readonly History[]): (ste
   const own = statementsIn(shown);
   const ofTrials = trials.map(statementsIn);
   const shapes = grouped([...own, ...ofTrials.flat()], ({ step }) => shapeOf(step));
-  // A busy worker overlaps several requests. A trial without faults, in which no request sent the statement, shows that.
-  const calm = ofTrials.filter((_, index) => trials[index]?.faults.length === 0);
-  const isOfJob = (same: readonly Deed[]): boolean =>
-    calm.some((deeds) => {
-      const sent = deeds.filter((one) => same.includes(one));
-      return sent.length > 0 && sent.every(isUnnamed);
-    });
-  const isOfRequests = (same: readonly Deed[]): boolean =>
+  // A busy worker overlaps several requests. A trial without faults shows what runs outside of them.
+  const outside = new Set(ofTrials.flatMap((deeds, at) => (trials[at]?.faults.length ? [] : deeds.filter(isUnnamed))));
+  const isOfJob = (same: readonly Deed<TracedStatement>[]): boolean => same.some((one) => outside.has(one));
+  const isOfRequests = (same: readonly Deed<TracedStatement>[]): boolean =>
     same.some(({ makers, names }) => makers.length > 0 && names.length > 0) ||
     (new Set(own.flatMap((one) => (same.includes(one) ? one.makers : []))).size > 1 && !isOfJob(same));
   const unasked = new Set(

@@ -172,9 +172,10 @@ function stepWords({ step, makers }: Deed, { violation }: Case): Pick<TraceRow, 
 }
 
 /** Where the requests have no key, the provider's is named as such. It is missed only where money moves. */
-function callKeyWords({ key, undeclaredKey, noun }: TracedCall, isKeyless: boolean): string {
+function callKeyWords({ key, undeclaredKey, hasIgnoredKey, noun }: TracedCall, isKeyless: boolean): string {
   const name = isKeyless ? "provider key" : "key";
   if (key !== null) return `, ${name} ${JSON.stringify(cut(key))}`;
+  if (hasIgnoredKey) return ", key ignored by the provider";
   if (undeclaredKey !== undefined) return ", key not declared in the target file";
   return noun === null || (isKeyless && !movesMoney({ noun })) ? "" : `, no ${name}`;
 }

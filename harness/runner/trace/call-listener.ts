@@ -59,6 +59,7 @@ function callOf(
     // Two keys may differ only in a secret.
     key: key === null || clean(key) === key ? key : `${clean(key)} [hash ${saltedHashOf(key)}]`,
     ...(call.undeclaredKey !== undefined && { undeclaredKey: call.undeclaredKey }),
+    ...(call.hasIgnoredKey && { hasIgnoredKey: true }),
     ...(made.id !== undefined && { id: clean(made.id) }),
     payload: payloadOf({ path, query, body: text, contentType: headers["content-type"] ?? "" }, hidden),
     digest: saltedHashOf(isMail ? text : call.digest),

@@ -134,7 +134,16 @@ function afterOwnFault(harm: "lost" | "twice", faults: readonly string[]): Repai
     if (violation.harm !== harm || !isAlone || (harm === "twice" && attempts.length > 1)) return null;
     if (isLostByLateCommit(incident)) return null;
     const fault = history.faults.find((one) => one.operation === first.attempt.operation && faults.includes(one.fault));
-    if (fault === undefined || (fault.fault === "processor" && !hasLateCall(incident))) return null;
+    if (fault === undefined) return null;
+    if (fault.fault === "processor" && !hasLateCall(incident) && !hasFailedLateRead(incident)) return null;
     return { facts: [`${name(first)} succeeded, and its work met ${faultWords(fault)}.`], attempts: [first] };
   };
+}
+
+/** A job may call before the response has arrived. Then the writes that follow the response show that there is a job. */
+function hasFailedLateRead({ history, first }: Incident): boolean {
+  const hasLateWrite = talliesOf(history, first).some(({ isLate }) => isLate);
+  return callsOf(history, first.attempt.reference).some(
+    ({ result, cut, at }) => result === "read" && cut !== undefined && (hasLateWrite || at > first.completedAt),
+  );
 }
