@@ -32,7 +32,7 @@ const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma gene
 /** `text`: the message of the failure, with the last lines of the process. */
 export function retractions(text: string, given: Given, service: Service): readonly Retraction[] {
   const finders = text.startsWith("start.install")
-    ? [withoutEngine, withTypeErrors, withoutBuild]
+    ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild]
     : text.startsWith(NOT_SEEN)
       ? [withSqlFiles]
       : [withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
@@ -78,6 +78,19 @@ function withoutEngine(text: string, given: Given, { steps, project }: Service):
   return [
     { subject: "install", title: "without Prisma's engine", given: noted(given, { ...start, install, migrate }, note) },
   ];
+}
+
+/** An earlier install may have generated the client, or the service may not need it. */
+function withoutGenerate(text: string, given: Given, { steps, project }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const install = String(start["install"]).replace(" && npx prisma generate", "");
+  const isOfPrisma = /prisma/i.test(text.replace(/.*/, "")) && install !== start["install"];
+  if (!isOfPrisma || !isProposed(given, ["install"], steps["install"])) return [];
+  const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
+  const ofFiles = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : undefined;
+  const next = { ...start, install, ...(ofFiles !== undefined && { migrate: ofFiles }) };
+  const note = "`npx prisma generate` failed, so the file does without it";
+  return [{ subject: "install", title: "without `prisma generate`", given: noted(given, next, note) }];
 }
 
 /** The compiler ends with 2 if it has found errors and has written its files. */

@@ -14,6 +14,8 @@ export interface Change {
 export interface Lead {
   readonly subject: string;
   readonly changes: readonly Change[];
+  /** For the terminal. Default: that failed. */
+  readonly why?: string;
   /** Whether a failure with another subject is the fault of the change. */
   readonly isUnsolved?: (failure: Failure) => boolean;
 }

@@ -16,6 +16,7 @@ import { type Change, causesOf, changed, type Lead } from "./init-lead.ts";
 import { evidentLeads, lastLeads } from "./init-other-plans.ts";
 import type { Output } from "./init-output.ts";
 import type { Service } from "./init-project.ts";
+import { callLeads } from "./init-unanswered.ts";
 
 /** Each is a start of the service. */
 const TRIES_MAX = 16;
@@ -38,6 +39,7 @@ export async function withObservation<Result>(
     );
     if (!(failure instanceof Failure)) return failure.result;
     const leads = [
+      ...callLeads(failure, given, service.project.files),
       ...evidentLeads(failure, given, service),
       ...[leadOf(failure, given, service) ?? []].flat(),
       ...lastLeads(failure, given, service),
@@ -58,7 +60,7 @@ export async function withObservation<Result>(
     }
     tried = next.lead;
     process.stderr.write(
-      `${tried?.subject === PORT ? "the service does not listen on its ${port}" : "that failed"}, so init tries ${next.title}\n`,
+      `${tried?.subject === PORT ? "the service does not listen on its ${port}" : (tried?.why ?? "that failed")}, so init tries ${next.title}\n`,
     );
     const installs = [open.base, given, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
     given = { ...next.given, isInstalled: new Set(installs).size === 1 };

@@ -1,8 +1,9 @@
 /** Where the service is: `start` or `urls`. Options win over a partial target file, and that wins over what was found. */
 import { dirname, relative, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
 import { kindOf, namesIn } from "../../core/placeholder.ts";
-import { dependenciesIn, STRIPE_BY_HOST, standInFor } from "../../detect/project/dependencies.ts";
+import { dependenciesIn, GUESSED_BODY, STRIPE_BY_HOST, standInFor } from "../../detect/project/dependencies.ts";
 import { peerDocument } from "../../detect/project/peer-documents.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -97,7 +98,9 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
     ...dependenciesOf(options, service, start, output),
     ...mapIn(partial?.value, ["dependencies"]),
   };
-  const invented = Object.keys(dependencies).filter((name) => "respond" in mapIn(dependencies, [name]));
+  const invented = Object.keys(dependencies).filter((name) =>
+    isDeepStrictEqual(mapIn(dependencies, [name, "respond"]), { "POST /*": { body: GUESSED_BODY } }),
+  );
   return {
     place: { start, ...(Object.keys(dependencies).length > 0 && { dependencies }) },
     reasons: {

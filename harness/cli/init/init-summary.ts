@@ -6,6 +6,7 @@ import { shellWord } from "../../core/shell-word.ts";
 import { oneLine } from "../../detect/client.ts";
 import type { Question } from "../../detect/proposal/proposal.ts";
 import { questionText } from "../../detect/proposal/table-lines.ts";
+import { YamlSource } from "../../target-file/yaml-source.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 
 export interface Summary {
@@ -21,6 +22,8 @@ export interface Summary {
   readonly additions: readonly string[];
   /** A run of the file cannot begin, because the service refuses this. */
   readonly refusal?: string;
+  /** The file needs these variables of the environment, and they were not set when `init` began. */
+  readonly variables?: readonly string[];
   /** The file is a draft that has only `start`. */
   readonly needsRequest?: true;
 }
@@ -28,6 +31,12 @@ export interface Summary {
 export const NOTHING_SEEN = { requests: 0, operations: [], findings: [], notes: [], questions: [], additions: [] };
 
 const REPORTED = /, which a run reports/;
+
+/** `text`: a target file. */
+export function unsetVariables(text: string, env: NodeJS.ProcessEnv): readonly string[] {
+  const names = JSON.stringify(new YamlSource(text).value ?? "").match(/(?<=(?<!\$)\$\{env:)\w+/g) ?? [];
+  return [...new Set(names)].filter((name) => !env[name]);
+}
 
 export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
   const { file, requests, operations, questions, additions } = summary;
@@ -60,7 +69,7 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
     ...questions.map(questionText),
     ...(questions.length === 0 ? [] : ["a run exits with 3 until the file has one line of each question"]),
     `wrote ${file} with ${counted(operations.length, "operation")} after ${counted(requests, "request")}`,
-    `next: ${ownCommand()} ${words.map(shellWord).join(" ")}`,
+    `next: ${(summary.variables ?? []).map((name) => `${name}=… `).join("")}${ownCommand()} ${words.map(shellWord).join(" ")}`,
     ...(additions.length === 0 ? [] : ["these additions to the file let a run check more:"]),
     ...additions.map((addition, index) => `  ${index + 1}. ${addition}`),
   ].join("\n");

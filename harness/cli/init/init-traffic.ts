@@ -26,10 +26,13 @@ import type { DatabaseCheck } from "./init-database-check.ts";
 import { servedDocument } from "./init-download.ts";
 import type { GivenTraffic } from "./init-given-traffic.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
+import { withPublished } from "./init-published.ts";
 import { rateLimitOf } from "./init-rate-limit.ts";
 import { record } from "./init-record.ts";
+import { servedRequests } from "./init-recorded-host.ts";
 import { NONE_WORKED } from "./init-second-source.ts";
 import { withStart } from "./init-trial.ts";
+import { withAnsweredCalls } from "./init-unanswered.ts";
 
 /** The terminal names this many of the requests that were left out. */
 const NAMED_MAX = 5;
@@ -56,22 +59,26 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
       return record(url as URL, options, signal);
     });
   const { saved, live = [] } = traffic;
-  const own = ownRequests([...saved.requests, ...live], (path) => isInCode(path, files), options.recordedHost);
-  if (!own.requests.some(({ request }) => isWrite(request)))
+  const all = [...saved.requests, ...live];
+  const isKnown = (path: string) => isInCode(path, files);
+  const likely = ownRequests(all, isKnown, options.recordedHost);
+  if (!likely.requests.some(({ request }) => isWrite(request)))
     throw new Failure(
       "usage",
       "found only requests that read, expected one that writes, such as POST /orders: record one",
     );
-  if (own.others > 0)
-    process.stderr.write(
-      `${oneLine(`took the requests to ${own.host}, and left out ${counted(own.others, "request")} to other hosts`)}. --recorded-host names another\n`,
-    );
-  const recording = { ...saved, requests: own.requests };
-  const secrets = new Secrets(recording);
   const target = targetOf(options.record ? withStart(alone, { install: undefined }) : alone);
-  const learned = await firstLook(target, environment, async ({ urls }, signal, progress) => {
+  const replayed = await firstLook(target, environment, async ({ urls, dependencies }, signal, progress) => {
+    const sent = trafficTo(urls, signal, rateLimitOf(files));
+    const own = options.recordedHost === undefined ? await servedRequests(sent, all, isKnown) : likely;
+    progress.end();
+    if (own.others > 0)
+      process.stderr.write(
+        `${oneLine(`took the requests to ${own.host}, and left out ${counted(own.others, "request")} to other hosts`)}. --recorded-host names another\n`,
+      );
     progress.step("replaying the recorded requests");
-    return learnTraffic(trafficTo(urls, signal, rateLimitOf(files)), recording, secrets, {
+    const recording = { ...saved, requests: own.requests };
+    const learning = learnTraffic(sent, recording, new Secrets(recording), {
       headers: await callerHeadersOf(target, urls[0], signal),
       key: choices.key,
       requests: choices.requests,
@@ -80,9 +87,13 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
       routes: routesIn(files).flatMap(({ path, otherPaths }) => [path, ...otherPaths]),
       signUps: async () => signUpsIn(files, (await servedDocument(urls[0] as URL, [], {}, signal))?.root),
     });
+    const isWhole = ({ candidates }: Learned) => candidates.length > 0 && candidates.every((one) => one.hasWorked);
+    return withAnsweredCalls(given, dependencies?.log.calls ?? [], learning, isWhole);
   });
+  const { learned, notes } = withPublished(replayed, files.directory);
   const added = learned.candidates.filter((one) => !session.own.some(({ samples }) => lineOf(samples[0]) === one.line));
-  return sourceOf({ ...learned, candidates: [...session.own, ...added] }, choices);
+  const source = sourceOf({ ...learned, candidates: [...session.own, ...added] }, choices);
+  return { ...source, notes: [...source.notes, ...notes] };
 }
 
 /** Routes are often put together from parts, so the last word of the path is enough. */

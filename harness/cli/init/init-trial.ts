@@ -25,6 +25,7 @@ import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import { rateLimitOf } from "./init-rate-limit.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE } from "./init-run.ts";
+import { withAnsweredCalls } from "./init-unanswered.ts";
 
 export interface Findings {
   readonly given: Given;
@@ -136,10 +137,12 @@ function tryOnce(trial: Trial): Promise<Findings> {
     const isChosen = valueIn(given.place, ["start", "replicas"]) !== undefined;
     const isAlone = mayRunAlone && !isChosen && (await shareNothing(explored, candidates[0]));
     if (isAlone) traffic.urls = running.urls.slice(0, 1);
-    const tried = await triedProposal(explored, candidates, looked?.on ?? "").finally(
+    const proposing = triedProposal(explored, candidates, looked?.on ?? "").finally(
       // Another start would only wait for the rate limit again.
       () => looked && refused.length > 0 && !traffic.limit.isSpent && trial.onRefused?.(refused, looked),
     );
+    const calls = running.dependencies?.log.calls ?? [];
+    const tried = await withAnsweredCalls(given, calls, proposing, () => refused.length === 0);
     const proposal = { ...tried, notes: [...(isAlone ? [SHARE_NOTHING] : []), ...tried.notes] };
     const isUnused = looked?.on.startsWith("sqlite") || (looked?.on === "postgres" && !(await hasTables(looked)));
     const { DATABASE_URL: _, ...env } = mapIn(given.place, ["start", "env"]);

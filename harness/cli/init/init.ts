@@ -33,7 +33,7 @@ import { type Service, serviceOf } from "./init-project.ts";
 import { repositoryNotes } from "./init-repository.ts";
 import { withSecondSource } from "./init-second-source.ts";
 import { foundSource, initSource, webhookRoute } from "./init-source.ts";
-import { NOTHING_SEEN, type Summary, summaryText } from "./init-summary.ts";
+import { NOTHING_SEEN, type Summary, summaryText, unsetVariables } from "./init-summary.ts";
 import { withStart } from "./init-trial.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
@@ -51,6 +51,8 @@ export function initCommand(): Command {
     ),
   ).action(async (words: readonly string[], options: InitOptions) => {
     checkInitOptions(options);
+    // For its trial, init sets variables to the credentials that it was given.
+    const env = { ...process.env };
     const given = await argumentsOf(words, options);
     const output = await Output.at(options.output, given.partial, given.traffic?.words);
     using dialog = new Dialog(options.yes ?? false);
@@ -60,10 +62,10 @@ export function initCommand(): Command {
     const service = await serviceOf(options, given.partial, output.path, maySearch);
     const found = await init(given, service, { options, output, dialog });
     const isDone = found.file !== null && found.operations.length > 0;
-    const offers = isDone
-      ? await repositoryNotes(output.path, await readFile(output.path, "utf8"), options.ci ?? false, dialog)
-      : [];
-    const summary = { ...found, notes: [...found.notes, ...offers] };
+    const written = isDone ? await readFile(output.path, "utf8") : "";
+    const offers = isDone ? await repositoryNotes(output.path, written, options.ci ?? false, dialog) : [];
+    const variables = unsetVariables(written, env);
+    const summary = { ...found, notes: [...found.notes, ...offers], ...(variables.length > 0 && { variables }) };
     const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, service !== null);
     process.stdout.write(`${withoutEnvironment(text)}\n`);
     if (found.refusal !== undefined)

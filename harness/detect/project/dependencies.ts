@@ -4,6 +4,8 @@ import type { Written } from "../sample.ts";
 
 export const STRIPE_BY_HOST = { preset: "stripe", host: "api.stripe.com" };
 
+export const GUESSED_BODY = { id: "${id}" };
+
 export function dependenciesIn(start: Written): Written {
   const names = namesIn(JSON.stringify(start)).flatMap((name) => /^dependency\.(\w+)/.exec(name)?.[1] ?? []);
   return Object.fromEntries(names.map((name) => [name, standInFor(name)]));
@@ -11,5 +13,5 @@ export function dependenciesIn(start: Written): Written {
 
 export function standInFor(name: string): Written {
   if (name === "stripe" || name === "smtp") return { preset: name };
-  return { respond: { "POST /*": { body: { id: "${id}" } } } };
+  return { respond: { "POST /*": { body: GUESSED_BODY } } };
 }

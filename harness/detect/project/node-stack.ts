@@ -9,6 +9,7 @@ import type { ProjectFiles } from "./project-files.ts";
 import { rateLimitHook } from "./rate-limiters.ts";
 import { schemaScript } from "./sql-files.ts";
 import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
+import { usesPrisma, withoutIdleDrivers } from "./used-packages.ts";
 
 type Scripts = Readonly<Record<string, string>>;
 
@@ -68,7 +69,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
   const others = before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step));
   // `install` runs outside the sandbox, so it gets only the build.
   const builds = others.filter((step) => isBuildStep(step) || stepsOf("build").includes(step));
-  const prisma = files.sources.filter(({ path }) => path.endsWith(".prisma"));
+  const prisma = usesPrisma(files, scripts) ? files.sources.filter(({ path }) => path.endsWith(".prisma")) : [];
   const migration =
     prisma.length > 0
       ? `npx prisma ${files.paths.some((path) => path.endsWith("/migration.sql")) ? "migrate deploy" : "db push"}`
@@ -110,7 +111,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     ...(preloads.length > 0 && { files: hooks }),
     libraries:
       provider === ""
-        ? JSON.stringify(manifest === undefined ? packagesAbove(files) : packages)
+        ? JSON.stringify(manifest === undefined ? packagesAbove(files) : withoutIdleDrivers(files, packages))
         : `${provider} ${packages.filter((one) => !/^pg$/.test(one))}`,
     urlOf: (kind) => (kind === "sqlite" && prisma.length > 0 ? "file:${scratch}/app.db" : undefined),
     local: (line) => localStep(packages, line),
@@ -185,7 +186,8 @@ function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonl
   if (script !== undefined) return `npm run ${script}${/node-pg-migrate$/.test(scripts[script] ?? "") ? " up" : ""}`;
   const file = files.paths.find((path) => /^([\w-]+\/){0,2}migrate\.[cm]?js$/.test(path));
   if (file !== undefined && !files.find(/["'][./\w]*\/migrate(\.\w+)?["']/)) return `node ${file}`;
-  if (packages.includes("sequelize-cli")) return "npx sequelize-cli db:migrate";
+  const isDocumented = packages.includes("sequelize") && /sequelize(-cli)? db:migrate/.test(files.text("README.md"));
+  if (packages.includes("sequelize-cli") || isDocumented) return "npx sequelize-cli db:migrate";
   if (files.paths.some((path) => /^knexfile\./.test(path))) return "npx knex migrate:latest";
   if (files.paths.some((path) => /^drizzle\.config\./.test(path))) return "npx drizzle-kit push";
   const { path } = schemaScript(files, /\.[cm]?[jt]s$/) ?? {};

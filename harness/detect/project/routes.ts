@@ -55,7 +55,7 @@ export function routesIn(files: ProjectFiles): readonly Route[] {
       code: text.slice(index),
     });
     return [
-      ...called.map((one) => at(mount, one)),
+      ...called.map((one) => at(mount, one)).filter(({ code }) => !takesOnlyGet(files, code)),
       ...[...text.matchAll(ANNOTATED)].map((one) => at(`${global}/${ofClass}`, one)),
       ...(isOfDjango ? djangoRoutes(files, source, mount) : []),
     ];
@@ -71,6 +71,16 @@ export function routesIn(files: ProjectFiles): readonly Route[] {
   return (found.length > 0 ? found : compared)
     .map((one) => withPaths(one, prefixes))
     .filter(({ path }) => !path.includes("$"));
+}
+
+/** Go's `HandleFunc` names no method, so its handler refuses the others. */
+function takesOnlyGet({ sources }: ProjectFiles, code: string): boolean {
+  const [, name] = /^\.Handle(?:Func)?\(.*?(\w+)\)+$/m.exec(code.replace(/\n.*/s, "")) ?? [];
+  if (name === undefined) return false;
+  const handler = new RegExp(`^func (?:\\([^)]*\\) )?${name}\\([^]*?^\\}`, "m");
+  const bodies = sources.flatMap(({ text }) => (text.includes(`${name}(`) ? (handler.exec(text)?.[0] ?? []) : []));
+  const isRead = (body: string) => /Method != (http\.MethodGet|"GET")/.test(body) && !/MethodPost|"POST"/.test(body);
+  return bodies.length > 0 && bodies.every(isRead);
 }
 
 function withPaths({ mount, own, source, code }: Found, prefixes: readonly string[]): Route {
