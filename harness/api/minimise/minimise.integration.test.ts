@@ -27,9 +27,11 @@ interface Defects {
   readonly forgetsOnce?: true;
   /** It fails a request while one with another key runs, as two transactions on one connection do. */
   readonly sharesConnection?: true;
+  /** Its rate limit is reached when the trials begin. */
+  readonly limitsTrials?: true;
 }
 
-async function serviceWith(defects: Defects, hasBegun: () => boolean) {
+async function serviceWith(defects: Defects, hasBegun: () => boolean, isMinimising: () => boolean) {
   const { keepsLastKey, races, ignoresCaller, forgetsOnce, sharesConnection } = defects;
   let hasMetStranger = false;
   let busyWith: string | null = null;
@@ -41,6 +43,7 @@ async function serviceWith(defects: Defects, hasBegun: () => boolean) {
       void response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
     if (request.method === "GET") return respond(200, { orders });
     const body = await text(request);
+    if (defects.limitsTrials && isMinimising()) return respond(429, {});
     const key = `${ignoresCaller ? "" : request.headers.authorization} ${request.headers["idempotency-key"]}`;
     if (forgetsOnce && !hasForgotten && hasBegun()) hasForgotten = keys.delete(key);
     const known = keys.get(key);
@@ -70,7 +73,13 @@ async function runAgainst(defects: Defects, scenarios: readonly string[]) {
   const request = { method: "POST", path: "/orders", body: { reference: "${operation}" } };
   const file = {
     name: "broken",
-    urls: [await serviceWith(defects, () => events.includes("scenario"))],
+    urls: [
+      await serviceWith(
+        defects,
+        () => events.includes("scenario"),
+        () => events.includes("printed"),
+      ),
+    ],
     callers: { alice: { headers: { authorization: "token-1" } }, bob: { headers: { authorization: "token-2" } } },
     operations: { create: { request, success: [201], outcome: [] } },
     contract: "neutral",
@@ -131,6 +140,12 @@ test("a failure that no trial repeats still fails the run, and is shown as it wa
   const { report, plain } = await runAgainst({ forgetsOnce: true }, ["retry-after-answer"]);
   expect(report.verdict).toBe("fail");
   expect(report.causes).toEqual([{ ...plain.causes?.[0], notMinimised: expect.stringMatching(/did not fail again/) }]);
+});
+
+test("trials that a rate limit refuses take nothing from the failure", async () => {
+  const { report, plain } = await runAgainst({ keepsLastKey: true, limitsTrials: true }, ["retry-after-answer"]);
+  expect(report.causes).toEqual([{ ...plain.causes?.[0], notMinimised: expect.stringContaining("(429)") }]);
+  expect(report.causes?.[0]?.repair).toBe("keep-keys-longer");
 });
 
 test("a violation that no trial repeats joins the recipe that has its symptom", async () => {

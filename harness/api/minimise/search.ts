@@ -1,5 +1,6 @@
 /** Finds the smallest recipe that still fails, by leaving out one ingredient after another. */
 import { counted } from "../../core/counted.ts";
+import { isTurnedAway } from "../../judge/evidence/responses.ts";
 import {
   type BrokenInvariant,
   type Control,
@@ -100,6 +101,9 @@ export class Search {
   whyNot(): Found {
     const { slices } = this.#first;
     const tries = slices.reduce((sum, steps) => sum + this.#tried(steps).tries, 0);
+    const [block] = slices.flatMap((steps) => this.#trialsOf(steps)).flatMap((one) => blockOf(one) ?? []);
+    if (tries === 0 && block !== undefined)
+      return { reason: `Its trials show nothing, because the service refused all their requests (${block}).` };
     if (tries > 0)
       return { tries, reason: `It did not fail again when its requests ran alone (${counted(tries, "trial")}).` };
     return {
@@ -135,7 +139,10 @@ export class Search {
     const guess = ingredientsOf(slice).includes("fault") ? shortened(slice) : slice;
     // A reading can take longer than many trials, so the first batch has the likely controls too.
     const controls = this.#cuts(guess).filter(({ without }) => ["fault", "overlap"].includes(without));
-    return [...plain, guess, ...controls.map((cut) => cutOut(guess, [cut]))].filter(hasRequest);
+    const own = [guess, ...controls.map((cut) => cutOut(guess, [cut]))];
+    // No plain recipe has another request with the same key, and their trials may use up a quota.
+    const isOwnFirst = ingredientsOf(guess).includes("other-request") && !ingredientsOf(guess).includes("fault");
+    return (isOwnFirst ? [...own, ...plain] : [...plain, ...own]).filter(hasRequest);
   }
 
   /** The simplest of the first recipes that fails. */
@@ -212,10 +219,16 @@ export class Search {
   }
 
   #tried(steps: Steps): Tried {
-    const all = this.#trialsOf(steps);
+    const all = this.#trialsOf(steps).filter((one) => blockOf(one) === null || one.violations.some(this.#isIt));
     const failed = all.filter(({ violations }) => violations.some(this.#isIt)).length;
     return { steps, tries: all.length, failed, fine: all.filter(({ isFine }) => isFine).length };
   }
+}
+
+/** The status of a trial whose requests all met a rate limit, a lost login, or an outage. Null: one got through. */
+function blockOf({ history: { attempts } }: Trial): number | null {
+  const [first] = attempts;
+  return first !== undefined && isTurnedAway(first) && attempts.every(isTurnedAway) ? first.outcome.status : null;
 }
 
 function hasRequest(steps: Steps): boolean {
