@@ -32,10 +32,21 @@ test("a target may accept a marker only once", async () => {
   const keys = new Set<string>();
   await using server = await serving((key, respond) => {
     keys.add(key);
-    respond(keys.size > 1 ? { status: "409" } : {});
+    respond(keys.size > 3 ? { status: "409" } : {});
   });
   await using stage = await stageAt(server.url, null, join(directory, "once"));
   expect(await checkPlainRequests(stage)).toMatchObject({ repeatsReference: false, notes: [] });
+});
+
+test("a request that works only twice ends the run, and one that fails now and then does not", async () => {
+  let asked = 0;
+  await using usedUp = await serving((_, respond) => respond(++asked > 2 ? { status: "500" } : {}));
+  await using stage = await stageAt(usedUp.url, null, join(directory, "used-up"));
+  await expect(checkPlainRequests(stage)).rejects.toThrow(/worked at first, and then 7 new operations .* got 500/);
+  asked = 0;
+  await using flaky = await serving((_, respond) => respond(++asked % 2 === 0 ? { status: "500" } : {}));
+  await using other = await stageAt(flaky.url, null, join(directory, "flaky"));
+  await checkPlainRequests(other);
 });
 
 test("a plain request that is told to wait is sent again, and one that always is ends the run", async () => {
@@ -86,7 +97,7 @@ test("a target that is busy for a moment still accepts a marker twice", async ()
   await using server = await serving((key, respond) => {
     const isNew = !keys.has(key);
     keys.add(key);
-    respond(keys.size > 1 && isNew ? { status: "409" } : {});
+    respond(keys.size > 3 && isNew ? { status: "409" } : {});
   });
   await using stage = await stageAt(server.url, null, join(directory, "twice"));
   expect(await checkPlainRequests(stage)).toMatchObject({ repeatsReference: true, notes: [] });

@@ -18,6 +18,7 @@ import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { compensationHint, failsByDesign } from "./failing-plain.ts";
 import { columnsOfJob, foreignColumnNote, foreignColumns } from "./foreign-columns.ts";
+import { checkFurtherOperations } from "./further-operations.ts";
 import { failureOfJob } from "./plain-job.ts";
 import { isSuccess, readUntil, type Sent, sendPlain } from "./plain-request.ts";
 import { plainTotals } from "./plain-totals.ts";
@@ -64,6 +65,8 @@ export async function checkPlainRequests(stage: Stage): Promise<Found> {
     stage,
     looks.flatMap(({ acknowledged }) => acknowledged.map(({ attempt }) => attempt)),
   );
+  const working = endpoints.filter((_, index) => !looks[index]?.isFailing);
+  await settleAll(working.map((endpoint) => checkFurtherOperations(stage, builder, endpoint)));
   const [found] = await settleAll([
     repeatsReference(stage, builder),
     ...endpoints.map((endpoint) => checkSlowness(stage, builder, endpoint)),

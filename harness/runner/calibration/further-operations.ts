@@ -1,0 +1,55 @@
+/** A request may work only once or twice, because it uses something up. Every scenario would then blame its own fault. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { namesIn } from "../../core/placeholder.ts";
+import { excerpt } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { AttemptBuilder } from "../sending/attempt-builder.ts";
+import type { Stage } from "../stage.ts";
+import { failureOfJob } from "./plain-job.ts";
+import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
+
+/** With the first plain request of each caller. */
+const OPERATIONS = 3;
+/** An error that comes and goes, or a short lock, is left to the scenarios. */
+const PAUSES_MS = [0, 0, 0, 250, 1_000, 2_000];
+/** The clients of a run wait for a rate limit, and for a service that sheds load. */
+const BUSY: readonly number[] = [429, 503];
+
+/** Throws a `not-ready` failure if new operations have stopped to work. One with a `setup` has its own resources. */
+export async function checkFurtherOperations(stage: Stage, builder: AttemptBuilder, endpoint: string): Promise<void> {
+  const { name, operations, callers, deliveries } = stage.target.file;
+  const operation = operations[endpoint];
+  if (deliveries !== undefined || operation?.setup !== undefined || operation?.scheduled) return;
+  // The file says that operations share this resource, as refunds share a payment. The scenarios report a 5xx for it.
+  const steps = Object.values(callers).flatMap(({ setup = {} }) => Object.keys(setup));
+  const isShared = namesIn(operation?.request.path ?? "").some((one) => steps.includes(one));
+  let refusals = 0;
+  // Each caller may have something of its own to use up.
+  const wanted = Math.max(1, OPERATIONS - Object.keys(callers).length);
+  for (let sent = 0, worked = 0; worked < wanted; sent += 1) {
+    const plan = { operation: `${endpoint}-further-${sent}`, endpoint, caller: firstCallerOf(stage) };
+    const one = await sendPlain(stage, builder, plan);
+    const { attempt, outcome } = one;
+    if (outcome.kind !== "responded" || BUSY.includes(outcome.status) || (isShared && outcome.status >= 500)) return;
+    if (isSuccess(stage, one)) {
+      // Its job must not run during the samples that follow.
+      await failureOfJob(stage, attempt, outcome).catch(messageOf);
+      worked += 1;
+      refusals = 0;
+      continue;
+    }
+    const pauseMs = PAUSES_MS[refusals];
+    refusals += 1;
+    if (pauseMs === undefined) {
+      const got = `${outcome.status} with ${excerpt(redacted(outcome.body.text, stage.secrets)) || "an empty body"}`;
+      const { method, path, body } = attempt.request;
+      throw new Failure(
+        "not-ready",
+        `${name}: ${endpoint} worked at first, and then ${refusals} new operations in a row failed without any fault. The last got ${got}. A run needs many: write \${operation} or \${number} into the field that works only once, or create what the request uses up with \`setup\`. If it uses nothing up, this is a defect of the service\n  the request was: ${method} ${path} ${excerpt(body) || "without a body"}`,
+        { service: { at: "request" } },
+      );
+    }
+    await sleep(pauseMs, undefined, { signal: stage.signal });
+  }
+}
