@@ -13,7 +13,14 @@ function remarks(sketch: HistorySketch, statements: Readonly<Record<string, stri
   const events = sketch.events().map((event) => {
     if (event.type !== "run") return event;
     const endpoints = Object.entries(event.run.endpoints).map(([name, facts]) => {
-      const writes = [{ text: statements[name] ?? "insert into keys", commit: 1, hasKey: true, isEffect: false }];
+      const writes = [
+        {
+          text: statements[name] ?? "insert into keys",
+          commit: 1,
+          hasKey: !statements[name]?.includes("holds"),
+          isEffect: false,
+        },
+      ];
       return [name, { ...facts, writes }];
     });
     return { ...event, run: { ...event.run, endpoints: Object.fromEntries(endpoints) } };
@@ -27,6 +34,7 @@ test("scenarios that used only the first operation are a gap only if another one
   expect(remarks(first(), { refund: "insert into refund_keys" })).toMatchObject([
     { kind: "coverage", text: `${text}, but the keys of refund are stored in another way` },
   ]);
+  expect(remarks(first(), { refund: "insert into holds" })).toMatchObject([{ kind: "detail", text }]);
   expect(remarks(first().receiver())[0]?.fixes).toEqual(["to test another one, put it first under deliveries"]);
 });
 

@@ -12,7 +12,11 @@ export function firstOperationOnly({ run, scenarios }: RunHistory): Pick<Watched
   const [operation, ...others] = endpoints.flatMap(([name, { isBaseline }]) => (isBaseline ? [] : name));
   if (operation === undefined || others.length === 0) return {};
   const ids = scenarios.filter((history) => usesOnly(history, operation)).map(({ scenario }) => scenario.id);
-  const apart = others.filter((name) => run !== null && keyLayerOf(run, name) !== keyLayerOf(run, operation));
+  const apart = others.filter(
+    (name) =>
+      run?.endpoints[name]?.writes?.some(({ hasKey }) => hasKey) &&
+      keyLayerOf(run, name) !== keyLayerOf(run, operation),
+  );
   return ids.length === 0
     ? {}
     : { firstOperationOnly: { operation, scenarios: ids, ...(apart.length > 0 && { apart }) } };

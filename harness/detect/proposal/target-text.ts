@@ -176,6 +176,11 @@ function contractLines(given: Given, { key, contract }: Proposal): readonly stri
   );
   for (const line of [...(unseen ? [] : [{ ...key, promise: "key.placement" }]), ...seen]) {
     const [group = "", name] = line.promise.split(".");
+    // No replay was seen, and `neutral` reports that without a promise.
+    if (line.promise === "replay.body" && line.value === UNSEEN["replay.body"]) {
+      lines.push(comment(line.seen));
+      continue;
+    }
     if (name !== undefined && !lines.includes(`${group}:`)) lines.push(`${group}:`);
     lines.push(...(name === undefined ? commented(group, line) : indented(commented(name, line))));
   }
