@@ -55,7 +55,7 @@ export function unknownInBodies(file: unknown): readonly string[] {
 }
 
 export function namesForBodies(file: unknown, operation: Path[number]): readonly string[] {
-  return ["operation", "key", ...stepsOfCallers(file), ...stepsOf(file, operation)];
+  return ["operation", "key", "number", ...stepsOfCallers(file), ...stepsOf(file, operation)];
 }
 
 function unknownIn(text: string, known: readonly string[]): readonly string[] {

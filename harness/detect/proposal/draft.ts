@@ -186,6 +186,8 @@ function adviceOn(status: number, shown = "", hasWorked = false): string {
   if (/insufficient|out of stock|(account|user|customer|merchant|product|wallet).*not (found|exist)/i.test(shown))
     return NEEDS_DATA;
   if (status >= 500) return "the service may lack a table, a variable, or data, or the body may be wrong";
+  if (status === 404 && /\bkey\b|idempoten/i.test(shown))
+    return "the service may take only keys that it has issued. Fetch one with a step of `setup`, and name that step in `once`";
   if (status === 404 || status === 405)
     return "correct the method and the path, and create the resources in the path with `setup`";
   if (status === 409 || hasWorked)

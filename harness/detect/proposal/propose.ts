@@ -11,6 +11,7 @@ import { contractFrom } from "../promises/observe.ts";
 import { type Candidate, ranked } from "../sample.ts";
 import { otherValues } from "./fields.ts";
 import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
+import { issuesKey, withIssuedKeys } from "./issued-key.ts";
 import { keyPlacesFor } from "./key-places.ts";
 import { leftOutOf, NoneAccepted } from "./left-out.ts";
 import { isOn, type KeylessOperation, type Proposal, type ProposedOperation } from "./proposal.ts";
@@ -23,6 +24,8 @@ import { refusedRepeatNotes, withoutKeyPromises } from "./without-keys.ts";
 export type Candidates = readonly [Candidate, ...Candidate[]];
 
 const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets a run count the effects";
+const ISSUES_KEY =
+  "it issues the key of another operation, so it is only a step of `setup`. Its retries are not tested";
 const GUESSED_PLACE = "a guess: the service was not seen to read a key here";
 const GUESSED_FIELD = "a guess: no place was seen to stop a retry, and this field seems to name one request";
 
@@ -34,10 +37,12 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   // These come first: the others make many items, and a scheduled run may take only some of them.
   const unkeyed: KeylessOperation[] = [];
   const rest: Candidate[] = [];
-  for (const candidate of candidates) {
+  const marked = withIssuedKeys(candidates);
+  for (const candidate of marked) {
     const found = await tryKeyless(explored, candidate);
     if (found !== null) unkeyed.push(found);
-    if (found === null || !isOn(found)) rest.push(candidate);
+    if (found === null && issuesKey(candidate, marked)) failures.push(`${candidate.line}: ${ISSUES_KEY}`);
+    else if (found === null || !isOn(found)) rest.push(candidate);
   }
   const tryWithKey = async (candidate: Candidate): Promise<void> => {
     try {
@@ -73,7 +78,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   if (hasNoKey) notes.push(...seen.flatMap(refusedRepeatNotes));
   const { keyless, obstacles, ...chosen } = chosenKeyless(
     unkeyed,
-    candidates,
+    marked,
     tried.map(({ line }) => line),
     failures,
   );

@@ -23,7 +23,7 @@ import { withSecondOperation } from "./second-operation.ts";
 import { VALUE_TRIES_MAX } from "./setup-values.ts";
 import { spotsIn } from "./spots.ts";
 import type { Explored, TriedOperation } from "./tried-operation.ts";
-import { USED_UP_TRIES_MAX, withoutUsedUp } from "./used-up.ts";
+import { USED_UP_TRIES_MAX, withoutUsedUp, withWorkingNumber } from "./used-up.ts";
 import { USUAL_WRITES_REQUESTS, type UsualWrites, usualWrites } from "./usual-writes.ts";
 
 export const NO_KEY_SEEN = "it declares no key, and was not seen to honour one: name the place of its key";
@@ -113,6 +113,9 @@ async function tryAsItIs(
       ...(isDownstream && { downstream: { value: true, seen: "it called the mock processor" } }),
     },
   };
+  const mayVary = !next.isSuccess && !candidate.isReplayed && candidate.own === undefined && "start" in given.place;
+  const varied = mayVary && needlessByMethod(client.operation.request) === null ? await withWorkingNumber(draft) : null;
+  if (varied !== null) return tryAsItIs(explored, { ...candidate, samples: [varied] }, earlier);
   if (next.isError) return failing(plain, next);
   if (!next.isSuccess) return needlessByMethod(client.operation.request) ?? unrepeatable(next.shown);
   try {

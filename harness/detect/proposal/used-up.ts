@@ -1,10 +1,12 @@
 /** Changes a request that the service accepts only once, so that a run can send it many times. */
 import { stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { type Candidate, type Leaf, leavesIn, type Sample } from "../sample.ts";
+import { type Candidate, type Leaf, leavesIn, nameAt, operationName, type Sample } from "../sample.ts";
+import type { Draft } from "./draft.ts";
 
 /** A refusal may name one taken value at a time, and each try moves one step. */
 export const USED_UP_TRIES_MAX = 4;
+const NUMBER_TRIES_MAX = 4;
 const CONFLICT = /^it (?:succeeded [\w ]+, and then )?got 409 (.*?)(?:\. A run sends|, expected a)/;
 const WORKED_BEFORE = /^it succeeded [\w ]+, and then got 4/;
 
@@ -17,6 +19,27 @@ export function withoutUsedUp(candidate: Candidate, problem: string): Candidate 
   const conflict = CONFLICT.exec(problem)?.[1] ?? "";
   const mayMove = candidate.isReplayed && candidate.own === undefined && WORKED_BEFORE.test(problem);
   return changed((sample) => withNewValues(sample, conflict)) ?? (mayMove ? changed(withLastStepAsOwn) : null);
+}
+
+/** A numeric id may work only once, whatever status the refusal has. Null: no new number helps. */
+export async function withWorkingNumber({ sample, clientFor }: Draft): Promise<Sample | null> {
+  const others = sample.body.includes("${number}") ? [] : withNewNumbers(sample);
+  const works = async (one: Sample): Promise<boolean> => (await clientFor(one).send()).isSuccess;
+  // An error that comes and goes is not about the id.
+  for (const other of others) if ((await works(other)) && !(await works(sample)) && (await works(other))) return other;
+  return null;
+}
+
+/** The request with `${number}` in one of its numeric ids, the last first, and then in all. `mayChange` limits them. */
+export function withNewNumbers(sample: Sample, mayChange: (id: Leaf) => boolean = () => true): readonly Sample[] {
+  const ids = leavesIn(sample.body)
+    .filter(({ pointer }) => /(^|-)(id|no|number)$/.test(operationName(nameAt(pointer))))
+    .filter((leaf) => /^\d{1,10}$/.test(String(leaf.value)) && mayChange(leaf));
+  const singles = ids.slice(-NUMBER_TRIES_MAX).map((id) => [id]);
+  return [...singles.toReversed(), ...(ids.length > 1 ? [ids] : [])].map((some) => ({
+    ...sample,
+    body: some.reduce((body, { pointer }) => withValue(body, pointer, "${number}"), sample.body),
+  }));
 }
 
 /** A conflict that quotes a value of the body says that this value is taken. */

@@ -15,8 +15,13 @@ const BEARER = { authorization: `Bearer ${TOKEN}` };
 const WALLET = { request: { method: "POST", path: "/wallets" }, value: "/id" };
 const LOGIN = { method: "POST", path: "/login", body: { ...USER, password: TEST_PASSWORD } };
 
-async function learned(recording: Recording, env = {}, wishes: Partial<Wishes> = {}): Promise<Learned> {
-  const service = spawn(process.execPath, ["-e", WALLETS_IN_MEMORY], { env: { PORT: "0", ...env } });
+async function learned(
+  recording: Recording,
+  env = {},
+  wishes: Partial<Wishes> = {},
+  code = WALLETS_IN_MEMORY,
+): Promise<Learned> {
+  const service = spawn(process.execPath, ["-e", code], { env: { PORT: "0", ...env } });
   onTestFinished(() => void service.kill());
   const url = new URL(`http://127.0.0.1:${parseInt(String(await once(service.stdout, "data")), 10)}`);
   const usual = { headers: {}, key: null, requests: [], maySeed: true, hasLimits: false, routes: [] };
@@ -276,4 +281,30 @@ test.each([
   expect(candidates.map(({ line }) => line)).toEqual(["POST /open/card/loads"]);
   expect(Object.keys(candidates[0]?.samples[0].setup ?? {})).toEqual(["token", "on"]);
   expect(unfinished.find(({ line }) => line.endsWith("/off"))?.reason).toContain("refuses POST /open/card/loads");
+});
+
+/** It locks a room for good, and confirms only the keys that it has issued. */
+const ROOMS = `
+const [rooms, keys] = [new Set(), new Set()];
+const server = require("node:http").createServer(async (request, response) => {
+  const { room_id, idempotencyKey = crypto.randomUUID() } = await require("node:stream/consumers").json(request);
+  if (request.url === "/confirm") return response.writeHead(keys.has(idempotencyKey) ? 200 : 404).end("{}");
+  if (typeof room_id !== "number" || rooms.has(room_id)) return response.writeHead(500).end("{}");
+  rooms.add(room_id);
+  keys.add(idempotencyKey);
+  response.end(JSON.stringify({ idempotencyKey }));
+}).listen(0, "127.0.0.1", () => console.log(String(server.address().port)));`;
+
+test("a numeric id that works once gets a new number, and a key that the service issues comes from a step", async () => {
+  const key = { idempotencyKey: TOKEN };
+  const requests = [post("/bookings", { room_id: 8, user_id: 8 }, {}, key), post("/confirm", key)];
+  const { candidates } = await learned({ requests }, {}, {}, ROOMS);
+  const [sample] = candidates.find(({ name }) => name === "confirm")?.samples ?? [];
+  expect(JSON.parse(sample?.body ?? "")).toEqual({ idempotencyKey: "${idempotency_key}" });
+  expect(sample?.ownSetup).toEqual({
+    idempotency_key: {
+      request: { method: "POST", path: "/bookings", body: { room_id: "${number}", user_id: 8 } },
+      value: "/idempotencyKey",
+    },
+  });
 });

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { givenCandidate, withoutKey } from "../given-request.ts";
 import { isKeyHeader, type KeyPlace } from "../key-place.ts";
+import { hasIssuedKey } from "../proposal/issued-key.ts";
 import { type Candidate, leavesIn, type Sample } from "../sample.ts";
 import { AMOUNT } from "./funds.ts";
 import { isId } from "./links.ts";
@@ -24,7 +25,7 @@ export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace |
   // Only the headers and the fields matter here, and the body may be any text.
   const plain = { ...sample, headers: { "content-type": "application/json", ...sample.headers } };
   const { key: found, isKeyAssumed } = givenCandidate(
-    { ...plain, body: sample.body.startsWith("{") ? sample.body : "" },
+    { ...plain, body: sample.body.startsWith("{") && !hasIssuedKey(sample) ? sample.body : "" },
     place,
   );
   const key = "header" in found && place === null ? { ...found, header: capitalized(found.header) } : found;

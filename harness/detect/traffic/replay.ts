@@ -134,6 +134,7 @@ export class Replay implements Known {
     const isLost = [404, 405].includes(reply.status) && !this.steps.some((step) => isWrite(step.request));
     return [
       ...(isLost ? basesFor(request.path, this.#routes) : []).map((base) => ({ base })),
+      { hasIssuedKey: true },
       { hasCookies: true },
       ...tokens.map((token) => ({ token })),
       { guessesIds: true },

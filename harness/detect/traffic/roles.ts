@@ -3,14 +3,15 @@
  * login, a registration, or the only wallet that a user can have.
  */
 import { isLasting } from "../openapi/setup-plan.ts";
-import type { Sample } from "../sample.ts";
+import { withNewNumbers } from "../proposal/used-up.ts";
+import type { Leaf, Sample } from "../sample.ts";
 import { hasKey } from "./chosen-requests.ts";
 import { isId } from "./links.ts";
 import { offersIn } from "./offers.ts";
 import { hasWorked, type Player } from "./player.ts";
 import { isAboutAccount, isLogin, isWrite, nameOf } from "./routes.ts";
 import { isSecretSlot } from "./secrets.ts";
-import { slotsOf } from "./slots.ts";
+import { slotName, slotsOf } from "./slots.ts";
 import type { Linked, Step } from "./step.ts";
 import { marksOf, type Texts, uniqueValuesOf, variantsOf, withTexts } from "./unique-values.ts";
 
@@ -93,6 +94,8 @@ async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean,
   const again = await repeated(step, NO_MARKS, player);
   if (again === "new" || again === "unfunded") return { ...plain, isShared: false };
   const unique = await uniqueIn(step, player);
+  if (unique.length === 0 && again === "refused" && !hasOwnParent && (await takesNumber(step, later, player)))
+    return { ...plain, isShared: false };
   if (unique.length === 0) return { ...plain, isShared: plain.isShared && again === "refused" };
   const isNamedLater = later.some(
     (one) => nameOf(one.request) !== nameOf(request) && valuesOf(one.request).some((value) => unique.includes(value)),
@@ -101,6 +104,21 @@ async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean,
   const staysOne = isNamedLater && isLasting(nameOf(request).replace(/s$/, ""));
   const isOwn = !staysOne && (await isRepeatable(step, marks, player));
   return isOwn ? { unique, marks, isShared: false } : { unique, marks: NO_MARKS, isShared: true };
+}
+
+/** Changes the step if it works again and again with a new number as one of its ids. */
+async function takesNumber(step: Step, later: readonly Step[], player: Player): Promise<boolean> {
+  const others = later.map(({ request }) => request).filter((one) => nameOf(one) !== nameOf(step.request));
+  const named = others.flatMap(slotsOf);
+  const isFree = ({ pointer, value }: Leaf): boolean =>
+    !named.some((slot) => slot.value === String(value) && (slot.kind !== "field" || slot.name === slotName(pointer)));
+  for (const request of withNewNumbers(step.request, isFree)) {
+    const isNew = (): Promise<boolean> => isRepeatable({ ...step, request }, NO_MARKS, player);
+    if (!(await isNew()) || !(await isNew())) continue;
+    step.request = request;
+    return true;
+  }
+  return false;
 }
 
 async function uniqueIn(step: Step, player: Player): Promise<readonly string[]> {

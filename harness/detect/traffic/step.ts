@@ -17,6 +17,8 @@ export interface Linked {
 }
 
 export interface Step extends Linked {
+  /** An id that works only once gets `${number}` after the replay. */
+  request: Sample;
   /** What it got in the replay. */
   readonly reply: Reply;
   readonly offers: readonly Offer[];
@@ -30,7 +32,7 @@ export interface Step extends Linked {
 
 /** The names of the values and steps of one file. */
 export class Names {
-  readonly #taken = new Set(["key", "operation", "row", "job", "message", "body"]);
+  readonly #taken = new Set(["key", "operation", "number", "row", "job", "message", "body"]);
 
   unique(wanted: string): string {
     const plain = wanted.replaceAll(/\W/g, "_").replace(/^(?![a-z])/i, "value_");

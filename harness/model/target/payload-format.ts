@@ -1,4 +1,5 @@
 /** The formats of a body, and how a value is written into each. */
+import { hash } from "node:crypto";
 import { filledIn } from "../../core/placeholder.ts";
 
 /** What the `${name}` in a request stand for. */
@@ -14,7 +15,7 @@ export function contentTypeOf({ body, form }: { readonly body?: unknown; readonl
 export function filledBody(body: string, values: Values): string {
   let text = body;
   const texts: Record<string, string> = {};
-  for (const [name, value] of Object.entries(values)) {
+  for (const [name, value] of Object.entries(withNumber(body, values))) {
     if (typeof value === "number" && isJson(body)) text = text.replaceAll(`"\${${name}}"`, String(value));
     texts[name] = escapedFor(body, String(value));
   }
@@ -22,8 +23,21 @@ export function filledBody(body: string, values: Values): string {
 }
 
 export function filledPath(path: string, values: Values): string {
-  const encoded = Object.entries(values).map(([name, text]) => [name, encodeURIComponent(text)]);
+  const encoded = Object.entries(withNumber(path, values)).map(([name, text]) => [name, encodeURIComponent(text)]);
   return filledIn(path, Object.fromEntries(encoded));
+}
+
+/** Above the ids of seeded rows, and within a signed column of 32 bits. */
+const NUMBERS = { from: 1_000_000, count: 2_000_000_000 };
+
+/** `${number}` is the marker for a field that takes no text. A step of `setup` with that name goes first. */
+function withNumber(text: string, values: Values): Values {
+  const source = values["operation"] ?? values["key"];
+  if (source === undefined || !text.includes("${number}")) return values;
+  return {
+    number: NUMBERS.from + (hash("sha256", String(source), "buffer").readUIntBE(0, 6) % NUMBERS.count),
+    ...values,
+  };
 }
 
 const ENTITIES: Readonly<Record<string, string>> = { "&": "amp", "<": "lt", ">": "gt", '"': "quot", "'": "apos" };
