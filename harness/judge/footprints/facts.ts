@@ -4,7 +4,7 @@ import { grouped } from "../../core/grouped.ts";
 import { CLEAN_SAMPLES_MIN } from "../../model/run/tolerances.ts";
 import { type Site, writeOf } from "../../model/run/writes.ts";
 import { provedExecutions } from "./executions.ts";
-import { idOf, isOfOwnRows, type Measure } from "./measures.ts";
+import { idOf, isNamedThroughKey, isOfOwnRows, type Measure } from "./measures.ts";
 import type { Memory } from "./memory.ts";
 import type { Facts } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
@@ -37,10 +37,11 @@ export function factsOf(
   const bookings = new Map<string, Bookings | null>(
     [...grouped(all, ([, measure]) => idOf(measure))].map(([id, same]) => {
       // A row that is like those of an operation names it. Any other row there is a job's, unless retries write it.
-      const isTied = same.every(
-        ([, { traits, kind, isPerAttempt }]) =>
-          kind === "rows" && traits.has("named") && !traits.has("key") && !isPerAttempt,
-      );
+      const isTied = same.every(([endpoint, one]) => {
+        const { traits, kind, isPerAttempt } = one;
+        const needsKey = traits.has("key") || isNamedThroughKey(one, measures.get(endpoint) ?? []);
+        return kind === "rows" && traits.has("named") && !needsKey && !isPerAttempt;
+      });
       // A load ties a row before all responses have come, so only a marker is sure to tie it.
       if (evidence.isOfLoad)
         return [id, isTied && same.every(([, one]) => one.traits.has("marker")) ? null : new Map()];

@@ -23,7 +23,7 @@ import { withoutSeenJob } from "./queue-jobs.ts";
 import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
 import { sharesOf } from "./shares.ts";
-import { summaryOf } from "./summary.ts";
+import { hasOtherSource, summaryOf } from "./summary.ts";
 import { tableTallies } from "./table-tallies.ts";
 import { type WrittenUse, writtenUses } from "./written-uses.ts";
 
@@ -153,7 +153,8 @@ function footprintsOf(
   return new Map(
     [...facts].map(([endpoint, own]) => {
       const calls = scenarios.flatMap(({ outbound }) => outbound?.footprints[endpoint] ?? []);
-      return [endpoint, withoutSeenJob(footprintOf(own, rules, mayGuess(endpoint)), calls)];
+      const isOnlySource = run !== null && !hasOtherSource(run, endpoint);
+      return [endpoint, withoutSeenJob(footprintOf(own, rules, mayGuess(endpoint), isOnlySource), calls)];
     }),
   );
 }

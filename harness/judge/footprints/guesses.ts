@@ -39,7 +39,7 @@ export function isLikelyEffect(measure: Guessed, main: Measure | undefined): boo
   return hasSubstance && isWithMain && (!traits.has("key") || sense === "effect");
 }
 
-function mayBeGuessed(measure: Guessed): boolean {
+export function mayBeGuessed(measure: Guessed): boolean {
   const { table, column, kind, unit, traits, isUneven, isRepeatedUnprovoked } = measure;
   // Most keys of Redis are no effects, so only the name of a quantity counts there.
   if (isInRedis(measure) && (kind !== "sum" || measure.isTemporary || !isQuantity(measure))) return false;

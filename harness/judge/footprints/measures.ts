@@ -170,6 +170,16 @@ export function isOfOwnRows({ kind, table }: Measure, all: readonly Measure[]): 
   return kind !== "rows" && all.some((one) => one.kind === "rows" && one.table === table && !one.isOptional);
 }
 
+/** Its rows name the operation only through a parent row, which has nothing of the operation but its key. */
+export function isNamedThroughKey({ traits }: Measure, all: readonly Measure[]): boolean {
+  const namesItself = (own: Measure["traits"]): boolean =>
+    own.has("marker") || own.has("in-response") || (own.has("named") && !own.has("link"));
+  const sure = all.filter((one) => !one.isOptional);
+  return (
+    traits.has("link") && sure.some((one) => one.traits.has("key")) && !sure.some((one) => namesItself(one.traits))
+  );
+}
+
 /** The samples committed `one` only in transactions that wrote `other` too. */
 export function areTogether(one: Measure, other: Measure): boolean {
   return one.transactions.length > 0 && one.transactions.every((number) => other.transactions.includes(number));

@@ -6,6 +6,7 @@ import { baseNameOf, isFile, isInRedis, isListed, type TableRules } from "../../
 import { isNamedAsSideFile } from "./files.ts";
 import { isLikelyEffect, isLikelyMain, isLikelyOrder } from "./guesses.ts";
 import { areTogether, isOfOwnRows, type Measure } from "./measures.ts";
+import { isRepeatedOrder } from "./repeated-order.ts";
 import { senseOfColumn } from "./usual-names.ts";
 import type { Bookings } from "./windows.ts";
 
@@ -47,8 +48,16 @@ export interface Footprint {
   readonly main: Part | undefined;
 }
 
-/** `mayGuess`: an open question cannot turn this run red, so weaker evidence decides too. */
-export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: boolean): Footprint {
+/**
+ * `mayGuess`: an open question cannot turn this run red, so weaker evidence decides too. `isOnlySource`: no query and no
+ * call shows the effect of the operation.
+ */
+export function footprintOf(
+  all: readonly Facts[],
+  rules: TableRules,
+  mayGuess: boolean,
+  isOnlySource = false,
+): Footprint {
   // The name of a table stands for its columns too. For its bookkeeping, that only raises a question.
   const isCounted = (one: Facts): boolean =>
     isNamedIn(rules, one) ||
@@ -58,8 +67,10 @@ export function footprintOf(all: readonly Facts[], rules: TableRules, mayGuess: 
   const left = all.filter((one) => excluded.get(one) === null);
   const candidates = left.filter((one) => !one.isOptional && !isOfOwnRows(one, all));
   const hasKeyRecord = [...excluded.values()].includes("key record");
+  const isProved = (one: Facts): boolean =>
+    canBeMain(one, candidates, hasKeyRecord) || (isOnlySource && isRepeatedOrder(one, all));
   const proved = candidates.filter(
-    (one) => isCounted(one) || isQueried(one) || (!isNamedAsSideFile(one) && canBeMain(one, candidates, hasKeyRecord)),
+    (one) => isCounted(one) || isQueried(one) || (!isNamedAsSideFile(one) && isProved(one)),
   );
   const main = mainOf(
     proved.length > 0 || !mayGuess ? proved : candidates.filter((one) => isLikelyMain(one, left)),

@@ -98,7 +98,7 @@ export function summaryOf(
   };
 }
 
-function hasOtherSource({ books, endpoints }: RunFacts, operation: string): boolean {
+export function hasOtherSource({ books, endpoints }: RunFacts, operation: string): boolean {
   const endpoint = endpoints[operation];
   return endpoint === undefined || books.effects || books.totals || endpoint.isDownstream || Boolean(endpoint.mainCall);
 }

@@ -12,7 +12,7 @@ import {
 } from "../../model/run/writes.ts";
 import { possibleExecutions, provedExecutions, settledAmountOf } from "./executions.ts";
 import { unfinishedAt } from "./late-writes.ts";
-import { areTogether, isOfOwnRows } from "./measures.ts";
+import { areTogether, isNamedThroughKey, isOfOwnRows } from "./measures.ts";
 import { otherAmountAt } from "./other-amounts.ts";
 import type { Footprint, Part } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
@@ -53,7 +53,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const isJudged = part.role === "effect" || (part.role === "unclear" && !isRare) || (isKeyRecord && use.allowed > 0);
     if (!isMain && !(isJudged && use.isComparable)) return [];
     if (use.hasLostRedis && isInRedis(part)) return [];
-    const counted = executionsAt(part, use);
+    const counted = executionsAt(part, use, footprint);
     const found = isMain ? counted : besideMain(counted, part, use, footprint, context);
     const range = mayLackWrite(use, part, footprint) ? { ...found, most: Infinity } : found;
     const booking = part.bookings?.get(use);
@@ -108,22 +108,26 @@ function unstoredAt(part: Part, { attempts }: WrittenUse, { unstored }: Context)
 }
 
 /** Rows that are written with the key may name an operation only through it. A key that two share names neither. */
-function isNamedWithoutKey({ traits }: Part): boolean {
+function isNamedWithoutKey(part: Part, { parts }: Footprint): boolean {
+  const { traits } = part;
+  if (isNamedThroughKey(part, parts)) return false;
   return traits.has("named") && (!traits.has("with-key") || traits.has("marker") || traits.has("in-response"));
 }
 
 /** By the changes that name the operation, and by its window. */
-function executionsAt(part: Part, use: WrittenUse): Range {
+function executionsAt(part: Part, use: WrittenUse, footprint: Footprint): Range {
   const write = writeOf(part, use.writes);
   const [least, most] = [provedExecutions(part, write), possibleExecutions(part, write)];
   const due = use.due.length;
   // Without a window, a write is found only if it names the operation, or if its key does.
-  if (part.bookings === null) return { least, most: isNamedWithoutKey(part) || use.hasOwnKey ? most : Infinity };
+  if (part.bookings === null)
+    return { least, most: isNamedWithoutKey(part, footprint) || use.hasOwnKey ? most : Infinity };
   const { surplus = 0, lacking = 0 } = part.bookings.get(use) ?? {};
   const executionsIn = (commits: number): number => Math.ceil(commits / Math.max(1, part.commits));
   if (surplus > 0) return { least: Math.max(least, use.allowed) + executionsIn(surplus), most: Infinity };
   if (lacking > 0) return { least, most: Math.max(0, due - executionsIn(lacking)) };
-  if (part.isOptional) return { least, most };
+  // Its own key ties the parent row, so no change without a tie can be its own.
+  if (part.isOptional || (use.hasOwnKey && isNamedThroughKey(part, footprint.parts))) return { least, most };
   return { least: Math.max(least, Math.min(due, use.allowed)), most: due === 0 && write ? most : Infinity };
 }
 
@@ -203,7 +207,9 @@ function ofOtherPayloads({ writes, operations }: WrittenUse, footprints: readonl
       parts.some((part) => ["effect", "unclear"].includes(part.role) && !part.isPerAttempt && writeOf(part, writes)) ||
       mains.some((main) => writeOf(main, writes)),
   );
-  const isNamed = mains.every(({ traits }) => traits.has("named"));
+  const isNamed = footprints.every(
+    ({ main, parts }) => main === undefined || (main.traits.has("named") && !isNamedThroughKey(main, parts)),
+  );
   const range = { least: Math.min(requests, Math.max(...found)), most: isThere || !isNamed ? Infinity : 0 };
   return [{ ...siteOf(first, true), ...range, isProof: true }];
 }

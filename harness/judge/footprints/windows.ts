@@ -183,7 +183,8 @@ export function slotsOf(
   if (measure === undefined) return { due: [], spare: [] };
   const write = writeOf(measure, use.writes);
   const made = settledAmountOf(measure, write) === 0 ? 0 : (write?.commits ?? 0);
-  const slotOf = ({ from, until }: Span): Slot => ({ from, until: isLate ? Infinity : until, use });
+  const mayComeLater = isLate && !wouldNameIt(use, measure);
+  const slotOf = ({ from, until }: Span): Slot => ({ from, until: mayComeLater ? Infinity : until, use });
   const isPartial =
     measure.unit !== null && settledAmountOf(measure, write) / measure.unit < 1 && made < measure.commits;
   const isDue = isPartial || possibleExecutions(measure, write) < use.due.length;
@@ -194,6 +195,15 @@ export function slotsOf(
     .slice(possibleExecutions(measure, write) === 0 ? 0 : made);
   const spare = Math.max(0, use.allowed * measure.commits - made - due.length);
   return { due, spare: Array.from({ length: spare }, () => slotOf(spanOf(use))) };
+}
+
+/**
+ * Its key would tie a later write to it, so a later change without a tie is that of another operation, such as one that
+ * shares its key. After a fault, a repair may write without the key, unless the row itself holds it.
+ */
+function wouldNameIt({ hasOwnKey, isDisturbed }: WrittenUse, { traits, kind }: Measure): boolean {
+  if (!hasOwnKey || traits.has("untied") || traits.has("late")) return false;
+  return (kind === "rows" && traits.has("key")) || (traits.has("with-key") && !isDisturbed);
 }
 
 /** A duplicate can get its replay while the request that executes still writes. */

@@ -22,7 +22,7 @@ export interface WrittenUse extends ReferenceUse {
   readonly isPlain: boolean;
   /** It is one plain operation within the retention of its key, so it must leave one footprint or none. */
   readonly isComparable: boolean;
-  /** No other operation has its key, and a search of rows finds that key. */
+  /** No other operation has its key, not even as a part of its own, and a search of rows finds that key. */
   readonly hasOwnKey: boolean;
   /** A fault or a failure may have interrupted it. */
   readonly isDisturbed: boolean;
@@ -49,6 +49,8 @@ export function writtenUses(
 ): readonly WrittenUse[] {
   const remembered = new Set(rememberedReferences(history));
   const valid = new Set(validOperations(history));
+  const partsOfKeys = partsOfKeysIn(history);
+  const isFindable = (key: string): boolean => FINDABLE_KEY.test(key) && !partsOfKeys.has(key);
   const isLikeSamples = (attempt: Attempt): boolean => {
     const { kind } = attempt.payload;
     if (kind !== "original") return kind === "spelling";
@@ -79,7 +81,7 @@ export function writtenUses(
       endpoints,
       isPlain,
       isComparable: isPlain && operations.length === 1 && remembered.has(use),
-      hasOwnKey: valid.has(use) && kinds.every(({ key }) => FINDABLE_KEY.test(key ?? "")),
+      hasOwnKey: valid.has(use) && kinds.every(({ key }) => isFindable(key ?? "")),
       isDisturbed: history.faults.length > 0 || attempts.some(hasFailed) || history.resent?.has(reference) === true,
       mayHaveFailed: history.faults.some(
         (fault) => fault.fault === "processor" && operations.some(({ operation }) => operation === fault.operation),
@@ -94,6 +96,12 @@ export function writtenUses(
       flights: attempts.map((one) => flightOf(history, one)),
     };
   });
+}
+
+/** A search of rows finds `abc` in the key `abc:lock` too, so that word names neither operation. */
+function partsOfKeysIn(history: History): ReadonlySet<string> {
+  const keys = referenceUses(history).flatMap(({ operations }) => operations.flatMap(({ kinds }) => kinds));
+  return new Set(keys.flatMap(({ key }) => key?.split(/[^\w-]+/).filter((word) => word !== key) ?? []));
 }
 
 function hasFailed(one: Recorded): boolean {

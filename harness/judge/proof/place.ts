@@ -23,6 +23,8 @@ export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount">
   readonly excuses: Readonly<Partial<Record<Defect, string>>>;
   /** The lines that answer the question if a defect passes here. */
   readonly choices: Question["choices"];
+  /** What else would let a run notice a defect here. */
+  readonly advice?: string;
   readonly victims: readonly Victim[];
   /** Its writes name no operation, so a defect may show in any scenario of the victim's environment. */
   readonly isShared?: boolean;

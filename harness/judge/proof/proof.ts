@@ -68,12 +68,12 @@ function victimFor(control: Control, victims: readonly Victim[], { scenarios }: 
   return victims.toSorted((one, other) => costOf(one) - costOf(other))[0];
 }
 
-function questionOf({ name, second, missing }: PlaceProof, { choices }: Place): Question | null {
+function questionOf({ name, second, missing }: PlaceProof, { choices, advice }: Place): Question | null {
   const open = [
     ...(second === "passes" ? [{ harm: "twice", word: "second" } as const] : []),
     ...(missing === "passes" ? [{ harm: "lost", word: "missing" } as const] : []),
   ];
   if (open.length === 0) return null;
   const message = `a ${open.map(({ word }) => word).join(" or ")} write to ${name} would not have been noticed`;
-  return { name, harms: open.map(({ harm }) => harm), message, choices };
+  return { name, harms: open.map(({ harm }) => harm), message: advice ? `${message}: ${advice}` : message, choices };
 }

@@ -60,6 +60,7 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
     ...(part.kind !== "sum" && part.column === undefined && { amount: amountInWords(part) }),
     excuses,
     choices: choicesFor([part.name], rules, true),
+    ...(part.isCounted && part.bookings !== null && { advice: UNMATCHED }),
     victims: [...byVictim.keys()],
     isBookedByTime: isUntied,
     plant(defect, victims) {
@@ -76,6 +77,8 @@ function placeOf(recorded: RunHistory, rules: TableRules, operation: string, par
   };
 }
 
+const UNMATCHED =
+  "the file counts it, but some of its writes match no operation. Send ${operation} in a field that is stored with them";
 const SHARED = "the environments share the file";
 
 function excusesOf(

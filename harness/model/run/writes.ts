@@ -181,16 +181,23 @@ export function listItem(name: string): string {
   return /^[\w.]+$/.test(name) ? name : JSON.stringify(name);
 }
 
-/** The lines that answer a question about writes. `mayLack`: the question is also about a missing write. */
+/**
+ * The lines that answer a question about writes, except those that the file has already. `mayLack`: the question is also
+ * about a missing write.
+ */
 export function choicesFor(
   names: readonly string[],
   rules: TableRules,
   mayLack = false,
 ): readonly { readonly when: string; readonly line: string }[] {
+  const offer = (when: string, list: Parameters<typeof lineFor>[0]) => {
+    const line = lineFor(list, rules, ...names);
+    return line === lineFor(list, rules) ? [] : [{ when, line }];
+  };
   return [
-    { when: "if it is an effect", line: lineFor("count", rules, ...names) },
-    ...(mayLack ? [{ when: "if only some operations write it", line: lineFor("sometimes", rules, ...names) }] : []),
-    { when: "if it is a log", line: lineFor("ignore", rules, ...names) },
+    ...offer("if it is an effect", "count"),
+    ...(mayLack ? offer("if only some operations write it", "sometimes") : []),
+    ...offer("if it is a log", "ignore"),
   ];
 }
 

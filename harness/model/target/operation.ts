@@ -109,7 +109,13 @@ export interface Attempt {
 /** Equal for two attempts that were sent with the same path and body, apart from their own reference and key. */
 export function requestWithoutNames({ request, reference, key }: Attempt): string {
   const text = `${request.path} ${request.body}`.replaceAll(reference, "");
-  return key ? text.replaceAll(key, "") : text;
+  const spelling = key ? spellingsOf(key).find((one) => text.includes(one)) : undefined;
+  return spelling === undefined ? text : text.replaceAll(spelling, "");
+}
+
+/** As it is, and as a form and JSON write it. */
+function spellingsOf(key: string): readonly string[] {
+  return [key, new URLSearchParams({ key }).toString().slice("key=".length), JSON.stringify(key).slice(1, -1)];
 }
 
 /** The body of a response. If `text` is only its beginning, `digest` is the SHA-256 of the whole, in hex. */

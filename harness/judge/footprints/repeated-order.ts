@@ -1,0 +1,26 @@
+/** Tells an order that each retry inserts again from a log of requests, if the request has neither a marker nor an amount. */
+import { mayBeGuessed } from "./guesses.ts";
+import { areTogether, type Measure } from "./measures.ts";
+import { senseOfTable } from "./usual-names.ts";
+
+type Observed = Parameters<typeof mayBeGuessed>[0];
+
+/**
+ * The row holds the key and a quantity, and is committed with lines that have a quantity too. A log can have one of the two.
+ * It also stands beside some write that retries do not repeat, and here there is none.
+ */
+export function isRepeatedOrder(measure: Observed, all: readonly Observed[]): boolean {
+  const isLine = (one: Observed): boolean =>
+    one !== measure && hasSubstance(one) && one.traits.has("link") && areTogether(one, measure);
+  return measure.traits.has("key") && hasSubstance(measure) && all.some(isLine) && !all.some(isGuarded);
+}
+
+function hasSubstance(measure: Observed): boolean {
+  const { kind, table, traits, isPerAttempt, isTransient, isByOthers, isWrittenByRefused } = measure;
+  const mayBeLog = isByOthers || isWrittenByRefused || !mayBeGuessed(measure) || senseOfTable(table) === "maybe-log";
+  return kind === "rows" && isPerAttempt && !isTransient && traits.has("quantity") && !mayBeLog;
+}
+
+function isGuarded({ isPerAttempt, isOptional }: Measure): boolean {
+  return !isPerAttempt && !isOptional;
+}
