@@ -69,3 +69,11 @@ test("an operation that is left out stays a comment with its reason, once, also 
   expect(Object.keys(parse(text).operations)).toEqual(["orders"]);
   expect(draftText(given, [], null, [], "", leftOut)).toContain("# left out POST /refunds: it got 404");
 });
+
+test("a retry that was refused is a comment, and no promise about its body", () => {
+  const seen = "a retry got 409";
+  const contract = [{ promise: "replay.body", value: "current-state", seen, actual: "a refusal" }] as const;
+  const text = targetText(given, { ...untriedProposal([candidate]), contract });
+  expect(text).toContain(`# ${seen}`);
+  expect(parse(text).contract).not.toHaveProperty("replay");
+});
