@@ -10,7 +10,7 @@ import { type Variable, variablesFor } from "./variables.ts";
 const COMPLAINT =
   /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|placeholder|\bset the\b/i;
 const NAME = /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[a-z]\w+(?=\n\s*Field required)/gm;
-const ERROR_CODE = /^ERR_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
+const ERROR_CODE = /^(ERR|EAI)_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
 const NUMBER = /(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|ROUNDS|_IN)$/;
 const HEADER =
   /\bx-[a-z][\w-]*|\b[a-z]+(?:-[a-z]+)+(?=\W* header)|(?<=header\W+)[a-z]+(?:-[a-z]+)+|\bauthorization\b/gi;

@@ -57,18 +57,19 @@ const QUERIES: Readonly<Record<SqlKind, string>> = {
 };
 
 export async function columnsOf(database: WatchedDatabase, kind: SqlKind): Promise<readonly Column[]> {
-  return (await database.query(QUERIES[kind])).map(
-    ({ owner, name, type, required, prime, parent, target, choices, sequence }) => ({
-      table: String(owner),
-      name: String(name),
-      type: String(type).replace(/^(enum|set)\(.*/s, "enum"),
-      isRequired: Number(required) > 0,
-      isPrimary: Number(prime) > 0,
-      parent: parent ? { table: bare(String(parent)), name: String(target ?? "") } : undefined,
-      sequence: sequence ? String(sequence) : undefined,
-      choice: firstTextIn(String(choices)),
-    }),
-  );
+  const rows = await database.query(QUERIES[kind]);
+  // A column has a row for each of its foreign keys, and an ORM may add the same key at each start.
+  const distinct = new Map(rows.map((row) => [JSON.stringify([row["owner"], row["name"]]), row]));
+  return [...distinct.values()].map(({ owner, name, type, required, prime, parent, target, choices, sequence }) => ({
+    table: String(owner),
+    name: String(name),
+    type: String(type).replace(/^(enum|set)\(.*/s, "enum"),
+    isRequired: Number(required) > 0,
+    isPrimary: Number(prime) > 0,
+    parent: parent ? { table: bare(String(parent)), name: String(target ?? "") } : undefined,
+    sequence: sequence ? String(sequence) : undefined,
+    choice: firstTextIn(String(choices)),
+  }));
 }
 
 /** A name in double quotes may hold a single quote. */

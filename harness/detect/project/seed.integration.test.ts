@@ -16,7 +16,8 @@ const { signal } = new AbortController();
 const SCHEMA = [
   "create table users (id int primary key, email varchar(50) not null unique, created_at timestamp not null)",
   `create table wallets (id int primary key, owner int not null, currency char(3) not null, is_open boolean not null,
-    balance numeric(10, 2) default 0, reserved_balance int not null, foreign key (owner) references users (id))`,
+    balance numeric(10, 2) default 0, reserved_balance int not null, foreign key (owner) references users (id),
+    foreign key (owner) references users (id))`,
   "create table products (sku varchar(20) primary key, stock int not null)",
   "insert into products values ('tea', 3)",
   "create table transfers (id int primary key, from_wallet_id int not null, sku varchar(20), amount int not null)",
