@@ -26,7 +26,6 @@ import type { DatabaseCheck } from "./init-database-check.ts";
 import { servedDocument } from "./init-download.ts";
 import type { GivenTraffic } from "./init-given-traffic.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
-import { withPublished } from "./init-published.ts";
 import { rateLimitOf } from "./init-rate-limit.ts";
 import { record } from "./init-record.ts";
 import { servedRequests } from "./init-recorded-host.ts";
@@ -68,7 +67,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
       "found only requests that read, expected one that writes, such as POST /orders: record one",
     );
   const target = targetOf(options.record ? withStart(alone, { install: undefined }) : alone);
-  const replayed = await firstLook(target, environment, async ({ urls, dependencies }, signal, progress) => {
+  const learned = await firstLook(target, environment, async ({ urls, dependencies }, signal, progress) => {
     const sent = trafficTo(urls, signal, rateLimitOf(files));
     const own = options.recordedHost === undefined ? await servedRequests(sent, all, isKnown) : likely;
     progress.end();
@@ -90,10 +89,8 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
     const isWhole = ({ candidates }: Learned) => candidates.length > 0 && candidates.every((one) => one.hasWorked);
     return withAnsweredCalls(given, dependencies?.log.calls ?? [], learning, isWhole);
   });
-  const { learned, notes } = withPublished(replayed, files.directory);
   const added = learned.candidates.filter((one) => !session.own.some(({ samples }) => lineOf(samples[0]) === one.line));
-  const source = sourceOf({ ...learned, candidates: [...session.own, ...added] }, choices);
-  return { ...source, notes: [...source.notes, ...notes] };
+  return sourceOf({ ...learned, candidates: [...session.own, ...added] }, choices);
 }
 
 /** Routes are often put together from parts, so the last word of the path is enough. */

@@ -1,12 +1,8 @@
-import { execFileSync } from "node:child_process";
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { documentedResponse } from "./documented-responses.ts";
 import { nodeStack } from "./node-stack.ts";
 import { ProjectFiles } from "./project-files.ts";
-import { isPublished } from "./published-values.ts";
 import { routesIn } from "./routes.ts";
 import { sqlKindOf } from "./stack.ts";
 
@@ -50,22 +46,4 @@ test("the README gives the response of a read, and not that of the next route", 
     undefined,
     undefined,
   ]);
-});
-
-test("a credential is published only as a whole value in committed sample data", async () => {
-  const directory = await temporaryFiles({
-    "README.md": "Log in with your password, or with `demo1234`.",
-    "scripts/seed.py": 'KEY = "TK_Alpha1"',
-    ".env": "KEY=in-env-1",
-    "seed.har": "recorded-1",
-  });
-  expect(isPublished(directory, "demo1234")).toBe(false);
-  const git = (...words: string[]) => execFileSync("git", words, { cwd: directory, stdio: "ignore" });
-  git("init");
-  git("add", "--force", ".");
-  git("-c", "user.name=a", "-c", "user.email=a@example.com", "-c", "commit.gpgsign=false", "commit", "-m", "a");
-  await writeFile(join(directory, "README.md"), "`pasted-1`");
-  const published = ["demo1234", "TK_Alpha1", `Basic ${btoa("mia:demo1234")}`];
-  const secret = ["demo123", "password", "in-env-1", "recorded-1", "pasted-1"];
-  expect([...published, ...secret].filter((one) => isPublished(directory, one))).toEqual(published);
 });
