@@ -31,6 +31,8 @@ export interface Candidate {
   readonly isKeyAssumed?: boolean;
   /** The user chose it, so it stays in the file. */
   readonly isNamed?: boolean;
+  /** It is tried after the others, and only if they work. One of them may make what it acts on. */
+  readonly isFurther?: boolean;
   /** Its steps were seen to work as they are, in a replay of recorded traffic. */
   readonly isReplayed?: boolean;
   /** The request itself worked in that replay. */

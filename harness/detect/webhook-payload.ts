@@ -2,9 +2,11 @@
 import { Failure } from "../core/fail.ts";
 import { parseJson, valueAt } from "../core/json.ts";
 import { withValue } from "../core/payload-text.ts";
+import type { Headers } from "../model/target/operation.ts";
 import type { Scheme } from "../model/target/signature.ts";
+import { withBody } from "./given-request.ts";
 import type { ProjectFiles } from "./project/project-files.ts";
-import { isMap, leavesIn, operationName, type Written } from "./sample.ts";
+import { isMap, leavesIn, nameAt, operationName, type Sample, type Written } from "./sample.ts";
 import { idHeaderOf, schemeIn } from "./webhook-sender.ts";
 
 export interface Payload {
@@ -15,6 +17,8 @@ export interface Payload {
   /** Null: neither the payload nor the code shows its sender. */
   readonly scheme: Scheme | null;
   readonly setup?: Written;
+  readonly headers?: Headers;
+  readonly isForm?: boolean;
 }
 
 const MESSAGE_IDS = [
@@ -36,6 +40,7 @@ const OBJECT_IDS = [
   "/payload/id",
   "/payload/payment/entity/id",
 ];
+const FORM = /^\s*[\w%.[\]-]+=/;
 /** Fields in which a receiver expects the shop's own reference. */
 const REFERENCE = /\/(reference|description)$/;
 
@@ -49,24 +54,41 @@ export function isPayload(text: string): boolean {
   );
 }
 
+/** A route with a `url` in its body manages the webhooks that the service itself sends. */
+export function isWebhookRoute({ method, path, body }: Pick<Sample, "method" | "path" | "body">): boolean {
+  const isReceiver = /(\b|web)hooks?(\/[\w-]+)?\/?$/i.test(path) && !path.includes("{");
+  return method === "POST" && isReceiver && !/"\w*ur[li]":/i.test(body);
+}
+
+export function hasMessageId({ path, body }: Sample, files: ProjectFiles): boolean {
+  const value = parseJson(body);
+  if (!isMap(value)) return false;
+  return (textAt(value, MESSAGE_IDS) ?? idHeaderOf(schemeIn(files, path), files) ?? ownId(body, path)) !== undefined;
+}
+
 /** `files`: the code of the receiver. `route`: the path of the webhook, if the user gave it. */
 export function payloadIn(file: string, text: string, files: ProjectFiles, route = ""): Payload {
+  if (FORM.test(text)) {
+    const { body } = withBody({ method: "POST", path: route, headers: {}, body: "" }, text);
+    return { ...payloadIn(file, body, files, route), isForm: true };
+  }
   const value = parseJson(text);
   if (!isMap(value))
     throw new Failure(
       "usage",
-      `${file}: found ${text.trim() === "" ? "no text" : "no JSON object"}, expected the body of one webhook`,
+      `${file}: found ${text.trim() === "" ? "no text" : "no JSON object and no form"}, expected the body of one webhook`,
     );
   const shape = isMap(valueAt(value, "/data/object")) ? "stripe" : "";
   const scheme = senderOf(value) ?? schemeIn(files, `${route} ${file} ${shape}`);
   const header = idHeaderOf(scheme, files);
   // Shopify's body is the object itself, with the object's id.
   const isObject = senderOf(value) === "shopify";
-  const id = (isObject ? undefined : textAt(value, MESSAGE_IDS)) ?? (header === undefined ? undefined : { header });
+  const id =
+    (isObject ? undefined : textAt(value, MESSAGE_IDS)) ?? (header === undefined ? ownId(text, route) : { header });
   if (id === undefined)
     throw new Failure(
       "usage",
-      `${file}: found no id of the message, expected a text at ${MESSAGE_IDS.slice(0, 2).join(", ")}, or /id, or code that reads a header such as x-event-id. Write the delivery by hand, with \`id: { header: <name> }\``,
+      `${file}: found no id of the message, expected a text at ${MESSAGE_IDS.slice(0, 2).join(", ")}, or /id, or code that reads a header such as x-event-id. Write the delivery by hand, with \`id: /<field>\` or \`id: { header: <name> }\``,
     );
   const object = isObject ? "/id" : textAt(value, OBJECT_IDS);
   const reference = leavesIn(text).find((leaf) => REFERENCE.test(leaf.pointer) && typeof leaf.value === "string");
@@ -88,13 +110,24 @@ export function payloadIn(file: string, text: string, files: ProjectFiles, route
   return { name: operationName(type.replaceAll("/", ".")), id, body: changed(value) as Written, scheme };
 }
 
-/** `body`: from a document, a README, or the code. Its message id becomes a text that no other field has. */
-export function guessedPayload(body: string, files: ProjectFiles, route: string): Payload {
+/** `body`: from a document, a README, or the code. Its message id becomes a text that no other field has. `isReal`: it is from a curl line. */
+export function guessedPayload(body: string, files: ProjectFiles, route: string, isReal = false): Payload {
   const text = isMap(parseJson(body)) ? body : "{}";
   const named = MESSAGE_IDS.find((pointer) => valueAt(parseJson(text), pointer) !== undefined);
-  const id = named ?? (idHeaderOf(schemeIn(files, route), files) === undefined ? "/id" : undefined);
+  const other = isReal ? ownId(text, route) : undefined;
+  const id = named ?? (idHeaderOf(schemeIn(files, route), files) === undefined ? (other ?? "/id") : undefined);
   const payload = payloadIn(route, id === undefined ? text : withValue(text, id, "evt_idemproof"), files, route);
   return /stripe/i.test(route) ? { ...payload, scheme: "stripe" } : payload;
+}
+
+/** The only text such as `refund_id`, or the one that the route names. */
+function ownId(body: string, route: string): string | undefined {
+  const ids = leavesIn(body).filter(
+    ({ pointer, value }) => /^\/\w+(_id|Id)$/.test(pointer) && typeof value === "string",
+  );
+  const isInRoute = (pointer: string): boolean => route.includes(operationName(nameAt(pointer)).replace(/-id$/, ""));
+  const [only, second] = ids.length > 1 ? ids.filter(({ pointer }) => isInRoute(pointer)) : ids;
+  return second === undefined ? only?.pointer : undefined;
 }
 
 function senderOf(value: Written): Scheme | null {

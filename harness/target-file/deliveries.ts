@@ -33,12 +33,17 @@ export function operationsOf(deliveries: Readonly<Record<string, Delivery>>): Ta
 /** The property of a message that holds its id. */
 const MESSAGE_ID = { header: "message-id" };
 
+const FORM_TYPE = /^content-type: application\/x-www-form-urlencoded/i;
+
 /** The beginning of a message whose rest is missing. No receiver can ever process it. */
 const UNREADABLE = '{"reference":';
 
 function operationOf({ webhook, queue = "", headers, body, setup, sign, slow, fails }: Delivery): TargetOperation {
+  const path = webhook?.slice("POST ".length);
+  const isForm =
+    path !== undefined && Object.entries(headers ?? {}).some((header) => FORM_TYPE.test(header.join(": ")));
   return {
-    request: { method: "POST", path: webhook?.slice("POST ".length) ?? queue, body, ...(headers && { headers }) },
+    request: { method: "POST", path: path ?? queue, body, ...(isForm && { form: body }), ...(headers && { headers }) },
     success: [...ACKNOWLEDGED],
     outcome: [],
     equal: [],

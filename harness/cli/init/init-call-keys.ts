@@ -1,5 +1,6 @@
 /** Declares the key of a guessed dependency, if the calls of the short run had one. */
-import type { Given } from "../../detect/proposal/proposal.ts";
+import { RACE } from "../../detect/promises/duplicates.ts";
+import type { Given, Proposal } from "../../detect/proposal/proposal.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 
@@ -33,4 +34,14 @@ export function withCallKeys(given: Given, judgement: Judgement | string = ""): 
       (name) => `calls to ${name} had an ${KEY.header}, so the file says that it honours keys. ${advice}`,
     ),
   };
+}
+
+/** A stand-in without `key` gives each duplicate another id, and a correct service may pass that on. */
+export function withoutStandInRace<Seen extends Pick<Proposal, "findings" | "contract">>(proposal: Seen): Seen {
+  const contract = proposal.contract.map((one) => {
+    if (!one.seen.startsWith(RACE)) return one;
+    const { actual: _, ...line } = one;
+    return { ...line, seen: "seen while a stand-in still ignored keys" };
+  });
+  return { ...proposal, contract, findings: proposal.findings.filter((one) => !one.includes(RACE)) };
 }

@@ -116,7 +116,7 @@ export async function initDeliveries(
 export async function initFoundWebhooks(given: Given, source: InitSource, session: Session): Promise<Summary> {
   const { webhooks = [], leftOut = [] } = source;
   const { output } = session;
-  const installed = { ...given, isInstalled: true };
+  const installed = { ...given, isInstalled: source.found !== undefined };
   const known =
     "start" in given.place ? await withReady(installed, webhooks[0]?.samples[0].path ?? "/", session) : given;
   const found = await foundWebhooks(known, webhooks, session);

@@ -1,4 +1,5 @@
 /** Chooses the operations of an OpenAPI document for `init`, and says why the others are not chosen. */
+
 import { Failure } from "../../core/fail.ts";
 import { oneLine } from "../../detect/client.ts";
 import { callerHeaders, withBody, withoutKey } from "../../detect/given-request.ts";
@@ -13,6 +14,7 @@ import { type Credentials, credentialsOf } from "../../detect/openapi/security.t
 import { creatingSetups } from "../../detect/openapi/setup-plan.ts";
 import { needlessByMethod } from "../../detect/proposal/key-need.ts";
 import { type Candidate, openParameter, type Sample, type Written } from "../../detect/sample.ts";
+import { isWebhookRoute } from "../../detect/webhook-payload.ts";
 import { type ApiDocument, mapOf } from "../../environment/openapi/document.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { InitChoices, InitSource } from "./init-choices.ts";
@@ -122,10 +124,9 @@ function whyNotTried(write: Write): string {
   return `${why}. To try it, add --request '${lineOf(write)}'`;
 }
 
-/** A route with a `url` in its body manages the webhooks that the service itself sends. */
 function receivesWebhooks(write: Write): boolean {
-  const isReceiver = /(\b|web)hooks?(\/[\w-]+)?\/?$/i.test(write.ownPath) && !write.ownPath.includes("{");
-  return write.method === "POST" && write.key === null && isReceiver && !/"\w*ur[li]":/i.test(bodiesOf(write)[0] ?? "");
+  const { method, ownPath: path } = write;
+  return write.key === null && isWebhookRoute({ method, path, body: bodiesOf(write)[0] ?? "" });
 }
 
 function listed(title: string, items: readonly string[]): readonly string[] {

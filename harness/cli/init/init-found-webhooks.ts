@@ -8,6 +8,7 @@ import { deliveriesText } from "../../detect/proposal/target-text.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import { guessedPayload } from "../../detect/webhook-payload.ts";
 import { withSetup } from "../../detect/webhook-setup.ts";
+import type { Judgement } from "../../judge/judge.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { InitSource } from "./init-choices.ts";
@@ -81,13 +82,21 @@ export async function foundWebhooks(
 
 async function tryWebhook(
   given: Given,
-  { line, name, samples }: Candidate,
+  { line, name, samples, isNamed, isFurther }: Candidate,
   { options, files, output }: Session,
   found: FoundWebhooks,
 ): Promise<void> {
-  const [{ path, body }] = samples;
+  const [{ path, body, headers, isForm = false }] = samples;
+  const isReal = isNamed === true || isFurther === true;
+  const guessed = guessedPayload(body, files, path, isReal);
+  // A run writes the id and the signature of each message.
+  const isConstant = ([header]: readonly [string, string]): boolean =>
+    !/signature|hmac|timestamp/i.test(header) &&
+    (typeof guessed.id === "string" || header !== guessed.id.header.toLowerCase());
   const plain = {
-    ...guessedPayload(body, files, path),
+    ...guessed,
+    isForm,
+    ...(isReal && { headers: Object.fromEntries(Object.entries(headers).filter(isConstant)) }),
     name: found.routes.length === 0 ? name : `${name}-${found.routes.length + 1}`,
   };
   let failed: LeftOut | undefined;
@@ -103,16 +112,30 @@ async function tryWebhook(
     });
     found.requests += requests;
     const seen = typeof judgement === "string" ? null : writesSeen(judgement, () => line);
-    if (seen?.writes.some((one) => /\((effect|unclear)\)$/.test(one))) {
+    const hasEffect = seen?.writes.some((one) => /\((effect|unclear)\)$/.test(one));
+    // A receiver that looks its message up does nothing until the stand-in has the provider's response.
+    const lookup = isReal && typeof judgement !== "string" ? lookupIn(judgement) : undefined;
+    if (seen !== null && (hasEffect || lookup !== undefined)) {
       found.lines.push(...delivery);
       found.routes.push(line);
       found.findings.push(...seen.findings);
       found.questions.push(...seen.open);
-      found.notes.push(`${line} needs no key: it gets a delivery. Its body is a guess that took effect: check it`);
+      const guess = isReal ? "" : ". Its body is a guess that took effect: check it";
+      const idle = `. It sent a GET to ${lookup}, and wrote nothing: write the real response into \`respond\``;
+      found.notes.push(`${line} needs no key: it gets a delivery${hasEffect ? guess : idle}`);
       return;
     }
     const what = typeof judgement === "string" ? `was not delivered: ${judgement.split("\n")[0]}` : "had no effect";
-    failed ??= { line, why: withoutEnvironment(`a guessed webhook ${what}. ${WITH_A_PAYLOAD}`), draft: { delivery } };
+    failed ??= {
+      line,
+      why: withoutEnvironment(`${isReal ? "the" : "a guessed"} webhook ${what}. ${WITH_A_PAYLOAD}`),
+      draft: { delivery },
+    };
   }
   if (failed !== undefined) found.leftOut.push(failed);
+}
+
+function lookupIn({ history }: Judgement): string | undefined {
+  const calls = history.scenarios.flatMap(({ outbound }) => outbound?.calls ?? []);
+  return calls.find(({ route }) => route.startsWith("GET "))?.dependency;
 }

@@ -14,7 +14,7 @@ import { targetText } from "../../detect/proposal/target-text.ts";
 import { untestedNotes } from "../../detect/proposal/untested-routes.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
-import { withCallKeys } from "./init-call-keys.ts";
+import { withCallKeys, withoutStandInRace } from "./init-call-keys.ts";
 import type { InitSource } from "./init-choices.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { foundWebhooks } from "./init-found-webhooks.ts";
@@ -51,7 +51,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   for (const operation of found.proposal.keyless) keyless.push(await dialog.once(operation));
   const webhooks = await foundWebhooks(found.given, source.webhooks ?? [], { ...session, options });
   const isAlone = found.proposal.operations.length === 0 && !keyless.some(isOn) && webhooks.lines.length === 0;
-  keyless.push(...scheduledCommands(found.given, trial.candidates, session.files, isAlone));
+  keyless.push(...scheduledCommands(found.given, trial.candidates, session.files, isAlone, found.proposal));
   const remarks = keyless.flatMap(({ line, note, whyOff }) => [
     ...(note === undefined ? [] : [`${line}: ${note}`]),
     ...(whyOff === undefined ? [] : [`${line} is a comment in the file: ${whyOff}`]),
@@ -88,8 +88,9 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     (found.seesEffects || hasRedis(found.given)) && hasKeys
       ? await runnable({ ...proposal, operations }, named, run)
       : { drafted: { ...proposal, operations }, ran: null };
-  const judged = ran === null ? drafted : withWrites(drafted, ran.judgement);
   const keyed = withCallKeys(found.given, ran?.judgement);
+  const fair = keyed.notes.length > 0 ? withoutStandInRace(drafted) : drafted;
+  const judged = ran === null ? fair : withWrites(fair, ran.judgement);
   // Without a request of the user, `init` has listed every route by itself.
   const routes = source.found === undefined && "start" in found.given.place ? routesIn(session.files) : [];
   const explained = [...source.candidates, ...(source.webhooks ?? []), ...leftOut].map(({ line }) => line);

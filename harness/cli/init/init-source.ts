@@ -7,12 +7,13 @@ import { isCurl } from "../../detect/curl/words.ts";
 import { curlRequest } from "../../detect/curl-request.ts";
 import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { isDeclaredKeyless } from "../../detect/keyless/try-keyless.ts";
 import { bodyIn } from "../../detect/project/body-fields.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { scheduledJobsIn } from "../../detect/project/scheduled-jobs.ts";
 import { needlessByMethod } from "../../detect/proposal/key-need.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
-import type { Sample, Written } from "../../detect/sample.ts";
+import { nameAt, type Sample, type Written } from "../../detect/sample.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "./init-arguments.ts";
@@ -54,9 +55,21 @@ export async function initSource(
       origin: null,
       notes: [],
     };
-  const source = fromWords(words, choices);
+  // A curl line without the key of the file's operations may take none.
+  const isUnkeyed =
+    isStarted && isCurl(first) && own.some((one) => !isDeclaredKeyless(one)) && !showsKey(words, choices);
+  const isChosen = (options.keyHeader ?? options.keyField) !== undefined;
+  const source = fromWords(words, isUnkeyed && !isChosen ? { ...choices, key: null } : choices);
   const added = source.candidates.filter(({ line }) => !own.some((one) => one.line === line));
   return { ...source, candidates: [...own, ...added] };
+}
+
+function showsKey(words: readonly string[], { key }: InitChoices): boolean {
+  if (key === null || "path" in key) return true;
+  return words
+    .join(" ")
+    .toLowerCase()
+    .includes(("header" in key ? key.header : nameAt(key.body)).toLowerCase());
 }
 
 /** For a service of which the user has named no request. */

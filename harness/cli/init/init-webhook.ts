@@ -16,11 +16,14 @@ const SHOPIFY_HEADERS = {
   "x-shopify-api-version": "2025-01",
 };
 
+const FORM_HEADER = { "content-type": "application/x-www-form-urlencoded" };
+
 /** `code`: that of the service. `route`: the path that the user gave. */
 export function payloadAt(path: string, code: ProjectFiles, route?: string): Payload {
   const files = new ProjectFiles(path.startsWith("/") ? "/" : ".");
   if (!files.has(path)) throw new Failure("usage", `--webhook: found no file ${path}`);
-  return payloadIn(path, files.text(path), code, route);
+  const [only, second] = webhookPaths(code, "hook");
+  return payloadIn(path, files.text(path), code, route ?? (second === undefined ? only : undefined));
 }
 
 /** `named`: the path that the user gave. */
@@ -45,11 +48,12 @@ export function deliveryLines(
   files: ProjectFiles,
 ): readonly string[] {
   const names = payloads.map(({ name }) => name);
-  return payloads.flatMap(({ name, id, body, scheme, setup }, index) => {
+  return payloads.flatMap(({ name, id, body, scheme, setup, isForm, ...payload }, index) => {
+    const headers = { ...(scheme === "shopify" && SHOPIFY_HEADERS), ...(isForm && FORM_HEADER), ...payload.headers };
     return below(names.indexOf(name) === index ? name : `${name}-${index + 1}`, [
       ...entries({ webhook: `POST ${path}`, id }),
       ...signLines(scheme, given, files),
-      ...entries({ ...(scheme === "shopify" && { headers: SHOPIFY_HEADERS }), ...(setup && { setup }), body }),
+      ...entries({ ...(Object.keys(headers).length > 0 && { headers }), ...(setup && { setup }), body }),
     ]);
   });
 }

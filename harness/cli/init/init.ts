@@ -30,6 +30,7 @@ import { Output } from "./init-output.ts";
 import { commandNamesIn } from "./init-partial.ts";
 import { placeOf } from "./init-place.ts";
 import { type Service, serviceOf } from "./init-project.ts";
+import { withReadme } from "./init-readme.ts";
 import { repositoryNotes } from "./init-repository.ts";
 import { withSecondSource } from "./init-second-source.ts";
 import { foundSource, initSource, webhookRoute } from "./init-source.ts";
@@ -145,6 +146,8 @@ interface Started {
   readonly check: DatabaseCheck;
   readonly isTried: boolean;
   readonly isPostgresAssumed: boolean;
+  /** Only the requests of the user are tried, and all as operations. */
+  readonly isPlain?: boolean;
 }
 
 async function initRequests(given: Given, started: Started, { options, output, dialog }: Session): Promise<Summary> {
@@ -158,11 +161,16 @@ async function initRequests(given: Given, started: Started, { options, output, d
           : await output.interrupted(error, given, drafted);
       });
   const hooks = isAsked && !("dependencies" in given.place) ? [] : webhookPaths(files, "stripe");
-  const source = withWebhooksApart({ ...found, notes: [...notes, ...found.notes] }, files);
+  const all = isAsked && !started.isPlain ? withReadme(found, given, files) : found;
+  const source = withWebhooksApart({ ...all, notes: [...notes, ...all.notes] }, files);
   const known = { ...withCaller(given, source, files), keyNames: keyNamesIn(files) };
   const [first, ...others] = withKeyless(source.candidates, files, given);
   if (first === undefined && source.webhooks?.length)
-    return initFoundWebhooks(given, source, { options, output, dialog, files, check, isTried });
+    return initFoundWebhooks(given, source, { options, output, dialog, files, check, isTried }).catch((error) => {
+      // The user's own request may still work as an operation.
+      if (!isAsked || !(error instanceof Failure) || error.code !== "usage") throw error;
+      return initRequests(given, { ...started, isPlain: true }, { options, output, dialog });
+    });
   const readyPaths = [
     ...(source.readyPaths ?? []),
     ...(files.find(/["'`](\/[\w/-]*(?:health|ready|ping)\w*\/?)["'`]/)?.match.slice(1) ?? []),

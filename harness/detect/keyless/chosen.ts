@@ -22,9 +22,11 @@ export function chosenKeyless(
   problems: readonly string[],
 ): Chosen {
   const isAbout = (problem: string) => (one: { readonly line: string }) => problem.startsWith(`${one.line}: `);
+  // A curl line shows that its request has no key.
+  const isFurther = (line: string): boolean => candidates.some((one) => one.line === line && one.isFurther);
   // Beside operations with a key, one that may repeat is more likely to lack its key than to count once.
   const keyless = found.filter(
-    ({ line, question }) => !keyed.includes(line) && (keyed.length === 0 || question === undefined),
+    ({ line, question }) => !keyed.includes(line) && (keyed.length === 0 || question === undefined || isFurther(line)),
   );
   const others = problems.filter((problem) => !keyless.some(isAbout(problem)));
   if (keyed.length > 0) return { keyless, problems: others, obstacles: [] };

@@ -84,7 +84,14 @@ function samplesOf({ samples, own, keyless, isReplayed }: Candidate): readonly S
 function objectOf(sample: Sample): string | undefined {
   const { path, body, ownSetup = {} } = sample;
   const names = [...namesIn(path).toReversed(), ...namesIn(body)].filter((name) => name in ownSetup);
-  return ranked(names, (name) => Number(isLasting(name) && !path.includes(`\${${name}}`)))[0] ?? sessionOf(sample);
+  const [named] = ranked(names, (name) => Number(isLasting(name) && !path.includes(`\${${name}}`)));
+  return namedByMarker(sample) ?? named ?? sessionOf(sample);
+}
+
+/** The client chooses the id of such an object, and the marker is that id. */
+function namedByMarker({ path, ownSetup = {} }: Sample): string | undefined {
+  if (namesIn(path).at(-1) !== "operation") return undefined;
+  return Object.keys(ownSetup).findLast((name) => JSON.stringify(ownSetup[name]).includes("${operation}"));
 }
 
 /** The token of a guest stands for its basket. */

@@ -6,9 +6,10 @@ import { handlersIn } from "../project/handlers.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
 import { pythonStack } from "../project/python-stack.ts";
 import { scheduledJobsIn, scheduledRoutesIn } from "../project/scheduled-jobs.ts";
-import type { Given, KeylessOperation } from "../proposal/proposal.ts";
-import { type Candidate, operationName, ranked, type Sample, type Written, writtenRequest } from "../sample.ts";
-import { formsOf, withOwnSteps } from "./setups.ts";
+import type { Given, KeylessOperation, Proposal } from "../proposal/proposal.ts";
+import { type Candidate, operationName, ranked, type Sample, type Written } from "../sample.ts";
+import { type Maker, makersAmong, stepsOf } from "./makers.ts";
+import { formsOf } from "./setups.ts";
 
 type Job = Pick<KeylessOperation, "name" | "line" | "command"> & {
   readonly place: string;
@@ -22,22 +23,25 @@ export function scheduledCommands(
   candidates: readonly Candidate[],
   files: ProjectFiles,
   isAlone: boolean,
+  proposal?: Pick<Proposal, "key" | "operations">,
 ): readonly KeylessOperation[] {
   if (!("start" in given.place) || "compose" in mapIn(given.place, ["start"])) return [];
   const own = JSON.stringify(given.own?.["operations"] ?? {});
-  const makers = candidates.filter(({ samples }) => /^(POST|PUT)$/.test(samples[0].method));
+  const tried = proposal?.operations.map((one) => ({ ...one, key: { placement: proposal.key.value } })) ?? [];
+  const makers = candidates.flatMap((one) => makersAmong([one], tried).map((maker) => ({ ...maker, line: one.line })));
   const isNew = ({ line }: Job) =>
     !own.includes(line.replace(/^\S+ /, "")) && !candidates.some((one) => one.line === line);
   return jobsIn(given, files)
     .filter(isNew)
     .flatMap(({ place, code, request, ...job }, index) => {
-      const isRead = ({ line }: Candidate) => line.split(/[ /]/).some((word) => word.length > 3 && code.includes(word));
+      const isRead = ({ line }: Pick<Job, "line">) =>
+        line.split(/[ /]/).some((word) => word.length > 3 && code.includes(word));
       const [maker] = ranked(makers, (one) => Number(!isRead(one)));
       if (maker === undefined) return [];
       const guess = `${place} starts it, and init did not. Its \`setup\` is a guess: ${maker.line} must make one item due`;
       return {
         ...job,
-        sample: { ...(request ?? maker.samples[0]), ownSetup: setupOf(maker) },
+        sample: { ...(request ?? maker.sample), ownSetup: setupOf(maker) },
         lines: { scheduled: { value: true, seen: `from ${place}` } },
         ...(isAlone && index === 0
           ? { note: guess }
@@ -64,12 +68,7 @@ function jobsIn(given: Given, files: ProjectFiles): readonly Job[] {
   return [...programs, ...routes];
 }
 
-function setupOf({ samples, key, isKeyAssumed }: Candidate): Written {
-  const sample = withOwnSteps(samples[0]);
-  // A PUT makes a new item only under a new name.
-  const isNamed = sample.method === "PUT" && !sample.path.includes("${");
-  const path = isNamed ? sample.path.replace(/[^/]+(?=\/?$)/, () => "${operation}") : sample.path;
-  const item = { request: writtenRequest({ ...sample, path }) };
-  const keyHeader = !isKeyAssumed && "header" in key ? key.header : undefined;
-  return formsOf({ ...sample, ownSetup: { ...sample.ownSetup, item } }, keyHeader)[0]?.ownSetup ?? {};
+function setupOf(maker: Maker): Written {
+  const keyHeader = maker.key && "header" in maker.key ? maker.key.header : undefined;
+  return formsOf({ ...maker.sample, ownSetup: stepsOf(maker, "item") }, keyHeader)[0]?.ownSetup ?? {};
 }

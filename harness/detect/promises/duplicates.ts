@@ -5,6 +5,7 @@ import type { Exchange } from "../client.ts";
 import { answered, type Observation, type Trial, unseen } from "./observation.ts";
 import { isRefusedAlike } from "./refused-alike.ts";
 
+export const RACE = "duplicates at the same moment got different successes";
 const DUPLICATES_PER_BURST = 5;
 const BURSTS = 4;
 
@@ -44,7 +45,7 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   if (isRace) {
     responses = withHarm(
       responses,
-      "duplicates at the same moment got different successes",
+      RACE,
       "duplicates get different successes",
       ". A run can report that only if it sees the effects, or with `replay.body: verbatim`",
     );

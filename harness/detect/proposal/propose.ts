@@ -5,6 +5,8 @@ import { oneLine } from "../client.ts";
 import { withoutKey } from "../given-request.ts";
 import { placeInWords, USUAL_PLACE } from "../key-place.ts";
 import { chosenKeyless } from "../keyless/chosen.ts";
+import { linked } from "../keyless/further.ts";
+import { makersAmong } from "../keyless/makers.ts";
 import { isDeclaredKeyless, tryKeyless } from "../keyless/try-keyless.ts";
 import type { Observation } from "../promises/observation.ts";
 import { contractFrom } from "../promises/observe.ts";
@@ -38,7 +40,8 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   const unkeyed: KeylessOperation[] = [];
   const rest: Candidate[] = [];
   const marked = withIssuedKeys(candidates);
-  for (const candidate of marked) {
+  const further = marked.filter(({ isFurther }, index) => isFurther && index > 0);
+  for (const candidate of marked.filter((one) => !further.includes(one))) {
     const found = await tryKeyless(explored, candidate);
     if (found !== null) unkeyed.push(found);
     if (found === null && issuesKey(candidate, marked)) failures.push(`${candidate.line}: ${ISSUES_KEY}`);
@@ -55,7 +58,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       seen.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
-      if (/^it got (?!40[13]\b|30[23]\b)/.test(error.message)) explored.onRefused?.(candidate);
+      if (!candidate.isFurther && /^it got (?!40[13]\b|30[23]\b)/.test(error.message)) explored.onRefused?.(candidate);
       // The user's operation stays in the file, and would stop every run.
       if (candidate.own !== undefined)
         throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });
@@ -70,6 +73,17 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     failures.splice(failures.indexOf(ignoresKeys(recorded)), 1);
     await tryWithKey({ ...recorded, isGuess: false });
   }
+  const firstFailures = failures.length;
+  for (const plain of firstFailures === 0 ? further : []) {
+    const candidate = linked(plain, makersAmong(marked.slice(0, marked.indexOf(plain)), seen));
+    const found = await tryKeyless(explored, candidate);
+    if (found !== null) unkeyed.push(found);
+    if (found !== null && isOn(found)) continue;
+    rest.push(candidate);
+    await tryWithKey(candidate);
+  }
+  // These never stop `init`.
+  const ofFurther = failures.splice(firstFailures);
   // A key that a request or a document has is a promise, also if the service ignores it.
   const hasNoKey =
     !seen.some(({ isKeyRead }) => isKeyRead) &&
@@ -82,7 +96,8 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
     tried.map(({ line }) => line),
     failures,
   );
-  const problems = [...chosen.problems];
+  const isKeyless = (text: string): boolean => keyless.some(({ line }) => text.startsWith(`${line}: `));
+  const problems = [...chosen.problems, ...ofFurther.filter((one) => !isKeyless(one))];
   const [problem, ...more] = obstacles.map(oneLine);
   if (problem !== undefined) {
     const others = more.length === 0 ? "" : ` (${counted(more.length, "other operation")} failed too)`;

@@ -100,9 +100,15 @@ async function findText(
   /** Its marker makes the service take the request as a new one. */
   let unique: Referenced | undefined;
   let isCalling = false;
-  for (const { sample, isAdded, isLookup } of spotsIn(draft.sample, candidate)) {
+  for (const { sample, isAdded, isLookup } of spotsIn(draft.sample, { ...candidate, key: draft.key.placement })) {
     // Operations that share a user or a product meet at its row. That is given up only if nothing else ties their calls.
-    const isLastResort = isLookup && writes.isRepeatable;
+    // With its key in the body, a request has often no other free text than an address.
+    const isAddress =
+      "body" in draft.key.placement &&
+      !candidate.own?.["outcome"] &&
+      sample.body.includes(`${OPERATION}@`) &&
+      plain === undefined;
+    const isLastResort = isLookup && writes.isRepeatable && !isAddress;
     if (isLastResort && !writes.isIgnored && (!isCalling || plain !== undefined)) continue;
     const { sent, lacks, hasInserted, calls } = await withCalls(tap, () => writes.send(draft.clientFor(sample)));
     isCalling ||= calls.length > 0;

@@ -23,7 +23,7 @@ export const delivery = z.strictObject({
     ),
   headers: headers.optional().describe("Headers of the request or the message. They can hold the same names as `body`"),
   body: jsonObject.describe(
-    "The message. ${message} becomes its id, and ${operation} a reference that is unique to the message",
+    "The message. ${message} becomes its id, and ${operation} a reference that is unique to the message. A webhook with the header `content-type: application/x-www-form-urlencoded` sends it as a form",
   ),
   setup: setup
     .optional()
