@@ -71,12 +71,12 @@ export function isOnlyMember(file: unknown, operation: string): boolean {
 }
 
 /**
- * The steps with which a delivery is tested alone. Null: it needs an older event before it, so only its group tests it.
+ * The steps with which a delivery is tested alone. Null: it needs an older event, or only announces its setup, so only its group tests it.
  */
 export function setupOfDelivery(file: unknown, delivery: string): Json | null {
   const groups = groupsWith(file, delivery);
   if (groups.length === 0) return mapIn(file, ["deliveries", delivery, "setup"]);
-  const group = groups.find((one) => !followsAnother(file, one, delivery));
+  const group = groups.find((one) => membersOf(file, one).length > 1 && !followsAnother(file, one, delivery));
   return group === undefined ? null : setupOfGroup(file, group);
 }
 

@@ -58,7 +58,8 @@ function listRules(file: Json, group: string): readonly Mistake[] {
         : "describe another message about the same object under `deliveries` or `operations`, and add its name";
   const amount = names.length === 1 ? "1 member" : `${names.length} members`;
   const isDelivery = (name: unknown): boolean => valueIn(file, ["deliveries", String(name)]) !== undefined;
-  const least = kind === "same" && names.length === 1 && !names.some(isDelivery) ? 1 : 2;
+  const hasSetup = Object.keys(setupOfGroup(file, group)).length > 0;
+  const least = kind === "same" && names.length === 1 && (hasSetup || !names.some(isDelivery)) ? 1 : 2;
   return [
     ...(names.length < least ? [{ path, problem: `found ${amount}, expected at least 2: ${fix}` }] : []),
     ...(names.length > MEMBERS_MAX[kind]
@@ -107,6 +108,9 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
     const problems = [
       unknown !== undefined &&
         `found \${${unknown}}, which is not defined, expected ${list}, or a step of that name in related.${group}.setup${suggestion(unknown, shared)}`,
+      own.length === 0 &&
+        namesIn(JSON.stringify(valueIn(file, [...path, "body"]) ?? "")).some((name) => name in steps) &&
+        "found the shared object only in the field of `id`, which gets a new value for each message. If the sender has no other id, write `id: { header: x-event-id }`",
       own.length === 0 &&
         !isScheduled(path) &&
         `found no shared object, expected ${list} in its path or body: all members of related.${group} must be about one object${paths.length === 1 ? ". If it handles whatever is due, add `scheduled: true`" : ""}`,

@@ -73,7 +73,9 @@ export function isSlowness(excuse: Excuse | null | undefined): boolean {
 /** How many errors each excuse covers. */
 export function excusedCounts(history: History): ReadonlyMap<Excuse, number> {
   const counts = new Map<Excuse, number>();
+  // No verdict on a group depends on its errors, so a slow machine has nothing to excuse there.
+  const isOfGroups = (history.related ?? []).length > 0;
   for (const excuse of excusesOf(history).values())
-    if (excuse !== null) counts.set(excuse, (counts.get(excuse) ?? 0) + 1);
+    if (excuse !== null && !(isOfGroups && isSlowness(excuse))) counts.set(excuse, (counts.get(excuse) ?? 0) + 1);
   return counts;
 }

@@ -21,6 +21,7 @@ export function keylessDifference(
   const mayFollow = trial.isUnfinished && (evidence.kind !== "race" || measure.source === "response");
   const isOpen = mayFollow || (evidence.kind === "once" && winnersOf(trial).length === 0);
   if ((isOpen && !isMore && !isGivenUp(evidence, trial)) || isCutAtCall(evidence, measure, trial, due)) return null;
+  if (isMore && isDeclaredWithNews(evidence, measure, trial, due)) return null;
   // An amount in such a row may still count, as in a ledger without balances.
   if (isMore && hasOnlyFailedSurplus(measure, trial, due))
     return measure.hasAmount && !measure.isCounted ? { due, needs: "never" } : null;
@@ -28,6 +29,17 @@ export function keylessDifference(
   const columns = measure.source !== "call" && (trial.fault || !isGuarded) ? measure.newsIn(trial, due) : [];
   const needs = measure.source === "call" ? doubtOfCall : doubtOfWrite;
   return { due, columns, needs: needs(evidence, measure, trial, due) };
+}
+
+/** The file calls the route an effect. It may still carry a summary of each run, or a message to each loser. */
+function isDeclaredWithNews(evidence: Evidence, call: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
+  if (call.source !== "call" || call.has("money") || !(call.has("required") || call.isSometimes)) return false;
+  if (call.hasDistinctCalls(trial) && !isRightInTurn(evidence, call)) return true;
+  const idle = evidence.trials.find(({ kind }) => kind === "idle");
+  const ofAnyRun = idle ? call.sizeIn(idle) : 0;
+  // One more run follows a fault or an overlap.
+  const furtherRuns = trial.sent.length - (trial.kind === "repeat" || trial.kind === "clean" ? 1 : 0);
+  return ofAnyRun < call.sizeIn(due) && call.sizeIn(trial) - call.sizeIn(due) <= ofAnyRun * furtherRuns;
 }
 
 /** Each surplus row records an attempt that failed or lost, such as a payment with the status `failed`. */

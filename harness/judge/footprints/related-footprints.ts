@@ -1,7 +1,7 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 import { grouped } from "../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../model/run/footprint.ts";
-import type { RelatedGroup } from "../../model/run/related.ts";
+import { echoesSetup, type RelatedGroup } from "../../model/run/related.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { keyQuestion } from "../evidence/key-question.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
@@ -29,8 +29,11 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
     }),
   );
   const tables = [...new Set(groups.flatMap((group) => group.tables))];
-  const blindSpots = all.flatMap(undecidedOf);
-  const omitted = [...new Set([...all.flatMap(omittedOf), ...blindSpots])];
+  const undecided = all.flatMap(undecidedOf);
+  const omitted = [...new Set([...all.flatMap(omittedOf), ...undecided])];
+  // The tables were watched, so the obstacles say why they showed nothing.
+  const isEmpty = footprints.length === 0 && tables.length > 0;
+  const blindSpots = [...undecided, ...(isEmpty ? groups.map(evidenceOf).flatMap(obstaclesOf) : [])];
   const distinct = [...grouped(footprints, ({ operation, name }) => `${operation} ${name}`).values()];
   const warnings = groups.flatMap(keyQuestions);
   return { tables, footprints: distinct.map(([first]) => first), omitted, warnings, blindSpots };
@@ -60,8 +63,18 @@ function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] 
         ? `each event only adds rows, and they do not show which one counts: ${read}`
         : [];
   const ofLateWork = isQuiet ? [] : "the work after the responses did not stop";
-  const ofTrials = refused.length > 0 ? refused : [unseen, openIn(main)].flat();
+  const ofTrials = refused.length > 0 ? refused : [sharedObject(main) ?? unseen, openIn(main)].flat();
   return [...obstacles, ...[ofLateWork].flat(), ...ofTrials].map((one) => `${pathOf(main.group)}: ${one}`);
+}
+
+/** Null: the trials may have objects of their own. A setup may also make an item due in a store that is not watched. */
+function sharedObject(evidence: GroupEvidence): string | null {
+  const { hasEqualSetups, tables, trials } = evidence.group;
+  const [setup, once] = [evidence.clean([]), evidence.clean(evidence.members)];
+  if (!hasEqualSetups || tables.length === 0 || !setup || !once || Object.keys(setup.values).length > 0) return null;
+  const idle = trials.find(({ kind }) => kind === "idle") ?? setup;
+  if (evidence.measures.some((one) => one.kind !== "value" && !one.isEqual(once, idle))) return null;
+  return "its `setup` added no row, so the trials had no objects of their own. A constant key makes each setup a replay: put ${operation} into its key, or into the field that must be unique";
 }
 
 function pathOf({ name, kind, members }: RelatedGroup): string {
@@ -113,6 +126,11 @@ function omittedOf(evidence: GroupEvidence): readonly string[] {
   return [
     ...omitted,
     ...notesOn(evidence),
+    ...(echoesSetup(evidence) && evidence.measures.every((one) => one.isNeverDue)
+      ? [
+          `${evidence.members[0]} changed nothing after its setup. An event that the service ignores would pass too: check that a new id in it has an effect`,
+        ]
+      : []),
     ...repeated.map(
       (one) =>
         `after a fault, a handler repeated ${evidence.siteOf(one).name}. The target file declares no key for it, and without one such a call is either repeated or lost. If a repeat is worse, give the dependency \`atMostOnce: true\``,

@@ -1,5 +1,6 @@
 /** What the clean trials and the target file show about one measure of a group. It keeps its name to itself. */
 import {
+  echoesSetup,
   measureName,
   type RelatedGroup,
   type RelatedMeasure,
@@ -29,6 +30,8 @@ export class Measure {
   readonly isVarying: boolean;
   /** The messages change it, and it is no id or time. */
   readonly isChanged: boolean;
+  /** The setup has added this number, and the only member announces that. */
+  readonly isDoneBySetup: boolean;
   /** It holds the type of an event, and that is a plain word such as `canceled`. So it may be a state, too. */
   readonly isTypeOrState: boolean;
   /** Its value after the setup and after each member of the declared order, and what each member adds. */
@@ -44,7 +47,8 @@ export class Measure {
   readonly #all: ReadonlyMap<string, Measure>;
 
   /** `all`: the measures of the group, by name. */
-  constructor(site: Site, { rules, trials }: RelatedGroup, standards: Standards, all: ReadonlyMap<string, Measure>) {
+  constructor(site: Site, group: RelatedGroup, standards: Standards, all: ReadonlyMap<string, Measure>) {
+    const { rules, trials } = group;
     const { source, kind, name, place: table, column } = site;
     [this.source, this.kind, this.#site, this.#all] = [source, kind, site, all];
     const isIn = (names: readonly string[] = []) =>
@@ -55,11 +59,13 @@ export class Measure {
     this.isCountedColumn = isColumnIn(rules.count);
     this.isIgnored = isIn(rules.ignore);
     // A row that is only sometimes there must still have the right values.
-    this.isSometimes = (kind === "value" ? isColumnIn : isIn)(rules.sometimes);
+    this.isSometimes = (kind === "value" ? isColumnIn : isIn)(rules.sometimes) || site.traits.includes("optional");
     this.isVarying = standards.varying.has(name);
     const found = trials.flatMap((trial) => (trial.kind === "idle" ? [] : [this.valueIn(trial)]));
-    this.isChanged = new Set(found).size > 1 && !standards.noise.has(name);
     this.inOrder = standards.beginnings.map((trial) => this.valueIn(trial));
+    this.isDoneBySetup = echoesSetup(group) && minus(this.inOrder[0], 0) !== 0 && !site.traits.includes("hours");
+    this.isChanged =
+      (new Set(found).size > 1 || (this.isDoneBySetup && kind !== "value")) && !standards.noise.has(name);
     const isWord = (value: Value): boolean => value === undefined || /^(?!now$)[a-z_]+$/i.test(String(value));
     this.isTypeOrState = site.traits.includes("envelope") && this.inOrder.every(isWord);
     this.steps = this.inOrder.slice(1).map((value, at) => minus(value, this.inOrder[at]));

@@ -19,6 +19,7 @@ const SERIAL = /number|(^|_)(no|nr|num)$|code|seq|serial|position|slot|seat/i;
 const ORIGIN = /source|origin|via|channel|trigger|(_b|B)y$/;
 
 export function isProof(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, found: Difference): boolean {
+  if (measure.has("required")) return true;
   if (found.needs === "never") return false;
   if (found.needs === "serial-name")
     return measure.isCountedColumn || SERIAL.test(evidence.siteOf(measure).column ?? "");
@@ -47,7 +48,7 @@ function mayBeRare(evidence: Evidence, measure: Measure): boolean {
   const whole = trials.filter(({ sent }) => new Set(sent).size === members.length);
   const isFew = (has: (trial: RelatedTrial) => boolean): boolean => 2 * whole.filter(has).length <= whole.length;
   const writes = (trial: RelatedTrial): boolean => measure.sizeIn(trial) !== 0;
-  if (!trials.some(writes)) return false;
+  if (!trials.some(writes) || (measure.isDoneBySetup && !measure.isVarying)) return false;
   const clean = trials.filter(({ kind }) => kind === "clean");
   const isDue = clean.some((one) => clean.every((twin) => twin.sent.join() !== one.sent.join() || writes(twin)));
   return (measure.isVarying || (!isDue && measure.source !== "read")) && isFew(writes);

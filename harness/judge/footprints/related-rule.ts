@@ -8,7 +8,7 @@ import { isKeyless } from "../../model/target/related.ts";
 import { keylessDifference } from "./keyless-differences.ts";
 import type { Difference, Needs } from "./related-difference.ts";
 import type { Evidence } from "./related-evidence.ts";
-import type { Measure } from "./related-measure.ts";
+import { type Measure, minus } from "./related-measure.ts";
 import { doneIn, hasStaleEvents, rightEnds, shorterRuns } from "./related-sequences.ts";
 
 export function differenceOf(evidence: Evidence, measure: Measure, trial: RelatedTrial): Difference | null {
@@ -17,7 +17,8 @@ export function differenceOf(evidence: Evidence, measure: Measure, trial: Relate
   if (!due || ends.some((end) => measure.isEqual(end, trial))) return null;
   if (isKeyless(evidence.kind)) return keylessDifference(evidence, measure, trial, due);
   if (isAllowed(evidence, measure, trial, due)) return null;
-  const mayBeOtherRows = trial.kind === "clean" ? evidence.kind === "inOrder" : hasFailedAttempt(trial);
+  const mayBeOtherRows =
+    measure.isDoneBySetup || (trial.kind === "clean" ? evidence.kind === "inOrder" : hasFailedAttempt(trial));
   const news = mayBeOtherRows && measure.source !== "call" ? measure.newsIn(trial, due) : [];
   const columns = news.filter((one) => !one.has("envelope"));
   const doubt = (evidence.kind === "same" ? doubtOfOneFact : doubtOfOrder)(evidence, measure, trial, due);
@@ -31,6 +32,9 @@ function isAllowed(evidence: Evidence, measure: Measure, trial: RelatedTrial, du
   const isMore = measure.isLarger(trial, due);
   // It only says which message came last. The role decides that for a table whose events have a declared order.
   if (measure.has("envelope") && (measure.source !== "table" || kind === "same" || sameFacts)) return true;
+  // It may take what the setup has left for it, such as a pending row.
+  if (measure.isDoneBySetup && measure.kind === "count" && minus(measure.valueIn(trial), measure.valueIn(due)) < 0)
+    return true;
   // The sender has no acknowledgement, and goes on.
   if (trial.isUnfinished && !isMore && (kind === "same" || trial.fault)) return true;
   if (isRecord(measure, trial, due) || isInterruptedCall(measure, trial, due)) return true;
@@ -50,7 +54,13 @@ export function isInterruptedCall(measure: Measure, trial: RelatedTrial, due: Re
 
 /** A note of an attempt that failed or came at a bad time. It overwrites nothing, and moves no amount. */
 function isRecord(measure: Measure, trial: RelatedTrial, due: RelatedTrial): boolean {
-  if (!measure.isNeverDue || measure.has("money") || (measure.isCounted && measure.source !== "call")) return false;
+  if (
+    !measure.isNeverDue ||
+    measure.isDoneBySetup ||
+    measure.has("money") ||
+    (measure.isCounted && measure.source !== "call")
+  )
+    return false;
   if (!hasFailedAttempt(trial) && (measure.kind === "value" || measure.has("named"))) return false;
   // The id of a new row is a number too, so there only a known amount counts.
   const known = Object.values(due.values).map((value) => Math.abs(Number(value)));
@@ -86,6 +96,10 @@ function doubtOfFault(evidence: Evidence, measure: Measure, trial: RelatedTrial,
 }
 
 function doubtOfOneFact(evidence: Evidence, measure: Measure, trial: RelatedTrial, due: RelatedTrial): Needs {
+  if (measure.isDoneBySetup) {
+    if (minus(measure.valueIn(trial), measure.inOrder[0]) !== measure.inOrder[0]) return "answer";
+    return measure.hasAmount ? "plain-name" : "quantity-name";
+  }
   const alone = evidence.alone(doneIn(evidence, trial));
   const writers = alone.filter((one) => measure.isWrittenIn(one));
   const isOtherText = typeof measure.valueIn(due) !== "number" && !measure.has("by-row") && measure.isWrittenIn(trial);

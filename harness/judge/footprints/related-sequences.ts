@@ -55,6 +55,8 @@ function sequenceOfWinners(evidence: Evidence, measure: Measure, trial: RelatedT
 
 /** `same`: what a member does alone happens once. What no member does alone needs them all. */
 function anyOneMember(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
+  const setup = evidence.clean([]);
+  if (measure.isDoneBySetup && setup) return [setup];
   const alone = evidence.alone(doneIn(evidence, trial)).toSorted((a, b) => measure.sizeIn(b) - measure.sizeIn(a));
   const writers = alone.filter((one) => measure.isWrittenIn(one));
   const all = alone.length === evidence.members.length ? evidence.declaredFor(measure) : undefined;

@@ -46,7 +46,9 @@ test("an amount that most trials have is lost in the others, and a rare one rais
 test("a call that one of two equal trials lacks is lost if it moves money", () => {
   const call = { ...ROWS, source: "call", place: "POST /send at mail" } as const;
   const found = [0, 1, 1, 1, 1, 1, 1, 1];
-  expect(outcomeOf(call, found)).toEqual([expect.stringContaining("POST /send")]);
+  expect(outcomeOf(call, found)).toEqual(
+    ["required", "optional", "safe"].map((key) => expect.stringContaining(`${key}: ["POST /send"]`)),
+  );
   expect(outcomeOf({ ...call, traits: ["money"] }, found)).toEqual(["lost"]);
 });
 

@@ -1,7 +1,7 @@
 /** Equal clean trials must leave the same. Finds the standard that they set, and the measures on which they differ. */
 import { grouped } from "../../core/grouped.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
-import { USUAL_TRIALS_MIN } from "../../model/run/tolerances.ts";
+import { CLOCK_VALUES_MIN, USUAL_TRIALS_MIN } from "../../model/run/tolerances.ts";
 
 export interface Standards {
   /** By the members that were sent, joined by spaces. Where equal trials differ, it has the usual value. */
@@ -36,7 +36,9 @@ export function standardsOf(group: RelatedGroup): Standards {
     const comparable = all.map((twins) => withUsualRows(name, twins));
     const differing = comparable.filter((twins) => new Set(twins.map(({ values }) => values[name])).size > 1);
     if (differing.length === 0) continue;
-    const isWrite = measure.kind !== "value" || differing.some((twins) => differByWrite(group, name, twins));
+    const isWrite =
+      measure.kind !== "value" ||
+      (!holdsTime(group, name) && differing.some((twins) => differByWrite(group, name, twins)));
     (isWrite ? varying : noise).add(name);
   }
   const standardOf = (twins: Twins): RelatedTrial => {
@@ -52,6 +54,14 @@ export function standardsOf(group: RelatedGroup): Standards {
     clean.get(members.slice(0, count).join(" ")) ?? (count > 0 ? after(count - 1) : { values: {} });
   const beginnings = [after(0), ...members.map((_, index) => after(index + 1))];
   return { clean, beginnings, varying, noise };
+}
+
+/** Neighbouring trials share a text with a time in it, such as a signed session. A state would come back. */
+function holdsTime({ trials }: RelatedGroup, name: string): boolean {
+  const found = trials.flatMap(({ values }) => values[name] ?? []);
+  const turns = found.filter((value, at) => value !== found[at - 1]);
+  const areNewTexts = turns.every((value) => typeof value === "string") && new Set(turns).size === turns.length;
+  return areNewTexts && turns.length >= CLOCK_VALUES_MIN;
 }
 
 /** One trial has the value that other messages leave, or twice the amount of another. An id is never the same in several trials. */

@@ -1,7 +1,7 @@
 /** Counts the executions of each trial of a group. One execution is what the clean trials leave behind. */
 import type { Question } from "../../model/run/footprint.ts";
-import { dependencyLine, safeLine } from "../../model/run/outbound.ts";
-import { measureName, type RelatedTrial } from "../../model/run/related.ts";
+import { dependencyLine, routeListLine, safeLine } from "../../model/run/outbound.ts";
+import { echoesSetup, measureName, type RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor, rowWordsOf } from "../../model/run/writes.ts";
 import { waitsForLaterRun } from "./keyless-differences.ts";
@@ -44,23 +44,31 @@ export function isJudged(evidence: GroupEvidence, trial: RelatedTrial): boolean 
 
 /** The lines that answer a question about a measure. */
 export function answersFor(evidence: GroupEvidence, measure: Measure): Question["choices"] {
-  const { name, rules, ignoredFields } = evidence.group;
+  const { name, rules, ignoredFields, countedFields = [] } = evidence.group;
   const site = evidence.siteOf(measure);
   const mayBeRare = measure.isVarying || measure.steps.every((step) => step === 0);
   if (measure.source === "table") return choicesFor([measureName(site)], rules, mayBeRare && !measure.isSometimes);
   const [, route, dependency] = /(.*) at (.*)/.exec(site.place) ?? [];
-  if (measure.source === "call" && route && dependency && !measure.has("money")) {
+  if (measure.source === "call" && route && dependency) {
+    const call = { route, dependency };
     const isLostByFault = evidence.trials.some((one) => one.fault && measure.sizeIn(one) === 0);
     const mayDrop = { when: "if only a fault may lose it", line: dependencyLine(dependency, "atMostOnce: true") };
+    const mayLack = { when: "if only some operations make it", line: routeListLine("optional", call) };
     return [
-      { when: "if this call is no effect", line: safeLine({ route, dependency }) },
-      ...(isLostByFault ? [mayDrop] : []),
+      { when: "if it is an effect", line: routeListLine("required", call) },
+      ...(mayBeRare ? [mayLack] : []),
+      ...(measure.has("money") ? [] : [{ when: "if this call is no effect", line: safeLine(call) }]),
+      ...(isLostByFault && !measure.has("money") ? [mayDrop] : []),
     ];
   }
   const field = `${/ at (.*)/.exec(site.place)?.[1] ?? ""}${site.column ?? ""}`;
   if (measure.source !== "read" || !field.startsWith("/")) return [];
-  const line = `related.${name}.read.ignore: [${[...(ignoredFields ?? []), field].join(", ")}]`;
-  return [{ when: "if it is no state", line }];
+  const lineOf = (key: string, fields: readonly string[]): string =>
+    `related.${name}.read.${key}: [${[...fields, field].join(", ")}]`;
+  return [
+    { when: "if it is a state", line: lineOf("count", countedFields) },
+    { when: "if it is no state", line: lineOf("ignore", ignoredFields ?? []) },
+  ];
 }
 
 /** What happened in a trial, with its fault unless its words name that. */
@@ -70,7 +78,7 @@ export function sentIn({ words, fault }: RelatedTrial): string {
 }
 
 function hasOneFactTwice({ group }: GroupEvidence, { sent }: RelatedTrial): boolean {
-  return (group.kind !== "inOrder" || group.sameFacts !== undefined) && sent.length > 1;
+  return (group.kind !== "inOrder" || group.sameFacts !== undefined) && sent.length > (echoesSetup(group) ? 0 : 1);
 }
 
 function isFailure(tally: Tally | undefined): boolean {
@@ -126,6 +134,8 @@ function unallowedDifference(evidence: GroupEvidence, measure: Measure, trial: R
   const isRuled = trial.kind !== "clean" || hasOneFactTwice(evidence, trial);
   const found = (isRuled ? differenceOf(evidence, measure, trial) : null) ?? twinDifference(evidence, measure, trial);
   if (!measure.isSometimes) return found;
+  // The rule has allowed the further calls.
+  if (measure.source === "call" && found === null) return null;
   // The clean trials may all lack it. Then the trial that has least of it shows one write.
   const writers = evidence.trials.filter((one) => measure.sizeIn(one) !== 0);
   const least = writers.find((one) => !writers.some((other) => measure.isLarger(one, other)));
@@ -170,7 +180,8 @@ function amountsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTria
 }
 
 function permitOf(evidence: GroupEvidence, measure: Measure, executions: number): string | undefined {
-  if (measure.source !== "table") return measure.source === "read" ? answersFor(evidence, measure)[0]?.line : undefined;
+  if (measure.source !== "table")
+    return measure.source === "read" ? answersFor(evidence, measure).at(-1)?.line : undefined;
   const list = measure.isVarying && executions === 0 ? "sometimes" : "ignore";
   return lineFor(list, evidence.group.rules, measureName(evidence.siteOf(measure)));
 }

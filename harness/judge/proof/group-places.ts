@@ -66,6 +66,7 @@ function gainOf(measure: Measure, trial: RelatedTrial): number {
 
 /** What one message adds. 0: it is no place, such as a state, or a column that is only written with its row. */
 function unitOf(evidence: GroupEvidence, measure: Measure): number {
+  if (measure.isDoneBySetup && measure.kind !== "value") return minus(measure.inOrder[0], 0);
   const { group, members } = evidence;
   const stepsOf = (one: Measure): readonly number[] =>
     group.kind !== "inOrder" ? evidence.alone(members).map((trial) => gainOf(one, trial)) : one.steps;
@@ -98,6 +99,7 @@ function victimsOf(evidence: GroupEvidence, measure: Measure): readonly RelatedT
 function excusesOf(evidence: GroupEvidence, measure: Measure, [trial]: readonly RelatedTrial[]): Place["excuses"] {
   const { role, seen } = evidence.roleOf(measure);
   if (role === "log" || role === "ignored") return { second: seen, missing: seen, "wrong-amount": seen };
+  if (measure.isDoneBySetup) return { missing: "the setup writes it", "wrong-amount": "the setup writes it" };
   if (measure.isSometimes) return { missing: "allowed by the file" };
   if (evidence.group.kind !== "same" || trial === undefined) return {};
   const alone = evidence.alone(evidence.members);
@@ -117,7 +119,7 @@ function planted(
 ): RelatedGroup | null {
   const isInColumn = defect === "wrong-amount" && place.kind === "count";
   const measure = isInColumn ? place.columns.find((one) => one.hasAmount) : place;
-  if (measure === undefined) return null;
+  if (measure === undefined || (place.isDoneBySetup && defect !== "second")) return null;
   const factor = { second: 2, missing: 0, "wrong-amount": WRONG_AMOUNT_FACTOR }[defect];
   const trials = group.trials.map((trial) => {
     if (!victims.some(({ reference }) => reference === trial.reference)) return trial;

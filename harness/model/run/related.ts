@@ -57,6 +57,10 @@ export type RelatedTrait =
   /** The call goes to a dependency with `atMostOnce`, or to one that honours keys. */
   | "at-most-once"
   | "keyed"
+  /** The target file lists the call in `required`, or the field in `read.count`. */
+  | "required"
+  /** The target file lists the call in `optional`. */
+  | "optional"
   | "money";
 
 /** The key of a measure in `measures` and `values`. With the trait `by-row` or `shared`, the key has a suffix. */
@@ -124,6 +128,8 @@ export interface RelatedGroup {
   readonly refusesRepeats?: true;
   /** After a fault, the last try came when `work.comesBackMs` had passed. */
   readonly hasWaited?: true;
+  /** Every `setup` gave the same values, and no member sent the marker. So only new rows can make a new object. */
+  readonly hasEqualSetups?: true;
   readonly measures: Readonly<Record<string, RelatedMeasure>>;
   readonly trials: readonly RelatedTrial[];
   readonly rules: TableRules;
@@ -135,6 +141,8 @@ export interface RelatedGroup {
   readonly queries: readonly ("effects" | "totals")[];
   /** The fields of the read request that are left out. Null: the group has no such request. */
   readonly ignoredFields: readonly string[] | null;
+  /** Those that the file calls a state. */
+  readonly countedFields?: readonly string[];
   /** What was not watched or not sent, in sentences. */
   readonly omitted: readonly string[];
   /** Why the trials cannot show a pass, in sentences. */
@@ -154,6 +162,11 @@ export function storyOf(group: RelatedGroup, story: string | undefined): Pick<Re
     .filter(({ kind }) => kind === "clean")
     .sort((one, other) => other.sent.length - one.sent.length);
   return { members: trials.length === group.trials.length ? group.members : (longest?.sent ?? []), trials };
+}
+
+/** Its only member is a delivery, which announces what the `setup` has done. */
+export function echoesSetup({ kind, members }: Pick<RelatedGroup, "kind" | "members">): boolean {
+  return kind === "same" && members.length === 1;
 }
 
 /** The members that were accepted. */

@@ -230,6 +230,8 @@ export const JUDGED_KEYS_MAX = 2_000;
 export const VERSION_STEP_MAX = 3;
 /** A number that this many trials of a group share is no id. */
 export const USUAL_TRIALS_MIN = 3;
+/** A text that takes this many values in the trials of a group, and never returns to an earlier one, holds a time. */
+export const CLOCK_VALUES_MIN = 4;
 /** The setup of a scheduled run makes at least so many items due. */
 export const ITEMS_MIN = 2;
 /** A larger number in a column may be a time: the seconds from 1970 to 2001. */

@@ -26,6 +26,10 @@ const read = z
       headers: headers.optional().describe("Headers in addition to those of the first caller"),
       body: z.union([z.string(), jsonObject]).optional().describe("JSON, or the whole body as text"),
       ignore: z.array(pointer).optional().describe("Fields of the response that may differ, such as `[/views]`"),
+      count: z
+        .array(pointer)
+        .optional()
+        .describe("Fields that are a state, so that a difference in them fails the run"),
     }),
   ])
   .meta({ title: "GET and a path such as GET /orders/${order}, or a map with `path`" });
@@ -36,7 +40,9 @@ export const group = z.strictObject({
     .describe("Requests that make the object, anew for each trial. The members share their values and ${operation}"),
   same: members
     .optional()
-    .describe("Members that announce one fact, such as a return page and a webhook. What each does alone happens once"),
+    .describe(
+      "Members that announce one fact, such as a return page and a webhook. What each does alone happens once. A single delivery announces what `setup` did",
+    ),
   inOrder: members
     .optional()
     .describe(
@@ -64,6 +70,7 @@ export interface GroupOutline {
 
 interface FileWithGroups {
   readonly operations: Readonly<Record<string, { readonly once?: unknown; readonly scheduled?: unknown }>>;
+  readonly deliveries?: Readonly<Record<string, unknown>> | undefined;
   readonly related?: Readonly<Record<string, GroupFile>> | undefined;
 }
 
@@ -80,9 +87,9 @@ export function memberNamesOf({ same, inOrder, race }: GroupFile): readonly stri
   return same ?? inOrder ?? race ?? [];
 }
 
-export function kindOfGroup({ operations }: FileWithGroups, { same, race }: GroupFile): GroupKind {
+export function kindOfGroup({ operations, deliveries }: FileWithGroups, { same, race }: GroupFile): GroupKind {
   if (same === undefined) return race === undefined ? "inOrder" : "race";
-  if (same.length > 1) return "same";
+  if (same.length > 1 || deliveries?.[`${same}`] !== undefined) return "same";
   return operations[`${same}`]?.scheduled ? "scheduled" : "once";
 }
 

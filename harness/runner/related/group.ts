@@ -65,5 +65,7 @@ export interface Read {
   readonly caller: string;
   /** JSON pointers of the fields that may differ. */
   readonly ignore: readonly string[];
+  /** Those that must not. */
+  readonly count: readonly string[];
   request(object: RelatedObject): HttpRequest;
 }

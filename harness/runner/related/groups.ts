@@ -42,11 +42,17 @@ function makesSeveral(setup: Setup): boolean {
 }
 
 function readOf(read: NonNullable<GroupFile["read"]>, caller: string, sessions: Stage["sessions"]): Read {
-  const { ignore = [], ...request } =
-    typeof read === "string" ? { method: "GET" as const, path: read.slice("GET ".length), ignore: [] } : read;
+  const {
+    ignore = [],
+    count = [],
+    ...request
+  } = typeof read === "string"
+    ? { method: "GET" as const, path: read.slice("GET ".length), ignore: [], count: [] }
+    : read;
   return {
     caller,
     ignore,
+    count,
     request: ({ marker, values }) => {
       const names = { key: randomUUID(), ...sessions.valuesOf(caller), ...values, operation: marker };
       return requestOf(request, sessions.headersOf(caller), names);

@@ -164,6 +164,8 @@ function placeWrittenBy({ step, name }: Passing, result: StepResult): string | u
   const isIdle = result.hasChangedNothing || result.hasOnlyLocked || rowsIn(result.result) === 0;
   if (kind !== "write" || step.isSplitCommit || isIdle) return undefined;
   if (namesKeys) return `${step.session.database} (${text.replace(/ .*/s, "")})`;
-  if (/^select\b/.test(text)) return calls.length > 0 ? `${calls.join(", ")}()` : undefined;
+  // A query that locks rows counts as a write for that alone. Its functions only compute its values.
+  const callsWriter = calls.length > 0 && !/\bfor (no key |key )?(update|share)\b|\block in share mode\b/.test(text);
+  if (/^select\b/.test(text)) return callsWriter ? `${calls.join(", ")}()` : undefined;
   return writes[0] ?? shortName(name);
 }

@@ -1,5 +1,6 @@
 /** Measures each object outside the change streams: its calls, its rows in the user's queries, and its read request. */
 import { parseJson, pointerTo } from "../../core/json.ts";
+import { covers } from "../../environment/dependencies/declared-routes.ts";
 import { movesMoney, NEW_TERMS, type Route, siteOf } from "../../model/run/outbound.ts";
 import { describe, type Outcome } from "../../model/target/operation.ts";
 import { ROW_SOURCES } from "../sending/setup-rows.ts";
@@ -40,7 +41,10 @@ export function measureCalls(
       }
       keys.add(id);
     }
-    const traits = { named, late, money: movesMoney({ noun: call.noun }), "at-most-once": atMostOnce, keyed };
+    const isIn = (list: "required" | "optional"): boolean =>
+      target.file.dependencies?.[call.dependency]?.[list]?.some((route) => covers(route, call.route)) ?? false;
+    const declared = { "at-most-once": atMostOnce, keyed, required: isIn("required"), optional: isIn("optional") };
+    const traits = { named, late, money: movesMoney({ noun: call.noun }), ...declared };
     measures.add(trial, { source: "call", kind: "count", place: siteOf(call) }, 1, traits);
     if (call.likeness !== undefined)
       measures.add(trial, { source: "call", kind: "value", place: siteOf(call), column: "texts" }, call.likeness);
@@ -113,7 +117,10 @@ export async function measureReads(
         else for (const [name, one] of Object.entries(inner)) add(one, path + pointerTo(name));
       };
       add(value, "");
-      measures.addRow(trial, { source: "read", place }, cells);
+      measures.addRow(trial, { source: "read", place }, cells, { required: read.count.includes(pointer) });
+      for (const column of cells.keys())
+        if (read.count.includes(pointer + column))
+          measures.add(trial, { source: "read", kind: "value", place, column }, null, { required: true });
     };
     addRow(document, "", new Map([["status", reader.read("status", `HTTP ${outcome.status}`)]]));
   }

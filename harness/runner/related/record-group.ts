@@ -12,6 +12,7 @@ import { mayHaveWorkers } from "./late-work.ts";
 import { Measures } from "./measures.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 import { measureCalls, measureQueries, measureReads } from "./other-measures.ts";
+import { errorsOfBursts } from "./server-errors.ts";
 import { measureTables } from "./table-measures.ts";
 
 interface Played extends Pick<RelatedGroup, "omitted" | "obstacles" | "isQuiet"> {
@@ -70,6 +71,7 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
     );
   const refusesRepeats = repeat !== undefined && isRefusal(repeat);
   const doubled = refusesRepeats ? trials.filter(({ successes }) => successes > 1).length : 0;
+  const clean = (text: string): string => redacted(text, stage.secrets);
   const omitted = [
     ...unwatched,
     ...(doubled > 0
@@ -77,6 +79,13 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
           `${name} refuses a repeat, but accepted two requests in ${counted(doubled, "trial")}. Whatever it does outside of the watched tables and calls may have happened twice`,
         ]
       : []),
+    // `redact` names fields, and the text of an error may repeat them.
+    ...errorsOfBursts(
+      trials.map(({ plan, errors }) => ({
+        plan,
+        errors: errors.map(({ status, body }) => ({ status, body: { text: file.redact ? "" : clean(body.text) } })),
+      })),
+    ),
     ...played.omitted,
     ...(overwritten.length > 0
       ? [`${overwritten.join(", ")}: all objects of ${name} share the row, so its state was not compared`]
@@ -92,7 +101,11 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
     ...(ofRead ? [ofRead] : []),
     ...new Set(undeclared),
   ];
-  const clean = (text: string): string => redacted(text, stage.secrets);
+  const setUp = trials.filter(({ plan }) => plan.kind !== "idle");
+  const hasEqualSetups =
+    runner.group.hasSetup &&
+    new Set(setUp.map(({ values }) => JSON.stringify(values))).size === 1 &&
+    !setUp.some(({ marker, messages }) => messages.some(({ request }) => JSON.stringify(request).includes(marker)));
   return {
     name,
     kind,
@@ -100,6 +113,7 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
     ...(winners !== undefined && { winners }),
     ...(refusesRepeats && { refusesRepeats: true }),
     ...(isKeyless(kind) && comesBackMs !== undefined && { hasWaited: true }),
+    ...(hasEqualSetups && { hasEqualSetups }),
     tables,
     isQuiet,
     hasBackgroundWork,
@@ -110,6 +124,7 @@ export async function recordSoFar(runner: ObjectRunner, played: Played): Promise
     ...(resentCalls.length > 0 && { resentCalls }),
     queries: typeof queries === "string" ? [] : queries,
     ignoredFields: read?.ignore ?? null,
+    ...(read && { countedFields: read.count }),
     omitted: omitted.map(clean),
     obstacles: obstacles.map(clean),
   };

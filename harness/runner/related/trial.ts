@@ -35,6 +35,8 @@ export class Trial implements RelatedObject {
   readonly messages: Message[] = [];
   /** How many responses had a status below 400. */
   successes = 0;
+  /** The server errors that its clients got. */
+  readonly errors: Extract<Outcome, { kind: "responded" }>[] = [];
   readonly #tools: TrialTools;
   readonly #names: OperationNames;
   readonly #sent: string[] = [];
@@ -114,6 +116,8 @@ export class Trial implements RelatedObject {
         if (outcome.kind === "responded" && meantStatus(outcome) < 400) this.successes += 1;
         if (member.isOpening) this.response = outcome;
       }
+      const isOfClient = member.way === "request" && member.command === undefined;
+      if (isOfClient && outcome?.kind === "responded" && outcome.status >= 500) this.errors.push(outcome);
       if (this.#accepted.has(member)) this.#refused.delete(member);
       else if (outcome !== undefined) this.#refused.set(member, outcome);
     }
