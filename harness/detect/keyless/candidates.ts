@@ -25,11 +25,14 @@ export function withKeyless(
     if (key === "own") return candidate;
     const keyHeader = files.find(KEY_HEADER)?.match[1]?.toLowerCase();
     const takesBody = !ignoresBody && leavesIn(body).length > 0;
+    // A curl line without a key says more about its route than code elsewhere does.
+    const mayReadKey = key === "shared" && !candidate.isFurther;
     // At a service that runs already, a scheduled run would handle the items of others.
     if (planned?.setups === undefined || !("start" in place) || !looksScheduled(path, takesBody))
-      return key === "shared" ? candidate : { ...candidate, keyless: { ignoresBody, keyHeader } };
+      return mayReadKey ? candidate : { ...candidate, keyless: { ignoresBody, keyHeader } };
     const shown = documentedHeaders(files, path, env);
-    const headers = Object.keys(shown).length > 0 ? shown : secretHeader(code, files, env);
+    const sent = candidate.isFurther ? candidate.samples[0].headers : {};
+    const headers = [sent, shown].find((one) => Object.keys(one).length > 0) ?? secretHeader(code, files, env);
     return { ...candidate, keyless: { setups: planned.setups, headers, keyHeader } };
   });
 }
