@@ -14,8 +14,8 @@ function openAfter(keys: readonly string[], atMostOnce: boolean) {
   return measureCalls(stage, { calls } as unknown as Bookings, new Measures(true), false);
 }
 
-test("a call that a group repeats under an undeclared key is left to the owner, unless the file has decided", () => {
+test("a call that a group repeats under an undeclared key is left to the owner, also with `atMostOnce`", () => {
   expect(openAfter(["one", "one"], false)).toEqual([{ dependency: "mail", route: "POST /emails" }]);
   expect(openAfter(["one", "two"], false)).toEqual([]);
-  expect(openAfter(["one", "one"], true)).toEqual([]);
+  expect(openAfter(["one", "one"], true)).toHaveLength(1);
 });

@@ -33,7 +33,7 @@ export function measureCalls(
     if (call.noun === NEW_TERMS && terms.has(trial.marker + call.digest)) continue;
     terms.add(trial.marker + call.digest);
     const { atMostOnce = false, honoursKeys: keyed = false } = running.dependencies?.facts[call.dependency] ?? {};
-    if (mayAsk && !atMostOnce && call.undeclaredKey !== undefined) {
+    if (mayAsk && call.undeclaredKey !== undefined) {
       const id = `${trial.marker} ${siteOf(call)} ${call.undeclaredKey}`;
       if (keys.has(id)) {
         open.set(siteOf(call), { dependency: call.dependency, route: call.route });
