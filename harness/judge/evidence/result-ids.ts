@@ -142,7 +142,7 @@ function observe(
 }
 
 /** The values that could be ids, and that the service chose itself. */
-function idsIn({ attempt: { request, reference, key }, outcome: { body } }: RecordedResponse): Ids {
+export function idsIn({ attempt: { request, reference, key }, outcome: { body } }: RecordedResponse): Ids {
   const fields = bodyFields(body.digest === undefined ? body.text.trim() : "", "");
   const values = [...fields.keys()].map((field) => [field, fieldText(fields, field)] as const);
   const sent = new Set(`${request.path} ${request.body}`.match(/[\w-]+/g));

@@ -152,6 +152,20 @@ test("if the contract does not say which fields count, a single changed field ma
   expect(check(silent(other)).result).toBe("fail");
 });
 
+test.each([
+  [{ note: "done before", amount: 5, id: 1 }, "fail"],
+  [{ amount: 6, id: 3 }, "skip"],
+  [{ amount: 6, id: 1 }, "skip"],
+  [{ amount: 5, id: 3, accountId: 7 }, "skip"],
+])("if a mismatch is undocumented, the reworded response %j to another payload is a %s", (body, result) => {
+  const sketch = new HistorySketch()
+    .contract({ mismatch: "undocumented" })
+    .attempt({ operation: "before", key: "before" }, 0, 5, answer(201, { id: 2, amount: 5, accountId: 7 }))
+    .attempt({}, 10, 20, answer(201, { id: 1, amount: 5, accountId: 7 }))
+    .attempt(other, 30, 40, answer(201, body));
+  expect(check(sketch).result).toBe(result);
+});
+
 test("agrees with a brute-force checker", () => {
   agreesWith(noReplayAcrossMismatch, bruteForce);
   agreesWith(noReplayAcrossMismatch, bruteForce, 2_000, oneKeyHistory);

@@ -27,6 +27,7 @@ import {
   type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
+import { showsSameResult } from "../evidence/same-result.ts";
 import { isToldApart } from "../evidence/told-apart.ts";
 
 export const noReplayAcrossMismatch = {
@@ -136,7 +137,7 @@ function isOwnersResponse(
   bodies: DistinguishableBodies,
 ): boolean {
   if (!isAfter(other, owner)) return false;
-  if (isMarkedReplay(history.contract, other) === true) return true;
+  if (isMarkedReplay(history.contract, other) === true || showsSameResult(history, owner, other)) return true;
   return bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, other.outcome.body);
 }
 
