@@ -54,10 +54,21 @@ export function nodeCommands(files: ProjectFiles): readonly string[] {
   });
 }
 
-/** Such as `serve` in `go run . serve`, or in `./wallet serve`. */
+/** Such as `serve` in `go run . serve`, in `./wallet serve`, or in a command of Cobra. */
 export function documentedSubcommands(files: ProjectFiles): readonly string[] {
   const words = documentedCommands(files).flatMap((command) => /^(?:go run |\.?\/)\S+ (\S+)$/.exec(command)?.[1] ?? []);
-  return [...new Set(words.filter(isSubcommand))];
+  const ofCobra = files.sources.flatMap(({ text }) => text.match(/(?<=\bUse: +")[\w:-]+/g) ?? []);
+  return [...new Set([...words, ...ofCobra].filter(isSubcommand))];
+}
+
+/** The one with which the image of the project starts, such as `serve` in `CMD ["serve"]`. */
+export function imageSubcommand(files: ProjectFiles): string | undefined {
+  const lines = files.text(files.paths.find((path) => /^dockerfile$/i.test(path)) ?? "").split("\n");
+  const [entry, command] = ["ENTRYPOINT ", "CMD "].map((word) => lines.findLast((line) => line.startsWith(word)) ?? "");
+  const [program = "", word = ""] = [entry, command].flatMap((line = "") => inOneLine(line.trim()).match(/\S+/g) ?? []);
+  // A script or a wrapper takes the name of the program.
+  const isOwn = isSubcommand(word) && !/sh$|init$|tini$|(^|\/)go$/.test(program);
+  return isOwn && files.find(new RegExp(`"${word}[" ]`)) ? word : undefined;
 }
 
 /** Such as `serve`. */

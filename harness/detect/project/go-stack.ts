@@ -1,7 +1,7 @@
 /** A project for Go. */
 import { dirname } from "node:path";
 import { ranked } from "../sample.ts";
-import { documentedSubcommands } from "./documented-commands.ts";
+import { documentedSubcommands, imageSubcommand } from "./documented-commands.ts";
 import { withOverlay } from "./go-overlay.ts";
 import { isAside, type ProjectFiles } from "./project-files.ts";
 import { chained, type SqlKind, type Stack } from "./stack.ts";
@@ -82,13 +82,16 @@ export function goStack(files: ProjectFiles): Stack | null {
     path,
     script: `\\|${text}|s|^const |var |; s|${text}|run_.Getenv("${name}")|`,
   }));
+  const bare = `.idemproof/server${flags.join("")}`;
+  const words = [imageSubcommand(files), undefined, ...documentedSubcommands(files)];
+  const [command = bare, ...otherCommands] = new Set(words.map((word) => (word ? `${bare} ${word}` : bare)));
   return {
     title: "Go",
     install: withOverlay(builds ?? "", edits),
     migrate: migrator && `.idemproof/migrate${direction}`,
     seed: seeder && ".idemproof/seed",
-    command: `.idemproof/server${flags.join("")}`,
-    otherCommands: documentedSubcommands(files).map((word) => `.idemproof/server${flags.join("")} ${word}`),
+    command,
+    otherCommands,
     workers: worker ? { worker: ".idemproof/worker" } : {},
     env: Object.fromEntries(replacements.map(({ name, value }) => [name, value])),
     libraries,

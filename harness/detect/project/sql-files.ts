@@ -2,6 +2,7 @@
 import { basename, dirname, join } from "node:path";
 import { ranked } from "../sample.ts";
 import { ProjectFiles, type SourceFile } from "./project-files.ts";
+import { CREATED_TABLE, inOrderOfNeed } from "./sql-order.ts";
 import type { SqlKind } from "./stack.ts";
 
 export const SQL_CLIENTS = {
@@ -18,7 +19,6 @@ const DOWN = "goose Down|migrate:down|migrate Down";
 const OTHER_DATABASE = "^ *([\\\\]c(onnect)? |use )";
 /** These statements may have several lines. The run has a database and a user of its own. */
 const WHOLE_DATABASE = "^ *((create|drop) database|(grant|revoke) |alter .* owner to )";
-const TABLE = /create table (?:if not exists )?(?:\S+\.)?\W?(\w+)/g;
 
 export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   return files.find(RUNS_THEM) ? undefined : sqlFilesCommand(files, kind);
@@ -39,7 +39,8 @@ export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): stri
   // Some tools give each migration a folder, with the same name of the file in each.
   const hasFolders = /(^|\/)\d[^/]*\/[^/]+$/.test(first);
   const placeOf = (path: string): string => (hasFolders ? dirname(dirname(path)) + basename(path) : dirname(path));
-  const schema = all.filter((path) => placeOf(path) === placeOf(first) && !isSeed(path));
+  const named = all.filter((path) => placeOf(path) === placeOf(first) && !isSeed(path));
+  const schema = hasFolders ? named : inOrderOfNeed(named, files);
   const steps = [...schema, ...all.filter(isSeed)];
   const has = (pattern: RegExp): boolean => steps.some((path) => pattern.test(files.text(path)));
   const rules = [
@@ -79,7 +80,7 @@ function schemaAbove(files: ProjectFiles): readonly string[] {
     .map((path) => join(root, path));
   const words = new Set(files.sources.flatMap(({ text }) => text.toLowerCase().match(/\w+/g) ?? []));
   const fitOf = (path: string): number =>
-    [...files.text(path).toLowerCase().matchAll(TABLE)].reduce(
+    [...files.text(path).toLowerCase().matchAll(CREATED_TABLE)].reduce(
       (sum, [, name = ""]) => sum + (words.has(name) ? 1 : -1),
       0,
     );
