@@ -21,16 +21,27 @@ const FILES = {
 const NO_LIST = 'replica 0 ended:\nerror parsing value for field "allowed_origins"';
 const NO_SEED = "start.prepare (npm run seed) ended with exit code 9";
 
-/** The `start` of each try. */
-async function tries(text: string, files = {}, options: InitOptions = {}) {
+async function changes(text: string, files = {}, options: InitOptions = {}) {
   const directory = await temporaryFiles({ ...FILES, ...files });
   const project = projectAt(directory);
   if (project.stack === null) throw new Error("found no project");
   const service = { ...startOf(project, project.stack, []), project, title: "Express", workers: [], notes: [] };
   const { place = {} } = placeOf(options, null, service, null, "target.yaml") ?? {};
   const given = { name: "shop", place, caller: {}, directory };
-  return retractions(text, given, service).map((one) => mapIn(one.given.place, ["start"]));
+  return retractions(text, given, service);
 }
+
+/** The `start` of each try. */
+async function tries(...all: Parameters<typeof changes>) {
+  return (await changes(...all)).map((one) => mapIn(one.given.place, ["start"]));
+}
+
+test("the note about a step that is left out has its error", async () => {
+  const [change] = await changes(
+    `${NO_SEED}; its last lines:\n  Error: no column price\n    at seed.js:3\n  Node.js v20`,
+  );
+  expect(change?.given.notes?.[0]).toMatch(/Its error: Error: no column price$/);
+});
 
 test("a made-up value that the failure names is left out", async () => {
   const [start] = await tries(NO_LIST);

@@ -7,6 +7,7 @@ import { sqlKindOf } from "../../detect/project/stack.ts";
 import { isShownAddress, type Variable } from "../../detect/project/variables.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { NOT_SEEN } from "./init-database-check.ts";
 import type { Service } from "./init-project.ts";
@@ -24,6 +25,7 @@ const STEPS = [
   ["prepare", "without start.prepare", "Check that the service has the data that it needs"],
   ["seed", "without start.seed", "Check that the service has the data that it needs"],
 ] as const;
+const ERROR_CHARACTERS_MAX = 200;
 const NO_FILE = /cannot find module|no such file|ERR_UNSUPPORTED_DIR_IMPORT/i;
 const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|^.*\bgot 500\b/;
 const COMPILER = /(?<=^|&& )(?:npx |node_modules\/\.bin\/)tsc(?: [^&|;]*[^&|; ])?(?= &&|$)/;
@@ -159,9 +161,20 @@ function withoutStep(text: string, given: Given, { steps }: Service): readonly R
     {
       subject,
       title,
-      given: noted(given, start, `\`${step}\` failed, so the file has no start.${subject}. ${advice}`),
+      given: noted(given, start, `\`${step}\` failed, so the file has no start.${subject}. ${advice}${errorIn(text)}`),
     },
   ];
+}
+
+/** A sentence with the line of a step's log that most likely says why it failed. */
+function errorIn(text: string): string {
+  const lines = text
+    .split("\n")
+    .slice(1)
+    .map((line) => withoutEnvironment(line).trim());
+  const log = lines.filter((line) => line !== "" && !/^(likely fix:|npm |at |\(Background)/.test(line));
+  const line = log.findLast((one) => /error|fail|fatal|exception/i.test(one)) ?? log.at(-1);
+  return line === undefined ? "" : `. Its error: ${line.slice(0, ERROR_CHARACTERS_MAX)}`;
 }
 
 /** A build may lack the file of the command, a file that the compiler does not copy, or a path behind an alias. */
