@@ -7,6 +7,7 @@ import { ownTokens } from "../../detect/project/own-token.ts";
 import { portMoves, provenMove } from "../../detect/project/port-moves.ts";
 import { hasStripeKey } from "../../detect/project/variables.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
+import type { Sample } from "../../detect/sample.ts";
 import { takenPortIn } from "../../environment/likely-fix.ts";
 import { OtherPort } from "../../environment/other-port.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
@@ -22,12 +23,16 @@ import { callLeads } from "./init-unanswered.ts";
 const TRIES_MAX = 16;
 const PORT = "port";
 
-/** `attempt` leaves a draft when it fails. A change stays only if it has removed the failure that suggested it. */
+/**
+ * `attempt` leaves a draft when it fails. A change stays only if it has removed the failure that suggested it.
+ * `recorded`: gives the requests of the user.
+ */
 export async function withObservation<Result>(
   first: Given,
   service: Service,
   output: Output,
   attempt: (given: Given) => Promise<Result>,
+  recorded: () => readonly Sample[],
 ): Promise<Result> {
   let given = first;
   let open: { failure: Failure; draft: string; base: Given; left: (Change & { lead: Lead })[] } | undefined;
@@ -41,7 +46,7 @@ export async function withObservation<Result>(
     const leads = [
       ...callLeads(failure, given, service.project.files),
       ...evidentLeads(failure, given, service),
-      ...[leadOf(failure, given, service) ?? []].flat(),
+      ...[leadOf(failure, given, service, recorded()) ?? []].flat(),
       ...lastLeads(failure, given, service),
     ];
     const isSolved = !leads.some(({ subject }) => subject === tried?.subject) && !tried?.isUnsolved?.(failure);
@@ -72,7 +77,7 @@ function withoutRepeats<One extends Change>(changes: readonly One[]): One[] {
   return changes.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
 }
 
-function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
+function leadOf(failure: Failure, given: Given, service: Service, recorded: readonly Sample[]): Lead | null {
   const { project } = service;
   const start = mapIn(given.place, ["start"]);
   const [, cause = failure] = causesOf(failure);
@@ -95,7 +100,7 @@ function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
   // The user's own value must not be replaced.
   if (header !== undefined && !JSON.stringify([given.caller, given.own]).toLowerCase().includes(`"${header}"`)) {
     const changes = [
-      ...(header === "authorization" ? withOwnTokens(given, service) : []),
+      ...(header === "authorization" ? withOwnTokens(given, service, recorded) : []),
       ...headers.map(([, value]) => ({ title: `the header ${header}`, given: withHeader(given, header, value) })),
     ];
     return {
@@ -138,13 +143,13 @@ function withHeader(given: Given, name: string, value: string): Given {
   return { ...given, headers: { ...given.headers, [name]: value } };
 }
 
-function withOwnTokens(given: Given, { project, variables }: Service): readonly Change[] {
+function withOwnTokens(given: Given, { project, variables }: Service, recorded: readonly Sample[]): readonly Change[] {
   const start = mapIn(given.place, ["start"]);
   const before = mapIn(start, ["env"]);
-  return ownTokens(project, before, variables).map(({ env, authorization }) => {
-    const title = "a token that it signs with the test secret";
+  return ownTokens(project, before, variables, recorded).map(({ env, header, value, hasRecordedClaims }) => {
+    const title = `${hasRecordedClaims ? "the recorded claims in " : ""}a token that it signs with the test secret`;
     const signing = changed(given, title, { ...start, env: { ...before, ...env } }, "signs the token of the caller");
-    return { title, given: withHeader(signing.given, "authorization", authorization) };
+    return { title, given: withHeader(signing.given, header, value) };
   });
 }
 

@@ -19,12 +19,13 @@ import { ProjectFiles } from "../../detect/project/project-files.ts";
 import { readVariables } from "../../detect/project/read-variables.ts";
 import { sqlKindOf } from "../../detect/project/stack.ts";
 import { hasStripeKey, type Variable, variablesFor } from "../../detect/project/variables.ts";
-import type { Written } from "../../detect/sample.ts";
+import type { Sample, Written } from "../../detect/sample.ts";
 import { engine } from "../../environment/testcontainers.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { proposeCompose } from "./init-compose.ts";
 import type { InitOptions } from "./init-options.ts";
 import type { PartialFile } from "./init-partial.ts";
+import { byRoutes } from "./init-recorded.ts";
 
 export interface Service extends ProjectStart {
   readonly project: Project;
@@ -42,13 +43,14 @@ export async function serviceOf(
   partial: PartialFile | null,
   output: string,
   maySearch: boolean,
+  writes: readonly Sample[] = [],
 ): Promise<Service | null> {
   const envFiles = options.envFile ?? [];
   const missing = envFiles.find((path) => !statSync(path, { throwIfNoEntry: false })?.isFile());
   if (missing !== undefined) throw new Failure("usage", `--env-file: found no file ${missing}`);
   if (options.compose !== undefined) return composed(options.compose, options, output);
   const own = partial?.value["start"] === undefined ? null : mapIn(partial.value, ["start"]);
-  if (own === null && options.start === undefined) return maySearch ? found(options, output) : null;
+  if (own === null && options.start === undefined) return maySearch ? found(options, output, writes) : null;
   const project = projectAt(partial && own ? resolve(dirname(partial.path), String(own["directory"] ?? ".")) : ".");
   const { env: _, ...steps } = own ?? {};
   const commands = [options.start, options.migrate, options.prepare, ...textsIn(steps)].join("\n");
@@ -87,8 +89,8 @@ export function textsIn(value: unknown): readonly string[] {
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [String(value)];
 }
 
-async function found(options: InitOptions, output: string): Promise<Service | null> {
-  const [project, ...others] = projectsIn(".");
+async function found(options: InitOptions, output: string, writes: readonly Sample[]): Promise<Service | null> {
+  const [project, ...others] = byRoutes(projectsIn("."), writes);
   const folder = project?.files.directory ?? ".";
   const compose = [".", folder].flatMap((one) => {
     const name = composeFileOf(new ProjectFiles(one));

@@ -12,6 +12,7 @@ import { withObservation } from "./init-observation.ts";
 import type { InitOptions } from "./init-options.ts";
 import type { Output } from "./init-output.ts";
 import type { Service } from "./init-project.ts";
+import { givenWrites } from "./init-recorded.ts";
 
 export const NONE_WORKED = "no recorded request worked";
 
@@ -34,12 +35,18 @@ export async function withSecondSource<Result>(
   attempt: (given: Given, words: Arguments) => Promise<Result>,
 ): Promise<Result> {
   const starts = new Map<unknown, Given>();
+  const writes = () => givenWrites(words);
   try {
-    return await withObservation(first, service, output, (given) =>
-      attempt(given, words).catch((error: unknown) => {
-        starts.set(error, given);
-        throw error;
-      }),
+    return await withObservation(
+      first,
+      service,
+      output,
+      (given) =>
+        attempt(given, words).catch((error: unknown) => {
+          starts.set(error, given);
+          throw error;
+        }),
+      writes,
     );
   } catch (failure) {
     const base = starts.get(failure) ?? first;
@@ -49,7 +56,9 @@ export async function withSecondSource<Result>(
       failure instanceof Failure ? secondSource(failure, words, options, authorization !== undefined) : null;
     if (!(failure instanceof Failure) || source === null) throw failure;
     const draft = await readFile(output.path, "utf8");
-    const note = withoutEnvironment(`${failure.message.split("\n")[0]}. So init ${source.title}`);
+    const note = withoutEnvironment(
+      `${failure.message.replace(/(?<=, expected a 2xx): give credentials.*|\n.*/s, "")}. So init ${source.title}`,
+    );
     process.stderr.write(`${note}\n`);
     const given = {
       ...base,
@@ -58,7 +67,7 @@ export async function withSecondSource<Result>(
       isInstalled: true,
       notes: [...(base.notes ?? []), note],
     };
-    return withObservation(given, service, output, (one) => attempt(one, source.words)).catch(async (error) => {
+    return withObservation(given, service, output, (one) => attempt(one, source.words), writes).catch(async (error) => {
       if (!(error instanceof Failure)) throw error;
       await output.save(draft);
       throw failure;

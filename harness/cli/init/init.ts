@@ -31,6 +31,7 @@ import { commandNamesIn } from "./init-partial.ts";
 import { placeOf } from "./init-place.ts";
 import { type Service, serviceOf } from "./init-project.ts";
 import { withReadme } from "./init-readme.ts";
+import { givenWrites } from "./init-recorded.ts";
 import { repositoryNotes } from "./init-repository.ts";
 import { withSecondSource } from "./init-second-source.ts";
 import { foundSource, initSource, webhookRoute } from "./init-source.ts";
@@ -60,7 +61,7 @@ export function initCommand(): Command {
     // Without a terminal and without --yes, a request alone still gives a file that was not tried.
     const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
     const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
-    const service = await serviceOf(options, given.partial, output.path, maySearch);
+    const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
     const found = await init(given, service, { options, output, dialog });
     const isDone = found.file !== null && found.operations.length > 0;
     const written = isDone ? await readFile(output.path, "utf8") : "";

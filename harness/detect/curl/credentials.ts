@@ -18,6 +18,8 @@ type Move = (value: string, name: string, place: string) => string;
 /** A plain `token` or `key` in a body is usually data, such as a card token. */
 const SECRET_FIELD = /passw(or)?d|secret|(api|access|auth|private)[_-]?(key|token)/i;
 export const SECRET_PARAMETER = /^(key|token|auth|sig|signature|jwt)$/i;
+/** Signed tokens, and the keys of well-known providers. */
+export const SECRET_SHAPE = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|\b(?:[sr]k_(?:live|test)|whsec|gh[pos]|xox[bp])[_-][\w-]{8,}/g;
 
 /** `keyHeader`: the header of the idempotency key, if the user named it. */
 export function withoutCredentials(

@@ -11,7 +11,7 @@ const FILES = {
 
 test("a token is signed with the secret that the service gets", async () => {
   const [token] = ownTokens(projectAt(await temporaryFiles(FILES)), {}, []);
-  const [head, claims = "", signature] = token?.authorization.replace("Bearer ", "").split(".") ?? [];
+  const [head, claims = "", signature] = token?.value.replace("Bearer ", "").split(".") ?? [];
   const secret = String(token?.env["JWT_SECRET"]);
   expect(signature).toBe(createHmac("sha256", secret).update(`${head}.${claims}`).digest("base64url"));
   expect(JSON.parse(Buffer.from(claims, "base64url").toString())).toMatchObject({ sub: TEST_USER_ID });
@@ -19,4 +19,30 @@ test("a token is signed with the secret that the service gets", async () => {
 
 test("a secret that the user gave signs no token, and is not replaced", async () => {
   expect(ownTokens(projectAt(await temporaryFiles(FILES)), { JWT_SECRET: "mine" }, [])).toEqual([]);
+});
+
+test("recorded claims are signed again, with a new expiry and without their credentials", async () => {
+  const claims = {
+    sub: "u1",
+    roles: ["pay"],
+    iss: "https://auth.example",
+    exp: 5,
+    sid: "s-1",
+    user: { apiKey: "k-1" },
+  };
+  const parts = [{ alg: "HS512" }, claims].map((one) => Buffer.from(JSON.stringify(one)).toString("base64url"));
+  const request = { method: "POST", path: "/", headers: { authorization: `Bearer ${parts.join(".")}.old` }, body: "" };
+  const project = projectAt(await temporaryFiles(FILES));
+  const [token] = ownTokens(project, { JWT_ISSUER: "https://unset.invalid" }, [], [request]);
+  const [head, body = "", signature] = token?.value.replace("Bearer ", "").split(".") ?? [];
+  const secret = String(token?.env["JWT_SECRET"]);
+  expect(signature).toBe(createHmac("sha512", secret).update(`${head}.${body}`).digest("base64url"));
+  expect(JSON.parse(Buffer.from(body, "base64url").toString())).toEqual({
+    ...claims,
+    iss: "https://unset.invalid",
+    exp: 4_102_444_800,
+    sid: TEST_USER_ID,
+    user: { apiKey: TEST_USER_ID },
+  });
+  expect(ownTokens(project, { JWT_SECRET: "mine" }, [], [request])).toEqual([]);
 });

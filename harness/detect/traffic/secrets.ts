@@ -3,7 +3,7 @@
  * insists on becomes `${env:NAME}`.
  */
 import { keepSecret, SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
-import { isSecretField, type Moved, SECRET_PARAMETER, variableFor } from "../curl/credentials.ts";
+import { isSecretField, type Moved, SECRET_PARAMETER, SECRET_SHAPE, variableFor } from "../curl/credentials.ts";
 import { isCredentialHeader } from "../key-place.ts";
 import { TEST_SECRET } from "../project/env-values.ts";
 import { TEST_PASSWORD } from "../sign-up.ts";
@@ -14,8 +14,6 @@ import { type Slot, slotsOf } from "./slots.ts";
 
 const PRIVATE_FIELD =
   /(refresh|session|id|bearer|csrf|xsrf|authenticity|reset|middleware)[_-]?token|^_?csrf|^jwt$|credential|(^|[_-])(pin|otp|cv[cv]2?)([_-]?code)?$|card[_-]?number/i;
-/** Signed tokens, and the keys of well-known providers. */
-const SECRET_SHAPE = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|\b(?:[sr]k_(?:live|test)|whsec|gh[pos]|xox[bp])[_-][\w-]{8,}/g;
 /** A shorter text, or a plain word, is also a part of other values. */
 const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;
 /** Test users are often `admin` with the password `admin`. */
