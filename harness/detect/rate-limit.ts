@@ -5,11 +5,14 @@ import type { Responded } from "../model/target/operation.ts";
 
 /** Enough for a limit of one minute to end once. */
 const WAIT_MS_MAX = 65_000;
+/** A run stays below such a limit. */
+const HIGH_LIMIT = 10_000;
 
 export class RateLimit {
   readonly advice: string;
   #tell: ((line: string) => void) | undefined;
   #waitedMs = 0;
+  #isAnnounced = false;
 
   /** `variables`: those of the service that may raise its limit. */
   constructor(tell?: (line: string) => void, variables: readonly string[] = []) {
@@ -20,6 +23,14 @@ export class RateLimit {
 
   get isSpent(): boolean {
     return this.#waitedMs > WAIT_MS_MAX;
+  }
+
+  /** The few requests of `init` may stay below a limit that a run exceeds. */
+  read(headers: Responded["headers"]): void {
+    const limit = Number.parseInt(headers["x-ratelimit-limit"] ?? headers["ratelimit-limit"] ?? "", 10);
+    if (this.#isAnnounced || !(limit > 0 && limit < HIGH_LIMIT)) return;
+    this.#isAnnounced = true;
+    this.#tell?.(`the service announces a limit of ${limit} requests: ${this.advice}`);
   }
 
   notice(): void {

@@ -44,6 +44,7 @@ export async function sendCounted(traffic: Traffic, request: HttpRequest, replic
   traffic.sent += 1;
   const [from, timeoutMs] = [performance.now(), timeoutOf(traffic)];
   const outcome = await sendOnce(url, request, { timeoutMs, bytesMax: RESPONSE_BYTES_MAX, signal: traffic.signal });
+  if (outcome.kind === "responded") traffic.limit.read(outcome.headers);
   // A health check says nothing about how long a write takes.
   if (outcome.kind === "responded" && outcome.status < 300 && !/^(GET|OPTIONS)$/.test(request.method))
     traffic.slowestMs = Math.max(traffic.slowestMs, performance.now() - from);

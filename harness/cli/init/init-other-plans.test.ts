@@ -6,6 +6,7 @@ import { Failure } from "../../core/fail.ts";
 import { withPortInBuild } from "../../detect/project/go-overlay.ts";
 import { projectAt, startOf } from "../../detect/project/project.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { fixLine, likelyFix } from "../../environment/likely-fix.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { NOT_SEEN } from "./init-database-check.ts";
 import { evidentLeads, lastLeads } from "./init-other-plans.ts";
@@ -22,8 +23,8 @@ async function plans(text: string, files: Readonly<Record<string, string>>, own 
   const project = projectAt(directory);
   if (project.stack === null) throw new Error("found no project");
   const service = { ...startOf(project, project.stack, []), project, title: "Shop", workers: [], notes: [] };
-  const { place = {} } = placeOf({}, null, service, null, "target.yaml") ?? {};
-  const given = { name: "shop", place, caller: {}, directory, own };
+  const { place = {}, reasons = {} } = placeOf({}, null, service, null, "target.yaml") ?? {};
+  const given = { name: "shop", place, reasons, caller: {}, directory, own };
   const leads = [evidentLeads, lastLeads].flatMap((find) => find(new Failure("not-ready", text), given, service));
   const tries = leads.flatMap(({ changes }) => changes.map((one) => mapIn(one.given.place, ["start"])));
   return { first: mapIn(place, ["start"]), tries, project };
@@ -91,4 +92,59 @@ test("the command of the README is the next plan, or the first for a program of 
   ]);
   const packaged = await plans("", { "requirements.txt": "notes==1.0", "README.md": "Run `notes -c notes.cfg run`." });
   expect(packaged.first["command"]).toBe("exec .venv/bin/notes -c notes.cfg run");
+});
+
+test("the form of an address that the likely fix names is tried, with each driver", async () => {
+  const files = { "requirements.txt": "fastapi\npsycopg2", "main.py": 'app = FastAPI()\nos.getenv("DATABASE_URL")' };
+  const text = `replica 0 ended:${fixLine(likelyFix("Can't load plugin: sqlalchemy.dialects:postgres"))}`;
+  const { tries } = await plans(text, files);
+  expect(tries.map((start) => String(mapIn(start, ["env"])["DATABASE_URL"]).split(":")[0])).toEqual([
+    "postgresql+psycopg",
+    "postgresql+psycopg2",
+    "postgresql+pg8000",
+  ]);
+  expect((await plans(text, files, { start: {} })).tries).toEqual([]);
+});
+
+test("without a list of packages, the environment shows the driver of SQLAlchemy", async () => {
+  const { first } = await plans("", {
+    "main.py": 'app = FastAPI()\ncreate_engine(os.getenv("DATABASE_URL"))',
+    ".venv/lib/python3.11/site-packages/sqlalchemy/__init__.py": "",
+    ".venv/lib/python3.11/site-packages/psycopg2/__init__.py": "",
+  });
+  expect(mapIn(first, ["env"])["DATABASE_URL"]).toMatch(/^postgresql\+psycopg2:/);
+});
+
+test("the command of the Dockerfile is the first plan, and one of Cobra the next", async () => {
+  const files = main('cobra.Command{Use: "serve"}');
+  const { first } = await plans("", { ...files, Dockerfile: 'ENTRYPOINT ["/app/shop"]\nCMD ["serve"]' });
+  expect(first["command"]).toBe("exec .idemproof/server serve");
+  const without = await plans(ENDED, files);
+  expect([without.first, ...without.tries].map(({ command }) => command)).toEqual([
+    "exec .idemproof/server",
+    "exec .idemproof/server serve",
+  ]);
+});
+
+test("files of SQL without numbers come after those that create their tables", async () => {
+  const { first } = await plans("", {
+    ...main(""),
+    "db/a_index.sql": "ALTER TABLE entries ADD INDEX (wallet);",
+    "db/entries.sql": "CREATE TABLE entries (wallet int REFERENCES wallets (id));",
+    "db/wallets.sql": "CREATE TABLE wallets (id int);",
+  });
+  expect(first["migrate"]).toContain("db/wallets.sql db/entries.sql db/a_index.sql |");
+});
+
+test("a limiter of the project gets a higher limit in a copy, unless that lacks a file", async () => {
+  const code = "const MAX_REQUESTS = 100, WINDOW = 60;\nfunction rateLimit() { res.status(429) }\n";
+  const files = { "package.json": '{ "dependencies": { "express": "5" } }', "server.js": code };
+  const { first, tries, project } = await plans("replica 0 ended:\nCannot find module '../shared'", files);
+  expect(first["command"]).toBe(". ${files}/copy.sh && exec node server.js");
+  const script = String(mapIn(first, ["files"])["server.js.sed"]);
+  const edited = execFileSync("sed", ["-E", script, "server.js"], { cwd: project.files.directory });
+  expect(String(edited)).toBe(code.replace("100", "1000000"));
+  expect(tries[0]?.["command"]).toBe("exec node server.js");
+  expect(tries[0]).not.toHaveProperty("files");
+  expect((await plans("", { ...files, "server.js": "const MAX_REQUESTS = 100;" })).first).not.toHaveProperty("files");
 });

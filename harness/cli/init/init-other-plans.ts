@@ -3,6 +3,7 @@ import type { Failure } from "../../core/fail.ts";
 import { isSubcommand } from "../../detect/project/documented-commands.ts";
 import { withStoresInCopy } from "../../detect/project/edited-copy.ts";
 import { withStoresInBuild } from "../../detect/project/go-overlay.ts";
+import { withoutRaisedLimit } from "../../detect/project/own-limiter.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { ranked, type Written } from "../../detect/sample.ts";
 import { takenPortIn } from "../../environment/likely-fix.ts";
@@ -11,6 +12,7 @@ import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { NOT_SEEN } from "./init-database-check.ts";
 import { isProposed, noted, otherCommands } from "./init-guesses.ts";
 import { type Change, causesOf, changed, type Lead } from "./init-lead.ts";
+import { namedFixLeads } from "./init-named-fix.ts";
 import type { Service } from "./init-project.ts";
 
 /** The service wants a store, a database, or a login that is not that of the run, or its address in another form. */
@@ -27,6 +29,7 @@ const OTHER_STORE = new RegExp(
 );
 const NO_CONFIG =
   /(load|read|open)\w* .*\.env\b|(\.env|config|settings).*(no such file|not found|not exist)|(ENOENT|no such file|cannot find module).*(\.env|config|settings)/i;
+const NO_FILE = /cannot find (module|package)|no such file|No module named/i;
 const HAS_ENDED = /^replica \d+ ended with exit code 0\b/;
 const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|no such table|^.*\bgot 500\b/;
 const USAGE = /^\s*(usage|(available )?commands):/im;
@@ -40,10 +43,11 @@ export function evidentLeads(failure: Failure, given: Given, service: Service): 
   const leads = [
     lead("stores", OTHER_STORE, () => [...inCopy(given, service), ...inBuild(given, service)]),
     lead("config", NO_CONFIG, () => inCopy(given, service)),
+    lead("copy", NO_FILE, () => inProject(given)),
     lead("usage", USAGE, () => withSubcommands(failure.message, given, service)),
     lead("switch", HAS_ENDED, () => withoutSwitches(given, service)),
   ];
-  return leads.flatMap((one) => one(failure));
+  return [...namedFixLeads(failure, given, service), ...leads.flatMap((one) => one(failure))];
 }
 
 /** The project's other commands come last. One stays only if the service then responds, and finds its tables. */
@@ -53,6 +57,7 @@ export function lastLeads(failure: Failure, given: Given, service: Service): rea
   // The files of an old build must not be tested.
   const changes = otherCommands(given, service, why).filter(({ title }) => !/\b(dist|build|out|lib)\//.test(title));
   const isUnsolved = (next: Failure) =>
+    !OTHER_STORE.test(next.message) &&
     !causesOf(next).some((one) => one instanceof OtherPort || takenPortIn(one.message) !== undefined) &&
     (isStopped(next) || causesOf(next).some(({ service }) => service?.at === "start"));
   return changes.length === 0 ? [] : [{ subject: "command", changes: changes.slice(0, COMMANDS_MAX), isUnsolved }];
@@ -84,6 +89,13 @@ function inCopy(given: Given, service: Service): readonly Change[] {
   return start === null
     ? []
     : [changed(given, title, withoutOffer(start, given, service), "for a copy with the run's addresses")];
+}
+
+/** A copy lacks what is beside the project's folder. */
+function inProject(given: Given): readonly Change[] {
+  const start = withoutRaisedLimit(mapIn(given.place, ["start"]));
+  const note = "the service did not start in a copy with a higher rate limit, so raise that limit for the test";
+  return start === null ? [] : [{ title: "the project's own folder", given: noted(given, start, note) }];
 }
 
 function inBuild(given: Given, service: Service): readonly Change[] {

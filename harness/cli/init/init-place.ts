@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
 import { kindOf, namesIn } from "../../core/placeholder.ts";
 import { dependenciesIn, GUESSED_BODY, STRIPE_BY_HOST, standInFor } from "../../detect/project/dependencies.ts";
+import { withRaisedLimit } from "../../detect/project/own-limiter.ts";
 import { peerDocument } from "../../detect/project/peer-documents.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
@@ -32,6 +33,7 @@ const REASONS = {
   "start/files/postgres-port.cjs": "replaces the usual port of PostgreSQL",
 };
 
+const RAISES_LIMIT = "raises the rate limit in a copy, because a run sends many requests";
 const ASSUMED = "an empty database for each run, in case the service uses one";
 /** In a draft, this line is still a guess of `init`, and not the user's. */
 export const ASSUMED_LINE = new RegExp(`^ *DATABASE_URL: .*\\$\\{postgres.* # ${ASSUMED}\\r?\\n`, "m");
@@ -88,12 +90,16 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
     ...(isProcess && /\bnp[mx] /.test(JSON.stringify({ ...steps, install: "" })) && { [NPM_NOTIFIER]: "false" }),
     ...known,
   };
-  const start = {
+  const plain = {
     ...steps,
     ...(isProcess && { sandbox: sandboxOf(options, own["sandbox"]) }),
     ...(Object.keys(env).length > 0 && { env }),
     readyMs: own["readyMs"] ?? READY_MS,
   };
+  const isFound = isProcess && service.title !== undefined;
+  const raised = isFound ? withRaisedLimit(plain, service.project.files) : null;
+  const start = raised ?? plain;
+  const ofLimit = Object.keys(mapIn(raised, ["files"])).filter((name) => name.endsWith(".sed"));
   const dependencies = {
     ...dependenciesOf(options, service, start, output),
     ...mapIn(partial?.value, ["dependencies"]),
@@ -105,6 +111,7 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
     place: { start, ...(Object.keys(dependencies).length > 0 && { dependencies }) },
     reasons: {
       ...REASONS,
+      ...Object.fromEntries(ofLimit.map((name) => [`start/files/${name}`, RAISES_LIMIT])),
       ...("DATABASE_URL" in given && { "start/env/DATABASE_URL": "given" }),
       ...(isPostgresAssumed && { "start/env/DATABASE_URL": ASSUMED }),
       ...Object.fromEntries(variables.flatMap(({ name, why }) => (why ? [[`start/env/${name}`, why]] : []))),

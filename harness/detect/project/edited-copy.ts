@@ -66,7 +66,8 @@ function envFileSteps(files: ProjectFiles, names: readonly string[]): readonly s
   );
 }
 
-function withCopy(
+/** Null: nothing changes. `more`: further lines of the script that makes the copy. */
+export function withCopy(
   start: Written,
   edited: readonly (readonly [SettingsFile, readonly string[]])[],
   more: readonly string[],
@@ -86,6 +87,16 @@ function withCopy(
   if (more.length > 0) append(SCRIPT, more, COPYING);
   if (JSON.stringify(files) === JSON.stringify(mapIn(start, ["files"]))) return null;
   return { ...start, ...inCopy(start), files };
+}
+
+/** Null: the copy also has env files of the run. */
+export function withoutCopy(start: Written): Written | null {
+  const { files: _, ...steps } = start;
+  const files = mapIn(start, ["files"]);
+  if (String(files[SCRIPT]).includes("env | grep")) return null;
+  const others = Object.entries(files).filter(([name]) => name !== SCRIPT && !name.endsWith(".sed"));
+  const plain = JSON.parse(JSON.stringify(steps).replaceAll(ENTERS_COPY, ""));
+  return { ...plain, ...(others.length > 0 && { files: Object.fromEntries(others) }) };
 }
 
 function editingSteps(path: string, script: string): readonly string[] {

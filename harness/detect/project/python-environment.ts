@@ -17,6 +17,13 @@ export function inEnvironment(bin: string, command: string): string {
   return /^(\S*\/|(ba)?sh )/.test(bare) ? bare : `${bin}${bare}`;
 }
 
+/** The names of the packages in the project's own environment. */
+export function installedPackages(files: ProjectFiles): string {
+  const versions = [".venv", "venv", "env"].flatMap((one) => files.foldersIn(`${one}/lib`));
+  const folders = versions.flatMap((one) => files.foldersIn(`${one}/site-packages`));
+  return folders.map((one) => one.replace(/.*\//, "")).join("\n");
+}
+
 /** An environment that exists is used as it is. `extra`: a package that the commands need and the project does not list. */
 export function environmentOf(files: ProjectFiles, requirements: string | undefined, extra: string): PythonEnvironment {
   const shared = ["..", ...files.above].flatMap((one) => [`${one}/.venv`, `${one}/venv`]);

@@ -6,7 +6,7 @@ import { djangoSettings } from "./django-settings.ts";
 import { pythonCommands } from "./documented-commands.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "./hooks.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
-import { environmentOf, inEnvironment } from "./python-environment.ts";
+import { environmentOf, inEnvironment, installedPackages } from "./python-environment.ts";
 import { scheduledJobsIn } from "./scheduled-jobs.ts";
 import { schemaScript } from "./sql-files.ts";
 import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
@@ -76,6 +76,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const hooks = { ...server.files, ...(hasFixedRedis(files, libraries) && PYTHON_REDIS_FILES) };
   const hasHooks = Object.keys(hooks).length > 0;
   const paths = [...(hasHooks ? ["${files}"] : []), ...(root === "." ? [] : [root])];
+  const usable = isDeclared ? libraries : `${libraries}\n${installedPackages(files)}`;
   return {
     ...server,
     title: `${server.title}${alembic === undefined ? "" : " with Alembic"}`,
@@ -97,7 +98,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     },
     ...(hasHooks && { files: hooks }),
     libraries,
-    urlOf: (kind) => (/sqlalchemy|sqlmodel|alembic/i.test(libraries) ? alchemyUrl(files, libraries, kind) : undefined),
+    urlOf: (kind) => (/sqlalchemy|sqlmodel|alembic/i.test(usable) ? alchemyUrl(files, usable, kind) : undefined),
     local,
   };
 }
