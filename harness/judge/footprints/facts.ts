@@ -40,7 +40,7 @@ export function factsOf(
       const isTied = same.every(([endpoint, one]) => {
         const { traits, kind, isPerAttempt } = one;
         const needsKey = traits.has("key") || isNamedThroughKey(one, measures.get(endpoint) ?? []);
-        return kind === "rows" && traits.has("named") && !needsKey && !isPerAttempt;
+        return kind === "rows" && traits.has("named") && !needsKey && !isPerAttempt && !hasNamelessRows(one, evidence);
       });
       // A load ties a row before all responses have come, so only a marker is sure to tie it.
       if (evidence.isOfLoad)
@@ -60,6 +60,13 @@ export function factsOf(
       return [endpoint, own.map((one) => factsOfOne(one, own, bookings.get(idOf(one)) ?? null, uses, evidence))];
     }),
   );
+}
+
+/** Only an id in the response may name a row. A request that fails after its commit then leaves a row without a name. */
+function hasNamelessRows(measure: Measure, { environments }: Evidence): boolean {
+  const { traits } = measure;
+  if (traits.has("marker") || traits.has("link") || traits.has("late") || !traits.has("amount")) return false;
+  return environments.some(({ untied }) => untied.some(({ writes }) => writeOf(measure, writes)));
 }
 
 function factsOfOne(

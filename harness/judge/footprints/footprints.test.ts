@@ -503,3 +503,31 @@ test.each([
     expect(harms.includes("lost")).toBe(isLost);
   },
 );
+
+test("if two payloads race for one key, the amount of either is right, but only once", () => {
+  const footprint = [ORDERS, { ...BALANCE, table: "balances", traits: ["amount", "named", "late"] } as const];
+  const rules = { count: ["balances.value"], ignore: [], queried: [], records: [] };
+  const failedWith = (net: number, commits: number, fromMs = 1, outcome = answer(201)) => {
+    const other = { key: KEY, operation: "other", reference: "other", payload: { kind: "other" } } as const;
+    const sketch = new HistorySketch().attempt({ key: KEY }, 0, 5).attempt(other, fromMs, 9, outcome);
+    return judged(sketch, footprint, [rows("orders"), added("balances", net, commits)], { rules }).failed;
+  };
+  expect(failedWith(51, 1)).not.toContain("totals-count-once");
+  expect(failedWith(100, 1)).not.toContain("totals-count-once");
+  expect(failedWith(101, 2)).toContain("totals-count-once");
+  // A payload that came after the success, or was refused, cannot have won.
+  expect(failedWith(51, 1, 6)).toContain("totals-count-once");
+  expect(failedWith(51, 1, 1, answer(422))).toContain("totals-count-once");
+});
+
+test("where only the response names a row, the row of a duplicate that failed after its commit is a second one", () => {
+  const failedWith = (traits: readonly Trait[]) => {
+    const sketch = new HistorySketch().attempt({ key: KEY }, 0, 9).attempt({ key: KEY }, 1, 9, answer(409));
+    const payment = rows("payments", 1, { amount: 50 });
+    const untied = [{ writes: [payment], spans: [{ from: 3_000, until: 4_000 }] }];
+    return judged(sketch, [learned("payments", traits, { amount: 50 })], [payment], { untied, setups: [] }).failed;
+  };
+  expect(failedWith(["quantity", "amount"])).toEqual(["at-most-one-effect"]);
+  // A row of this operation would have its marker.
+  expect(failedWith(["quantity", "amount", "marker"])).toEqual([]);
+});

@@ -35,7 +35,8 @@ export function otherAmountAt(part: Part, use: WrittenUse, footprint: Footprint,
 /** One acknowledged execution of the plain request. The rows of a failed attempt bring their own lines and sums. */
 function isSimple(part: Part, use: WrittenUse, { main, parts }: Footprint): boolean {
   const payload = use.attempts[0]?.attempt.payload;
-  if (!use.isComparable || use.due.length !== 1 || (payload?.kind === "original" && payload.row)) return false;
+  if (!use.isComparable || use.hasRival || use.due.length !== 1 || (payload?.kind === "original" && payload.row))
+    return false;
   if ((part.isPerAttempt && use.attempts.length > 1) || part.isRestless) return false;
   const own = isOfOwnRows(part, parts)
     ? parts.filter(({ kind, table }) => kind === "rows" && table === part.table)

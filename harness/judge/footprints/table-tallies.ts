@@ -117,7 +117,9 @@ function isNamedWithoutKey(part: Part, { parts }: Footprint): boolean {
 /** By the changes that name the operation, and by its window. */
 function executionsAt(part: Part, use: WrittenUse, footprint: Footprint): Range {
   const write = writeOf(part, use.writes);
-  const [least, most] = [provedExecutions(part, write), possibleExecutions(part, write)];
+  // Another payload may write any amount, so then only transactions count.
+  const byCommits = use.hasRival ? Math.ceil((write?.commits ?? 0) / Math.max(1, part.commits)) : Infinity;
+  const [least, most] = [Math.min(provedExecutions(part, write), byCommits), possibleExecutions(part, write)];
   const due = use.due.length;
   // Without a window, a write is found only if it names the operation, or if its key does.
   if (part.bookings === null)

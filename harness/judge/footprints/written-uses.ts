@@ -1,5 +1,6 @@
 /** The operations of a scenario, each with its writes and with whether it can be compared with the samples. */
 
+import { grouped } from "../../core/grouped.ts";
 import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import { requestShape } from "../../model/run/footprint.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
@@ -24,6 +25,8 @@ export interface WrittenUse extends ReferenceUse {
   readonly isComparable: boolean;
   /** No other operation has its key, not even as a part of its own, and a search of rows finds that key. */
   readonly hasOwnKey: boolean;
+  /** Another payload raced for its key and was not refused. A write that only the key ties may be that payload's. */
+  readonly hasRival: boolean;
   /** A fault or a failure may have interrupted it. */
   readonly isDisturbed: boolean;
   /** A dependency failed or declined, so its job may rightly have given up. */
@@ -64,6 +67,12 @@ export function writtenUses(
     (history.outbound?.footprints[endpoint] ?? []).some(
       (site) => site.isAwaited && (!movesMoney(site) || history.run.dependencies?.[site.dependency]?.atMostOnce),
     );
+  const rivals = grouped(
+    history.attempts.filter(
+      (one) => one.attempt.key !== null && !isRejected(history, one) && !isLikeSamples(one.attempt),
+    ),
+    ({ attempt }) => attempt.key,
+  );
   const losses = [...history.faults, ...history.otherFaults].filter(({ fault }) => STORE_LOSSES.includes(fault));
   return referenceUses(history).map((use) => {
     const { reference, operations, attempts, requests } = use;
@@ -75,6 +84,8 @@ export function writtenUses(
     const from = Math.min(...operations.map((one) => one.attempts[0]?.invokedAt ?? Infinity));
     const accepted = acceptanceByReference(history).get(reference)?.allowed ?? 0;
     const hasKeys = remembered.has(use) && kinds.every(({ key, malformed }) => key !== null && malformed === null);
+    const witnesses = acknowledgementsByReference(history).get(reference)?.witnesses ?? [];
+    const wonAt = witnesses.reduce((first, one) => Math.min(first, one.completedAt), Infinity);
     return {
       ...use,
       writes: written.get(reference) ?? [],
@@ -82,16 +93,14 @@ export function writtenUses(
       isPlain,
       isComparable: isPlain && operations.length === 1 && remembered.has(use),
       hasOwnKey: valid.has(use) && kinds.every(({ key }) => isFindable(key ?? "")),
+      hasRival: kinds.some(({ key }) => rivals.get(key)?.some(({ invokedAt }) => invokedAt < wonAt)),
       isDisturbed: history.faults.length > 0 || attempts.some(hasFailed) || history.resent?.has(reference) === true,
       mayHaveFailed: history.faults.some(
         (fault) => fault.fault === "processor" && operations.some(({ operation }) => operation === fault.operation),
       ),
       hasLostRedis: losses.some((loss) => loss.until >= from && attempts.some((one) => one.completedAt >= loss.from)),
       mayBeCutAtCall: endpoints.some(hasPlainCall) && attempts.some(hasFailed),
-      due: (acknowledgementsByReference(history).get(reference)?.witnesses ?? []).map((one) => ({
-        from,
-        until: one.completedAt,
-      })),
+      due: witnesses.map((one) => ({ from, until: one.completedAt })),
       allowed: hasKeys && isPlain ? Math.min(requests, accepted) : accepted && Math.max(requests, accepted),
       flights: attempts.map((one) => flightOf(history, one)),
     };
