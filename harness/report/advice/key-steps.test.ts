@@ -215,6 +215,18 @@ test.each([
 });
 
 test.each([
+  [ORDER, "claim-before-writing"],
+  [TAKE, "handle-duplicate-collision"],
+])("a duplicate that committed `%s` before its unique violation needs %s", (text, repair) => {
+  const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).attempt({ replica: 1 }, 1, 21, answer(500));
+  const steps: readonly Step[] = [
+    [5, 1, text, 1],
+    [10, 1, CLAIM, "error 23505: duplicate key value"],
+  ];
+  expect(adviceFor(sketch.books(TWICE.slice(0, 1)), steps)?.id).toBe(repair);
+});
+
+test.each([
   ["no statement has its id", [], true],
   ["a statement looks for its id", [[31, 0, LOOK, 0]], false],
 ] as const)("a message that takes effect again while %s (%j) must store that id: %s", (_, steps, mustStore) => {

@@ -116,6 +116,32 @@ export function uniqueViolationOf(
   return { text, hasKey: writesOf(incident).some((one) => one.hasKey && text.startsWith(one.text)) };
 }
 
+/** A write, other than a claim of the key, that `loser` had committed when a unique constraint refused it. */
+export function committedByLoser(incident: Incident, loser: Recorded): string | undefined {
+  const traced = statementsBy(incident, [loser]);
+  const refusal = traced.findLastIndex(({ step }) => UNIQUE_VIOLATION.test(step.result));
+  const committed =
+    refusal < 0
+      ? committedInOrder(incident, loser)
+      : traced.slice(0, refusal).flatMap((one) => (isLasting(one) ? one.step : []));
+  const claim = writesOf(incident).find(({ hasKey, isEffect }) => hasKey && !isEffect);
+  return committed.find((step) => tableOf(step) !== null && tableOf(step) !== (claim && tableOf(claim)))?.text;
+}
+
+/** An interleaving has a `commit` also for a write outside of a transaction. */
+function committedInOrder({ history, violation }: Incident, loser: Recorded): readonly { readonly text: string }[] {
+  const own = (orderOf(history, violation)?.steps ?? []).filter(({ attemptId }) => attemptId === loser.attempt.id);
+  const steps = own.slice(
+    0,
+    Math.max(
+      0,
+      own.findLastIndex(({ result }) => UNIQUE_VIOLATION.test(result)),
+    ),
+  );
+  const endAfter = (index: number) => steps.slice(index).find(({ text }) => /^(commit|rollback)\b/.test(text));
+  return steps.filter(({ result }, index) => !/^error| 0$/.test(result) && endAfter(index)?.text.startsWith("commit"));
+}
+
 /** Says whether a statement is one with which a fault-free request writes its effect. */
 function effectTest(incident: Incident): (deed: Statement) => boolean {
   const effects = writesOf(incident).filter(({ isEffect }) => isEffect);

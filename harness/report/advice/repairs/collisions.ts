@@ -1,8 +1,8 @@
-/** The repair for a duplicate that loses a race, and gets an error for that. */
+/** The repairs for a duplicate that loses a race, and gets an error for that. */
 import { isConflict, isRejected, isServerError, name } from "../../../judge/evidence/responses.ts";
 import { hasUnknownOutcome, isSameRequest, overlap, statusOf } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
-import { uniqueViolationOf } from "../key-steps.ts";
+import { committedByLoser, uniqueViolationOf } from "../key-steps.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { quoted } from "../statements.ts";
 
@@ -15,13 +15,36 @@ export const handleDuplicateCollision: Repair = {
     "without a fault, a request met a unique violation and failed while its duplicate succeeded; or only requests with a concurrent duplicate got a 500, and one of the duplicates got a final response",
   recipe: { without: ["fault"], fineWithout: "overlap" },
   evidence(incident) {
-    const { history, attempts } = incident;
-    if (history.faults.length > 0 || attempts.some(({ attempt }) => attempt.condition === "fails")) return null;
-    return metUniqueViolation(incident) ?? failedOnlyTogether(incident);
+    if (hasFailure(incident)) return null;
+    const met = metUniqueViolation(incident);
+    if (met === null) return failedOnlyTogether(incident);
+    const text =
+      "The unique constraint tells this request that a duplicate was faster. Catch that error, roll back, and read the key again. Send the stored response, or 409 if there is none yet.";
+    return met.committed === undefined ? { facts: met.facts, attempts: met.attempts, text } : null;
   },
 };
 
-function metUniqueViolation(incident: Incident): Evidence | null {
+export const claimBeforeWriting: Repair = {
+  id: "claim-before-writing",
+  title: "claim the key before any other write commits",
+  code: "insert into idempotency_keys … on conflict do nothing",
+  text: "Insert the key first, in one transaction with the other writes. Only the request that inserted it does the work. The other one sends the stored response, or 409. If you only catch the error, the write of the losing request stays.",
+  requires:
+    "without a fault, a request committed a write, then met a unique violation and failed while its duplicate succeeded",
+  recipe: { without: ["fault"], fineWithout: "overlap" },
+  evidence(incident) {
+    const met = hasFailure(incident) ? null : metUniqueViolation(incident);
+    if (met?.committed === undefined) return null;
+    const fact = `Before that, it had committed ${quoted(met.committed)}. No rollback takes that back.`;
+    return { facts: [...met.facts, fact], attempts: met.attempts };
+  },
+};
+
+function hasFailure({ history, attempts }: Incident): boolean {
+  return history.faults.length > 0 || attempts.some(({ attempt }) => attempt.condition === "fails");
+}
+
+function metUniqueViolation(incident: Incident): (Evidence & { readonly committed: string | undefined }) | null {
   const { history, witnesses, successes } = incident;
   for (const loser of witnesses.filter((one) => isServerError(one) || isRejected(history, one))) {
     const winner = successes.find((one) => overlap(one, loser) && isSameRequest(one, loser));
@@ -34,7 +57,7 @@ function metUniqueViolation(incident: Incident): Evidence | null {
         `${name(loser)} met a unique violation in ${quoted(write.text)}.`,
       ],
       attempts: [winner, loser],
-      text: "The unique constraint tells this request that a duplicate was faster. Catch that error, roll back, and read the key again. Send the stored response, or 409 if there is none yet.",
+      committed: committedByLoser(incident, loser),
     };
   }
   return null;

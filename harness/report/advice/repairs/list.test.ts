@@ -15,6 +15,7 @@ test("every target of the zoo declares a repair that exists, unless only a rule 
 
 /** Cases from outside whose expected repairs are in no file of this repository. */
 const REAL_CASES = {
+  "claim-before-writing": "a payment service without transactions inserts its key after the payment",
   "keep-the-promise": "django-payments under the strict contract does not mark its replays",
   "provider-key-from-item": "an autopay run charges an invoice again after a crash",
   "read-unsent-events": "the relay of an outbox skips an event that commits after a later one",

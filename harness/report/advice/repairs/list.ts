@@ -11,7 +11,7 @@ import {
   shortenClaims,
 } from "./blocked-keys.ts";
 import { keyPerOperation, noCallOnReplay, recordEachCall } from "./calls.ts";
-import { handleDuplicateCollision } from "./collisions.ts";
+import { claimBeforeWriting, handleDuplicateCollision } from "./collisions.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { expectEarlyEvents } from "./early-events.ts";
 import { commitWritesTogether } from "./footprints.ts";
@@ -109,6 +109,7 @@ const PROVIDER = [storeTheDecline, stableProviderKey, surviveDisconnect, askTheP
 const REFUSED = [
   refusalKeepsRecord,
   ...KEYS,
+  claimBeforeWriting,
   handleDuplicateCollision,
   shareKeys,
   keyBeforeBusinessRules,
@@ -185,7 +186,12 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   ],
   "single-takeover": [],
   "zombie-is-fenced": [],
-  "duplicates-cause-no-server-error": [doNotReplayFailures, handleDuplicateCollision, storeWholeKeys],
+  "duplicates-cause-no-server-error": [
+    doNotReplayFailures,
+    claimBeforeWriting,
+    handleDuplicateCollision,
+    storeWholeKeys,
+  ],
   "unrelated-keys-are-unaffected": [],
   "owner-rules-hold": [],
   "service-recovers": [],

@@ -11,7 +11,7 @@ import { possibleExecutions } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { quoted } from "../statements.ts";
 import { completesClaimLate } from "../transactions.ts";
-import { handleDuplicateCollision } from "./collisions.ts";
+import { claimBeforeWriting, handleDuplicateCollision } from "./collisions.ts";
 import { surviveDisconnect } from "./disconnect.ts";
 import { cameBetween, commitKeyWithEffect, findEarlierEffect } from "./interruptions.ts";
 import { askTheProvider } from "./provider.ts";
@@ -112,7 +112,7 @@ export const atomicClaim: Repair = {
   requires:
     "without a fault, concurrent requests within one lease took effect more than once, and retries in turn did not",
   recipe: { without: ["fault"], fineWithout: "overlap" },
-  explains: [atomicTakeover, fenceStalledWork, handleDuplicateCollision, surviveDisconnect],
+  explains: [atomicTakeover, fenceStalledWork, claimBeforeWriting, handleDuplicateCollision, surviveDisconnect],
   evidence(incident) {
     const { attempts, faults, history } = incident;
     const pair = raced(incident) ?? lostRace(incident);
