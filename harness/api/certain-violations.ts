@@ -8,7 +8,7 @@ import type { History, Recorded } from "../model/run/history.ts";
 import type { Violation } from "../model/run/invariant.ts";
 import { siteOf } from "../model/run/outbound.ts";
 import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
-import type { ViolationKind } from "../model/run/violation-kind.ts";
+import { OF_GROUND_TRUTH } from "../model/run/violation-kind.ts";
 import type { Micros } from "../model/target/operation.ts";
 
 export interface Circumstances {
@@ -23,21 +23,6 @@ export interface Circumstances {
  * end of the run does.
  */
 export type CertainFrom = Micros | "open" | "never";
-
-/** They say that the ground truth lacks something, or has something that the target may still take back. */
-const OF_GROUND_TRUTH: readonly ViolationKind[] = [
-  "missing-effect",
-  "wrong-total",
-  "effect-of-refused-request",
-  "response-without-its-effect",
-  "record-without-effect",
-  "effect-without-record",
-  "missing-charge",
-  "missing-call",
-  "charge-without-effect",
-  "refused-despite-effect",
-  "refused-after-partial-effect",
-];
 
 export function certainFrom(history: History, violation: Violation, circumstances: Circumstances): CertainFrom {
   const { harm, kind, call } = violation;

@@ -170,6 +170,7 @@ async function recordToTheEnd(
   await unlessOverdue(Promise.all(stages.map((stage) => readGroundTruth(stage))), options.signal);
   const end = await endingOf(stages, played);
   const lostAt = lostSince();
+  const failedRestarts = stages.flatMap(({ name, state }) => (state.hasFailedRestart ? name : []));
   const notes = first.running.sandboxNotes?.() ?? [];
   first.journal.record({
     type: "ended",
@@ -177,6 +178,7 @@ async function recordToTheEnd(
     ...(options.signal.aborted ? { ...played, ending: "interrupted" } : end),
     clockSetMs: clockSetMs(),
     ...(lostAt === null ? {} : { lostAt }),
+    ...(failedRestarts.length > 0 && { failedRestarts }),
     ...(notes.length > 0 && { notes }),
   });
 }

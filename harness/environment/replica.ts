@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { lossInWords, sendOnce } from "../burst/send-once.ts";
+import { Failure } from "../core/fail.ts";
 import { filledIn } from "../core/placeholder.ts";
 import type { Variables } from "../model/run/controls.ts";
 import { excerpt, type HttpRequest, type Outcome } from "../model/target/operation.ts";
@@ -21,6 +22,8 @@ const READY_REQUEST_MS = 2_000;
 /** A replica that has not ended by then is killed, as a deployment does. */
 const STOP_MS = 5_000;
 const RESTART_MS = 500;
+/** A start can collide with the work of other replicas, as when it creates tables. A deployment then tries again too. */
+const RESTART_TRIES = 3;
 
 export interface Replica {
   readonly url: URL;
@@ -211,6 +214,19 @@ class StartedReplica implements Replica {
   }
 
   async restart(env?: Variables): Promise<void> {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await this.#restartOnce(env);
+      } catch (error) {
+        const hasFailedByItself = this.isKilled && Boolean(this.process.exit?.code);
+        if (tries === RESTART_TRIES || !hasFailedByItself || !(error instanceof Failure)) throw error;
+        this.#options.onStep(`replica ${this.#number} ended during its restart, so it is started once more`);
+        await sleep(RESTART_MS, undefined, { signal: this.#options.signal });
+      }
+    }
+  }
+
+  async #restartOnce(env?: Variables): Promise<void> {
     await this.start(env);
     await untilReady(this.process, () => this.check(), readinessOf(this.#options, this.#number));
     this.isKilled = false;
@@ -221,7 +237,7 @@ class StartedReplica implements Replica {
     // A fault that restarts replicas may have been quicker.
     if (this.isKilled || ended.exit === null) return true;
     try {
-      await this.restart(this.#added);
+      await this.#restartOnce(this.#added);
       return true;
     } catch {
       // One that runs and is not ready would keep the port.

@@ -244,6 +244,20 @@ describe.concurrent("a lab", () => {
     ]);
   });
 
+  test("tries a restart again if the replica ends before it is ready, but not for ever", async () => {
+    const starts = join(folder, "starts");
+    const command = `echo >> ${starts}; case $(($(wc -l < ${starts}))) in 1|3) ;; *) exit 7;; esac; ${misbehaving("none")}`;
+    const { lab } = await open({ start: { command, replicas: 1 } });
+    await using _ = lab;
+    const { stop, restart } = lab.target.controls;
+    await stop?.(0);
+    await restart?.(0);
+    expect((await fetch(new URL("/health", lab.target.urls[0]))).status).toBe(200);
+    await stop?.(0);
+    await expect(restart?.(0)).rejects.toThrow("replica 0 ended with exit code 7");
+    expect(await readFile(starts, "utf8")).toHaveLength(6);
+  });
+
   test("kills a replica that does not end when it is asked to", async () => {
     const { lab } = await open({ start: { command: misbehaving("ignores-sigterm") } });
     await using _ = lab;

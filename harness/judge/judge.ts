@@ -19,7 +19,6 @@ import type { PlaceProof } from "../model/run/proof.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
 import type { Limit } from "../model/target/harm.ts";
-import type { Micros } from "../model/target/operation.ts";
 import { invariantsOfRun, untestedOrder } from "./applicable.ts";
 import { abandonedNotes } from "./evidence/abandoned-keys.ts";
 import { endedNotes } from "./evidence/ended-replicas.ts";
@@ -30,6 +29,7 @@ import { refusalNotes } from "./evidence/refusals.ts";
 import { tellsReplays } from "./evidence/relevance.ts";
 import { situationsOf } from "./evidence/situation.ts";
 import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExhaustion } from "./exhaustion.ts";
+import { despiteFailedRestart } from "./failed-restart.ts";
 import { withFootprints } from "./footprints/footprints.ts";
 import { refundNotes } from "./invariants/failure-is-refunded.ts";
 import { awaitedWorkIn, isOfWork, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
@@ -38,6 +38,7 @@ import { withoutConsequences } from "./limit-consequences.ts";
 import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
 import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
 import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
+import { withRateLimit } from "./rate-limit.ts";
 import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
 import { reasonTexts, repeatFor } from "./repeat.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
@@ -144,15 +145,16 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[], on
 
 /** Any scenario can show that a quota is used up. That is rare, and then all are judged again with this knowledge. */
 export function judgeScenarios(
-  { scenarios, lostAt }: RunHistory,
+  run: RunHistory,
   invariants: readonly Invariant[],
   exhaustion = new Set<string>(),
   onShare?: OnShare,
 ): readonly ScenarioVerdict[] {
+  const { scenarios } = run;
   const judgeOne = (history: History, index: number): ScenarioVerdict => {
     const shareAt = (part: number): void => onShare?.((index + part) / scenarios.length);
     for (const refusal of refusalsOfNewOperations(history)) exhaustion.add(refusal);
-    const verdict = judgeScenario(history, invariants, lostAt, exhaustion, shareAt);
+    const verdict = judgeScenario(history, invariants, run, exhaustion, shareAt);
     history.putAway();
     return verdict;
   };
@@ -171,7 +173,7 @@ const ENVIRONMENT_LOST: Verdict = {
 function judgeScenario(
   history: History,
   invariants: readonly Invariant[],
-  lostAt: Micros | null,
+  { lostAt, failedRestarts = [] }: RunHistory,
   exhaustion: Exhaustion,
   onShare: OnShare,
 ): ScenarioVerdict {
@@ -189,7 +191,8 @@ function judgeScenario(
       );
       if (isOutlived && found.result === "fail")
         return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
-      return { invariant, history, level, ...withoutLimits(history, unlessUnmodelled(history, found)) };
+      const standing = despiteFailedRestart(history, failedRestarts, unlessUnmodelled(history, found));
+      return { invariant, history, level, ...withoutLimits(history, standing) };
     },
   );
   const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
@@ -208,7 +211,7 @@ function judgeScenario(
     ...unresolvedReasons(history, reconciliation),
     ...(reconciled instanceof Error ? [] : lateWorkReasons(history)),
   ];
-  const reasons = found.length > 0 ? found : nothingTestedReasons(history);
+  const reasons = withRateLimit(history, found.length > 0 ? found : nothingTestedReasons(history));
   const result = combine([...findings.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
   const untested = impossible ?? untestedOrder(history);
   const isSkipped = result === "pass" && untested !== null;

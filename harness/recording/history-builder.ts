@@ -158,6 +158,7 @@ export class HistoryBuilder {
       endingMessage: this.#end?.message ?? null,
       clockSetMs: this.#end?.clockSetMs ?? 0,
       lostAt: this.#end?.lostAt ?? null,
+      ...(this.#end?.failedRestarts && { failedRestarts: this.#end.failedRestarts }),
       damage: [...damage, ...orphans],
       hasGaps: hasGaps || this.#orphans > 0,
       notes: [

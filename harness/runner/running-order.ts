@@ -10,6 +10,7 @@ import { STORE_LOSSES } from "../model/run/fault-nature.ts";
 import type { Plan, Scenario } from "../model/run/scenario.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { Budget, harmRankOf } from "./budget.ts";
+import { failedRestart } from "./failed-restart.ts";
 import { byYield, FaultyQueue, rankOf, rankOfWork, roleWithJobs, type Turn, urgencyOf } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import type { Progress } from "./progress.ts";
@@ -167,6 +168,10 @@ async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budg
   } catch (error) {
     if (budget.signal.aborted)
       return skip(stage, scenario, { reason: budget.skip.skip, kind: budget.skip.kind, isCutShort: true });
+    if (error instanceof Failure && error.service?.at === "start") {
+      stage.state.hasFailedRestart = true;
+      throw failedRestart(error, scenario.id);
+    }
     if (!(error instanceof Failure && error.code === "unavailable")) throw error;
     skip(stage, scenario, { reason: error.message, kind: "other" });
   }

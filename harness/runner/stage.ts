@@ -56,6 +56,8 @@ interface StageState {
   respondedAt: Micros;
   /** It did not recover from a fault. Further checks would take as long and show the same. */
   isBroken: boolean;
+  /** A replica did not start again after a fault. */
+  hasFailedRestart?: true;
   /** The probes of a recovery check failed together and succeeded alone. Later checks send them alone from the start. */
   hasCollidingProbes?: true;
   /** By id: the scenarios that have run to their end here. */

@@ -36,7 +36,7 @@ export function contractFor(history: History, recorded: Recorded): Contract {
 }
 
 /** What the attempt's response means. An attempt without a response means nothing. */
-function meaningIn(history: History, recorded: RecordedResponse): Meaning {
+export function meaningIn(history: History, recorded: RecordedResponse): Meaning {
   return meaningOf(contractFor(history, recorded), endpointOf(history, recorded), recorded.outcome);
 }
 

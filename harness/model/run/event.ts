@@ -415,6 +415,8 @@ export type Event =
        * Since when a part of the environment was missing, such as its database. Left out: none was, or this is unknown.
        */
       readonly lostAt?: Micros;
+      /** The environments in which a replica did not start again after a fault. Left out: none. */
+      readonly failedRestarts?: readonly StageName[];
       /** What the sandbox blocked during the run. Left out if it blocked nothing. */
       readonly notes?: readonly string[];
     };

@@ -231,6 +231,8 @@ export interface RunHistory {
   readonly clockSetMs: number;
   /** Since when a part of the environment was missing. Null: none was, or this is unknown. */
   readonly lostAt: Micros | null;
+  /** The environments in which a replica did not start again after a fault. Left out: none. */
+  readonly failedRestarts?: readonly StageName[];
   /** What could not be read and may have been evidence. */
   readonly damage: readonly string[];
   /** Something is missing before the end, and it could have explained a violation. */

@@ -84,3 +84,18 @@ export const VIOLATION_KINDS = [
 ] as const;
 
 export type ViolationKind = (typeof VIOLATION_KINDS)[number];
+
+/** They say that the ground truth lacks something, or has something that the target may still take back. */
+export const OF_GROUND_TRUTH: readonly ViolationKind[] = [
+  "missing-effect",
+  "wrong-total",
+  "effect-of-refused-request",
+  "response-without-its-effect",
+  "record-without-effect",
+  "effect-without-record",
+  "missing-charge",
+  "missing-call",
+  "charge-without-effect",
+  "refused-despite-effect",
+  "refused-after-partial-effect",
+];

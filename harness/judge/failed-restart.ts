@@ -1,0 +1,31 @@
+/** A replica that does not start again ends the run. Only the violations that this may have caused are in doubt. */
+import type { StageName } from "../model/run/event.ts";
+import type { History } from "../model/run/history.ts";
+import type { Verdict, Violation } from "../model/run/invariant.ts";
+import { OF_GROUND_TRUTH, type ViolationKind } from "../model/run/violation-kind.ts";
+
+const IN_DOUBT: Verdict = {
+  result: "inconclusive",
+  reason: "a replica did not start again, which may have caused what looks like a violation",
+};
+
+/** A refund may still have followed. */
+const OF_REFUNDS: readonly ViolationKind[] = ["extra-charge", "never-refunded"];
+
+/** `stages`: the environments that lack a replica. */
+export function despiteFailedRestart({ scenario }: History, stages: readonly StageName[], verdict: Verdict): Verdict {
+  if (verdict.result !== "fail" || stages.length === 0) return verdict;
+  if (scenario.finished && !stages.includes(scenario.stage)) return verdict;
+  // The retries that did not come could have repaired anything but a second effect.
+  const [first, ...others] = verdict.violations.filter(
+    (one) => !mayBeMadeGood(one) && (scenario.finished || one.harm === "twice"),
+  );
+  return first === undefined ? IN_DOUBT : { ...verdict, violations: [first, ...others] };
+}
+
+/** Work and retries go on after their scenario, and may need the replica. */
+function mayBeMadeGood({ harm, kind }: Violation): boolean {
+  if (OF_REFUNDS.includes(kind)) return true;
+  if (harm === undefined) return OF_GROUND_TRUTH.includes(kind) || kind === "endless-job" || kind === "broken-rule";
+  return harm === "wrong-answer" ? OF_GROUND_TRUTH.includes(kind) : harm !== "twice";
+}
