@@ -114,6 +114,13 @@ test.each<[string, readonly Step[], string]>([
   expect(advice?.facts[0]).toContain(fact);
 });
 
+test("a request that goes on after the other one has completed their row is told so, and not of a takeover", () => {
+  const steps: readonly Step[] = [[2, 0, CLAIM, 1], [3, 1, CLAIM, 0], [4, 1, TAKE, 1], [5, 0, TAKE, 0], ...ORDERS];
+  const advice = adviceFor(race(), steps, [1, 2, 2]);
+  expect(advice?.id).toBe("atomic-claim");
+  expect(advice?.facts.join()).toContain("committed its effect anyway");
+});
+
 test.each([
   ["fence-stalled-work", [1, 2, 2]],
   ["commit-key-with-effect", [1, 2, 3]],

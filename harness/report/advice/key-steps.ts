@@ -215,6 +215,10 @@ function bothHold(all: readonly Statement[], first: Statement, second: Statement
     })
     .sort((a, b) => a.step.at - b.step.at);
   if (one === undefined || other === undefined || all.some(isRemoval)) return null;
+  // An update that both requests run is their completion, and no takeover.
+  const same = all.find(({ step, makers }) => step.text === other.step.text && makers[0] !== other.makers[0]);
+  if (other.step.text.startsWith("update ") && same !== undefined && same.step.at > other.step.at)
+    return rowsOf(same.step) === 0 ? passage("ignored", same) : null;
   if (/^update |\bdo update\b/.test(other.step.text) && other.step.at < second.step.at)
     return passage("taken-over", other);
   const isPlainInsert = /^insert /.test(other.step.text) && !/\bupdate\b/.test(other.step.text);
