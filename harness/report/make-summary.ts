@@ -54,7 +54,7 @@ export function summaryOf(report: Report, seen: Seen): Summary {
     const undecided: Finding | null =
       questions.length === 0 ? null : { state: "inconclusive", reason: `a question is open: ${questions.join(", ")}` };
     const finding = foundResult(ofHarm(harm), report) ?? undecided ?? withoutHarm(harm, report, seen);
-    return { scenarios: [], ...finding, questions };
+    return { scenarios: [], ...besideOpenScenarios(finding, report), questions };
   };
   const promises = foundResult(ofHarm(undefined), report) ?? cleanResult(INVARIANT_IDS, report, {});
   return {
@@ -65,6 +65,13 @@ export function summaryOf(report: Report, seen: Seen): Summary {
     "fails-for-good": resultOf("fails-for-good"),
     promises: { scenarios: [], ...promises, questions: [] },
   };
+}
+
+/** A defect may hide in a scenario that was not decided. */
+function besideOpenScenarios(finding: Finding, { scenarios }: Report): Finding {
+  const open = scenarios.filter(({ verdict }) => verdict === "inconclusive").length;
+  if (finding.state !== "held" || open === 0) return finding;
+  return { state: "partial", reason: `apart from ${counted(open, "inconclusive scenario")}` };
 }
 
 /** The worst kind of violation decides. Null: nothing was found. */

@@ -10,6 +10,7 @@ import type { WatchedTables } from "../model/run/footprint.ts";
 import { historyOf } from "../recording/history-builder.ts";
 import { clientGuide } from "./client-guide.ts";
 import { reportOf } from "./make-report.ts";
+import { summaryOf } from "./make-summary.ts";
 import { upToDate } from "./older-report.ts";
 import type { Report } from "./report.ts";
 import { htmlReport } from "./reporters/html/report-page.tsx";
@@ -129,4 +130,12 @@ test("every format names each store that was not watched, and the writes that we
       "not judged: jobs (its changes do not follow the requests); views (not the same for each request)",
     );
   }
+});
+
+test("a tick says that it leaves out the scenarios that are inconclusive", () => {
+  const report = reportOf(judged(retried().books([effect("op")])));
+  const twiceWith = (verdict: "pass" | "inconclusive") =>
+    summaryOf({ ...report, scenarios: report.scenarios.map((one) => ({ ...one, verdict })) }, { found: [] }).twice;
+  expect(twiceWith("pass").state).toBe("held");
+  expect(twiceWith("inconclusive")).toMatchObject({ state: "partial", reason: "apart from 1 inconclusive scenario" });
 });
