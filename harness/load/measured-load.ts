@@ -1,4 +1,5 @@
 /** Collects what a load has measured and found. */
+
 import { machineFacts } from "../bench/machine-facts.ts";
 import { counted } from "../core/counted.ts";
 import { withFewQuestions } from "../report/few-questions.ts";
@@ -6,6 +7,7 @@ import type { LoadReport, LoadViolation } from "../report/load-report.ts";
 import { joinedWatched, NOTHING_WATCHED, type Watched } from "../report/load-watched.ts";
 import { countText } from "../report/reporters/load-words.ts";
 import { isQuestion } from "../report/reporters/questions.ts";
+import { untestedTexts } from "../report/untested.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
 import { usesToxiproxy } from "./fault-list.ts";
 import { faultNotes } from "./fault-notes.ts";
@@ -104,7 +106,7 @@ function watchedBy({ facts, measured }: ReadyTarget, { plan }: LoadOptions, { wa
   return joinedWatched(watched, {
     ...NOTHING_WATCHED,
     queries: (["effects", "totals"] as const).filter((name) => facts.books[name]),
-    omitted: plan.watches ? [] : [`${places} were not watched, because of --no-watch`],
+    omitted: [...(plan.watches ? [] : [`${places} were not watched, because of --no-watch`]), ...untestedTexts(facts)],
   });
 }
 

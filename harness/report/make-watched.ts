@@ -8,6 +8,7 @@ import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation.ts";
 import { leadsIn } from "./leads.ts";
 import type { Report } from "./report.ts";
+import { untestedTexts } from "./untested.ts";
 
 export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakEvidence"> {
   const { history } = judgement;
@@ -31,7 +32,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
         run.isRelated ? groups.some(({ queries }) => queries.includes(name)) : run.books[name],
       ),
       ...(run.rules && { rules: [...run.rules] }),
-      omitted: [...omitted, ...calls.omitted],
+      omitted: [...omitted, ...calls.omitted, ...untestedTexts(run)],
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),
       ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),

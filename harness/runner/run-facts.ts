@@ -85,6 +85,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     ...(target.isRelated
       ? { isRelated: true as const, groupKinds: [...new Set(groupOutlinesOf(file).map(({ kind }) => kind))] }
       : file.deliveries && !target.deliveryContract && receiverFactsOf(file)),
+    ...(file.untested?.length && { untested: file.untested.map((route) => redacted(route, secrets)) }),
     ...(file.limits && { limits: file.limits }),
     ...(file.patienceMs !== undefined && { patienceMs: file.patienceMs }),
     ...(file.contract.leaseMs === "never" && { hasNoLease: true as const }),

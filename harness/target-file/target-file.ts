@@ -10,6 +10,7 @@ import { type Contract, extendContract } from "../model/target/contract.ts";
 import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
+import { withoutTestedRoutes } from "../model/target/untested.ts";
 import { asMeant } from "./as-meant.ts";
 import { withAnyRequests, withCommandsAsRequests, withScheduledCommands } from "./commands.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
@@ -102,7 +103,7 @@ function check(
   ];
   if (!parsed.success || mistakes.length > 0) return { mistakes: withoutRepetitions(mistakes) };
   const { file, setsUpAsClient, ...ofPart } = partOf(
-    withCommandsAsRequests(withPendingStatuses(parsed.data)),
+    withoutTestedRoutes(withCommandsAsRequests(withPendingStatuses(parsed.data))),
     value,
     part,
   );

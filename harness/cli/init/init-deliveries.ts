@@ -1,4 +1,5 @@
 /** Writes a file for saved webhook payloads, after a short run has sent them to the service. */
+
 import { dirname, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { USUAL_PLACE } from "../../detect/key-place.ts";
@@ -7,6 +8,7 @@ import { draftTarget } from "../../detect/proposal/draft.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import { readyRequest } from "../../detect/proposal/ready.ts";
 import { deliveriesText } from "../../detect/proposal/target-text.ts";
+import { untestedRoutes } from "../../detect/proposal/untested-routes.ts";
 import { trafficTo } from "../../detect/traffic.ts";
 import type { Payload } from "../../detect/webhook-payload.ts";
 import { withSetup } from "../../detect/webhook-setup.ts";
@@ -121,16 +123,21 @@ export async function initFoundWebhooks(given: Given, source: InitSource, sessio
     "start" in given.place ? await withReady(installed, webhooks[0]?.samples[0].path ?? "/", session) : given;
   const found = await foundWebhooks(known, webhooks, session);
   const [first] = found.leftOut;
+  const all = [...found.leftOut, ...leftOut];
   if (found.lines.length === 0) {
     const failure = new Failure("usage", first ? `${first.line}: ${first.why}` : "found no request that writes");
-    const all = [...found.leftOut, ...leftOut];
     throw await output.failure(failure, known, { candidates: [], notes: source.notes, leftOut: all });
   }
   const findings = found.findings.map(withoutEnvironment);
   const notes = [...findings.map((one) => `FOUND ${one}`), ...source.notes, ...found.notes, ...blockNotes(known)].map(
     withoutEnvironment,
   );
-  await output.save(deliveriesText(known, found.lines, notes, output.ownText, [...found.leftOut, ...leftOut]));
+  const untested = untestedRoutes(
+    known,
+    all.map(({ line }) => line),
+    found.routes,
+  );
+  await output.save(deliveriesText(known, found.lines, notes, output.ownText, all, untested));
   const { requests, routes: operations, questions } = found;
   return { ...NOTHING_SEEN, file: output.path, requests, operations, findings, notes, questions };
 }

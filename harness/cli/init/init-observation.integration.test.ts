@@ -65,4 +65,5 @@ test("a webhook route gets a signed delivery, and an operation that is refused s
   expect(Object.keys(file.operations)).toEqual(["orders"]);
   expect(file.deliveries?.carrier, text).toMatchObject({ id: "/event_id", sign: { header: "x-carrier-signature" } });
   expect(text).toMatch(/# left out POST \/refunds: it got 403 refunds are switched off.*\n# +operations:\n# +refunds:/);
+  expect(file.untested).toEqual(["POST /refunds"]);
 }, 240_000);

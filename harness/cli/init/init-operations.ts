@@ -11,7 +11,7 @@ import type { Proposal, ProposedOperation } from "../../detect/proposal/proposal
 import { isOn, type KeylessOperation } from "../../detect/proposal/proposal.ts";
 import { untriedProposal } from "../../detect/proposal/propose.ts";
 import { targetText } from "../../detect/proposal/target-text.ts";
-import { untestedNotes } from "../../detect/proposal/untested-routes.ts";
+import { unseenRoutes, untestedNotes, untestedRoutes } from "../../detect/proposal/untested-routes.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { withCallKeys, withoutStandInRace } from "./init-call-keys.ts";
@@ -94,12 +94,19 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   // Without a request of the user, `init` has listed every route by itself.
   const routes = source.found === undefined && "start" in found.given.place ? routesIn(session.files) : [];
   const explained = [...source.candidates, ...(source.webhooks ?? []), ...leftOut].map(({ line }) => line);
-  const untested = untestedNotes(routes, [...explained, ...routesNamedIn(found.given)]);
+  const unseen = unseenRoutes(routes, [...explained, ...routesNamedIn(found.given)]);
+  const tested = [
+    ...[...drafted.operations, ...keyless.filter(isOn)].map(({ line }) => line),
+    ...commands,
+    ...webhooks.routes,
+  ];
+  const comments = [...keyless.filter((one) => !isOn(one)), ...judged.leftOut].map(({ line }) => line);
   const accepted = {
     ...judged,
     deliveries: webhooks.lines,
+    untested: untestedRoutes(found.given, [...comments, ...unseen], tested),
     tables: await dialog.writes({ ...judged.tables, open: [...(judged.tables.open ?? []), ...webhooks.questions] }),
-    notes: [...judged.notes, ...keyed.notes, ...untested].map(withoutEnvironment),
+    notes: [...judged.notes, ...keyed.notes, ...untestedNotes(unseen)].map(withoutEnvironment),
     findings: [...judged.findings, ...webhooks.findings].map(withoutEnvironment),
   };
   await output.save(targetText(keyed.given, accepted, ownText));
@@ -108,11 +115,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     ...(refusal !== undefined && { refusal }),
     file: output.path,
     requests: found.requests + (ran?.requests ?? 0) + webhooks.requests,
-    operations: [
-      ...[...drafted.operations, ...keyless.filter(isOn)].map(({ line }) => line),
-      ...commands,
-      ...webhooks.routes,
-    ],
+    operations: tested,
     findings: accepted.findings,
     notes: [...accepted.findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
     questions: accepted.tables.open ?? [],

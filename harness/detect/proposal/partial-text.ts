@@ -8,7 +8,7 @@ const SHARED =
   /^(start(\/(env|files))?|callers(\/[^/]+(\/(setup|headers))?)?|operations(\/[^/]+)?|dependencies(\/stripe)?|deliveries|tables|contract(\/(key|scope|replay|inFlight|stored))?)$/;
 /** `init` starts from the user's value here, and may have to change it: it places `${operation}`, for example. */
 const CHANGED =
-  /^(start\/(directory|ready|migrate|prepare|command|env\/[^/]+)|operations\/[^/]+\/request|tables\/(count|ignore))$/;
+  /^(start\/(directory|ready|migrate|prepare|command|env\/[^/]+)|operations\/[^/]+\/request|tables\/(count|ignore)|untested)$/;
 
 /** `proposed`: a whole target file. */
 export function completedText(own: string, proposed: string): string {

@@ -73,6 +73,8 @@ export interface Proposal {
   readonly operations: readonly ProposedOperation[];
   readonly keyless: readonly KeylessOperation[];
   readonly leftOut: readonly LeftOut[];
+  /** For `untested`, such as `POST /refunds`. */
+  readonly untested?: readonly string[];
   /** The lines below `deliveries`. */
   readonly deliveries?: readonly string[];
   readonly contract: readonly Observation[];

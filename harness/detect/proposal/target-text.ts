@@ -33,6 +33,7 @@ export function targetText(given: Given, proposal: Proposal, own = ""): string {
   const body = [
     ...requestLines(given, [...operations, ...ranked(keyless, (one) => Number(!isOn(one)))]),
     ...(proposal.deliveries?.length ? below("deliveries", proposal.deliveries) : []),
+    ...untestedLines(proposal.untested),
     ...(hasKeys ? below("contract", contractLines(given, proposal)) : []),
     ...linesOf(false),
     ...(proposal.totals ? commented("totals", proposal.totals) : []),
@@ -69,8 +70,14 @@ export function deliveriesText(
   notes: readonly string[],
   own = "",
   leftOut: readonly LeftOut[] = [],
+  untested: readonly string[] = [],
 ): string {
-  const body = [...requestLines(given, []), ...below("deliveries", deliveries), ...tableLines(given, {})];
+  const body = [
+    ...requestLines(given, []),
+    ...below("deliveries", deliveries),
+    ...untestedLines(untested),
+    ...tableLines(given, {}),
+  ];
   return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}${footText(leftOutLines(leftOut))}`;
 }
 
@@ -94,6 +101,10 @@ function checksum(text: string): string {
 
 function footText(lines: readonly string[]): string {
   return lines.length === 0 ? "" : `\n${lined([comment(FOOT), ...lines])}`;
+}
+
+function untestedLines(routes: readonly string[] = []): readonly string[] {
+  return routes.length === 0 ? [] : commented("untested", { value: routes, seen: "every report names these routes" });
 }
 
 function leftOutLines(all: readonly LeftOut[]): readonly string[] {

@@ -1,11 +1,15 @@
-/** Names the routes of the code that a file leaves untested, because the user's request or recording did not have them. */
+/** Names the routes that a file leaves untested: `init` left them out, or the user's request or recording lacked them. */
+import { route as routeSchema } from "../../model/target/schema-text.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { routesBeside } from "../../model/target/untested.ts";
 import { isLoginPath } from "../keyless/route-words.ts";
 import type { Route } from "../project/routes.ts";
+import type { Given } from "./proposal.ts";
 
 const NAMED_MAX = 6;
 
 /** `lines`: such as `POST /orders`, of each operation that the file tests or explains. */
-export function untestedNotes(
+export function unseenRoutes(
   routes: readonly Pick<Route, "path" | "otherPaths">[],
   lines: readonly string[],
 ): readonly string[] {
@@ -14,12 +18,28 @@ export function untestedNotes(
     ({ path, otherPaths }) =>
       !isLoginPath(path) && ![path, ...otherPaths].some((route) => known.some((one) => endsWithRoute(one, route))),
   );
-  const paths = [...new Set(open.map(({ path }) => `POST ${path}`))];
+  return [...new Set(open.map(({ path }) => `POST ${path}`))];
+}
+
+export function untestedNotes(paths: readonly string[]): readonly string[] {
   if (paths.length === 0) return [];
   const more = paths.length > NAMED_MAX ? `, and ${paths.length - NAMED_MAX} more` : "";
   return [
     `not tested: the code also seems to have ${paths.slice(0, NAMED_MAX).join(", ")}${more}. To test one, give init this file and its curl line`,
   ];
+}
+
+/** The value of `untested`. It keeps the routes that the user's file has there. A command is no route. */
+export function untestedRoutes(
+  { own }: Pick<Given, "own">,
+  leftOut: readonly string[],
+  tested: readonly string[],
+): readonly string[] {
+  const routes = [...[own?.["untested"] ?? []].flat().map(String), ...leftOut]
+    // A run must not need a variable for a route that it does not test.
+    .map((line) => withoutEnvironment(line).replaceAll("${", "{"))
+    .filter((line) => routeSchema.safeParse(line).success && !isLoginPath(line.split(" ")[1] ?? ""));
+  return routesBeside(tested, routes);
 }
 
 /** The code may not show the prefix of a route. */

@@ -72,6 +72,8 @@ export interface RunFacts {
   readonly lacksOrder?: true;
   /** For a receiver with several deliveries that are in no group: their names. */
   readonly unrelated?: readonly string[];
+  /** The routes of `untested` that no part of the target file tests. Left out if there are none. */
+  readonly untested?: readonly string[];
   /** Harms that the publisher documents. Left out if there are none. */
   readonly limits?: readonly Limit[];
   /** How long a key may stay in progress if no lease is documented. Left out if the target file does not say it. */

@@ -10,7 +10,7 @@ import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
 import { group } from "./related.ts";
 import { data, type Rows } from "./rows.ts";
-import { field, text } from "./schema-text.ts";
+import { field, route, text } from "./schema-text.ts";
 import { SIZE_NAMES } from "./size.ts";
 import { delivery } from "./target-delivery.ts";
 import { dependencies } from "./target-dependencies.ts";
@@ -99,6 +99,12 @@ export const targetSchema = z
       .meta({ title: "a map of groups" })
       .optional()
       .describe("Groups of operations and deliveries that are about one object, each under a name that you choose"),
+    untested: z
+      .array(route)
+      .optional()
+      .describe(
+        "Routes that write and that this file does not test, such as `[POST /refunds]`. Reports name those that are no operation or delivery. They change no verdict",
+      ),
     data: data
       .optional()
       .describe(
