@@ -30,6 +30,15 @@ test("another payload that got the first response is the first next step", () =>
   expect(reportOf(changed(answer(422))).watched?.leads).toBeUndefined();
 });
 
+test("a run that has found a wrong response offers no line that makes one a failure", () => {
+  const report = reportOf(changed(FIRST));
+  const summary = report.summary && {
+    ...report.summary,
+    "wrong-answer": { state: "inconclusive" as const, scenarios: ["other-payload-in-flight"], questions: [] },
+  };
+  expect(nextSteps({ ...report, summary }).join()).not.toContain("makes this a failure");
+});
+
 test("a key that failed at every retry is the first next step", () => {
   const retried = (last: number): HistorySketch =>
     new HistorySketch()

@@ -5,7 +5,6 @@ export type Evidence = Pick<Report, "watched" | "orders"> & {
   readonly scenarios?: readonly Pick<Report["scenarios"][number], "id" | "skipKind">[];
 };
 
-const CALLING = /stripe|paypal|adyen|provider|gateway|charge|payment|payout|mail|sms|notif/i;
 const ACTING_ON_SOMETHING = /refund|capture|cancel|void|confirm|redeem|approve|revers/i;
 
 /** The SQL table in which the service keeps its keys. */
@@ -14,11 +13,6 @@ export function keyTableIn({ watched }: Evidence): string | undefined {
     ({ name, seen }) => !/^(redis|file):/.test(name) && /\brows?\b/.test(seen),
   );
   return tables?.find(({ role }) => role === "key record")?.name;
-}
-
-/** A name that suggests calls to a provider. */
-export function callingNameIn(evidence: Evidence): string | undefined {
-  return namesIn(evidence).find((name) => CALLING.test(name));
 }
 
 /** A name that suggests an operation on something that exists. */

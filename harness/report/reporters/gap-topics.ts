@@ -1,13 +1,6 @@
 /** Names what a skipped check would have tested. For a kind without a topic, the reports print the skip's sentence. */
 import type { Report } from "../report.ts";
-import {
-  actingNameIn,
-  callingNameIn,
-  type Evidence,
-  keyTableIn,
-  seesStatements,
-  usesOtherDatabase,
-} from "./gap-evidence.ts";
+import { actingNameIn, type Evidence, keyTableIn, seesStatements, usesOtherDatabase } from "./gap-evidence.ts";
 
 export type SkipKind = NonNullable<Report["scenarios"][number]["skipKind"]>;
 
@@ -74,11 +67,6 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     fix: "dependencies: { stripe: { preset: stripe } }",
     entry: "dependencies",
     rank: RANKS.possible,
-    seen: (evidence) =>
-      ifNamed(callingNameIn(evidence), (name) => ({
-        topic: `outbound calls, which the name ${name} suggests`,
-        rank: RANKS.seen,
-      })),
   },
   "only-failures": {
     topic: "requests that succeed",

@@ -39,9 +39,9 @@ test("what the run saw decides the order of at most three steps", () => {
     "a used key with another payload",
   ]);
   expect(topicsOf(skipping(kinds, ["payments", "refunds"]))).toEqual([
-    "outbound calls, which the name payments suggests",
     "operations on something that exists, which the name refunds suggests",
     "races between replicas",
+    "one key from two callers",
   ]);
 });
 

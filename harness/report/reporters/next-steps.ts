@@ -41,8 +41,14 @@ function isAskedFor(fix: string, report: Report): boolean {
   return entry !== undefined && lines.some((line) => line.includes(entry));
 }
 
-function leadSteps({ watched }: Report): readonly Gap[] {
-  return (watched?.leads ?? []).map(({ topic, fix }) => ({ topic, fix, rank: RANKS.suspect }));
+/** A harm that the run has found, even if the run is unreliable, needs no line that makes it a failure. */
+function leadSteps({ watched, summary }: Report): readonly Gap[] {
+  const found = Object.entries(summary ?? {}).flatMap(([harm, { state, scenarios }]) =>
+    scenarios.length > 0 && ["broken", "inconclusive"].includes(state) ? harm : [],
+  );
+  return (watched?.leads ?? [])
+    .filter(({ harm }) => !found.includes(harm))
+    .map(({ topic, fix }) => ({ topic, fix, rank: RANKS.suspect }));
 }
 
 /** That scenario runs only if a retry took over the key of a lost request. So the service has a lease. */
