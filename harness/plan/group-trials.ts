@@ -1,5 +1,5 @@
 /** The trials of a group of a target file. */
-import type { TrialKind } from "../model/run/related.ts";
+import { isScheduledPair, type TrialKind } from "../model/run/related.ts";
 import type { TrialPlan, Variant } from "../model/run/trial-plan.ts";
 import type { GroupKind } from "../model/target/related.ts";
 import { type GroupPlan, inTurn, trialOf } from "./trial-steps.ts";
@@ -19,6 +19,7 @@ interface GroupShape {
 export function groupPlan(shape: GroupShape, rounds: number): GroupPlan {
   const { kind, members, events } = shape;
   if (kind === "race") return racePlan(members, rounds);
+  if (isScheduledPair(shape)) return pairPlan(members, rounds);
   if (kind === "once" || kind === "scheduled") return repeatPlan(kind, members.join(), rounds);
   const isSame = kind === "same";
   const clean = [[], ...(isSame ? members.map((one) => [one]) : shorterRuns(members)), members].map((sent) =>
@@ -57,6 +58,14 @@ function repeatPlan(kind: "once" | "scheduled", action: string, rounds: number):
     faulted: [{ sequence: once, events: [action], hasDuplicates: kind === "once" }],
     disturbable: [{ sequence: once, movable: [action], repeatable: [action] }],
   };
+}
+
+/** Two scheduled operations meet each other. Their own groups have the repeats and the faults. */
+function pairPlan(members: readonly string[], rounds: number): GroupPlan {
+  const orders = ordersOf(members).map((order) => sequence("clean", order));
+  const idle: TrialPlan = { ...sequence("idle", members), words: `${members.join(" and ")} with nothing due` };
+  const clean = [sequence("clean", []), sequence("clean", []), ...orders, idle];
+  return { ...racePlan(members, rounds), clean, twins: orders };
 }
 
 /** The clean trials are all sequences of some members. Two members compete alone, and for what the others have left. */

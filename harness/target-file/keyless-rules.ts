@@ -63,7 +63,7 @@ function scheduledProblem(file: Json, name: string): string | null {
   if (scheduled !== true || once !== undefined) return null;
   const group = groupsWith(file, name).find((one) => listIn(file, ["related", one, "same"]).length !== 1);
   if (group !== undefined)
-    return `found it in related.${group}, expected no other members: Idemproof repeats a scheduled run itself`;
+    return `found it in related.${group}, expected no other members: Idemproof repeats a scheduled run itself, and overlaps those that have the same \`setup\``;
   if (stepsOf(file, name).length > 0) return null;
   return `found no \`setup\`, expected the requests that make an item due, such as \`setup: { invoice: { request: { path: /invoices, body: { note: "\${operation}" } } } }\``;
 }

@@ -89,3 +89,15 @@ test("a marker that the setup never sends names no shared object", async () => {
   );
   expect(await mistakesIn(text)).toEqual([expect.stringMatching(/^8:3: .*which related.order-paid.setup never sends/)]);
 });
+
+test("requests that take whatever their setup has made due need not name it", async () => {
+  const text = `name: shop
+urls: [http://localhost:3000]
+operations: { cron: { request: { path: /cron } }, run: { request: { path: /run } } }
+related:
+  both: { setup: { item: { request: { path: /items, body: { note: "\${operation}" } } } }, same: [cron, run] }
+`;
+  expect(partOf(text, "related").file.related?.["both"]?.same).toEqual(["cron", "run"]);
+  const oneNamesIt = text.replace("/run }", () => '"/run/${operation}" }');
+  expect(await mistakesIn(oneNamesIt)).toEqual([expect.stringMatching(/operations.cron: found no shared object/)]);
+});

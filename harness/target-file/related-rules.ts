@@ -101,7 +101,13 @@ function objectRules(file: Json, group: string): readonly Mistake[] {
   }));
   const hasMarkedSetup = namesIn(JSON.stringify(steps)).includes(MARKER);
   const [ofSetup] = users.flatMap(({ names }) => names.filter((name) => name in steps));
-  const isScheduled = (path: Path): boolean => Boolean(valueIn(file, [...path, "scheduled"]));
+  // Several requests, none of which names an object, can only take whatever their setup has made due.
+  const takeWhatIsDue =
+    hasMarkedSetup &&
+    listIn(file, ["related", group, "same"]).length > 1 &&
+    paths.every((path) => path[0] === "operations" && !namesAt(file, path).some((name) => shared.includes(name)));
+  const isScheduled = (path: Path): boolean =>
+    (takeWhatIsDue && path !== read) || Boolean(valueIn(file, [...path, "scheduled"]));
   return users.flatMap(({ path, names }) => {
     const unknown = names.find((name) => !known.includes(name));
     const own = names.filter((name) => shared.includes(name));

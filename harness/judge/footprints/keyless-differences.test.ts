@@ -149,6 +149,30 @@ describe("a scheduled run", () => {
   });
 });
 
+describe("two scheduled operations", () => {
+  const mailed = (mail: number, runs = 5) => ({ t1: 1, "t1.state": "done", t9: runs, mail });
+  const outcome = (inOrder: number, reversed: number, overlapped: Values) =>
+    outcomeOf({ kind: "scheduled" }, [
+      ["clean", "", { t1: 1, "t1.state": "due" }],
+      ["idle", "a b", { t9: 5 }],
+      ["clean", "a b", mailed(inOrder)],
+      ["clean", "b a", mailed(reversed)],
+      ["interleaving", "a b", overlapped],
+    ]);
+
+  test("that do the same work must do it once, and may log each run", () => {
+    expect(outcome(1, 1, mailed(1, 6))).toBe("pass");
+    expect(outcome(1, 1, mailed(2))).toBe("twice");
+  });
+
+  test.each([
+    [2, 1],
+    [1, 2],
+  ])("that send %i and %i mails in their two orders may end like either, but not with more", (one, other) => {
+    expect([1, 2, 3].map((count) => outcome(one, other, mailed(count)))).toEqual(["pass", "pass", "twice"]);
+  });
+});
+
 describe("a race", () => {
   const lost = (member: string) => ({ refused: { [member]: "409" } });
   const won = (count: number, more: Values = {}): Values => ({

@@ -1,5 +1,5 @@
 /** The two lists of the rule for actions without a key: what a correct service may do, and what may be harmless. */
-import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
+import { isScheduledPair, type RelatedTrial, winnersOf } from "../../model/run/related.ts";
 import { VERSION_STEP_MAX } from "../../model/run/tolerances.ts";
 import type { Difference, Needs } from "./related-difference.ts";
 import type { Evidence } from "./related-evidence.ts";
@@ -17,6 +17,8 @@ export function keylessDifference(
   due: RelatedTrial,
 ): Difference | null {
   const isMore = measure.isLarger(trial, due);
+  // One of a pair may rightly skip its turn, or find an item that the other has only begun.
+  if (isScheduledPair(evidence) && !isMore) return null;
   // A loser that is told to try again may still win. That takes nothing from the writes of a winner.
   const mayFollow = trial.isUnfinished && (evidence.kind !== "race" || measure.source === "response");
   const isOpen = mayFollow || (evidence.kind === "once" && winnersOf(trial).length === 0);

@@ -131,7 +131,7 @@ export class GroupEvidence {
   /** A scheduled run adds as much if nothing is due. */
   isWrittenByAnyRun(measure: Measure): boolean {
     const idle = this.trials.find(({ kind }) => kind === "idle");
-    const [step = 0] = measure.steps;
+    const step = measure.steps.at(-1) ?? 0;
     const isTally = measure.kind === "count" || (measure.kind === "step" && !measure.hasAmount);
     return idle !== undefined && isTally && step !== 0 && measure.valueIn(idle) === step;
   }

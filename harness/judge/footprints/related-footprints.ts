@@ -1,7 +1,7 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 import { grouped } from "../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../model/run/footprint.ts";
-import { echoesSetup, type RelatedGroup } from "../../model/run/related.ts";
+import { echoesSetup, isScheduledPair, type RelatedGroup } from "../../model/run/related.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { keyQuestion } from "../evidence/key-question.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
@@ -78,6 +78,7 @@ function sharedObject(evidence: GroupEvidence): string | null {
 }
 
 function pathOf({ name, kind, members }: RelatedGroup): string {
+  if (isScheduledPair({ kind, members })) return members.map((one) => `operations.${one}`).join(" and ");
   return `${isKeyless(kind) && members.join() === name ? "operations" : "related"}.${name}`;
 }
 

@@ -1,5 +1,5 @@
 /** Says which clean sequences are right for a trial. That is all that the kind of a group and `sameFacts` mean. */
-import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
+import { isScheduledPair, type RelatedTrial, winnersOf } from "../../model/run/related.ts";
 import type { Evidence } from "./related-evidence.ts";
 import { isHashed, type Measure } from "./related-measure.ts";
 
@@ -8,7 +8,8 @@ type Ends = readonly RelatedTrial[];
 /** The clean trials that a trial may equal in this measure. A report names the first. None: there is no standard. */
 export function rightEnds(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const ofOrder = trial.kind === "clean" ? withoutRepeatedFact : declaredOrder;
-  const find = { same: anyOneMember, inOrder: ofOrder, once: oneRun, scheduled: oneRun, race: sequenceOfWinners }[
+  const scheduled = isScheduledPair(evidence) ? eitherOrder : oneRun;
+  const find = { same: anyOneMember, inOrder: ofOrder, once: oneRun, scheduled, race: sequenceOfWinners }[
     evidence.kind
   ];
   return find(evidence, measure, trial).filter((end) => measure.isComparable(end, trial));
@@ -30,6 +31,12 @@ function oneRun(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends
   if (nothing === undefined || once === undefined) return [];
   if (evidence.kind === "scheduled" || winnersOf(trial).length > 0) return [once];
   return [measure.hasAmount && !trial.isUnfinished ? nothing : once];
+}
+
+/** A pair of scheduled operations: both of its orders. The one that leaves more comes first. */
+function eitherOrder(evidence: Evidence, measure: Measure): Ends {
+  const ends = [evidence.members, evidence.members.toReversed()].flatMap((order) => evidence.clean(order) ?? []);
+  return ends.length < 2 ? [] : ends.sort((one, other) => measure.sizeIn(other) - measure.sizeIn(one));
 }
 
 /**

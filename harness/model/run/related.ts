@@ -169,6 +169,11 @@ export function echoesSetup({ kind, members }: Pick<RelatedGroup, "kind" | "memb
   return kind === "same" && members.length === 1;
 }
 
+/** Two scheduled operations with one `setup`, which overlap with each other. Each also has a group of its own. */
+export function isScheduledPair({ kind, members }: { kind: GroupKind; members: readonly unknown[] }): boolean {
+  return kind === "scheduled" && members.length > 1;
+}
+
 /** The members that were accepted. */
 export function winnersOf({ sent, refused }: RelatedTrial): readonly string[] {
   return [...new Set(sent)].filter((one) => !(one in refused));

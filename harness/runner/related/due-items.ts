@@ -1,4 +1,5 @@
 /** A scheduled run takes whatever is due. So no trial may leave an item to the next one. */
+import { isScheduledPair } from "../../model/run/related.ts";
 import { isOverlap, type TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../plan/trial-steps.ts";
 import type { Bookings } from "./bookings.ts";
@@ -36,18 +37,24 @@ export async function takesOtherObjects(runner: Runner): Promise<boolean> {
 
 /**
  * Ends a trial. Two runs that get in each other's way may leave an item to the next run, so that one comes too. Items
- * that got no run are taken outside of all trials.
+ * that got no run are taken outside of all trials. One member of a pair may make an item due for the other, so each of
+ * its trials ends with both orders.
  */
 export async function takeDueItems(runner: Runner, trial: Trial): Promise<void> {
   const { bookings, group } = runner;
   const [member] = group.members;
   if (!bookings.takesAll || member === undefined) return;
+  const isPair = isScheduledPair(group);
   const run = async (own: Trial): Promise<void> => {
-    await own.sendAgain(member, 0);
-    await runner.pause("afterMessageMs");
+    for (const next of isPair ? [...group.members, member] : [member]) {
+      await own.sendAgain(next, 0);
+      await runner.pause("afterMessageMs");
+    }
   };
-  if (trial.plan.steps.some(isOverlap) && (await shareDone(runner, trial)) !== 1)
-    await bookings.during(trial, () => run(trial));
+  const mayHaveLeft = isPair
+    ? trial.messages.length > 0
+    : trial.plan.steps.some(isOverlap) && (await shareDone(runner, trial)) !== 1;
+  if (mayHaveLeft) await bookings.during(trial, () => run(trial));
   if (trial.messages.length === 0) {
     const sweep = runner.newTrial(trialOf("idle", []));
     sweep.values = trial.values;

@@ -13,6 +13,8 @@ export interface Group extends GroupOutline {
   /** False: no work follows `setUp`. */
   readonly hasSetup: boolean;
   readonly read?: Read;
+  /** What no group sends, in sentences. */
+  readonly omitted?: readonly string[];
   /** Only for a race. */
   readonly winners?: number;
   /** Only if the first member is a request that makes a stand-in send the others. */

@@ -1,39 +1,63 @@
-/** The groups that a run sends: those of the target file. */
+/** The groups that a run sends: those of the target file, and the pairs of its scheduled operations. */
 import { randomUUID } from "node:crypto";
-import { type GroupFile, kindOfGroup, memberNamesOf } from "../../model/target/related.ts";
+import { type GroupFile, type GroupOutline, kindOfGroup, memberNamesOf } from "../../model/target/related.ts";
 import type { Setup } from "../../model/target/setup.ts";
 import { requestOf } from "../sending/caller-request.ts";
 import type { Stage } from "../stage.ts";
 import { membersOf } from "./file-members.ts";
 import type { Group, Read } from "./group.ts";
+import { pairsOf, unpairedWith } from "./scheduled-pairs.ts";
 
-export function groupsOf(stage: Stage): readonly Group[] {
-  const { target, sessions, setups } = stage;
-  const { file } = target;
-  return Object.entries(file.related ?? {}).map(([name, group]): Group => {
-    const { setup = {}, read, winners } = group;
+interface Declared extends GroupOutline, Pick<GroupFile, "read" | "winners"> {
+  /** Of its members. */
+  readonly names: readonly string[];
+  readonly setup: Setup;
+  /** Where the file has its setup. */
+  readonly place: string;
+}
+
+/** The pairs come first: they leave no item due, and no fault has left a lock yet. */
+export function groupsOf(stage: Stage, isQuick = false): readonly Group[] {
+  const { file } = stage.target;
+  const declared = Object.entries(file.related ?? {}).map(([name, group]): Declared => {
     const kind = kindOfGroup(file, group);
-    const members = membersOf(stage, memberNamesOf(group), kind);
-    const [caller = ""] = Object.keys(file.callers);
-    const place = `${kind !== "race" && members.some((one) => one.name === name) ? "operations" : "related"}.${name}.setup`;
-    const setUp = (reference: string, operation: string) =>
-      setups.run({ reference, endpoint: name, caller }, setup, place, operation);
-    return {
-      name,
-      kind,
-      members,
-      async setUp({ marker, plan }) {
-        if (plan.kind === "idle") return {};
-        const values = await setUp(marker, marker);
-        if (kind !== "scheduled" || makesSeveral(setup)) return values;
-        const second = Object.entries(await setUp(marker, `${marker}-2`));
-        return { ...values, ...Object.fromEntries(second.map(([step, value]) => [`${step} 2`, value])) };
-      },
-      hasSetup: Object.keys(setup).length > 0,
-      ...(read && { read: readOf(read, caller, sessions) }),
-      ...(winners !== undefined && { winners }),
-    };
+    const names = memberNamesOf(group);
+    const place = `${kind !== "race" && names.includes(name) ? "operations" : "related"}.${name}.setup`;
+    return { ...group, setup: group.setup ?? {}, name, kind, names, place };
   });
+  const scheduled = declared.filter(({ kind }) => kind === "scheduled");
+  const pairs = pairsOf(scheduled, isQuick);
+  const overlapped = pairs.flatMap(({ one, other, obstacle }) =>
+    obstacle === null ? { ...one, name: `${one.name}+${other.name}`, names: [...one.names, ...other.names] } : [],
+  );
+  return [...overlapped, ...declared].map((one) => ({
+    ...groupOf(stage, one),
+    omitted: unpairedWith(one.name, pairs),
+  }));
+}
+
+function groupOf(stage: Stage, { name, kind, names, place, setup, read, winners }: Declared): Group {
+  const { target, sessions, setups } = stage;
+  const [caller = ""] = Object.keys(target.file.callers);
+  const setUp = (reference: string, operation: string) =>
+    setups.run({ reference, endpoint: name, caller }, setup, place, operation);
+  // Two items of a pair could meet its members in different orders, as no sequence does.
+  const needsSecondItem = kind === "scheduled" && names.length === 1 && !makesSeveral(setup);
+  return {
+    name,
+    kind,
+    members: membersOf(stage, names, kind),
+    async setUp({ marker, plan }) {
+      if (plan.kind === "idle") return {};
+      const values = await setUp(marker, marker);
+      if (!needsSecondItem) return values;
+      const second = Object.entries(await setUp(marker, `${marker}-2`));
+      return { ...values, ...Object.fromEntries(second.map(([step, value]) => [`${step} 2`, value])) };
+    },
+    hasSetup: Object.keys(setup).length > 0,
+    ...(read && { read: readOf(read, caller, sessions) }),
+    ...(winners !== undefined && { winners }),
+  };
 }
 
 function makesSeveral(setup: Setup): boolean {

@@ -77,7 +77,8 @@ async function playRace(
         { ...parts, isHarmless },
       );
       if (scheduled.followed === "not" || scheduled.isCutShort) missed += 1;
-      if (played === 1 && one.command !== undefined && isKeptOut(scheduled)) gaps.push(keptOut(one.name));
+      if (played === 1 && one === other && one.command !== undefined && isKeptOut(scheduled))
+        gaps.push(keptOut(one.name));
       if (scheduled.followed !== "not") search.learn(interleaving, scheduled.moves, scheduled.planned);
       if (index + 1 < race.steps.length) await runner.pause("afterMessageMs");
       for (const later of race.steps.slice(index + 1)) await runner.step(trial, later);

@@ -1,5 +1,6 @@
 /** Runs the groups of one kind that the target file declares. */
 
+import { isScheduledPair } from "../../model/run/related.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe, type Outcome } from "../../model/target/operation.ts";
 import { isKeyless } from "../../model/target/related.ts";
@@ -17,7 +18,7 @@ import type { Trial, TrialTools } from "./trial.ts";
 
 export async function runGroups(step: RelatedStep, tools: TrialTools): Promise<void> {
   const { stage, scenario } = tools;
-  for (const group of groupsOf(stage)) {
+  for (const group of groupsOf(stage, step.isQuick && !step.only)) {
     if (group.kind !== step.kind || group.name !== (step.only?.group ?? group.name)) continue;
     const found = await runGroup(step, tools, (bookings) => courseOf(group, step.rounds, tools, bookings));
     stage.journal.record({ type: "related", at: stage.now(), scenario, group: found });
@@ -70,15 +71,20 @@ function untestedAlone({ name, members }: Group, { stage: { target } }: TrialToo
   return alone.length === 0 ? [] : [`only the group ${name} sends ${alone.join(", ")}, without the other scenarios`];
 }
 
-function unseenIn({ name, kind, members }: Group): readonly string[] {
+function unseenIn({ name, kind, members, omitted = [] }: Group): readonly string[] {
+  if (isScheduledPair({ kind, members }))
+    return [
+      `${members.map((one) => one.name).join(" and ")} overlapped without faults, and only more effects than in both of their orders would fail`,
+    ];
   if (kind === "race") return [`the requests of ${name} got no faults. An operation with \`once\` gets them`];
   if (kind === "same")
     return [
-      `the members of ${name} handle whatever is due, and got no faults. Write one of them with its \`setup\` and \`scheduled: true\` instead`,
+      `the members of ${name} handle whatever is due, and got no faults. If each has that \`setup\` and \`scheduled: true\` in place of the group, they get faults and still overlap`,
     ];
   if (kind === "scheduled")
     return [
       `all runs of ${name} came on one day, for a few items. A guard that depends on the date, and a limit on the size of a batch, were not tested`,
+      ...omitted,
     ];
   const repeat = members[0]?.responses?.repeat;
   const isError = repeat !== undefined && (repeat.kind !== "responded" || meantStatus(repeat) >= 500);
