@@ -48,6 +48,6 @@ function workLines(workers: readonly string[]): readonly string[] {
   return [
     "# work:",
     `#   several: [${workers.join(", ")}] # if several may run at once: a run then starts two`,
-    "#   comesBackMs: 30000 # how long the job of a killed worker takes to come back",
+    "#   comesBackMs: 90000 # how long the job of a killed worker takes to come back (BullMQ: 90 s; most queues: far longer)",
   ];
 }
