@@ -4,6 +4,7 @@
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
+import { type KEY_FAMILIES, SUFFIX_WORDS } from "../harness/model/run/suffixed-keys.ts";
 import { barrierOf } from "../harness/plan/bursts.ts";
 import { UNIQUE } from "../harness/plan/keys.ts";
 import { need } from "../harness/plan/need.ts";
@@ -11,9 +12,7 @@ import { scaled } from "../harness/plan/sizes.ts";
 
 /** The most common ones come first. */
 const SUFFIXES = [
-  ...["lock", "response", "result", "status", "body", "headers", "fingerprint", "hash", "meta", "data", "request"].map(
-    (word) => `:${word}`,
-  ),
+  ...SUFFIX_WORDS.map((word) => `:${word}`),
   ...["lock", "response", "result", "status"].map((word) => `-${word}`),
   ...[".lock", ".response", "_lock", "_response", "/lock"],
 ];
@@ -43,7 +42,7 @@ const scenario: Scenario = {
       key,
     });
     /** The plain key, and the same key with each suffix. */
-    const family = (word: string): readonly AttemptPlan[] =>
+    const family = (word: (typeof KEY_FAMILIES)[number]): readonly AttemptPlan[] =>
       ["", ...suffixes].map((suffix) => withKey(`${word}${suffix}`, `${word}-${UNIQUE}${suffix}`));
     const plainFirst = family("plain-first");
     const suffixFirst = family("suffix-first");

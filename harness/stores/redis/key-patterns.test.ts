@@ -27,3 +27,17 @@ test("an id without a digit joins the other ids, but a counter beside them does 
   expect(patterns.patternOf("order:counter", "number")).toBe("order:counter");
   expect(patterns.patternOf("order:meta", "hash")).toBe("order:meta");
 });
+
+test.each([
+  ["idem:at-once-48764f9b966a:body", "idem:*"],
+  ["idem:plain-first-48764f9b966a:meta:lock", "idem:*:lock"],
+  ["idem:plain-first-48764f9b966a:lock:lock", "idem:*:lock"],
+  ["idem:plain-first-48764f9b966a:lock", "idem:*:lock"],
+  ["suffix-first-48764f9b966a:hash", "*"],
+  ["idem:at-once-48764f9b966a:seen", "idem:*:seen"],
+  [`idem:${UUID}:body`, "idem:*:body"],
+])("only a suffix that the service adds makes a table: %s is a row of %s", (key, pattern) => {
+  const patterns = new KeyPatterns([]);
+  for (const usual of [`idem:${UUID}`, `idem:${UUID}:lock`, UUID]) patterns.patternOf(usual, "string");
+  expect(patterns.patternOf(key, "string")).toBe(pattern);
+});

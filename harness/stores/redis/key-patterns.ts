@@ -1,5 +1,7 @@
 /** Finds the pattern of a key: `balance:42` and `balance:43` are two rows of `balance:*`. */
+import { SUFFIXED_KEY } from "../../model/run/suffixed-keys.ts";
 
+const USUAL_KEY = "00000000-0000-0000-0000-000000000000";
 const UUID_OR_HASH = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,}/i;
 /** What a programmer writes into a key. Anything else is data, and must not reach a history. */
 const WORDS = /^[a-z_./{} -]{0,32}$/i;
@@ -21,24 +23,32 @@ export class KeyPatterns {
   }
 
   patternOf(key: string, type: string): string {
-    const [first = "", ...rest] = key.split(":");
-    const parts = [this.#firstPart(first), ...rest.map((part) => (this.isData(part) ? "*" : part))];
+    const parts = this.#partsOf(key);
     const isKnown = (pattern: string): boolean => this.#known.has(`${type} ${pattern}`);
     const own = joined(parts);
     if (isKnown(own)) return own;
+    // A suffix that the run sent is part of its key, unless the service adds the same one to other keys.
+    const likeUsual = SUFFIXED_KEY.test(key) ? [`${USUAL_KEY}$1`, USUAL_KEY] : [];
+    const usual = likeUsual.map((one) => joined(this.#partsOf(key.replace(SUFFIXED_KEY, one)))).find(isKnown);
+    if (usual !== undefined) return usual;
     // A short random id has no digit now and then.
     const likeOthers = parts.flatMap((part, index) =>
       index > 0 && part.length >= ID_LENGTH_MIN ? joined(parts.with(index, "*")) : [],
     );
     const sibling = likeOthers.find(isKnown);
     if (sibling !== undefined) return sibling;
-    if (this.#known.size >= PATTERNS_MAX) return rest.length > 0 ? joined([parts[0] ?? "", "*"]) : "*";
+    if (this.#known.size >= PATTERNS_MAX) return parts.length > 1 ? joined([parts[0] ?? "", "*"]) : "*";
     this.#known.add(`${type} ${own}`);
     return own;
   }
 
   isData(part: string): boolean {
     return !isWords(part) || this.#values.has(part.toLowerCase());
+  }
+
+  #partsOf(key: string): readonly string[] {
+    const [first = "", ...rest] = key.split(":");
+    return [this.#firstPart(first), ...rest.map((part) => (this.isData(part) ? "*" : part))];
   }
 
   /** Without a colon, the name and the id share one part, as in `balance_42`. */
