@@ -8,18 +8,36 @@ const PAGE = /^(readme[\w.-]*|makefile|procfile|dockerfile)$/i;
 const BEFORE = /^\s*(?:[$>@]\s*|web: *)?(?:[A-Z_]+=\S* +)*(?:(?:uv|poetry|pipenv) run |\S*venv\/bin\/)?/;
 const PLAIN = /^[\w./-]+( [\w./:=,-]+| \$\{port\})+$/;
 const OTHER_WORK = /test|seed|migrat|worker|consumer|setup|init|install|create|reset|drop|clean|client|manage\.py/i;
+const PYTHON_WORKER = /^python[\d.]* (?:-m ([\w.]+)|([\w./-]+)\.py)$/;
+/** A script that ends by itself cannot run beside the service. */
+const KEEPS_RUNNING = /^\s*while (True|not |\w*running)|_forever\(|start_consuming\(|\.work\(/m;
 const SERVES = /\.(listen|run|run_app|serve_forever)\(|\bserve\(/;
 const SUBCOMMAND = /^(serve|server|start|run|api|http|rest|web)([-_:]?(server|api|http|rest))?$/;
 
 /** Each is a program and plain arguments, without a path to the program and without variables. */
-function documentedCommands(files: ProjectFiles): readonly string[] {
+function allCommands(files: ProjectFiles): readonly string[] {
   const commands = files.paths
     .filter((path) => PAGE.test(path))
     .flatMap((path) => files.text(path).split("\n"))
     .flatMap((line) => [inOneLine(line), ...(line.match(/(?<=`)[^`]+(?=`)/g) ?? [])])
     .map((line) => onFreePort(line.replace(BEFORE, "").replace(/\s+#.*| --reload\b/g, "")).trim())
-    .filter((line) => PLAIN.test(line) && !OTHER_WORK.test(line) && withoutSecrets(line) === line);
+    .filter((line) => PLAIN.test(line) && withoutSecrets(line) === line);
   return [...new Set(commands)];
+}
+
+function documentedCommands(files: ProjectFiles): readonly string[] {
+  return allCommands(files).filter((line) => !OTHER_WORK.test(line));
+}
+
+/** Such as `python worker.py`, by name. */
+export function pythonWorkers(files: ProjectFiles): readonly (readonly [name: string, command: string])[] {
+  return allCommands(files).flatMap((command) => {
+    const [, module, script = module?.replaceAll(".", "/") ?? ""] = PYTHON_WORKER.exec(command) ?? [];
+    const [name] = /(?<=^|[/_-])(worker|consumer|relay)$/.exec(script) ?? [];
+    const path = `${script.replace(/^\.\//, "")}.py`;
+    const isWorker = name !== undefined && !isAside(path) && KEEPS_RUNNING.test(files.text(path));
+    return isWorker ? [[name, command.replace(/^\S+/, "python3")] as const] : [];
+  });
 }
 
 /** Those that start a server of this project with Python. Then each script that starts one, documented or not. */

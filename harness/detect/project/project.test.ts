@@ -492,3 +492,21 @@ test.each<[Files, Files]>([
   const code = Object.entries(values).map(([name, value]) => `process.env.${name} ?? "${value}"`);
   expect(await proposed({ ...EXPRESS, "server.js": code.join("\n") })).toMatchObject({ env });
 });
+
+test.each([
+  ["    .venv/bin/python worker.py    # one or more", "while True:", "exec .venv/bin/python3 worker.py"],
+  ["Run `python -m worker`.", "while True:", "exec .venv/bin/python3 -m worker"],
+  ["    python worker.py", "send_all()", undefined],
+  ["    python gone/worker.py", "while True:", undefined],
+])(
+  "a Python worker that the README names starts beside the service if it keeps running: %s",
+  async (line, code, worker) => {
+    const files = {
+      "requirements.txt": "flask",
+      "app.py": "app = Flask(__name__)",
+      "worker.py": code,
+      "README.md": line,
+    };
+    expect(valueAt(await proposed(files), "/beside/worker")).toBe(worker);
+  },
+);

@@ -3,7 +3,7 @@
 import { basename, dirname, join, relative } from "node:path";
 import { ranked } from "../sample.ts";
 import { djangoSettings } from "./django-settings.ts";
-import { pythonCommands } from "./documented-commands.ts";
+import { pythonCommands, pythonWorkers } from "./documented-commands.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "./hooks.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 import { environmentOf, inEnvironment, installedPackages } from "./python-environment.ts";
@@ -85,7 +85,11 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     seed: seed && local(seed),
     command: local(server.command),
     otherCommands: commands.filter((one) => one !== server.command).map(local),
-    workers: celery ? { worker: local(`celery -A ${moduleOf(celery, root)} worker --concurrency 2`) } : {},
+    workers: celery
+      ? { worker: local(`celery -A ${moduleOf(celery, root)} worker --concurrency 2`) }
+      : Object.fromEntries(
+          pythonWorkers(files).flatMap(([name, one]) => (one === server.command ? [] : [[name, local(one)]])),
+        ),
     env: {
       ...server.env,
       ...(/slowapi/i.test(libraries) && { RATELIMIT_ENABLED: "false" }),
