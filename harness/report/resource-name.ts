@@ -13,7 +13,7 @@ export function resourceNameOf(path: string): string {
 }
 
 function singular(word: string): string {
-  if (/(ss|us|is)$/.test(word)) return word;
+  if (/(ss|us|is|\b[sm]ms)$/.test(word)) return word;
   if (word.endsWith("ies")) return `${word.slice(0, -3)}y`;
   return word.replace(/(?<=x|ch|sh|ss)es$|s$/, "");
 }

@@ -253,6 +253,30 @@ describe("a request without a retry, and a fault in its work", () => {
     expect(repairOf(sketch.books(rows(effects)))).toBe(repair);
   });
 
+  test("a lost job says how long the run waited for it", () => {
+    const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).fault("kill-worker", { operation: "op" }, 30, 40);
+    const [lead] = judged(sketch.books(rows(0)), { facts: { comesBackMs: 30_000 } }).leads;
+    expect(lead?.advice?.facts.at(-1)).toContain("waited for work.comesBackMs: 30000");
+  });
+
+  test.each([
+    [30, "store-loss"],
+    [200, "plain"],
+  ])("a job that calls again at 100 ms, with a failover at %i ms, has the trigger %s", (ms, trigger) => {
+    const tie = { reference: "op", endpoint: "create", by: "name" } as const;
+    const route = { dependency: "sms", route: "POST /messages", noun: "call" };
+    const calls = [50, 100].map((at) => ({ ...route, at: at * 1000, key: `k${at}`, result: "executed", tie }) as const);
+    const footprints = { create: [{ ...route, count: 1, isAwaited: false, isNamed: true }] };
+    const outbound = { calls, footprints, uncertain: [], called: ["sms"], refusedHosts: [] };
+    const sketch = new HistorySketch()
+      .attempt({}, 0, 20, created(1))
+      .fault("store-fails-over", {}, ms, ms + 30)
+      .books(rows(1))
+      .event({ type: "calls", at: 0, stage: "calm", outbound });
+    const facts = { dependencies: { sms: { honoursKeys: true, atMostOnce: false } } };
+    expect(judged(sketch, { facts }).leads.map((lead) => lead.trigger)).toEqual([trigger]);
+  });
+
   test.each([
     [35, true],
     [10, false],

@@ -6,7 +6,7 @@ import { orderOf } from "../reported-interleaving.ts";
 import type { Trigger } from "../trigger.ts";
 import { controlsOf } from "./controls.ts";
 import { fits } from "./experiment.ts";
-import { faultsAround } from "./faults.ts";
+import { faultsAround, triggerOfFault } from "./faults.ts";
 import { type Incident, type IncidentReader, incidentReader, inOrder } from "./incident.ts";
 import { ingredientsIn, isOfJob, mayBeChance, triggerOfRecipe } from "./ingredients.ts";
 import { passageOf } from "./key-steps.ts";
@@ -67,11 +67,21 @@ function diagnosisOf(incident: Incident): Diagnosis {
       gap: gapOf(incident),
       ...triggerOfRecipe(recipe, ofTrial),
     };
-  const faults = found.repair === null ? incident.faults : faultsAround(history, attempts);
+  const around = found.repair === null ? incident.faults : faultsAround(history, attempts);
+  const faults = around.length > 0 ? around : lossesDuringJob(incident);
   const trigger = triggerOf(incident, attempts, faults);
   const rival = mayBeMisbooked(incident) && { rival: commitWritesTogether };
   const ingredients = ingredientsIn(incident);
   return { ...found, ...rival, attempts, faults, trigger, ingredients, mayBeChance: mayBeChance(incident) };
+}
+
+/** A store that loses data between the only request and its repeated call may have handed out its job again. */
+function lossesDuringJob({ history, violation, attempts, first, calls }: Incident): readonly FaultWindow[] {
+  if (violation.harm !== "twice" || attempts.length > 1) return [];
+  return [...history.faults, ...history.otherFaults].filter(
+    (one) =>
+      triggerOfFault(one) === "store-loss" && one.until >= first.invokedAt && calls.some(({ at }) => at >= one.from),
+  );
 }
 
 /** To take a key over is no mistake by itself. */

@@ -50,8 +50,14 @@ export const finishJobLast: Repair = {
   text: "A job does not survive a failure of its worker if it lives only in memory, is acknowledged or marked as done before its work, has a handler that swallows the error, or has no retries.",
   requires: "a single request succeeded, its worker or a call of it failed, and its work did not come back",
   recipe: { with: ["fault"] },
-  evidence: (incident) =>
-    afterOwnFault("lost", ["kill-worker", "worker-error", "processor"])(incident) ?? refusedInJob(incident, "lost"),
+  evidence(incident) {
+    const found =
+      afterOwnFault("lost", ["kill-worker", "worker-error", "processor"])(incident) ?? refusedInJob(incident, "lost");
+    const { comesBackMs } = incident.history.run;
+    if (found === null || !comesBackMs) return found;
+    const waited = `The run waited for work.comesBackMs: ${comesBackMs}. If your queue needs longer to hand out a job again, the work is only late: raise that time, or shorten the lease.`;
+    return { ...found, facts: [...found.facts, waited] };
+  },
 };
 
 export const makeJobRepeatable: Repair = {
