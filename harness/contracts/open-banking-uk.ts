@@ -17,4 +17,5 @@ export const openBankingUk = profile({
   },
   replay: { body: "current-state" },
   retentionMs: 86_400_000,
+  levels: { "no-replay-across-mismatch": "should" },
 });

@@ -57,7 +57,12 @@ const forgets: Partial<Page> = { keeps: () => false };
 
 const pages: Readonly<Record<string, Published>> = {
   neutral: {
-    page: { header: "Idempotency-Key", replay: (first) => ({ ...settled(first), status: 200 }) },
+    page: {
+      header: "Idempotency-Key",
+      compares: "payload",
+      mismatch: error(422),
+      replay: (first) => ({ ...settled(first), status: 200 }),
+    },
     broken: forgets,
     caughtBy: "at-most-one-effect",
   },

@@ -14,4 +14,6 @@ export const stripeV2 = profile({
   stored: { validation: ["released"], failedBeforeEffect: ["released"] },
   retentionMs: 2_592_000_000,
   afterRetention: ["new"],
+  // The documentation does not say what a different payload gets.
+  levels: { "no-replay-across-mismatch": "should" },
 });
