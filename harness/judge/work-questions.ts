@@ -16,15 +16,21 @@ export interface JudgedWork {
   readonly findings?: readonly { readonly verdict: Verdict }[];
 }
 
-const SHORTENED = { when: "only if you have shortened its lease, and it is back within 30 s", ms: 30_000 };
-const ANY_QUEUE = { when: "if it is back within a time, such as 30 s", ms: 30_000 };
+const SHORTENED = {
+  when: "only if you have shortened its lease, and it is back within 30 s",
+  line: "work: { comesBackMs: 30000 }",
+};
+const ANY_QUEUE = { when: "if it is back within a time, such as 30 s", line: "work: { comesBackMs: 30000 }" };
 
 /** The queues that show in the names of the tables, the settings of their leases, and the answer to offer. */
 const LEASES = [
   {
     table: /^redis:\{?bull/,
     settings: "Bull and BullMQ: lockDuration and stalledInterval",
-    back: { when: "if the queue has its defaults: a lock of 30 s, and then two checks", ms: 90_000 },
+    back: {
+      when: "if the queue has its defaults: a lock of 30 s, and then two checks",
+      line: "work: { comesBackMs: 90000 }",
+    },
   },
   { table: /^pgboss\./, settings: "pg-boss: expireInSeconds and the intervals of its checks", back: SHORTENED },
   { table: /^redis:celery$/, settings: "Celery: visibility_timeout", back: SHORTENED },
@@ -63,16 +69,12 @@ function missingWork({ watchedTables }: RunHistory, scenarios: readonly JudgedWo
   const places = [...(watchedTables?.tables ?? []), ...(watchedTables?.footprints ?? []).map(({ name }) => name)];
   const queue = LEASES.find(({ table }) => places.some((name) => table.test(name)));
   const hint = queue === undefined ? "" : ` Shorten its lease for the test (${queue.settings})`;
-  const { when, ms } = queue?.back ?? ANY_QUEUE;
   return [
     {
       name: "work after the response",
       harms: ["lost"],
       message: `${counted(count, "operation")} succeeded, but the work after the response was still missing after a fault, first in ${first.history.scenario.id}. Does anything bring an interrupted job back?${hint}`,
-      choices: [
-        { when, line: `work: { comesBackMs: ${ms} }` },
-        { when: "if nothing does", line: "work: { comesBackMs: 0 }" },
-      ],
+      choices: [queue?.back ?? ANY_QUEUE, { when: "if nothing does", line: "work: { comesBackMs: 0 }" }],
     },
   ];
 }
