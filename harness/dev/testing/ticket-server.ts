@@ -1,6 +1,7 @@
 /**
  * Sells each ticket once, without a key. `DEFECT=races` reads the ticket without a lock, and `DEFECT=claims-first` marks
- * it as sold before it writes the sale. `POST /sell-all` is its scheduled run.
+ * it as sold before it writes the sale. `POST /sell-all` is its scheduled run. `POST /sell-all/NAME` runs it
+ * under the lock of that name.
  */
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
@@ -45,13 +46,26 @@ async function mail(id: string): Promise<Response> {
   return [200, { id }];
 }
 
+async function sellAll(): Promise<Response> {
+  for (const ticket of (await pool.query("select id from tickets where status = 'open'")).rows) await sell(ticket.id);
+  return [200];
+}
+
+async function underLock(name: string, work: () => Promise<Response>): Promise<Response> {
+  const client = await pool.connect();
+  try {
+    await client.query("select pg_advisory_lock(hashtext($1))", [name]);
+    return await work();
+  } finally {
+    // The lock ends with its connection.
+    client.release(true);
+  }
+}
+
 async function respond(path: string, body: string): Promise<Response> {
   const [, first, id, action] = path.split("/");
   if (first === "health") return [200];
-  if (first === "sell-all") {
-    for (const ticket of (await pool.query("select id from tickets where status = 'open'")).rows) await sell(ticket.id);
-    return [200];
-  }
+  if (first === "sell-all") return id === undefined ? sellAll() : underLock(id, sellAll);
   if (id === undefined)
     return [
       201,

@@ -12,6 +12,12 @@ const KINDS = {
   },
   race: { operations: { sell: { request } }, related: { last: { setup, race: ["sell", "sell"], winners: 1 } } },
   scheduled: { operations: { sell: { setup, request: { path: "/sell-all" }, scheduled: true } } },
+  pair: {
+    operations: {
+      cron: { setup, request: { path: "/sell-all/cron" }, scheduled: true },
+      task: { setup, request: { path: "/sell-all/task" }, scheduled: true },
+    },
+  },
 };
 
 export function ticketTarget(kind: keyof typeof KINDS, defect?: "races" | "claims-first") {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
+import { ticketTarget } from "../../dev/testing/ticket-target.ts";
 
 const TARGETS = join(import.meta.dirname, "..", "..", "..", "..", "targets");
 const membership = { request: { path: "/memberships", body: { name: "${operation}", fee: 900 } } };
@@ -31,3 +32,13 @@ test.concurrent.for([
     expect(stdout).toContain("the members of billing handle whatever is due");
   },
 );
+
+test("two scheduled operations under different locks handle an item twice", { timeout: 180_000 }, async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), "idemproof-due-items-"));
+  context.onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  await writeTargetFolder(folder, ticketTarget("pair", "races"));
+  const options = ["--quick", "--bail", "--no-minimise", "--report-dir", join(folder, "reports")];
+  const { code, stdout } = await idemproof(["run", folder, ...options]);
+  expect(code, stdout).toBe(1);
+  expect(stdout).toMatch(/cron\+task: after .* rows in sales is 2\. After cron, then task it is 1/);
+});

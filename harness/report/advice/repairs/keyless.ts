@@ -22,7 +22,7 @@ export const claimEachItem: Repair = {
   id: "claim-each-item",
   title: "let only one run take an item",
   code: "select … from notices where state = 'due' for update skip locked\n-- do the work and mark the item in this transaction",
-  text: "Two runs can list the same item before either has marked it. Claim each item before its work: with `for update skip locked` in the transaction that marks it, or with a conditional update.",
+  text: "Two runs can list the same item before either has marked it. Claim each item before its work: with `for update skip locked` in the transaction that marks it, or with a conditional update. A lock helps only if every job that handles these items takes it.",
   requires: "overlapping runs had too many effects without a fault, and runs one after another had not",
   evidence: byOverlap("twice"),
 };
