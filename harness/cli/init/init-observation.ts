@@ -128,13 +128,16 @@ function guessLead(cause: Failure, text: string, given: Given, service: Service)
   const changes = retractions(text, given, service);
   const subject = changes[0]?.subject;
   if (subject === undefined) return null;
+  // The failure ends with the notes of `init`, and one of them names the variable.
+  const notes = changes.flatMap((one) => one.given.notes ?? []);
+  const withoutNotes = (message: string) => notes.reduce((rest, note) => rest.replaceAll(note, ""), message);
   // The service may need the variable, or may have named it by chance.
   const isUnsolved = (next: Failure) =>
     causesOf(next).some(
       ({ message }) =>
         message === cause.message ||
         message.startsWith(`start.${subject} `) ||
-        (subject in env && namesVariable(message, subject)),
+        (subject in env && namesVariable(withoutNotes(message), subject)),
     );
   return { subject: `guessed ${subject}`, changes, isUnsolved };
 }
