@@ -105,3 +105,10 @@ test("a target that a pooler turned away is told which setting the pooler refuse
   expect(poolerHint(log)).toContain("refuses the setting idle_in_transaction_session_timeout");
   expect(poolerHint("error: out of memory")).toBe("");
 });
+
+test("a program that prints its usage and ends is not told to stay in the foreground", async () => {
+  const start = (port: number): Promise<Started> => run("usage", port, 'console.log("Usage: tool COMMAND")');
+  await expect(startOnFreePort({ ...OPTIONS, start, check: checkOurs })).rejects.toThrow(
+    "ended with exit code 0 (it printed its usage: check the program and its arguments)",
+  );
+});

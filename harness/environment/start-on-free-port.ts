@@ -68,8 +68,7 @@ export async function untilReady(
     // The response may come from another process that took the port first. Then this one ends.
     if (problem === null && process.exit === null) return;
     if (process.exit !== null) {
-      const hint = process.exit.code === 0 ? " (the command must stay in the foreground)" : "";
-      const how = `${exitInWords(process.exit)}${hint}`;
+      const how = `${exitInWords(process.exit)}${process.exit.code === 0 ? whyEnded(await endOfLog(process.log)) : ""}`;
       throw await notReady(`${name} ended with ${how} before it was ready`, process, problem, {
         service: service(false),
         fixIn,
@@ -87,6 +86,13 @@ export async function untilReady(
     const { minMs, maxMs, shareOfWait } = BETWEEN_CHECKS;
     await sleep(Math.min(maxMs, Math.max(minMs, waitedMs * shareOfWait)), undefined, { signal });
   }
+}
+
+function whyEnded(log: string): string {
+  const hasUsage = /^\s*(usage|(available )?commands)\b.*:/im.test(log);
+  return hasUsage
+    ? " (it printed its usage: check the program and its arguments)"
+    : " (the command must stay in the foreground)";
 }
 
 function problemOf(check: () => Promise<void>): Promise<unknown> {

@@ -5,11 +5,14 @@ import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { withPortInBuild } from "../../detect/project/go-overlay.ts";
 import { projectAt, startOf } from "../../detect/project/project.ts";
+import type { Given } from "../../detect/proposal/proposal.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { fixLine, likelyFix } from "../../environment/likely-fix.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { NOT_SEEN } from "./init-database-check.ts";
+import { withObservation } from "./init-observation.ts";
 import { evidentLeads, lastLeads } from "./init-other-plans.ts";
+import { Output } from "./init-output.ts";
 import { placeOf } from "./init-place.ts";
 
 const GO = { "go.mod": "module shop\nrequire github.com/lib/pq v1.10.9", "go.sum": "" };
@@ -27,7 +30,7 @@ async function plans(text: string, files: Readonly<Record<string, string>>, own 
   const given = { name: "shop", place, reasons, caller: {}, directory, own };
   const leads = [evidentLeads, lastLeads].flatMap((find) => find(new Failure("not-ready", text), given, service));
   const tries = leads.flatMap(({ changes }) => changes.map((one) => mapIn(one.given.place, ["start"])));
-  return { first: mapIn(place, ["start"]), tries, project };
+  return { first: mapIn(place, ["start"]), tries, project, given, service };
 }
 
 test("a switch with which the program ends moves to the preparation", async () => {
@@ -147,4 +150,41 @@ test("a limiter of the project gets a higher limit in a copy, unless that lacks 
   expect(tries[0]?.["command"]).toBe("exec node server.js");
   expect(tries[0]).not.toHaveProperty("files");
   expect((await plans("", { ...files, "server.js": "const MAX_REQUESTS = 100;" })).first).not.toHaveProperty("files");
+});
+
+const programs = (bodies: Readonly<Record<string, string>>) => ({
+  ...GO,
+  ...Object.fromEntries(Object.entries(bodies).map(([name, body]) => [`cmd/${name}/main.go`, main(body)["main.go"]])),
+});
+
+test("of several main packages, the one that listens or that the Makefile runs is the service", async () => {
+  const { first } = await plans(
+    "",
+    programs({ admin: "tool.Run()", goose: "goose.Run()", rest: "http.ListenAndServe()" }),
+  );
+  expect(first["install"]).toContain("-o .idemproof/server ./cmd/rest");
+  expect(first["migrate"]).toBe(".idemproof/migrate up");
+  const Makefile = "report:\n\tgo run ./cmd/admin\nlocal:\n\tgo run ./cmd/rest/main.go\n";
+  const made = await plans("", { ...programs({ admin: "tool.Run()", rest: "rest.Run()" }), Makefile });
+  expect(made.first["install"]).toContain("-o .idemproof/server ./cmd/rest");
+});
+
+test("the next main package is tried after a tool, but not after a crash", async () => {
+  const files = programs({ admin: "tool.Run()", mock: "mock.Run()", rest: "rest.Run()" });
+  const { tries } = await plans(ENDED, files);
+  expect(tries.map(({ install }) => install)).toEqual(["go build -o .idemproof/server ./cmd/rest"]);
+  expect((await plans("replica 0 ended with exit code 2", files)).tries).toEqual([]);
+});
+
+test("a try without a variable that gets further is the failure that init reports", async () => {
+  const { given, service } = await plans("", { ...main('os.Getenv("LOG_FORMAT")'), ".env.example": "LOG_FORMAT=json" });
+  const output = await Output.at(join(given.directory, "target.yaml"), null, []);
+  const attempt = async ({ place, notes = [] }: Given) => {
+    if (!("LOG_FORMAT" in mapIn(place, ["start", "env"])))
+      throw new Failure("not-ready", ["POST /pay: it got 503", ...notes].join("\n  "));
+    throw new Failure("not-ready", "replica 0 ended:\nLOG_FORMAT must be text", {
+      service: { at: "start", replica: 0, isLate: false },
+    });
+  };
+  await expect(withObservation(given, service, output, attempt, () => [])).rejects.toThrow("it got 503");
 });

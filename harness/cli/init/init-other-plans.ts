@@ -33,6 +33,7 @@ const NO_FILE = /cannot find (module|package)|no such file|No module named/i;
 const HAS_ENDED = /^replica \d+ ended with exit code 0\b/;
 const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|no such table|^.*\bgot 500\b/;
 const USAGE = /^\s*(usage|(available )?commands):/im;
+const IS_TOOL = new RegExp(`${HAS_ENDED.source}|${USAGE.source}`, "im");
 /** Each is a start of the service. */
 const SWITCHES_MAX = 3;
 const COMMANDS_MAX = 2;
@@ -60,7 +61,30 @@ export function lastLeads(failure: Failure, given: Given, service: Service): rea
     !OTHER_STORE.test(next.message) &&
     !causesOf(next).some((one) => one instanceof OtherPort || takenPortIn(one.message) !== undefined) &&
     (isStopped(next) || causesOf(next).some(({ service }) => service?.at === "start"));
-  return changes.length === 0 ? [] : [{ subject: "command", changes: changes.slice(0, COMMANDS_MAX), isUnsolved }];
+  return [
+    ...(changes.length === 0 ? [] : [{ subject: "command", changes: changes.slice(0, COMMANDS_MAX), isUnsolved }]),
+    ...lead("program", IS_TOOL, () => otherPrograms(given, service))(failure),
+  ];
+}
+
+/** A program that crashes may be the service, so only a tool gives way to the next main package. */
+function otherPrograms(given: Given, { steps, project }: Service): readonly Change[] {
+  const [first, ...others] = project.stack?.programs ?? [];
+  const isOurs = ["install", "command"].every((key) => isProposed(given, [key], steps[key]));
+  if (first === undefined || !isOurs) return [];
+  const start = mapIn(given.place, ["start"]);
+  return others.slice(0, COMMANDS_MAX).map(({ path, command }) => {
+    const next = {
+      ...start,
+      install: String(start["install"]).replace(
+        `-o .idemproof/server ${first.path}`,
+        () => `-o .idemproof/server ${path}`,
+      ),
+      command: String(start["command"]).replace(first.command, () => command),
+    };
+    const note = `${first.path} ended without serving, so start.install builds ${path}`;
+    return { title: `the main package ${path}`, given: noted(given, next, note) };
+  });
 }
 
 /** A replica that is late would take as long again. */

@@ -3,13 +3,17 @@ import { dirname } from "node:path";
 import { ranked } from "../sample.ts";
 import { documentedSubcommands, imageSubcommand } from "./documented-commands.ts";
 import { withOverlay } from "./go-overlay.ts";
-import { isAside, type ProjectFiles } from "./project-files.ts";
+import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 import { chained, type SqlKind, type Stack } from "./stack.ts";
 import { kindIn } from "./store-variables.ts";
 
 const WORKER = /worker|consumer|relay/;
-const MIGRATOR = /migrat/;
+const MIGRATOR = /migrat|\bgoose\b/;
 const SEEDER = /seed/;
+const LISTENS = /ListenAndServe|\.Listen\(/;
+/** Frameworks listen with these, but tools have such calls too. */
+const MAY_LISTEN = /\.(Run|Start|Serve)\(/;
+const RECIPE_THAT_RUNS = /^(run|start|serve|dev|local)\w*:.*(\n\t.*)+/gm;
 const READS_PORT = /"((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND)_)*(PORT|ADDR|ADDRESS)\b/;
 const FIXED_PORT =
   /(?:ListenAndServe\(|\.Run\(|\.Start\(|\.Listen\((?:"tcp", )?|\bAddr: +|\b(?:addr|port) :?= )"((?:localhost|[\d.]*):(?!6379|5432)\d{4})"/;
@@ -30,16 +34,22 @@ export function goStack(files: ProjectFiles): Stack | null {
   const mains = code.filter(
     ({ text }) => /^package main\b/m.test(text) && /^func main\(/m.test(text) && !/go:build ignore/.test(text),
   );
-  // Several programs in one folder compile only file by file.
-  const programs = ranked(mains, ({ text }) => Number(!/ListenAndServe|\.(Run|Listen|Start)\(/.test(text))).map(
-    ({ path }) => {
-      if (mains.some((one) => one.path !== path && dirname(one.path) === dirname(path))) return `./${path}`;
-      return dirname(path) === "." ? "." : `./${dirname(path)}`;
-    },
-  );
-  const [server] = ranked(
+  const programOf = (path: string): string => {
+    // Several programs in one folder compile only file by file.
+    if (mains.some((one) => one.path !== path && dirname(one.path) === dirname(path))) return `./${path}`;
+    return dirname(path) === "." ? "." : `./${dirname(path)}`;
+  };
+  const made = (files.text("Makefile").match(RECIPE_THAT_RUNS) ?? []).flatMap((recipe) => recipe.split(/\s+/));
+  const signsOf = ({ path, text }: SourceFile): number =>
+    (LISTENS.test(text) ? 3 : Number(MAY_LISTEN.test(text))) +
+    2 * Number(made.some((word) => [path, `${dirname(path)}/`, dirname(path)].includes(word.replace(/^\.\//, ""))));
+  const programs = ranked(mains, (one) => -signsOf(one)).map(({ path }) => programOf(path));
+  const [server, ...rest] = ranked(
     programs.filter((one) => ![WORKER, MIGRATOR, SEEDER].some((pattern) => pattern.test(one))),
     (one) => 2 * Number(isAside(one)) - Number(/api|serve|app|web|http|^\.$/.test(one)),
+  );
+  const rivals = rest.filter(
+    (one) => !isAside(one) && mains.some((main) => programOf(main.path) === one && signsOf(main) > 0),
   );
   if (!files.has("go.mod") || server === undefined) return null;
   // go.mod may call a module indirect although the code imports it.
@@ -58,12 +68,14 @@ export function goStack(files: ProjectFiles): Stack | null {
   };
   const textOf = (program: string): string =>
     code.flatMap(({ path, text }) => (dirname(path) === program.replace("./", "") ? text : [])).join("\n");
-  const flags = [...textOf(server).matchAll(FLAG)].flatMap(([, name = "", usual = ""]) => {
-    if (/^(http[-_]?)?(port|addr|address|listen)$/.test(name))
-      return ` -${name} ${/:|addr/.test(name + usual) ? "127.0.0.1:" : ""}\${port}`;
-    const address = addressLike(usual.replaceAll('"', "") || (/dsn$/.test(name) ? "postgres://" : ""));
-    return address === undefined ? [] : ` -${name} '${address}'`;
-  });
+  const flagsOf = (program: string) =>
+    [...textOf(program).matchAll(FLAG)].flatMap(([, name = "", usual = ""]) => {
+      if (/^(http[-_]?)?(port|addr|address|listen)$/.test(name))
+        return ` -${name} ${/:|addr/.test(name + usual) ? "127.0.0.1:" : ""}\${port}`;
+      const address = addressLike(usual.replaceAll('"', "") || (/dsn$/.test(name) ? "postgres://" : ""));
+      return address === undefined ? [] : ` -${name} '${address}'`;
+    });
+  const flags = flagsOf(server);
   const replacements = replacementsIn(files, flags.join(), addressLike);
   const build = (name: string, program: string | undefined): string | undefined =>
     program &&
@@ -71,7 +83,8 @@ export function goStack(files: ProjectFiles): Stack | null {
   const [worker, migrator, seeder] = [WORKER, MIGRATOR, SEEDER].map((pattern) =>
     programs.find((one) => pattern.test(one)),
   );
-  const direction = migrator && /"up"/.test(textOf(migrator)) && !/flag\.String/.test(textOf(migrator)) ? " up" : "";
+  const migrating = migrator ? textOf(migrator) : "";
+  const direction = /"up"|goose\.Run/.test(migrating) && !/flag\.String/.test(migrating) ? " up" : "";
   const builds = chained(
     build("server", server),
     build("worker", worker),
@@ -92,6 +105,10 @@ export function goStack(files: ProjectFiles): Stack | null {
     seed: seeder && ".idemproof/seed",
     command,
     otherCommands,
+    programs: [
+      { path: server, command },
+      ...rivals.map((path) => ({ path, command: `.idemproof/server${flagsOf(path).join("")}` })),
+    ],
     workers: worker ? { worker: ".idemproof/worker" } : {},
     env: Object.fromEntries(replacements.map(({ name, value }) => [name, value])),
     libraries,

@@ -4,7 +4,7 @@ import { parseJson } from "../../core/json.ts";
 import { isMap, ranked } from "../sample.ts";
 import { nodeCommands } from "./documented-commands.ts";
 import { hasFixedRedis, NODE_REDIS_FILES } from "./hooks.ts";
-import { isBuildStep, withoutSecrets } from "./package-scripts.ts";
+import { isBuildStep, onlyPrints, withoutSecrets } from "./package-scripts.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { rateLimitHook } from "./rate-limiters.ts";
 import { schemaScript } from "./sql-files.ts";
@@ -74,7 +74,9 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     prisma.length > 0
       ? `npx prisma ${files.paths.some((path) => path.endsWith("/migration.sql")) ? "migrate deploy" : "db push"}`
       : chained(...before.filter((step) => MIGRATES.test(step))) || otherMigration(files, scripts, packages);
-  const seed = ["db:seed", "seed", "prisma:seed", "seed:run", "seed:dev", "knex:seed"].find((name) => name in scripts);
+  const seed = ["db:seed", "seed", "prisma:seed", "seed:run", "seed:dev", "knex:seed"].find(
+    (name) => !onlyPrints(scripts[name] ?? ""),
+  );
   const hasPrismaSeed =
     prisma.length > 0 && /\bseed"?: *["']/.test(files.text("package.json") + files.text("prisma.config.ts"));
   const [, provider = ""] = /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(prisma.map(({ text }) => text).join()) ?? [];
@@ -177,7 +179,7 @@ function localStep(packages: readonly string[], step: string): string {
 }
 
 function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonly string[]): string | undefined {
-  const names = Object.keys(scripts).filter((name) => MIGRATION_SCRIPT.test(name));
+  const names = Object.keys(scripts).filter((name) => MIGRATION_SCRIPT.test(name) && !onlyPrints(scripts[name] ?? ""));
   // A script that starts a container, or names a server, works on the developer's database.
   const [script] = ranked(
     names.filter((name) => !/docker|psql|mysql /.test(scripts[name] ?? "")),

@@ -50,6 +50,12 @@ export function isBuildStep(step: string): boolean {
   return BUILD_TOOL.test(step.trim());
 }
 
+/** Such a script only says that something else does its work. */
+export function onlyPrints(script: string): boolean {
+  const steps = script.replaceAll(/'[^']*'|"[^"`$]*"/g, "").split(/&&|;/);
+  return steps.every((step) => /^\s*(echo\b[^|&<>`$]*|exit \d+|true)?\s*$/.test(step));
+}
+
 /** The name of a script that `install` runs, and that may do more than build. */
 export function riskyScriptIn(files: ProjectFiles, install: string): string | undefined {
   const runs = files.has("node_modules") ? install.replace(/test -d node_modules \|\| [^&]*/, "") : install;

@@ -1,8 +1,9 @@
 /** What a Procfile and a compose file say about a project's processes, for a start without containers. */
+import { join } from "node:path";
 import { parse } from "yaml";
 import { isMap, type Written } from "../sample.ts";
 import type { Assignment } from "./env-files.ts";
-import type { ProjectFiles } from "./project-files.ts";
+import { ProjectFiles } from "./project-files.ts";
 
 export interface Processes {
   readonly web?: string | undefined;
@@ -49,12 +50,39 @@ export function processesOf(files: ProjectFiles): Processes {
   };
 }
 
+/** For each such server in a compose file of this folder or above it: the files of SQL that it runs at its first start. */
+export function mountedSql(files: ProjectFiles, kind: "postgres" | "mysql"): readonly (readonly string[])[] {
+  const server = kind === "postgres" ? /postg/ : /mysql|mariadb/;
+  const filesAt = (path: string): readonly string[] =>
+    [
+      path,
+      ...new ProjectFiles(join(files.directory, path)).paths.flatMap((one) =>
+        one.includes("/") ? [] : join(path, one),
+      ),
+    ].filter((one) => one.endsWith(".sql"));
+  return [".", ...files.above].flatMap((folder) =>
+    servicesIn(files, folder)
+      .filter(([, { image }]) => server.test(String(image)))
+      .map(([, { volumes }]) =>
+        [volumes].flat().flatMap((volume) => {
+          const line = isMap(volume) ? `${volume["source"]}:${volume["target"]}` : String(volume);
+          const [, source] = /^(\.[^:]*):\/docker-entrypoint-initdb\.d\b/.exec(line) ?? [];
+          return source === undefined ? [] : filesAt(join(folder, source));
+        }),
+      ),
+  );
+}
+
 function builtServices(files: ProjectFiles): readonly (readonly [string, Written])[] {
-  const text = COMPOSE_FILES.map((name) => files.text(name)).find(Boolean) ?? "";
+  return servicesIn(files, ".").filter(([, { build }]) => build !== undefined);
+}
+
+function servicesIn(files: ProjectFiles, folder: string): readonly (readonly [string, Written])[] {
+  const text = COMPOSE_FILES.map((name) => files.text(join(folder, name))).find(Boolean) ?? "";
   try {
     const services: unknown = parse(text, { merge: true, logLevel: "error" })?.services;
     return Object.entries(isMap(services) ? services : {}).flatMap(([name, one]) =>
-      isMap(one) && one["build"] !== undefined ? [[name, one] as const] : [],
+      isMap(one) ? [[name, one] as const] : [],
     );
   } catch {
     // Such a file gives no hint. With --compose, Docker names its mistake.

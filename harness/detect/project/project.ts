@@ -8,7 +8,7 @@ import { type Assignment, envAssignments } from "./env-files.ts";
 import { isHarmless, upperName } from "./env-values.ts";
 import { goStack } from "./go-stack.ts";
 import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./kafka-broker.ts";
-import { MONGO, missingMongo, needsMongo } from "./mongo-server.ts";
+import { MONGO, missingMongo, mongoServer, needsMongo } from "./mongo-server.ts";
 import { nodeStack } from "./node-stack.ts";
 import { withDownloads } from "./npx-downloads.ts";
 import { scriptsRunBy } from "./package-scripts.ts";
@@ -126,9 +126,10 @@ export function startOf(
   const running = (command = "") => chained(kafka?.started, copy?.entering, `exec ${command}`);
   const ofMongo = variables.filter(({ value }) => value.includes(MONGO.port)).map(({ name }) => name);
   const [mongo] = ofMongo.some((name) => given.includes(name)) ? [] : ofMongo;
+  const mongod = mongo ? mongoServer(files) : undefined;
   const beside = [
     ...(kafka ? [[BROKER, kafka.command]] : []),
-    ...(mongo ? [[MONGO.name, MONGO.command]] : []),
+    ...(mongod ? [[MONGO.name, mongod.command]] : []),
     ...workers.map(([name, one]) => [name, running(one)]),
   ];
   const steps = withDownloads(files, {
@@ -143,7 +144,10 @@ export function startOf(
     steps: {
       ...steps,
       install: withoutStores(steps.install, variables, files),
-      files: kafka || ports.files ? { ...stack.files, ...ports.files, ...kafka?.files } : stack.files,
+      files:
+        kafka || ports.files || mongod?.files
+          ? { ...stack.files, ...ports.files, ...kafka?.files, ...mongod?.files }
+          : stack.files,
     },
     variables,
     usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),

@@ -1,6 +1,7 @@
 /** A migration from the project's files of SQL, for a project whose code does not run them. */
 import { basename, dirname, join } from "node:path";
 import { ranked } from "../sample.ts";
+import { mountedSql } from "./processes.ts";
 import { ProjectFiles, type SourceFile } from "./project-files.ts";
 import { CREATED_TABLE, inOrderOfNeed } from "./sql-order.ts";
 import type { SqlKind } from "./stack.ts";
@@ -28,8 +29,9 @@ export function sqlMigration(files: ProjectFiles, kind: SqlKind | null): string 
 export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): string | undefined {
   if (kind !== "postgres" && kind !== "mysql") return undefined;
   const hasOwn = files.paths.some((path) => path.endsWith(".sql") && /create table/i.test(files.text(path)));
-  const all = (hasOwn ? files.paths : schemaAbove(files))
-    .filter((path) => /^[\w/.-]+\.sql$/.test(path) && !/down\.sql$|rollback|drop|reset|(^|\/)quer/i.test(path))
+  const all = (hasOwn ? files.paths : schemaAbove(files, kind))
+    .filter((path) => /^[\w/.-]+\.sql$/.test(path) && !/down\.sql$|roll[_-]?back|drop|reset|(^|\/)quer/i.test(path))
+    .filter((path) => !onlyRemoves(path, files))
     .sort(new Intl.Collator("en", { numeric: true }).compare);
   const creating = all.filter((path) => /create table/i.test(files.text(path)));
   // A project with migrations may also have a dump of their result.
@@ -61,6 +63,14 @@ export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): stri
     : `${reader} ${paths.join(" ")} | ${SQL_CLIENTS[kind]}`;
 }
 
+/** A numbered migration may remove a table for good, so it stays. */
+function onlyRemoves(path: string, files: ProjectFiles): boolean {
+  const text = files.text(path).replaceAll(/--.*|\/\*[\s\S]*?\*\//g, "");
+  const removes = /\b(drop\s+(table|schema)|truncate|delete\s+from)\b/i.test(text);
+  const isNumbered = /\d[^/]*$|(^|\/)\d[^/]*\/[^/]+$/.test(path);
+  return removes && !isNumbered && !/\b(create|insert|replace|update|copy|add|rename)\b/i.test(text);
+}
+
 /** Sample data for tables that the service or its own tool creates. `migration`: it may load that file already. */
 export function sqlSeed(files: ProjectFiles, kind: SqlKind | null, migration = ""): string | undefined {
   const path = files.paths.find((one) => /^(?!.*(migrat|resources\/))[\w/.-]*seed[\w/.-]*\.sql$/i.test(one));
@@ -72,20 +82,22 @@ export function sqlSeed(files: ProjectFiles, kind: SqlKind | null, migration = "
 }
 
 /** A repository with several services may keep their schemas in one place. That of this service has the tables that its code names. */
-function schemaAbove(files: ProjectFiles): readonly string[] {
-  const root = files.above.at(-1);
-  if (root === undefined) return [];
+function schemaAbove(files: ProjectFiles, kind: "postgres" | "mysql"): readonly string[] {
+  const root = files.above.at(-1) ?? ".";
   const paths = new ProjectFiles(join(files.directory, root)).paths
     .filter((path) => path.endsWith(".sql"))
     .map((path) => join(root, path));
   const words = new Set(files.sources.flatMap(({ text }) => text.toLowerCase().match(/\w+/g) ?? []));
-  const fitOf = (path: string): number =>
-    [...files.text(path).toLowerCase().matchAll(CREATED_TABLE)].reduce(
-      (sum, [, name = ""]) => sum + (words.has(name) ? 1 : -1),
-      0,
-    );
+  const tablesOf = (path: string): readonly string[] =>
+    [...files.text(path).toLowerCase().matchAll(CREATED_TABLE)].map(([, name = ""]) => name);
+  const fitOf = (path: string): number => tablesOf(path).reduce((sum, name) => sum + (words.has(name) ? 1 : -1), 0);
   const [best] = ranked(paths, (path) => -fitOf(path));
-  if (best === undefined || fitOf(best) <= 0) return [];
+  if (best === undefined || fitOf(best) <= 0) {
+    // Services that share a database each name only a few of its tables.
+    const named = (mounted: readonly string[]) => mounted.flatMap(tablesOf).filter((name) => words.has(name)).length;
+    const [shared = []] = ranked(mountedSql(files, kind), (mounted) => -named(mounted));
+    return named(shared) > 0 ? shared : [];
+  }
   const isOneOfSteps = /migrat|(^|\/)v?\d[^/]*$/i.test(best);
   return isOneOfSteps ? paths.filter((path) => dirname(path) === dirname(best)) : [best];
 }

@@ -17,6 +17,8 @@ export interface Stack {
   readonly command: string;
   /** To try if `command` gives no working service. */
   readonly otherCommands?: readonly string[];
+  /** Go: the main packages that may be the service, with their commands. `install` builds the first. */
+  readonly programs?: readonly { readonly path: string; readonly command: string }[];
   readonly workers?: Readonly<Record<string, string>>;
   /** Variables that the framework reads. */
   readonly env?: Readonly<Record<string, string>>;

@@ -140,3 +140,47 @@ test.each([
   });
   expect(String(found?.steps["migrate"]).endsWith("V1__orders.sql")).toBe(isMigrated);
 });
+
+test("a file of SQL that only removes is no migration, unless it is a numbered step", async () => {
+  const files = {
+    ...express(""),
+    "db/schema.sql": "create table a ();",
+    "db/wipe.sql": "-- create anew\nDROP TABLE a;",
+  };
+  expect((await proposed(files))?.steps["migrate"]).toMatch(/ < db\/schema\.sql$/);
+  const steps = { ...express(""), "db/1.sql": "create table a ();", "db/2.sql": "drop table a;" };
+  expect((await proposed(steps))?.steps["migrate"]).toContain(" db/*.sql ");
+});
+
+test("scripts that only print give way to the SQL that Compose mounts into the database", async () => {
+  const files = (script: string, image = "mysql:8") => ({
+    ".git/HEAD": "",
+    "compose.yml": `services: { db: { image: "${image}", volumes: ["./db:/docker-entrypoint-initdb.d"] } }`,
+    "db/schema.sql": "create table customers (); create table orders (); create table items ();",
+    "db/seed.sql": "insert into customers values (1);",
+    "api/package.json": manifest(["express", "mysql2"], { migrate: script, seed: script }),
+    "api/server.js": "select * from customers",
+  });
+  const prints = "echo 'Docker does it; see db' && exit 0";
+  expect((await proposed(files(prints)))?.steps).toMatchObject({
+    migrate: expect.stringContaining(" ../db/schema.sql ../db/seed.sql | mysql "),
+    prepare: undefined,
+  });
+  expect((await proposed(files(prints, "postgres")))?.steps["migrate"]).toBeUndefined();
+  expect((await proposed(files("echo 'up' && node up.js")))?.steps["migrate"]).toBe("npm run migrate");
+});
+
+test("only code with transactions gets MongoDB as a replica set", async () => {
+  const stepsFor = async (code: string) =>
+    (
+      await proposed({
+        "package.json": manifest(["express", "mongoose"]),
+        "server.js": `process.env.MONGODB_URI\n${code}`,
+      })
+    )?.steps;
+  expect(await stepsFor("await mongoose.startSession()")).toMatchObject({
+    beside: { mongodb: expect.stringMatching(/replica-set\.cjs .* --replSet /) },
+    files: { "replica-set.cjs": expect.stringContaining("replSetInitiate") },
+  });
+  expect(await stepsFor("")).toMatchObject({ beside: { mongodb: expect.not.stringContaining("--replSet") } });
+});
