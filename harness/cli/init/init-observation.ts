@@ -17,6 +17,7 @@ import { type Change, causesOf, changed, type Lead } from "./init-lead.ts";
 import { evidentLeads, lastLeads } from "./init-other-plans.ts";
 import type { Output } from "./init-output.ts";
 import type { Service } from "./init-project.ts";
+import { secretLeads } from "./init-secrets.ts";
 import { callLeads } from "./init-unanswered.ts";
 
 /** Each is a start of the service. */
@@ -46,6 +47,7 @@ export async function withObservation<Result>(
     const leads = [
       ...callLeads(failure, given, service.project.files),
       ...evidentLeads(failure, given, service),
+      ...secretLeads(failure, given, service.project, recorded()),
       ...[leadOf(failure, given, service, recorded()) ?? []].flat(),
       ...lastLeads(failure, given, service),
     ];

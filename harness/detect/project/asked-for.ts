@@ -1,7 +1,8 @@
 /** The variables and headers that a service says it lacks, in its log or in a refusal, and values to try for them. */
 import { valuesFor } from "../field-values.ts";
 import { isCredentialHeader, isKeyHeader } from "../key-place.ts";
-import { madeUpValue, TEST_SECRET } from "./env-values.ts";
+import type { Written } from "../sample.ts";
+import { madeUpValue, TEST_SECRET, testSecretOf, upperName } from "./env-values.ts";
 import type { Project } from "./project.ts";
 import { readVariables } from "./read-variables.ts";
 import { sqlKindOf } from "./stack.ts";
@@ -14,6 +15,7 @@ const ERROR_CODE = /^(ERR|EAI)_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
 const NUMBER = /(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|ROUNDS|_IN)$/;
 const HEADER =
   /\bx-[a-z][\w-]*|\b[a-z]+(?:-[a-z]+)+(?=\W* header)|(?<=header\W+)[a-z]+(?:-[a-z]+)+|\bauthorization\b/gi;
+const LEAST_LENGTH = /(?:at least|min(?:imum)?(?: length)?(?: of)?|longer than or equal to|>=)\W*(\d{2,3})\b/i;
 
 /** `log`: its last lines. `known`: the variables that are set. */
 export function askedVariables(log: string, known: readonly string[], { files, stack }: Project): readonly Variable[] {
@@ -36,6 +38,33 @@ export function askedVariables(log: string, known: readonly string[], { files, s
     const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);
     const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
     return { name, value: usual?.value ?? kind ?? (NUMBER.test(name) ? "3600" : madeUpValue(name, "")) };
+  });
+}
+
+/** The variables of `env` with the test secret that the log calls too short, each with a longer one. */
+export function longerSecrets(log: string, env: Written): readonly Variable[] {
+  const names = Object.keys(env).filter((name) => env[name] === TEST_SECRET);
+  return names.flatMap((name) => {
+    // A validator may put the name on a line of its own.
+    const lines = log.match(new RegExp(`\\b${name.replaceAll(/\W/g, ".")}\\b(\\W*\\n)?.*`, "gi")) ?? [];
+    const least = Math.max(0, ...lines.map((line) => Number(LEAST_LENGTH.exec(line)?.[1] ?? 0)));
+    return least > TEST_SECRET.length ? { name, value: testSecretOf(least) } : [];
+  });
+}
+
+/**
+ * The variables with which the service may compare a caller's credentials: SERVICE_API_KEY for `X-Service-Api-Key`.
+ * One that only ends like the header may be the key for another service, so it is tried only if the caller was refused.
+ */
+export function comparedVariables(headers: Written, isRefused: boolean, { files }: Project): readonly Variable[] {
+  return Object.entries(headers).flatMap(([header, value]) => {
+    const own = upperName(header).replace(/^X_/, "");
+    if (!isCredentialHeader(header) || !own.includes("_") || typeof value !== "string") return [];
+    if (/\$\{(?!env:)/.test(value)) return [];
+    const exact = files.find(new RegExp(`(["'\`]|env\\.)${own}\\b`)) ? [own] : [];
+    const reads = isRefused && value === TEST_SECRET ? readVariables(files) : [];
+    const similar = reads.map(({ name }) => name).filter((name) => name.endsWith(`_${own}`));
+    return [...exact, ...similar].map((name) => ({ name, value }));
   });
 }
 

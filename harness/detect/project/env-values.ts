@@ -11,7 +11,7 @@ const SECRET_WORD =
   /SECRET|PASS|PWD|TOKEN|KEY|PRIVATE|CRED|SALT|PEPPER|AUTH|SIGN|HMAC|HASH|CERT|LICEN[CS]E|PHRASE|MNEMONIC|COOKIE|(^|_)(PW|PSK|PINS?|PUK|[HT]?OTP|SEED|SID|IV|CV[CV]|CARD|IBAN|SSN|JWT)(?![A-Z])|(?<!(CURRENCY|COUNTRY|LANGUAGE|STATUS)_|EN|DE)CODES?(?![A-Z])/;
 /** `TOKEN_TTL` and `KEY_HEADER` say something about a secret, and hold none. */
 const SETTING_WORD =
-  /(TTL|TIMEOUT|EXPIR[A-Z]*(_IN)?|_AGE|_ALG[A-Z]*|_MAX|_MIN|LIMIT|SIZE|HEADER(_NAME)?|PREFIX|LENGTH|ROUNDS|_MS|SECONDS|_SECS|MINUTES|HOURS|DAYS|_MODE|PROVIDER|BACKEND|STORE|_TYPE|ISSUER|AUDIENCE)$/;
+  /(TTL|TIMEOUT|EXPIR[A-Z]*(_IN)?|_AGE|_ALG[A-Z]*|_MAX|_MIN|LIMIT|SIZE|HEADER(_NAME)?|PREFIX|LENGTH|ROUNDS|_MS|SECONDS|_SECS|MINUTES|HOURS|DAYS|_MODE|PROVIDER|BACKEND|STORE|_TYPE|ISSUER|AUDIENCE|SAME_?SITE|COOKIE_NAME)$/;
 const BOOLEAN = /^(true|false|yes|no|on|off|0|1)$/i;
 /** A month in milliseconds has ten digits. A longer number is that of a card or an account. */
 const NUMBER = /^-?\d{1,10}(\.\d{1,6})?$/;
@@ -24,10 +24,20 @@ const QUEUE_NAME = /^[a-z]{1,16}([-_.:]([a-z]{1,16}|v\d)){0,4}$/;
 /** These paths are those of a URL, and not of a file. */
 const OF_A_ROUTE =
   /(METRICS|HEALTH(_?CHECK)?|READY|READINESS|LIVENESS|DOCS|SWAGGER|API|CONTEXT|WEBHOOK|GRAPHQL|URL|ROUTE)_PATH$|(ROUTE|ENDPOINT|PREFIX)$/;
+/** A service only reads these folders. Any other path of the project may get the files of a run. */
+const OF_SOURCES = /(^|_)(MIGRATION|SEED|SEEDER|FIXTURE|TEMPLATE|VIEW|LOCALE)S?(_(DIR|DIRECTORY|FOLDER|PATH))?$/;
+const OWN_FOLDER = /^\.(\/[a-z]{1,16}([-_][a-z]{1,16})?){1,5}\/?$/;
+/** Such as `gpt-4.1-mini`. */
+const MODEL_NAME = /^[a-z]{1,12}\d?([-.:/]([a-z]{1,12}|[a-z]?\d{1,8}[a-z]?)){1,6}$/;
 
 /** The other functions take a name in this form. */
 export function upperName(name: string): string {
   return name.replaceAll(/(?<=[a-z])(?=[A-Z])|\W/g, "_").toUpperCase();
+}
+
+/** `TEST_SECRET`, or a longer form of it for a service that demands one. */
+export function testSecretOf(characters: number): string {
+  return TEST_SECRET.padEnd(characters, "0123456789");
 }
 
 export function namesSecret(name: string): boolean {
@@ -37,9 +47,12 @@ export function namesSecret(name: string): boolean {
 /** A boolean, a number, or a short plain word such as `eur`, `us-east-1`, or `/api/v1`. */
 export function isHarmless(name: string, value: string): boolean {
   if (BOOLEAN.test(value)) return true;
+  if (OF_SOURCES.test(name) && OWN_FOLDER.test(value)) return true;
   if (namesSecret(name)) return false;
+  if (/(^|_)MODEL(_NAME|_ID)?$/.test(name) && MODEL_NAME.test(value)) return true;
   if (OF_A_QUEUE.test(name) && QUEUE_NAME.test(value)) return true;
-  const words = value.replace(OF_A_ROUTE.test(name) ? /^\// : /^\/(?=api|v\d)/, "").split(/[-_/,]/);
+  const stem = name.endsWith("PREFIX") ? value.replace(/[-_:]$/, "") : value;
+  const words = stem.replace(OF_A_ROUTE.test(name) ? /^\// : /^\/(?=api|v\d)/, "").split(/[-_/,]/);
   const isPlain = value.length <= CHARACTERS_MAX && /[a-z]/i.test(value) && words.every((word) => WORD.test(word));
   return isPlain || NUMBER.test(value);
 }

@@ -4,7 +4,7 @@ import { parseJson } from "../../core/json.ts";
 import { SECRET_SHAPE } from "../curl/credentials.ts";
 import { isCredentialHeader } from "../key-place.ts";
 import { isMap, type Sample, type Written } from "../sample.ts";
-import { namesSecret, TEST_SECRET, upperName } from "./env-values.ts";
+import { namesSecret, TEST_SECRET, testSecretOf, upperName } from "./env-values.ts";
 import type { Project } from "./project.ts";
 import { readVariables } from "./read-variables.ts";
 import type { Variable } from "./variables.ts";
@@ -38,9 +38,14 @@ export function ownTokens(
 ): readonly OwnToken[] {
   const known = [...readVariables(files), ...proposed].map(({ name }) => name);
   const names = [...new Set(known)].filter((name) => SIGNS.test(name) && !/PUBLIC|PRIVATE|PATH|FILE/.test(name));
-  const isOurs = (name: string): boolean => env[name] === proposed.find((one) => one.name === name)?.value;
+  const lengthOf = (name: string): number => String(env[name] ?? "").length;
+  const isLengthened = (name: string): boolean =>
+    lengthOf(name) > TEST_SECRET.length && env[name] === testSecretOf(lengthOf(name));
+  const isOurs = (name: string): boolean =>
+    isLengthened(name) || env[name] === proposed.find((one) => one.name === name)?.value;
   if (names.length === 0 || !names.every(isOurs)) return [];
-  const secrets = Object.fromEntries(names.map((name) => [name, TEST_SECRET]));
+  const secret = testSecretOf(Math.max(0, ...names.filter(isLengthened).map(lengthOf)));
+  const secrets = Object.fromEntries(names.map((name) => [name, secret]));
   const users = LIBRARY.test(stack?.libraries ?? "") ? [TEST_USER_ID, 1] : [];
   const madeUp = users.map((user) => ({
     header: "authorization",
@@ -52,7 +57,7 @@ export function ownTokens(
   return [...ofUser, ...madeUp].map(({ header, scheme, bits, claims }, index) => ({
     env: secrets,
     header,
-    value: scheme + signed({ ...claims, ...partiesIn(env), exp: EXPIRES_AT_SECONDS }, bits),
+    value: scheme + signed({ ...claims, ...partiesIn(env), exp: EXPIRES_AT_SECONDS }, bits, secret),
     hasRecordedClaims: index < ofUser.length,
   }));
 }
@@ -98,9 +103,9 @@ function claimsOf(user: string | number): Written {
 }
 
 /** RFC 7519, with HMAC. */
-function signed(claims: Written, bits: string): string {
+function signed(claims: Written, bits: string, secret: string): string {
   const parts = [{ alg: `HS${bits}`, typ: "JWT" }, claims].map((one) =>
     Buffer.from(JSON.stringify(one)).toString("base64url"),
   );
-  return [...parts, createHmac(`sha${bits}`, TEST_SECRET).update(parts.join(".")).digest("base64url")].join(".");
+  return [...parts, createHmac(`sha${bits}`, secret).update(parts.join(".")).digest("base64url")].join(".");
 }

@@ -35,6 +35,11 @@ test("numbers, booleans, and short plain words are copied", () => {
     JWT_EXPIRES_IN: "15m",
     KEY_HEADER: "Idempotency-Key",
     API_PREFIX: "/api/v1",
+    COOKIE_SAME_SITE: "lax",
+    DB_PREFIX: "mw_",
+    DB_MIGRATION: "./src/schema/migrations",
+    DB_SEED: "./src/schema/seeder",
+    CHAT_MODEL: "large-writer-4-20250514",
   };
   const lines = Object.entries(plain).map((pair) => pair.join("="));
   expect(proposed(lines.join("\n"))).toEqual(plain);
@@ -44,6 +49,10 @@ test.each([
   ["JWT_SECRET=/Zk3mQ9vB7xL2pR8sT1uW4yA6cE0gH5jK8nM3oP7qS0=", btoa(TEST_SECRET)],
   ["SIGNING_PASSPHRASE=horse", TEST_SECRET],
   ["WALLET_MNEMONIC=correct horse battery", TEST_SECRET],
+  ["WALLET_SEED=correct/horse", TEST_SECRET],
+  ["COOKIE_SECRET=lax", TEST_SECRET],
+  ["CHAT_MODEL=sk-a8f3k2m9x7q1b5c4d6e0h2j4", TEST_SECRET],
+  ["UPLOAD_DIR=./uploads", "${scratch}"],
   ["ADMIN_PW=horse", TEST_SECRET],
   ["PARTNER_AUTH=Basic bWU6bWluZQ", TEST_SECRET],
   ["adminPin=4711", "7777"],
@@ -65,4 +74,18 @@ test.each([
   ["PRIVATE_KEY=-----BEGIN KEY-----\nbWluZQ\nbWluZW1pbmU==\n-----END KEY-----", TEST_SECRET],
 ])("the line %j of an env file is replaced by %j", (line, value) => {
   expect(Object.values(proposed(line))).toEqual([value]);
+});
+
+test.each([
+  ["CHAT_API_KEY", "", undefined, true, []],
+  ["CHAT_API_KEY", "", "", true, []],
+  ["CHAT_API_KEY", "sk-...", "", false, []],
+  ["CHAT_API_KEY", "sk-...", undefined, false, [TEST_SECRET]],
+  ["CHAT_API_KEY", "sk-mine", "", true, [TEST_SECRET]],
+  ["ADMIN_API_KEY", "", undefined, true, [TEST_SECRET]],
+  ["JWT_SECRET", "", "", true, [TEST_SECRET]],
+])("%s=%s with the default %j (loaded: %j) gets %j", (name, value, fallback, mayBeLoaded, values) => {
+  const assigned = { name, value, file: ".env", mayBeLoaded };
+  const variables = variablesFor([{ name, fallback }], [assigned], { libraries: "" }, true);
+  expect(variables.map((one) => one.value)).toEqual(values);
 });

@@ -37,6 +37,8 @@ const SHOWN =
   /(^|_)(CORS|ORIGINS?|ISSUER|AUDIENCE|DOMAIN|FRONT(END)?)(_|$)|(^|_)(CALLBACK|REDIRECT|SUCCESS|CANCEL|RETURN)_UR[LI]$|^((APP|WEB|SITE|PUBLIC|CLIENT|SERVER|BASE|HOST)_)*UR[LI]$/;
 /** The service may demand these. Any other variable without a value stays unset, because a value may switch a feature on. */
 const NEEDS_SECRET = /(SECRET|PASSWORD|_PASS|PHRASE|TOKEN|(^|_|API)KEY(_ID|_BASE)?|SALT|_SID)S?$/;
+/** The key for another service, unless it is an `OWN_KEY`. */
+const CALLING_KEY = /_(API_?KEY|(API|AUTH|BOT|ACCESS)_TOKEN|ACCOUNT_SID|ACCESS_KEY(_ID)?)$/;
 const ADDRESS =
   /:\/\/|\b(host|server|data source)=|^(localhost|[\w-]+(\.[\w-]+)+):\d+|^\d+(\.\d+){3}$|^([\w-]+\.){2,}(com|net|org|io|cloud|tech|internal)$/i;
 
@@ -89,6 +91,7 @@ export function variablesFor(
     const isOptional = assigned ? (value === "" && !known.read) || (hasDefault && safe === ANY_TEXT) : hasDefault;
     const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
     if (store === undefined && !isInherited && isOptional && !isNeeded) return [];
+    if (store === undefined && safe === TEST_SECRET && switchesCallsOn(upper)) return [];
     const replaces = assigned?.mayBeLoaded && assigned.value !== "" ? assigned.file : undefined;
     const why = safe.includes(NO_HOST)
       ? "no server has this name: write one for tests, if the service calls it"
@@ -109,6 +112,12 @@ export function isShownAddress(name: string): boolean {
 
 export function hasStripeKey(variables: readonly Variable[]): boolean {
   return variables.some(({ value }) => value.startsWith("sk_test_"));
+}
+
+/** Any value of such a key may make the service call an outside host. A service that needs it says so at its start. */
+function switchesCallsOn({ name, value, read, assigned, isInherited }: Known): boolean {
+  if (assigned === undefined || isInherited || OWN_KEY.test(name) || !CALLING_KEY.test(name)) return false;
+  return value === "" || read?.fallback === "";
 }
 
 function hasDriver(store: string, { libraries }: Drivers): boolean {

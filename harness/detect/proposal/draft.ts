@@ -10,6 +10,7 @@ import { isLoginPath } from "../keyless/route-words.ts";
 import { type Candidate, openParameter, REDIRECTS, type Sample, type Written, writtenRequest } from "../sample.ts";
 import type { Traffic } from "../traffic.ts";
 import { keyPlacesFor } from "./key-places.ts";
+import { movedPath } from "./moved-path.ts";
 import { callersOf, type Given } from "./proposal.ts";
 import { withOtherValues } from "./setup-values.ts";
 
@@ -61,6 +62,8 @@ export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Wr
 }
 
 const LIKELY_FIELDS_MAX = 2;
+/** One for a new prefix, and one for a slash at the end. */
+const MOVES_MAX = 2;
 /** With the requests that follow a redirect and a refusal. */
 export const KEY_FORMS_MAX = 6 + LIKELY_FIELDS_MAX;
 
@@ -103,6 +106,7 @@ async function accepted(
   candidate: Candidate,
   sample: Sample,
   forms: readonly KeyForm[],
+  moves = 0,
 ): Promise<Draft> {
   const { own, isKeyAssumed, hasWorked, isGuess, key: placement } = candidate;
   const open = openParameter(sample);
@@ -131,6 +135,10 @@ async function accepted(
     });
     if (first.isSuccess) return withKey(key);
     const { status, headers } = first.answer;
+    // The path in the user's own file stays as it is.
+    const mayMove = moves < MOVES_MAX && own?.["request"] === undefined;
+    const path = mayMove ? movedPath(sample.path, first, traffic.urls[0]) : undefined;
+    if (path !== undefined) return accepted(traffic, given, candidate, { ...sample, path }, forms, moves + 1);
     const mayRedirect = own?.["success"] === undefined && (hasWorked || (sample.isForm && !isGuess));
     if (mayRedirect && REDIRECTS.includes(status) && !isLoginPath(headers["location"] ?? ""))
       return accepted(traffic, given, { ...candidate, own: { ...own, success: [status] } }, sample, [key]);
