@@ -53,7 +53,7 @@ export function isBuildStep(step: string): boolean {
 /** Such a script only says that something else does its work. */
 export function onlyPrints(script: string): boolean {
   const steps = script.replaceAll(/'[^']*'|"[^"`$]*"/g, "").split(/&&|;/);
-  return steps.every((step) => /^\s*(echo\b[^|&<>`$]*|exit \d+|true)?\s*$/.test(step));
+  return steps.every((step) => /^\s*(echo\b[^|&<>`$]*|exit \d+)?\s*$/.test(step));
 }
 
 /** The name of a script that `install` runs, and that may do more than build. */
