@@ -133,7 +133,9 @@ function tryOnce(trial: Trial): Promise<Findings> {
       tap: running.dependencies?.tap,
       onRefused,
     };
-    const mayRunAlone = isAssumed && Object.keys(running.databases).length === 1 && running.urls.length > 1;
+    const hasMongo = valueIn(given.place, ["start", "beside", "mongodb"]) !== undefined;
+    const mayRunAlone =
+      isAssumed && !hasMongo && Object.keys(running.databases).length === 1 && running.urls.length > 1;
     const isChosen = valueIn(given.place, ["start", "replicas"]) !== undefined;
     const isAlone = mayRunAlone && !isChosen && (await shareNothing(explored, candidates[0]));
     if (isAlone) traffic.urls = running.urls.slice(0, 1);

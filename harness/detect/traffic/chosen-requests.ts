@@ -1,12 +1,12 @@
 /** Which recorded requests are replayed, and which of them stands for each operation. */
 import { isDestructive } from "../openapi/meaning.ts";
 import { ranked, type Sample } from "../sample.ts";
+import { hasKey } from "./keyed.ts";
 import { Linking } from "./linking.ts";
 import type { Recorded } from "./recorded.ts";
 import type { Refused, Replay } from "./replay.ts";
-import { endsSession, isLogin, isRequestId, isWrite, lineOf } from "./routes.ts";
-import { type Slot, slotsOf } from "./slots.ts";
-import type { Linked, Step } from "./step.ts";
+import { endsSession, isWrite, lineOf } from "./routes.ts";
+import type { Step } from "./step.ts";
 
 /** A test suite sends one operation many times, and the first few show all that it needs. */
 const PER_LINE_MAX = 6;
@@ -59,12 +59,6 @@ export function operationsIn(all: readonly Recorded[], replay: Replay): readonly
   const best = ranked(each, (one) => Number(!("reply" in one && hasKey(one))));
   const firsts = new Map(best.toReversed().map((one) => [lineOf(one.recorded.request), one]));
   return each.filter((one) => firsts.get(lineOf(one.recorded.request)) === one && isWrite(one.request));
-}
-
-export function hasKey({ request }: Linked): boolean {
-  const isKey = ({ kind, name, value }: Slot): boolean =>
-    value.includes("${key}") && (kind !== "header" || !isRequestId(name));
-  return !isLogin(request) && slotsOf(request).some(isKey);
 }
 
 /** As an operation of a document. */

@@ -4,6 +4,7 @@
  */
 import { ranked, type Sample } from "../sample.ts";
 import { neededBy } from "./chain.ts";
+import { AMOUNT } from "./keyed.ts";
 import { hasWorked, type Player } from "./player.ts";
 import type { Role, Roles } from "./roles.ts";
 import { isAboutAccount, isWrite, lineOf } from "./routes.ts";
@@ -18,7 +19,6 @@ export interface Funding {
   readonly deposits: ReadonlyMap<Step, Step>;
 }
 
-export const AMOUNT = /amount|quantity|^(cents|credits|points|sum)$/i;
 const FUNDS = /balance|stock|inventory|^(available|initial|opening)/i;
 /** The service may limit one deposit. The largest fits a column of ten digits with two decimals. */
 const PLENTY = [10_000_000, 1_000_000, 100_000, 10_000];

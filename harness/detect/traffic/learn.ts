@@ -12,8 +12,9 @@ import { type Candidate, leavesIn, ranked, type Sample, type Written } from "../
 import type { Traffic } from "../traffic.ts";
 import { callerOf, type RecordedCaller, secondUserOf } from "./caller.ts";
 import { type Chain, chainOf, neededBy } from "./chain.ts";
-import { described, hasKey, operationsIn, worthSending } from "./chosen-requests.ts";
+import { described, operationsIn, worthSending } from "./chosen-requests.ts";
 import { fundingOf } from "./funds.ts";
+import { hasKey } from "./keyed.ts";
 import { Player } from "./player.ts";
 import type { Recorded, Recording } from "./recorded.ts";
 import { candidateOf, withNewValues, withSmallAmounts } from "./recorded-candidate.ts";

@@ -4,7 +4,7 @@ import { givenCandidate, withoutKey } from "../given-request.ts";
 import { isKeyHeader, type KeyPlace } from "../key-place.ts";
 import { hasIssuedKey } from "../proposal/issued-key.ts";
 import { type Candidate, leavesIn, type Sample } from "../sample.ts";
-import { AMOUNT } from "./funds.ts";
+import { AMOUNT } from "./keyed.ts";
 import { isId } from "./links.ts";
 import type { Player } from "./player.ts";
 import { isRepeatable, type Role } from "./roles.ts";

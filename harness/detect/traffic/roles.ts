@@ -5,7 +5,7 @@
 import { isLasting } from "../openapi/setup-plan.ts";
 import { withNewNumbers } from "../proposal/used-up.ts";
 import type { Leaf, Sample } from "../sample.ts";
-import { hasKey } from "./chosen-requests.ts";
+import { hasKey } from "./keyed.ts";
 import { isId } from "./links.ts";
 import { offersIn } from "./offers.ts";
 import { hasWorked, type Player } from "./player.ts";

@@ -2,8 +2,7 @@
  * Finds a recorded write that switches off what others need, such as one that disables the only wallet of a user. An
  * earlier write must switch it on again: that shows the cause of a refusal, and lets the replay go on.
  */
-import { hasKey } from "./chosen-requests.ts";
-import { AMOUNT } from "./funds.ts";
+import { AMOUNT, hasKey } from "./keyed.ts";
 import { hasWorked, type Player } from "./player.ts";
 import { isAboutAccount, isWrite, lineOf, pathOf } from "./routes.ts";
 import { slotsOf } from "./slots.ts";

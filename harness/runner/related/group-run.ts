@@ -11,13 +11,14 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { faultOf } from "../../plan/handler-faults.ts";
 import { randomTrial } from "../../plan/random-trials.ts";
-import type { Disturbable, GroupPlan } from "../../plan/trial-steps.ts";
+import type { Disturbable } from "../../plan/trial-steps.ts";
 import { Bookings } from "./bookings.ts";
+import type { Course } from "./course.ts";
 import { dropIfLocked } from "./due-items.ts";
 import { EarlyLooks, TrialsLeft } from "./early-looks.ts";
 import { playFaults } from "./fault-trials.ts";
 import { playInterleavings } from "./interleaved-trials.ts";
-import { type Lateness, overdueIn, settle } from "./late-work.ts";
+import { overdueIn, settle } from "./late-work.ts";
 import type { ObjectRunner } from "./object-runner.ts";
 import { recordOf } from "./record-group.ts";
 import type { TrialTools } from "./trial.ts";
@@ -28,16 +29,6 @@ const RANDOM_TRIALS = { wave: 10, most: 300 };
 const KEYLESS_KILLS = 8;
 
 export type RelatedStep = Extract<Step, { do: "related" }>;
-
-/** A group, after the first requests that are not judged. */
-export interface Course {
-  readonly runner: ObjectRunner;
-  readonly plan: GroupPlan;
-  /** In sentences. */
-  readonly omitted: readonly string[];
-  /** Work has come after the responses. Resolves to the course with pauses, or to this one if its trials hold. */
-  slowedBy(late: Lateness): Promise<Course>;
-}
 
 /** `complete`: adds what only the caller knows to a record. */
 export async function runGroup(
