@@ -39,7 +39,7 @@ export function withStoresInCopy(start: Written, files: ProjectFiles, stack: Sta
   return copied && edited.flatMap(([, edits]) => storesWithoutPort(edits)).reduce(withPort(files), copied);
 }
 
-/** The `start` with `${port}` in each config file that has this port. Null: there is none. */
+/** The `start` with `${port}` in each config file that has this port. Null: no file has it. */
 export function withPortInCopy(start: Written, port: string, files: ProjectFiles): Written | null {
   const edited = configFiles(files)
     .filter(({ path }) => realPath(path) === path || !files.has(realPath(path)))

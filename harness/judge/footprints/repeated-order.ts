@@ -7,7 +7,7 @@ type Observed = Parameters<typeof mayBeGuessed>[0];
 
 /**
  * The row holds the key and a quantity, and is committed with lines that have a quantity too. A log can have one of the two.
- * It also stands beside some write that retries do not repeat, and here there is none.
+ * A log also needs a real effect that retries do not repeat. So retries must repeat every regular write.
  */
 export function isRepeatedOrder(measure: Observed, all: readonly Observed[]): boolean {
   const isLine = (one: Observed): boolean =>

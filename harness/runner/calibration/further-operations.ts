@@ -1,13 +1,13 @@
 /** A request may work only once or twice, because it uses something up. Every scenario would then blame its own fault. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import { excerpt } from "../../model/target/operation.ts";
-import { redacted } from "../../model/target/secrets.ts";
 import type { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { failureOfJob } from "./plain-job.ts";
 import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
+import { requestLine, responseWords } from "./sent-words.ts";
 
 /** With the first plain request of each caller. */
 const OPERATIONS = 3;
@@ -42,11 +42,10 @@ export async function checkFurtherOperations(stage: Stage, builder: AttemptBuild
     const pauseMs = PAUSES_MS[refusals];
     refusals += 1;
     if (pauseMs === undefined) {
-      const got = `${outcome.status} with ${excerpt(redacted(outcome.body.text, stage.secrets)) || "an empty body"}`;
-      const { method, path, body } = attempt.request;
+      const got = responseWords(stage, outcome.status, outcome.body.text);
       throw new Failure(
         "not-ready",
-        `${name}: ${endpoint} worked at first, and then ${refusals} new operations in a row failed without any fault. The last got ${got}. A run needs many: write \${operation} or \${number} into the field that works only once, or create what the request uses up with \`setup\`. If it uses nothing up, this is a defect of the service\n  the request was: ${method} ${path} ${excerpt(body) || "without a body"}`,
+        `${name}: ${endpoint} worked at first, and then ${refusals} new operations in a row failed without any fault. The last got ${got}. A run needs many: write \${operation} or \${number} into the field that works only once, or create what the request uses up with \`setup\`. If it uses nothing up, this is a defect of the service${requestLine(attempt)}`,
         { service: { at: "request" } },
       );
     }

@@ -13,7 +13,6 @@ import { isToldToWait, retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { excerpt, type Outcome } from "../../model/target/operation.ts";
-import { redacted } from "../../model/target/secrets.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { compensationHint, failsByDesign } from "./failing-plain.ts";
@@ -23,6 +22,7 @@ import { failureOfJob } from "./plain-job.ts";
 import { isSuccess, readUntil, type Sent, sendPlain } from "./plain-request.ts";
 import { plainTotals } from "./plain-totals.ts";
 import { refusedCallAdvice } from "./refused-calls.ts";
+import { requestLine, responseWords } from "./sent-words.ts";
 import { learnSecret } from "./signing-secret.ts";
 import { unreadableText } from "./unreadable.ts";
 import { webhookHint } from "./webhook-notes.ts";
@@ -249,11 +249,11 @@ async function checkResponse(stage: Stage, what: string, sent: Sent): Promise<vo
   const expected = file.operations[attempt.endpoint]?.success ?? [];
   const got =
     outcome.kind === "responded"
-      ? `${outcome.status} with ${excerpt(redacted(outcome.body.text, stage.secrets)) || "an empty body"}`
+      ? responseWords(stage, outcome.status, outcome.body.text)
       : lossInWords(outcome, stage.timeoutMs);
   throw new Failure(
     "not-ready",
-    `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}; ${await advice(stage, outcome)}${outcome.kind === "responded" && outcome.status < 500 ? compensationHint(stage, attempt.endpoint, false) : ""}\n  the request was: ${attempt.request.method} ${attempt.request.path} ${excerpt(attempt.request.body) || "without a body"}`,
+    `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}; ${await advice(stage, outcome)}${outcome.kind === "responded" && outcome.status < 500 ? compensationHint(stage, attempt.endpoint, false) : ""}${requestLine(attempt)}`,
     { service: { at: "request" } },
   );
 }
