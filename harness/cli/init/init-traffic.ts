@@ -77,7 +77,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
       );
     progress.step("replaying the recorded requests");
     const recording = { ...saved, requests: own.requests };
-    const learning = learnTraffic(sent, recording, new Secrets(recording), {
+    const learning = learnTraffic(sent, recording, new Secrets({ ...saved, requests: all }), {
       headers: await callerHeadersOf(target, urls[0], signal),
       key: choices.key,
       requests: choices.requests,

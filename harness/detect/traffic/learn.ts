@@ -152,6 +152,9 @@ export async function learnTraffic(
 
 function whyLockedOut({ steps, refused }: Replay): string {
   const login = [...refused.values()].find(({ request }) => isLogin(request));
+  const signUp = [...refused.values()].find(({ request }) => isAboutAccount(request) && !isLogin(request));
+  if (signUp !== undefined && !steps.some(({ request }) => isAboutAccount(request)))
+    return `the recorded registration ${lineOf(signUp.request)} was refused. Record again from the first page, or create a user with --prepare '<command>'`;
   return login === undefined || steps.some(({ request }) => isLogin(request))
     ? CREDENTIALS
     : `the recorded login ${lineOf(login.request)} was refused. Record the registration too, or create its user with --prepare '<command>'`;

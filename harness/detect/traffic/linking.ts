@@ -7,7 +7,16 @@ import { isKeyField, isKeyHeader } from "../key-place.ts";
 import { TEST_USER_ID } from "../project/own-token.ts";
 import type { Sample } from "../sample.ts";
 import { type Base, rebased } from "./base-path.ts";
-import { isId, linkAsText, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
+import {
+  isId,
+  linkAsText,
+  linkByLostOrigin,
+  linkByScript,
+  linkByValue,
+  linksByName,
+  linkTo,
+  tokenLinks,
+} from "./links.ts";
 import { cookieSource } from "./offers.ts";
 import type { Recorded } from "./recorded.ts";
 import { isAboutAccount, isRequestId } from "./routes.ts";
@@ -113,7 +122,7 @@ export class Linking implements Linked {
     const isStale =
       guesses.has(id) || (this.#way.guessesIds && slot.kind !== "header" && LOOKS_LIKE_ID.test(slot.value));
     return (
-      this.#use(linkByValue(slot, steps)) ??
+      this.#use(linkByValue(slot, steps) ?? linkByLostOrigin(slot, steps)) ??
       secrets.hidden(slot, this.#way.hasRecordedSecrets) ??
       (isStale ? this.#use(this.#guess(id, slot)) : undefined)
     );

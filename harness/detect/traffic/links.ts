@@ -7,7 +7,7 @@ import type { Offer } from "./offers.ts";
 import { valueIn } from "./offers.ts";
 import type { Source } from "./recorded.ts";
 import { isAboutAccount, isLogin, isWrite, nameOf } from "./routes.ts";
-import { type Slot, slotsOf } from "./slots.ts";
+import { CSRF_NAME, type Slot, slotsOf } from "./slots.ts";
 import type { Link, Step } from "./step.ts";
 
 interface Offered {
@@ -35,7 +35,7 @@ export function linkByScript(variable: string, steps: readonly Step[]): Link | u
 /** The response that first had this value. A file without responses is compared with those of the replay. */
 export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefined {
   const { value } = slot;
-  const isUnique = value.length >= UNIQUE_CHARACTERS_MIN && /\d|^\S{20}/.test(value) && !/^\d{4}-\d\d-|\s/.test(value);
+  const isUnique = looksUnique(value);
   const all = steps.flatMap((step) => {
     const isEcho = slotsOf(step.recorded.request).some(
       (one) => one.value === value && (isUnique || !/^\d+$/.test(value)),
@@ -47,6 +47,26 @@ export function linkByValue(slot: Slot, steps: readonly Step[]): Link | undefine
   // A login can be sent again for its values, and a registration cannot.
   const sourceRank = ({ request }: Step): number => (isLogin(request) ? 0 : isWrite(request) ? 1 : 2);
   const [best] = ranked(fitting, (one) => (isUnique ? 0 : 3 * (fitOf(slot, one) ?? 0)) + sourceRank(one.step));
+  return best && linkTo(best.step, best.offer.source);
+}
+
+/**
+ * For a CSRF token or a hidden field whose origin the recording lacks. Chrome exports no `set-cookie`, and no body of a
+ * page that the user has left.
+ */
+export function linkByLostOrigin({ kind, name, value }: Slot, steps: readonly Step[]): Link | undefined {
+  if (kind === "path" || value.length < UNIQUE_CHARACTERS_MIN) return undefined;
+  const isOfLostPage = ({ step, offer }: Offered): boolean =>
+    !step.recorded.reply?.body && offer.source.value?.startsWith("<") === true;
+  const fits = (one: Offered): boolean =>
+    CSRF_NAME.test(name)
+      ? CSRF_NAME.test(one.offer.name)
+      : one.offer.name === name && looksUnique(value) && isOfLostPage(one);
+  const bare = (text: string): string => text.toLowerCase().replaceAll(/^x-|[^a-z]/g, "");
+  const [best] = ranked(
+    steps.toReversed().flatMap((step) => step.offers.map((offer) => ({ step, offer })).filter(fits)),
+    ({ offer }) => 2 * Number(bare(offer.name) !== bare(name)) + Number(offer.source.header === "set-cookie"),
+  );
   return best && linkTo(best.step, best.offer.source);
 }
 
@@ -103,6 +123,10 @@ export function linkAsText({ step, source, name }: Link): Link | undefined {
   return valueIn(step.reply, pattern) === valueIn(step.reply, source)
     ? linkTo(step, pattern, `${name}_text`)
     : undefined;
+}
+
+function looksUnique(value: string): boolean {
+  return value.length >= UNIQUE_CHARACTERS_MIN && /\d|^\S{20}/.test(value) && !/^\d{4}-\d\d-|\s/.test(value);
 }
 
 function isLive({ step, offer }: Offered): boolean {

@@ -10,7 +10,7 @@ import { TEST_PASSWORD } from "../sign-up.ts";
 import { offersIn } from "./offers.ts";
 import { basic, type Recording } from "./recorded.ts";
 import { PASSWORD_FIELD } from "./routes.ts";
-import { type Slot, slotsOf } from "./slots.ts";
+import { CSRF_NAME, type Slot, slotsOf } from "./slots.ts";
 
 const PRIVATE_FIELD =
   /(refresh|session|id|bearer|csrf|xsrf|authenticity|reset|middleware)[_-]?token|^_?csrf|^jwt$|credential|(^|[_-])(pin|otp|cv[cv]2?)([_-]?code)?$|card[_-]?number/i;
@@ -34,7 +34,7 @@ export class Secrets {
     const found = requests.flatMap(({ request, cookies, reply }) => [
       ...slotsOf(request).flatMap((slot) => (isSecretSlot(slot) ? slot.value : [])),
       ...(JSON.stringify(request).match(SECRET_SHAPE) ?? []),
-      ...[...cookies].flatMap(([name, value]) => (/sess|sid|auth|token|jwt/i.test(name) ? value : [])),
+      ...[...cookies].flatMap(([name, value]) => (/sess|sid|auth|token|jwt|[cx]srf/i.test(name) ? value : [])),
       ...(reply === undefined ? [] : offersIn(reply))
         .filter(({ name }) => /token$|jwt/i.test(name) || isSecretSlot({ kind: "field", name, value: "" }))
         .map(({ value }) => value),
@@ -95,6 +95,7 @@ export class Secrets {
 }
 
 export function isSecretSlot({ kind, name }: Slot): boolean {
+  if (kind !== "path" && CSRF_NAME.test(name)) return true;
   if (kind === "header") return isCredentialHeader(name);
   const snake = name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, "_");
   const isField = isSecretField(name) || PASSWORD_FIELD.test(name) || PRIVATE_FIELD.test(snake);

@@ -19,6 +19,9 @@ const SCHEME = /^(?!basic )[a-z-]+ +(?=\S)/i;
 /** In XML, and in the text of a GraphQL query. */
 const IN_TEXT = /(?<=<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>)[^<>]+(?=<\/)|(?<=\b(\w+)\s*[:=]\s*")[^"]+(?=")/g;
 
+/** The name of a field, a header, or a cookie that holds a token against cross-site request forgery. */
+export const CSRF_NAME = /([cx]srf|authenticity|requestverification|forgery)[\w-]*token$|[cx]srf$|^_token$/i;
+
 export function slotsOf(request: Sample): readonly Slot[] {
   const slots: Slot[] = [];
   withSlots(request, (slot) => void slots.push(slot));
