@@ -1,5 +1,7 @@
 /** Reads an `.http` file, in the forms of VS Code's REST Client and of JetBrains' HTTP Client. */
-import { basic, type Pairs, type Recorded, type Recording, recorded, type Source } from "./recorded.ts";
+import { parseJson } from "../../core/json.ts";
+import { isCurl } from "../curl/words.ts";
+import { basic, headersOf, type Pairs, type Recorded, type Recording, recorded, type Source } from "./recorded.ts";
 import { capturesIn, namesSetBy, pointerOf } from "./scripts.ts";
 import { asJson, filled, secretsAmong, type Variables } from "./variables.ts";
 
@@ -7,7 +9,7 @@ import { asJson, filled, secretsAmong, type Variables } from "./variables.ts";
 export type Include = (path: string) => string | null;
 
 const REQUEST_LINE =
-  /^(?:(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)\s+(\S.*?)|((?:https?:\/\/|\{\{)\S+))(?:\s+HTTP\/.*)?$/i;
+  /^(?:(GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|GRAPHQL)\s+(\S.*?)|((?:https?:\/\/|\{\{)\S+))(?:\s+HTTP\/.*)?$/i;
 const COMMENT = /^\s*(#|\/\/)/;
 const DEFINITION = /^@([\w.-]+)\s*=\s*(.*?)\s*$/gm;
 const SCRIPT = /^([<>])\s*\{%(.*?)%\}/gms;
@@ -15,9 +17,12 @@ const SCRIPT = /^([<>])\s*\{%(.*?)%\}/gms;
 const REFERENCE = /\{\{\s*(([\w-]+)\.response\.(body|headers)\.([^{}\s]+))\s*\}\}/g;
 /** Where JetBrains saves a response, or finds a script. */
 const AFTER_THE_BODY = /^(>>?!?|<>) /;
+const SCRIPT_FILE = /^> +(\S.*\.m?js) *$/gm;
 
 export function httpRecording(whole: string, environment: Variables, include: Include): Recording {
-  const text = whole.replaceAll(/\r\n?/g, "\n");
+  const text = whole
+    .replaceAll(/\r\n?/g, "\n")
+    .replaceAll(SCRIPT_FILE, (_, file: string) => `> {%\n${include(file)?.replaceAll(/###|%\}/g, "") ?? ""}\n%}`);
   const definitionsIn = (part: string): Variables =>
     Object.fromEntries([...part.matchAll(DEFINITION)].map(([, name = "", value = ""]) => [name, value]));
   const after = [...text.matchAll(SCRIPT)].filter(([, side]) => side === ">");
@@ -38,7 +43,9 @@ export function httpRecording(whole: string, environment: Variables, include: In
 function requestIn(block: string, fill: (text: string) => string, include: Include): Recorded | null {
   const lines = block.replaceAll(SCRIPT, "").split("\n");
   const start = lines.findIndex((line) => REQUEST_LINE.test(line.trim()));
-  if (start < 0) return null;
+  const curl = lines.slice(0, start < 0 ? undefined : start).findIndex((line) => isCurl(line));
+  if (curl >= 0) return curlIn(fill(lines.slice(curl).join("\n")));
+  if (start < 0 || /^\s*\w+\s+wss?:/i.test(lines[start] ?? "")) return null;
   const [, method = "GET", target, bare = ""] = REQUEST_LINE.exec(lines[start]?.trim() ?? "") ?? [];
   const rest = lines.slice(start + 1).filter((line) => !COMMENT.test(line) && !AFTER_THE_BODY.test(line));
   // Editors also accept a JSON body without an empty line before it.
@@ -55,7 +62,29 @@ function requestIn(block: string, fill: (text: string) => string, include: Inclu
   const [, file] = /^<@?\w* +(.+)$/.exec(written) ?? [];
   const body = file === undefined ? written : include(file);
   const problem = body === null ? `its body is in ${file}, which is no text file in the project` : undefined;
-  return recorded({ method, url: host + url, headers, body: asJson(fill(body ?? "")), problem });
+  const isGraphql = [method, headersOf(headers)["x-request-type"] ?? ""].some((one) => /^graphql$/i.test(one));
+  return recorded({
+    method: isGraphql ? "POST" : method,
+    url: host + url,
+    headers: isGraphql ? headers.filter(([name]) => !/^(x-request|content)-type$/i.test(name)) : headers,
+    body: (isGraphql ? graphqlBody : asJson)(fill(body ?? "")),
+    problem,
+  });
+}
+
+/** Both tools take a query, and then its variables as JSON. */
+function graphqlBody(text: string): string {
+  const [, query = text, variables = ""] = /^(.*?\})\s*\n\s*(\{\s*["}].*)$/s.exec(text) ?? [];
+  return JSON.stringify({ query, variables: parseJson(asJson(variables)) });
+}
+
+/** REST Client also sends curl lines. Only their route is read, so that the file can name what it lacks. */
+function curlIn(command: string): Recorded {
+  const hasBody = /\s(-[dF]|--(data|form|json))/.test(command);
+  const [, method = hasBody ? "POST" : "GET"] = /\s(?:-X|--request)\s*["']?(\w+)/.exec(command) ?? [];
+  const [url = "/"] = /(?<=(?<!:)\s["']?)(https?:\/\/|localhost\b|\{\{[^{}]+\}\}\/)[^\s"'?]*/.exec(command) ?? [];
+  const problem = "it is a curl line: write it as a request of the .http file, or give that line to init";
+  return recorded({ method, url, headers: [], body: "", problem });
 }
 
 /** Both tools encode `Basic user password` and `Basic user:password` by themselves. */

@@ -60,7 +60,7 @@ export const UPLOADS = "it uploads a file, which a target file cannot do";
 /** What a browser, a tool, or a proxy adds by itself. Some of it names the user's machine, or an earlier response. */
 const OF_THE_CLIENT =
   /^(:.*|host|alt-used|connection|keep-alive|te|expect|upgrade.*|transfer-encoding|content-(length|encoding)|accept-.*|user-agent|origin|referer|cookie|sec-.*|priority|dnt|pragma|cache-control|if-.*|via|forwarded|x-forwarded-.*|x-real-ip|proxy-.*|postman-token|trace(parent|state)|baggage|sentry-trace|x-(b3|datadog)-.*)$/;
-const ADDRESS = /^(?:[a-z]+:\/\/)?(?:([^/?#]*)@)?([^/?#]*)([^#]*)/i;
+const ADDRESS = /^(?:[^/?#]+:\/\/)?(?:([^/?#]*)@)?([^/?#]*)([^#]*)/i;
 const LOOPBACK = /^(127\.0\.0\.1|0\.0\.0\.0|\[::1\])(?=:|$)/;
 
 export function recorded({ method, url, headers: pairs, body: content, ...rest }: RawRequest): Recorded {
@@ -80,7 +80,7 @@ export function recorded({ method, url, headers: pairs, body: content, ...rest }
     ...rest,
     host: host.toLowerCase().replace(LOOPBACK, "localhost"),
     request: {
-      method: method.toUpperCase(),
+      method: method.trim().toUpperCase(),
       path: literal(
         target.replace(/^\/*/, "/").replaceAll(/[^!-~]+/gu, (text) => encodeURI(Buffer.from(text).toString())),
       ),

@@ -1,4 +1,6 @@
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { strToU8, zipSync } from "fflate";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { ownRequests } from "./own-requests.ts";
@@ -49,6 +51,84 @@ test("a HAR file loses its mark, pseudo-headers, preflights, assets, and other h
   expect(own.requests[0]?.reply?.body).toBe('{"id":7}');
   expect(ownRequests(requests, () => false, "https://stats.example").requests).toHaveLength(3);
   expect(() => ownRequests(requests, () => false, "x.example")).toThrow("expected one of shop.example, stats.example");
+});
+
+/** As Playwright writes it with `content: "attach"`. */
+function attaching(body: string): Record<string, string> {
+  const posted = { mimeType: "application/json", text: "", params: [], _file: body };
+  const entries = [entry("POST", "http://localhost/orders", { "Content-Length": "7" }, posted, { _file: "b.json" })];
+  return { "har.har": JSON.stringify({ log: { entries } }), "a.json": '{"n":1}', "b.json": '{"id":7}' };
+}
+
+async function zipped(files: Record<string, string>): Promise<string> {
+  const path = join(await temporaryFiles(), "shop.zip");
+  await writeFile(path, zipSync(Object.fromEntries(Object.entries(files).map(([name, one]) => [name, strToU8(one)]))));
+  return path;
+}
+
+test("the bodies of a HAR file may be files beside it, or in its zip archive", async () => {
+  const whole = [{ request: { body: '{"n":1}' }, reply: { body: '{"id":7}' }, problem: undefined }];
+  expect((await read(attaching("a.json"), ["har.har"])).requests).toMatchObject(whole);
+  const archive = await zipped(attaching("a.json"));
+  expect(isTrafficFile(archive)).toBe(true);
+  expect(readTraffic([archive]).requests).toMatchObject(whole);
+  const other = await zipped({ "a.txt": "a" });
+  expect(() => readTraffic([other])).toThrow("found 0 HAR files in the archive, expected one");
+});
+
+test("a HAR file gets no body from outside its folder and the project", async () => {
+  const outside = join(await temporaryFiles({ "a.json": '{"n":1}' }), "a.json");
+  expect((await read(attaching(outside), ["har.har"])).requests).toMatchObject([
+    { request: { body: "" }, problem: expect.stringContaining("export it with content") },
+  ]);
+});
+
+test("a request with a CSRF token gets the page that was loaded before the recording, if that is of its host", async () => {
+  const posted = (referer: string, name = "X-CSRF-Token") =>
+    entry("POST", "http://shop.example/orders", { Referer: referer, [name]: "a1b2c3d4e5" });
+  const entries = [
+    posted("http://shop.example/cart"),
+    posted("http://shop.example/cart"),
+    posted("http://other.example/ad"),
+    posted("http://shop.example/news", "X-Tenant"),
+  ];
+  const { requests } = await read({ "a.har": { log: { entries } } });
+  expect(requests.map(({ request }) => request.path)).toEqual(["/cart", ...entries.map(() => "/orders")]);
+});
+
+test("an .http file may have GraphQL, a script in a file, a variable for the scheme, and a curl line", async () => {
+  const mutation = "mutation pay($n: Int) {\n  pay(n: $n) { id }\n}";
+  const text = `GRAPHQL {{scheme}}://localhost/graphql
+
+${mutation}
+
+{ "n": 1 }
+
+> scripts/keep.js
+###
+POST http://localhost/graphql
+X-REQUEST-TYPE: GraphQL
+
+${mutation}
+###
+GRAPHQL ws://localhost/live
+
+subscription { paid }
+###
+curl -H 'Origin: http://other.example' \\
+  http://localhost/refunds \\
+  -d '{}'
+`;
+  const files = { "a.http": text, "scripts/keep.js": 'client.global.set("id", response.body.data.pay.id);' };
+  const { requests } = await read(files, ["a.http"]);
+  const graphql = (body: object) => ({ method: "POST", path: "/graphql", headers: {}, body: JSON.stringify(body) });
+  expect(requests.map(({ request }) => request)).toEqual([
+    graphql({ query: mutation, variables: { n: 1 } }),
+    graphql({ query: mutation }),
+    { method: "POST", path: "/refunds", headers: {}, body: "" },
+  ]);
+  expect(requests[0]?.captures).toEqual({ id: { value: "/data/pay/id" } });
+  expect(requests[2]?.problem).toContain("it is a curl line");
 });
 
 test("a collection inherits its auth, takes its environment, and shows what its scripts save", async () => {
@@ -168,7 +248,8 @@ test.each([
     '{"log": {\n"token": "s3cret" "x"',
     /a\.har:2: found JSON that is broken or cut off, expected .*: export it again$/,
   ],
-  ["a.har", "PK\u0003\u0004\0\0\0", /found nothing that can be read as text/],
+  ["a.har", "\u001f\u008b\0\0\0", /found nothing that can be read as text/],
+  ["a.har", "PK\u0003\u0004\0\0\0", /found a zip archive that is broken or cut off/],
   ["a.har", { log: { entries: [] } }, /found no request/],
   ["a.har", [1], /found JSON without `log.entries` or `item`/],
   ["a.postman_collection.json", { requests: [] }, /version 1, expected v2\.1: import it into Postman/],

@@ -7,14 +7,15 @@ import { mapOf } from "../../environment/openapi/document.ts";
 import { decodedText } from "../../target-file/text-encoding.ts";
 import { ranked } from "../sample.ts";
 import { harRecording } from "./har.ts";
-import { httpRecording } from "./http-file.ts";
+import { harArchive, isArchive } from "./har-archive.ts";
+import { httpRecording, type Include } from "./http-file.ts";
 import { postmanRecording } from "./postman.ts";
 import type { Recording } from "./recorded.ts";
 import type { Variables } from "./variables.ts";
 
 /** A HAR file holds every script and picture of its pages. Node.js has no text of twice this size. */
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
-const BY_NAME = /\.(har|http|rest)$|postman_(collection|environment|globals)[^/]*\.json$/i;
+const BY_NAME = /\.(har|zip|http|rest)$|postman_(collection|environment|globals)[^/]*\.json$/i;
 const BY_CONTENT = /"_postman_(id|variable_scope)"|schema\.(get)?postman\.com|^\s*\{\s*"log"\s*:\s*\{.*"entries"/s;
 const EXPECTED = "a HAR file, a Postman collection (v2.0 or v2.1), or an .http file";
 
@@ -31,8 +32,9 @@ export function readTraffic(paths: readonly string[]): Recording {
   const environments = files.map(({ value }) => value).filter(isEnvironment);
   const all = files
     .filter(({ value }) => !isEnvironment(value))
-    .map(({ path, text, value }) => {
-      const recording = value === undefined ? httpFile(path, text) : jsonFile(path, value, environments);
+    .map(({ path, text, value, attached }) => {
+      const recording =
+        value === undefined ? httpFile(path, text, attached) : jsonFile(path, value, environments, attached);
       if (recording.requests.length > 0) return recording;
       const example = value === undefined ? "a line such as POST http://localhost:3000/orders" : "at least one";
       throw new Failure("usage", `${path}: found no request, expected ${example}`);
@@ -46,7 +48,7 @@ export function readTraffic(paths: readonly string[]): Recording {
   };
 }
 
-function contentOf(path: string): { readonly text: string; readonly value: unknown } {
+function contentOf(path: string): { readonly text: string; readonly value: unknown; readonly attached: Include } {
   const facts = statSync(path, { throwIfNoEntry: false });
   if (!facts?.isFile()) throw new Failure("usage", `${path}: found no such file, expected ${EXPECTED}`);
   if (facts.size > FILE_BYTES_MAX)
@@ -54,15 +56,19 @@ function contentOf(path: string): { readonly text: string; readonly value: unkno
       "usage",
       `${path}: found ${facts.size} bytes, expected at most ${FILE_BYTES_MAX}: export only the requests to your service`,
     );
-  const text = textOf(path);
+  const bytes = bytesOf(path);
+  const { text, attached } =
+    bytes !== null && isArchive(bytes)
+      ? harArchive(path, bytes, FILE_BYTES_MAX)
+      : { text: decoded(bytes), attached: filesBeside(path) };
   if (text === null)
     throw new Failure(
       "usage",
       `${path}: found nothing that can be read as text, expected ${EXPECTED}: unpack it first`,
     );
-  if (/\.(http|rest)$/i.test(path)) return { text, value: undefined };
+  if (/\.(http|rest)$/i.test(path)) return { text, value: undefined, attached };
   try {
-    return { text, value: JSON.parse(text) };
+    return { text, value: JSON.parse(text), attached };
   } catch (error) {
     // The parser's own message quotes the file.
     const position = /position (\d+)/.exec(String(error))?.[1];
@@ -72,9 +78,9 @@ function contentOf(path: string): { readonly text: string; readonly value: unkno
   }
 }
 
-function jsonFile(path: string, value: unknown, environments: readonly unknown[]): Recording {
+function jsonFile(path: string, value: unknown, environments: readonly unknown[], attached: Include): Recording {
   const entries = valueAt(value, "/log/entries");
-  if (Array.isArray(entries)) return harRecording(entries);
+  if (Array.isArray(entries)) return harRecording(entries, attached);
   // Postman's API wraps a collection.
   const collection = valueAt(value, "/collection") ?? value;
   if (Array.isArray(valueAt(collection, "/item"))) return postmanRecording(collection, environments);
@@ -84,7 +90,7 @@ function jsonFile(path: string, value: unknown, environments: readonly unknown[]
   throw new Failure("usage", `${path}: found ${found}`);
 }
 
-function httpFile(path: string, text: string): Recording {
+function httpFile(path: string, text: string, include: Include): Recording {
   const folder = dirname(path);
   const [open, hidden] = ["http-client.env.json", "http-client.private.env.json"].map((name) =>
     mapOf(parseJson(textOf(join(folder, name)) ?? "")),
@@ -95,13 +101,19 @@ function httpFile(path: string, text: string): Recording {
     const all = Object.entries({ ...mapOf(mapOf(file)["$shared"]), ...mapOf(mapOf(file)[chosen]) });
     return Object.fromEntries(all.filter(([, one]) => typeof one !== "object").map(([name, one]) => [name, `${one}`]));
   };
-  const recording = httpRecording(text, { ...variablesIn(open), ...variablesIn(hidden) }, (name) => {
+  const recording = httpRecording(text, { ...variablesIn(open), ...variablesIn(hidden) }, include);
+  return { ...recording, secrets: [...(recording.secrets ?? []), ...Object.values(variablesIn(hidden))] };
+}
+
+/** Only those in its folder, or in the project. */
+function filesBeside(path: string): Include {
+  const folder = dirname(path);
+  return (name) => {
     const file = resolve(folder, name);
     const content = textOf(file);
     const isInside = (root: string): boolean => realpathSync(file).startsWith(realpathSync(root) + sep);
     return content !== null && [folder, "."].some(isInside) ? content : null;
-  });
-  return { ...recording, secrets: [...(recording.secrets ?? []), ...Object.values(variablesIn(hidden))] };
+  };
 }
 
 function isEnvironment(value: unknown): boolean {
@@ -111,12 +123,19 @@ function isEnvironment(value: unknown): boolean {
 
 /** Null: there is no such file, or it is no text. */
 function textOf(path: string): string | null {
+  return decoded(bytesOf(path));
+}
+
+function decoded(bytes: Buffer | null): string | null {
+  const text = bytes && decodedText(bytes);
+  // One body in another encoding must not cost the whole file.
+  return typeof text === "object" && text !== null ? String(bytes) : text;
+}
+
+function bytesOf(path: string): Buffer | null {
   try {
     const facts = statSync(path);
-    const bytes = facts.isFile() && facts.size <= FILE_BYTES_MAX ? readFileSync(path) : null;
-    const text = bytes && decodedText(bytes);
-    // One body in another encoding must not cost the whole file.
-    return typeof text === "object" && text !== null ? String(bytes) : text;
+    return facts.isFile() && facts.size <= FILE_BYTES_MAX ? readFileSync(path) : null;
   } catch {
     // The caller says what it expected there.
     return null;
