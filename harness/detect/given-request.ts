@@ -6,7 +6,7 @@ import { Failure } from "../core/fail.ts";
 import { parseJson, pointerTo, valueAt } from "../core/json.ts";
 import { withValue } from "../core/payload-text.ts";
 import type { Headers } from "../model/target/operation.ts";
-import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE, USUAL_PLACE } from "./key-place.ts";
+import { isKeyField, isKeyHeader, isRequestId, type KeyPlace, PATH_PLACE, USUAL_PLACE } from "./key-place.ts";
 import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "./sample.ts";
 
 const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$|^webhook-id$/i;
@@ -74,7 +74,7 @@ function keyIn({ path, headers, body }: Sample): KeyPlace | null {
 
 /** An id of the request may be its key, or only a tracing id. The behaviour of the service decides. */
 function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
-  const header = Object.keys(headers).find((name) => LIKELY_KEY.test(name));
+  const header = Object.keys(headers).find((name) => LIKELY_KEY.test(name) || isRequestId(name));
   if (header !== undefined) return { header };
   const field = leavesIn(body).find(({ pointer, value }) => typeof value === "string" && LIKELY_KEY.test(pointer));
   return field === undefined ? null : { body: field.pointer };

@@ -29,6 +29,11 @@ export function isLikelyKey(name: string): boolean {
   );
 }
 
+/** A header that may be the key, or only an id for tracing. */
+export function isRequestId(header: string): boolean {
+  return isLikelyKey(header) && !isKeyHeader(header) && !isCredentialHeader(header);
+}
+
 /** Describes the place. Equal places get the same text. */
 export function placeInWords(place: KeyPlace): string {
   if ("path" in place) return "path";

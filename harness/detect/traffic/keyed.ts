@@ -1,5 +1,6 @@
 /** What shows that a recorded request is an operation: a key, or an amount. */
-import { isLogin, isRequestId } from "./routes.ts";
+import { isRequestId } from "../key-place.ts";
+import { isLogin } from "./routes.ts";
 import { type Slot, slotsOf } from "./slots.ts";
 import type { Linked } from "./step.ts";
 

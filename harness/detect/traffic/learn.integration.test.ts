@@ -308,3 +308,28 @@ test("a numeric id that works once gets a new number, and a key that the service
     },
   });
 });
+
+const NUMBERED_ACCOUNTS = `
+const accounts = new Set(), keys = new Set();
+const server = require("node:http").createServer(async (request, response) => {
+  const body = JSON.parse(await require("node:stream/consumers").text(request));
+  const key = request.headers.referenceid;
+  const isValid = request.url === "/accounts" ? !accounts.has(body.id) : accounts.has(body.from) && accounts.has(body.to);
+  response.writeHead(keys.has(key) || isValid ? 200 : 400).end("{}");
+  if (isValid && !keys.has(key)) keys.add(key) && accounts.add(body.id);
+}).listen(0, "127.0.0.1", () => console.log(String(server.address().port)));`;
+
+test("accounts whose numbers the client chose become steps of the caller, and a reference in a header is the key", async () => {
+  const requests = [
+    post("/accounts", { id: 12, balance: 50 }, { referenceId: "r1" }),
+    post("/accounts", { id: 34, balance: 50 }, { referenceId: "r2" }),
+    post("/transfers", { from: 12, to: 34, amount: 12 }, { referenceId: "r3" }),
+  ];
+  const { candidates } = await learned({ requests }, {}, {}, NUMBERED_ACCOUNTS);
+  const transfer = candidates.find(({ name }) => name === "transfers");
+  expect(transfer?.key).toEqual({ header: "Referenceid" });
+  expect(Object.values(transfer?.samples[0].setup ?? {})).toMatchObject([
+    { request: { body: { id: 12, balance: 10_000_000 } } },
+    { request: { body: { id: 34, balance: 10_000_000 } } },
+  ]);
+});

@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { parseJson } from "../../core/json.ts";
 import { mapOf } from "../../environment/openapi/document.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
-import { isKeyField, isKeyHeader } from "../key-place.ts";
+import { isKeyField, isKeyHeader, isRequestId } from "../key-place.ts";
 import { TEST_USER_ID } from "../project/own-token.ts";
 import type { Sample } from "../sample.ts";
 import { type Base, rebased } from "./base-path.ts";
@@ -19,7 +19,7 @@ import {
 } from "./links.ts";
 import { cookieSource } from "./offers.ts";
 import type { Recorded } from "./recorded.ts";
-import { isAboutAccount, isRequestId } from "./routes.ts";
+import { isAboutAccount } from "./routes.ts";
 import { isSecretSlot, type Secrets } from "./secrets.ts";
 import { type Slot, withSlots } from "./slots.ts";
 import type { Link, Linked, Step } from "./step.ts";

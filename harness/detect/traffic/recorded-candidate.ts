@@ -1,14 +1,14 @@
 /** Makes a candidate of a recorded request: finds its key, and the field that must be new in each operation. */
 import { randomUUID } from "node:crypto";
 import { givenCandidate, withoutKey } from "../given-request.ts";
-import { isKeyHeader, type KeyPlace } from "../key-place.ts";
+import { isKeyHeader, isRequestId, type KeyPlace } from "../key-place.ts";
 import { hasIssuedKey } from "../proposal/issued-key.ts";
 import { type Candidate, leavesIn, type Sample } from "../sample.ts";
 import { AMOUNT } from "./keyed.ts";
 import { isId } from "./links.ts";
 import type { Player } from "./player.ts";
 import { isRepeatable, type Role } from "./roles.ts";
-import { isRequestId, lineOf, nameOf } from "./routes.ts";
+import { lineOf, nameOf } from "./routes.ts";
 import { slotName, withSlots } from "./slots.ts";
 import type { Step } from "./step.ts";
 import { marksOf, withTexts } from "./unique-values.ts";

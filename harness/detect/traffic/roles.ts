@@ -11,9 +11,9 @@ import { offersIn } from "./offers.ts";
 import { hasWorked, type Player } from "./player.ts";
 import { isAboutAccount, isLogin, isWrite, nameOf } from "./routes.ts";
 import { isSecretSlot } from "./secrets.ts";
-import { slotName, slotsOf } from "./slots.ts";
+import { type Slot, slotName, slotsOf } from "./slots.ts";
 import type { Linked, Step } from "./step.ts";
-import { marksOf, type Texts, uniqueValuesOf, variantsOf, withTexts } from "./unique-values.ts";
+import { marksOf, mayName, shortIdsOf, type Texts, uniqueValuesOf, variantsOf, withTexts } from "./unique-values.ts";
 
 export interface Role {
   /** The values that the service accepts only once. Later requests may name the thing by them. */
@@ -94,8 +94,12 @@ async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean,
   const again = await repeated(step, NO_MARKS, player);
   if (again === "new" || again === "unfunded") return { ...plain, isShared: false };
   const unique = await uniqueIn(step, player);
-  if (unique.length === 0 && again === "refused" && !hasOwnParent && (await takesNumber(step, later, player)))
-    return { ...plain, isShared: false };
+  if (unique.length === 0 && again === "refused" && !hasOwnParent) {
+    if (await takesNumber(step, later, player)) return { ...plain, isShared: false };
+    // Later requests name the thing by the number that the client chose for it.
+    for (const id of shortIdsOf(request))
+      if (await isRepeatable(step, variantsOf([id]), player)) return { ...plain, unique: [id] };
+  }
   if (unique.length === 0) return { ...plain, isShared: plain.isShared && again === "refused" };
   const isNamedLater = later.some(
     (one) => nameOf(one.request) !== nameOf(request) && valuesOf(one.request).some((value) => unique.includes(value)),
@@ -110,8 +114,11 @@ async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean,
 async function takesNumber(step: Step, later: readonly Step[], player: Player): Promise<boolean> {
   const others = later.map(({ request }) => request).filter((one) => nameOf(one) !== nameOf(step.request));
   const named = others.flatMap(slotsOf);
-  const isFree = ({ pointer, value }: Leaf): boolean =>
-    !named.some((slot) => slot.value === String(value) && (slot.kind !== "field" || slot.name === slotName(pointer)));
+  // Two fields may have the same single digit by chance.
+  const names = (slot: Slot, { pointer, value }: Leaf): boolean =>
+    slot.value === String(value) &&
+    (slot.kind !== "field" || slot.name.endsWith(slotName(pointer)) || (slot.value.length > 1 && mayName(slot)));
+  const isFree = (leaf: Leaf): boolean => !named.some((slot) => names(slot, leaf));
   for (const request of withNewNumbers(step.request, isFree)) {
     const isNew = (): Promise<boolean> => isRepeatable({ ...step, request }, NO_MARKS, player);
     if (!(await isNew()) || !(await isNew())) continue;

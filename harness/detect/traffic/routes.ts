@@ -1,6 +1,5 @@
 /** What a recorded request is for, by its method, its path, and its fields. */
 import { parseJson } from "../../core/json.ts";
-import { isKeyHeader } from "../key-place.ts";
 import { isLoginPath } from "../keyless/route-words.ts";
 import { leavesIn, nameAt, operationName, type Sample } from "../sample.ts";
 import { textAt } from "./har.ts";
@@ -22,11 +21,6 @@ export function isAboutAccount(request: Sample): boolean {
 
 export function isLogin(request: Sample): boolean {
   return request.method === "POST" && isLoginPath(request.path, mutationOf(request));
-}
-
-/** A header that may be the key, or only an id for tracing. */
-export function isRequestId(header: string): boolean {
-  return /request-?id$/.test(header) && !isKeyHeader(header);
 }
 
 export function endsSession(request: Sample): boolean {

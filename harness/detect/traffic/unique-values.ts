@@ -1,15 +1,17 @@
 /** The values of a request that a service may accept only once, and other values for them. */
 import { randomInt, randomUUID } from "node:crypto";
 import type { Sample } from "../sample.ts";
+import { AMOUNT } from "./keyed.ts";
 import { isId } from "./links.ts";
 import { isSecretSlot } from "./secrets.ts";
-import { slotsOf, withSlots } from "./slots.ts";
+import { type Slot, slotsOf, withSlots } from "./slots.ts";
 
 /** What takes the place of each value. */
 export type Texts = ReadonlyMap<string, string>;
 
 export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const UNIQUE_NAME = /mail|name|phone|mobile|login|user|sku|title|label|nonce/i;
+const SHORT = /^\d{1,6}$/;
 /** A currency, a constant, a date, an amount, or a placeholder. */
 const FIXED = /^[A-Z_]+$|^\d{4}-\d\d-\d\d|^[\d.]{0,6}$|\$\{/;
 
@@ -19,6 +21,12 @@ export function uniqueValuesOf(request: Sample): readonly string[] {
   );
   const likely = slots.filter(({ name, value }) => UNIQUE_NAME.test(name) || isId(name) || /@|\d{4}/.test(value));
   return [...new Set(likely.map(({ value }) => value))];
+}
+
+/** The ids in its body that are short numbers. Only a try shows whether the client chose one. */
+export function shortIdsOf(request: Sample): readonly string[] {
+  const ids = slotsOf(request).filter(({ kind, name, value }) => kind === "field" && isId(name) && SHORT.test(value));
+  return ids.map(({ value }) => value);
 }
 
 /** New values of the same form. */
@@ -32,11 +40,17 @@ export function marksOf(values: readonly string[], placeholder: string): Texts {
 }
 
 export function withTexts(request: Sample, texts: Texts): Sample {
-  return withSlots(request, ({ value }) => texts.get(value));
+  return withSlots(request, (slot) => (mayName(slot) ? texts.get(slot.value) : undefined));
+}
+
+/** An amount may be equal to a short id by chance. */
+export function mayName({ kind, name, value }: Slot): boolean {
+  return !SHORT.test(value) || kind === "path" || !AMOUNT.test(name);
 }
 
 function variantOf(value: string): string {
   if (UUID.test(value)) return randomUUID();
+  if (SHORT.test(value)) return String(randomInt(100_000, 1_000_000));
   if (/\d{4}$/.test(value)) return value.slice(0, -4) + randomInt(1000, 10_000);
   const letters = Array.from({ length: 4 }, () => String.fromCharCode(randomInt(97, 123))).join("");
   return value.replace(/@|$/, (end) => letters + end);
