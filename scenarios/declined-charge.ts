@@ -1,6 +1,8 @@
-/** The processor declines a charge, and the client retries. */
+/** The processor declines a charge, and the client retries. A dependency also refuses a call once, and accepts its retry. */
 
-import type { Scenario } from "../harness/model/run/scenario.ts";
+import type { ProcessorBehaviour } from "../harness/model/run/fault.ts";
+import { siteOf } from "../harness/model/run/outbound.ts";
+import type { Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered, onReplica } from "../harness/plan/attempts.ts";
 import { forCalls } from "../harness/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
@@ -12,7 +14,7 @@ const REPLICA = 0;
 const scenario: Scenario = {
   id: "declined-charge",
   title: "A declined call",
-  requirement: "A decline is final: every retry gets the same decline, and the call has no effect",
+  requirement: "A declined call has no effect, and a retry gets the same decline or executes the whole operation",
   exercises: ["error-policy-is-kept", "one-downstream-operation", "no-blind-reexecution"],
   yield: 6,
   faulty: true,
@@ -23,19 +25,27 @@ const scenario: Scenario = {
   plan(context) {
     const { callers, endpoints, samples } = forCalls(context);
     const endpoint = needed(endpoints.find(({ isDownstream }) => isDownstream));
-    const attempts = numbered(samples, { operation: "declined", endpoint: endpoint.name, caller: callers[0] });
-    const onOneReplica = onReplica(REPLICA, attempts);
+    const retriedAfter = (behaviour: ProcessorBehaviour, operation: string): readonly Step[] => {
+      const attempts = numbered(samples, { operation, endpoint: endpoint.name, caller: callers[0] });
+      const onOneReplica = onReplica(REPLICA, attempts);
+      return [
+        ...underFaults(processorWill(behaviour, attempts), [{ do: "start", attempts: onOneReplica }, { do: "join" }]),
+        // Many services respond to the decline of a dependency with a 5xx. The report advises against that.
+        { do: endpoint.usualCall === undefined ? "persist" : "send", attempts: onOneReplica },
+        { do: "send", attempts },
+      ];
+    };
     return [
-      ...underFaults(processorWill({ do: "decline" }, attempts), [
-        { do: "start", attempts: onOneReplica },
-        { do: "join" },
-      ]),
-      // Many services respond to the decline of a dependency with a 5xx. The report advises against that.
-      { do: endpoint.usualCall === undefined ? "persist" : "send", attempts: onOneReplica },
-      { do: "send", attempts },
+      ...retriedAfter({ do: "decline" }, "declined"),
+      ...(waitsForDependency(endpoint) ? retriedAfter({ do: "refuse-before" }, "refused") : []),
       { do: "observe" },
     ];
   },
 };
+
+/** `${processor}` stores every decline. The client does not see the refusal of a call that follows its response. */
+function waitsForDependency({ calls = [], usualCall }: Endpoint): boolean {
+  return calls.some((call) => call.isAwaited && siteOf(call) === usualCall);
+}
 
 export default scenario;

@@ -12,6 +12,7 @@ const CALL_WORDS: Readonly<Record<ProcessorBehaviour["do"], string>> = {
   truncate: "acts, and its response is cut short",
   "outage-before": "fails for a while, without acting",
   "outage-after": "acts, and then fails for a while",
+  "refuse-before": "responds with 400, without acting or storing that response",
   "busy-before": "responds with 503, without acting",
   late: "responds late",
 };

@@ -118,6 +118,7 @@ export function outboundCallOf(
     ...(isGuarded && { isGuarded }),
     ...(cut && { cut }),
     ...(throttled && { throttled }),
+    ...(call.isUnstored && { isUnstored: true }),
     ...(likeness && { likeness }),
     ...(undeclaredKey && { undeclaredKey }),
     ...(tie && { tie: { reference: tie.owner.reference, endpoint: tie.owner.endpoint, by: tie.by } }),

@@ -98,6 +98,7 @@ export class CallLog {
     if (call.guess === null) return;
     this.#guesses.learn(call, call.guess);
     call.guess.owner.lastCallAt = now;
-    if (call.result === "executed" || call.result === "declined") call.guess.owner.decided.add(siteOf(call));
+    const isDecided = call.result === "executed" || (call.result === "declined" && !call.isUnstored);
+    if (isDecided) call.guess.owner.decided.add(siteOf(call));
   }
 }

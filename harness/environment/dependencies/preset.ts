@@ -43,6 +43,7 @@ export interface Handler {
 /** `fatal` is a server error that an SDK does not retry by itself. */
 export type Problem =
   | "declined"
+  | "invalid"
   | "unavailable"
   | "fatal"
   | "throttled"
@@ -77,6 +78,7 @@ export interface Preset {
 
 export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, message: string]>> = {
   declined: [402, "The call was declined."],
+  invalid: [400, "The call was refused."],
   unavailable: [500, "An internal error occurred."],
   fatal: [500, "An internal error occurred."],
   // A service may copy these words into a final refusal, so they must not ask its client for a retry.

@@ -45,6 +45,7 @@ export interface SeenCall extends Arrival {
   cut?: CallPosition;
   /** As in `OutboundCall`. */
   throttled?: number;
+  isUnstored?: true;
   result: OutboundResult;
   /** These are as in `OutboundCall`. `names` has the new ids in its response. */
   made: Partial<Record<"id" | "amount" | "undoes" | "parameter" | "names", string | undefined>>;

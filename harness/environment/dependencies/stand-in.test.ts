@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { dependencies } from "../../model/target/target-dependencies.ts";
 import type { Reply } from "../processor/processor-server.ts";
@@ -55,7 +56,7 @@ test("the last PUT of a URL is forgotten", async () => {
   expect(await put()).toBe("executed");
 });
 
-test("Stripe refuses a throttled call in its own form, and executes the retry with the same key", async () => {
+async function stripeThatWill(behaviour: ProcessorBehaviour) {
   const faults = new CallFaults();
   const log = new CallLog(true, () => false);
   const request = { method: "POST", path: "/pay" };
@@ -71,9 +72,24 @@ test("Stripe refuses a throttled call in its own form, and executes the retry wi
   };
   log.owners.request(attempt as Attempt, null);
   const { send } = standInOf({ preset: "stripe" }, faults, log);
-  await faults.instruct("op", [{ do: "throttle-before" }], "POST /v1/payment_intents at one");
+  await faults.instruct("op", [behaviour], "POST /v1/payment_intents at one");
+  return send;
+}
+
+test("Stripe refuses a throttled call in its own form, and executes the retry with the same key", async () => {
+  const send = await stripeThatWill({ do: "throttle-before" });
   const refused = await send("POST /v1/payment_intents", PAYMENT, "key");
   expect(refused).toMatchObject({ result: "failed", body: { error: { code: "rate_limit" } } });
   expect(refused.reaction).toMatchObject({ status: 429, headers: { "retry-after": "1" } });
   expect((await send("POST /v1/payment_intents", PAYMENT, "key")).result).toBe("executed");
+});
+
+test.each([
+  ["decline", 402, "replayed"],
+  ["refuse-before", 400, "executed"],
+] as const)("after the fault %s, a call gets a %i and its retry is %s", async (fault, status, retry) => {
+  const send = await stripeThatWill({ do: fault });
+  const pay = () => send("POST /v1/payment_intents", PAYMENT, "key");
+  expect(await pay()).toMatchObject({ result: "declined", reaction: { status } });
+  expect((await pay()).result).toBe(retry);
 });

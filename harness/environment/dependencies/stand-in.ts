@@ -226,6 +226,10 @@ export class StandIn {
         return this.#throttle(call, "throttled");
       case "busy-before":
         return this.#throttle(call, "busy");
+      case "refuse-before":
+        call.result = "declined";
+        call.isUnstored = true;
+        return this.#preset.errorReply("invalid", call.noun);
       case "stall-before":
       case "stall-after":
         return sleep(STALL_MS, "close");

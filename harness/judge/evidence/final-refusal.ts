@@ -8,14 +8,16 @@ import { oncePerHistory } from "./once.ts";
 import { type ReferenceUse, rememberedReferences } from "./reference-use.ts";
 import { isRejected, isTurnedAway, type RecordedResponse } from "./responses.ts";
 
-/** Operations that give the target no reason for a refusal: the plain request, with a key and a marker of their own. */
-export const validOperations = oncePerHistory((history): readonly ReferenceUse[] => {
+/** Operations that give the target no reason for a refusal. */
+export const validOperations = oncePerHistory((history): readonly ReferenceUse[] =>
+  plainOperations(history).filter(({ reference }) => !wasDeclined(history, reference)),
+);
+
+/** Operations with the plain request, and with a key and a marker of their own. */
+export const plainOperations = oncePerHistory((history): readonly ReferenceUse[] => {
   const plain = new Set(groupsWithOwnKey(history).flatMap((group) => plainOperationOf(group) ?? []));
   return rememberedReferences(history).filter(
-    ({ reference, operations }) =>
-      operations.length === 1 &&
-      operations.every((one) => plain.has(one.operation)) &&
-      !wasDeclined(history, reference),
+    ({ operations }) => operations.length === 1 && operations.every((one) => plain.has(one.operation)),
   );
 });
 

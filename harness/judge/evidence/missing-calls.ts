@@ -2,7 +2,7 @@
 import type { History } from "../../model/run/history.ts";
 import { type CallSite, movesMoney, type OutboundCall, siteOf, unitOf } from "../../model/run/outbound.ts";
 import { acknowledgementsByReference } from "./acknowledgement.ts";
-import { wasDeclined } from "./declines.ts";
+import { hasOvercomeDecline, wasDeclined } from "./declines.ts";
 import { equalOperations } from "./equal-operations.ts";
 import type { Absence } from "./late-call-absence.ts";
 import { oncePerHistory } from "./once.ts";
@@ -54,7 +54,8 @@ function absenceOf(
   calls: readonly OutboundCall[],
 ): Absence | null {
   const witness = equalOperations(history).get(reference);
-  const isEqual = witness !== undefined && site.isAwaited && !wasDeclined(history, reference);
+  const isDeclined = wasDeclined(history, reference) && !hasOvercomeDecline(history, reference);
+  const isEqual = witness !== undefined && site.isAwaited && !isDeclined;
   // A service may record that a second payment has failed, and make it later. Only the owner knows.
   if (movesMoney(site)) return isEqual && calls.every(isThere) ? "lost" : "maybe-optional";
   if (!site.isAwaited || calls.some(({ result }) => result === "declined")) return null;

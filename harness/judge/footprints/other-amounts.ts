@@ -3,7 +3,7 @@ import type { Tally } from "../../model/run/tally.ts";
 import { lineFor, rowWordsOf, type TableRules, writeOf } from "../../model/run/writes.ts";
 import { isOfOwnRows } from "./measures.ts";
 import type { Footprint, Part } from "./roles.ts";
-import { unusualRowsOf } from "./row-states.ts";
+import { offsetRowsOf, unusualRowsOf } from "./row-states.ts";
 import { amountOf, isNear } from "./standard.ts";
 import type { WrittenUse } from "./written-uses.ts";
 
@@ -70,6 +70,12 @@ function differenceAt(part: Part, use: WrittenUse) {
   if (kind === "sum")
     return { what: `the change to ${name}`, expected: unit, found, isWhole: isMultiple && booking === undefined };
   const hasUnusual = unusualRowsOf(part, write) > 0;
+  const standing = found - unusualRowsOf(part, write) - offsetRowsOf(part, write);
+  // A refund in a ledger looks like the entry for a failure in a log.
+  if (use.isAcceptedAfterDecline && offsetRowsOf(part, write) > 0 && standing < unit) {
+    const what = `the number of usual ${rows} in ${name} minus the ${rows} that follow a decline`;
+    return { what, expected: unit, found: standing, isWhole: false };
+  }
   if (hasUnusual && found > unit && mayHaveFailedRow(use)) return null;
   const areCopies = isMultiple && !hasUnusual && copied !== null && isNear(write?.amount ?? 0, (copied * found) / unit);
   const isWhole = kind === "rows" && (found < unit || areCopies);

@@ -9,6 +9,8 @@ export interface RowStates {
   readonly failures: ReadonlySet<string>;
   /** Failures that are all that some success has left. That operation is lost. */
   readonly hollow: ReadonlySet<string>;
+  /** Other states of which an operation without a success left one row for each usual row, as a refund for each debit. */
+  readonly offsets: ReadonlySet<string>;
 }
 
 type Size = Site & { readonly unit: number | null; readonly commits: number };
@@ -35,7 +37,15 @@ export function rowStatesOf(measure: Size, samples: readonly Write[], uses: read
     const usual = rowsIn(write, (state) => states.has(state));
     return usual === 0 || (isAcknowledged && usual === measure.unit) ? write : [];
   });
-  return { states, failures: statesIn(withFailures), hollow: new Set(seen.filter(isHollow)) };
+  const balanced = all.flatMap(({ write, isAcknowledged }) =>
+    !isAcknowledged && 2 * rowsIn(write, (state) => states.has(state)) === write.net ? write : [],
+  );
+  const offsets = new Set([...statesIn(balanced)].filter((state) => !states.has(state)));
+  return { states, failures: statesIn(withFailures), hollow: new Set(seen.filter(isHollow)), offsets };
+}
+
+export function offsetRowsOf({ offsets }: RowStates, write: Write | undefined): number {
+  return rowsIn(write, (state) => offsets.has(state));
 }
 
 export function unusualRowsOf({ states }: RowStates, write: Write | undefined): number {

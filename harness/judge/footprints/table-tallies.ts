@@ -72,6 +72,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
     const isAboutIt =
       !isFile(part.table) && (part.kind === "rows" || (part.kind !== "sum" && part.traits.has("named")));
     const isDue = isLate && isMissing && isAboutIt && !part.isPerAttempt && !part.isUneven && !isKeyRecord;
+    const isTied = part.traits.has("named") || writeOf(part, use.writes) !== undefined;
     const permit = lineFor(isMissing && !isLate ? "sometimes" : "ignore", context.rules, part.name);
     const tally = {
       ...siteOf(part, isMain),
@@ -81,7 +82,7 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
         ((isMain || part.role === "effect" || isDue) && !isDoubtful && !mayDiffer),
       ...(isLate && { isLate }),
       amounts: amountsOf(part, use, counted),
-      ...(booking && !(isMissing && part.traits.has("named") && booking.window === 1) && { window: booking.window }),
+      ...(booking && !(isMissing && isTied && booking.window === 1) && { window: booking.window }),
       ...(!isMain && !part.isCounted && { permit }),
     };
     const isUsual = range.least < 2 && !isMissing && part.role !== "key record" && part.role !== "query";
@@ -168,9 +169,11 @@ function besideMain(
 }
 
 /** After a failed call, the service may give up a part. Without a log, a row that comes and goes may not be seen. */
-function mayRightlyLack(part: Part, { isDisturbed, mayHaveFailed, writes }: WrittenUse, { main }: Footprint): boolean {
+function mayRightlyLack(part: Part, use: WrittenUse, { main }: Footprint): boolean {
+  const { isDisturbed, mayHaveFailed, isAcceptedAfterDecline, writes } = use;
   if (part.traits.has("late")) return mayHaveFailed || writeOf(part, writes)?.deleted !== undefined || part.isRestless;
-  return main !== undefined && areTogether(part, main) ? mayHaveFailed : part.isTransient && !isDisturbed;
+  if (main !== undefined && areTogether(part, main)) return mayHaveFailed && !isAcceptedAfterDecline;
+  return part.isTransient && !isDisturbed;
 }
 
 function amountsOf(part: Part, use: WrittenUse, { least, most }: Range): NonNullable<Tally["amounts"]> {

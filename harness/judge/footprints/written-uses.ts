@@ -11,7 +11,8 @@ import type { Sample, Span, Write } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { acceptanceByReference } from "../evidence/acceptance.ts";
 import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
-import { validOperations } from "../evidence/final-refusal.ts";
+import { hasOvercomeDecline, wasDeclined } from "../evidence/declines.ts";
+import { plainOperations } from "../evidence/final-refusal.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
 import { hasResponse, isRejected, isServerError, isSuccess } from "../evidence/responses.ts";
 import { endOfTry } from "../evidence/tries.ts";
@@ -31,6 +32,8 @@ export interface WrittenUse extends ReferenceUse {
   readonly isDisturbed: boolean;
   /** A dependency failed or declined, so its job may rightly have given up. */
   readonly mayHaveFailed: boolean;
+  /** It was acknowledged, and its declined call took effect in a later try. So it must have the net writes of a sample. */
+  readonly isAcceptedAfterDecline: boolean;
   /** Redis may have lost its keys meanwhile. A write that comes again then only replaces the lost one. */
   readonly hasLostRedis: boolean;
   /** It has no key, and may have been stopped at a call that cannot commit with its writes. */
@@ -51,7 +54,7 @@ export function writtenUses(
   samples: readonly Sample[],
 ): readonly WrittenUse[] {
   const remembered = new Set(rememberedReferences(history));
-  const valid = new Set(validOperations(history));
+  const plain = new Set(plainOperations(history));
   const partsOfKeys = partsOfKeysIn(history);
   const isFindable = (key: string): boolean => FINDABLE_KEY.test(key) && !partsOfKeys.has(key);
   const isLikeSamples = (attempt: Attempt): boolean => {
@@ -86,18 +89,21 @@ export function writtenUses(
     const hasKeys = remembered.has(use) && kinds.every(({ key, malformed }) => key !== null && malformed === null);
     const witnesses = acknowledgementsByReference(history).get(reference)?.witnesses ?? [];
     const wonAt = witnesses.reduce((first, one) => Math.min(first, one.completedAt), Infinity);
+    const isAcceptedAfterDecline = witnesses.length > 0 && hasOvercomeDecline(history, reference);
+    const isValid = plain.has(use) && (isAcceptedAfterDecline || !wasDeclined(history, reference));
     return {
       ...use,
       writes: written.get(reference) ?? [],
       endpoints,
       isPlain,
       isComparable: isPlain && operations.length === 1 && remembered.has(use),
-      hasOwnKey: valid.has(use) && kinds.every(({ key }) => isFindable(key ?? "")),
+      hasOwnKey: isValid && kinds.every(({ key }) => isFindable(key ?? "")),
       hasRival: kinds.some(({ key }) => rivals.get(key)?.some(({ invokedAt }) => invokedAt < wonAt)),
       isDisturbed: history.faults.length > 0 || attempts.some(hasFailed) || history.resent?.has(reference) === true,
       mayHaveFailed: history.faults.some(
         (fault) => fault.fault === "processor" && operations.some(({ operation }) => operation === fault.operation),
       ),
+      isAcceptedAfterDecline,
       hasLostRedis: losses.some((loss) => loss.until >= from && attempts.some((one) => one.completedAt >= loss.from)),
       mayBeCutAtCall: endpoints.some(hasPlainCall) && attempts.some(hasFailed),
       due: witnesses.map((one) => ({ from, until: one.completedAt })),

@@ -278,9 +278,9 @@ function afterDecline(history: History, group: KeyGroup, policy: Policy | null):
   };
 }
 
-/** The processor's first decision was to decline. */
+/** The processor's first decision was to decline. A refusal that it does not store is no decision. */
 function wasDeclined(history: History, reference: string): boolean {
-  const calls = mainCallsOf(history, reference);
+  const calls = mainCallsOf(history, reference).filter(({ isUnstored }) => !isUnstored);
   return calls.find(({ result }) => result === "executed" || result === "declined")?.result === "declined";
 }
 

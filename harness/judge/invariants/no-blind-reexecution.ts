@@ -60,7 +60,7 @@ export const noBlindReexecution = {
 
 /** A target that may retry after a decline already knows the outcome of the declined call. */
 function isLeftOpen(contract: Contract, before: OutboundCall | undefined): boolean {
-  return before !== undefined && (before.result !== "declined" || keepsDeclines(contract));
+  return before !== undefined && (before.result !== "declined" || (keepsDeclines(contract) && !before.isUnstored));
 }
 
 /**

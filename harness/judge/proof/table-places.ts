@@ -38,8 +38,9 @@ export function tablePlaces(recorded: RunHistory, memory: Memory): readonly Plac
 }
 
 /** One plain operation with a key of its own, which was acknowledged. */
-function isOrdinary({ isComparable, hasOwnKey, hasLostRedis, due, allowed }: WrittenUse): boolean {
-  return isComparable && hasOwnKey && !hasLostRedis && due.length === 1 && allowed === 1;
+function isOrdinary(use: WrittenUse): boolean {
+  const { isComparable, hasOwnKey, hasLostRedis, isAcceptedAfterDecline, due, allowed } = use;
+  return isComparable && hasOwnKey && !hasLostRedis && !isAcceptedAfterDecline && due.length === 1 && allowed === 1;
 }
 
 /** A query stands for its tables, and a table that is no effect for its columns. A rare write has its question. */

@@ -21,6 +21,8 @@ export type ProcessorBehaviour =
   | { readonly do: "outage-before" | "outage-after" }
   /** Only for dependencies: a 429 or a 503 with `Retry-After`. The call has no effect, and its key stays free. */
   | { readonly do: "throttle-before" | "busy-before" }
+  /** Only for dependencies: a 400, as for a call that fails validation. The call has no effect, and its key stays free. */
+  | { readonly do: "refuse-before" }
   /** Charges and responds this much later. */
   | { readonly do: "late"; readonly ms: number };
 

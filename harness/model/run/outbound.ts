@@ -64,6 +64,8 @@ export interface OutboundCall extends Route {
   readonly cut?: CallPosition;
   /** The fault was a temporary refusal with this status, and with `Retry-After`. */
   readonly throttled?: number;
+  /** The fault declined it with a 400 that the dependency did not store, so the same call can succeed later. */
+  readonly isUnstored?: true;
   /** Only for a write without a key. Equal for payloads that differ only in ids, numbers, and times. */
   readonly likeness?: string;
   /** The digest of its `Idempotency-Key`, if the target file does not say whether the dependency honours it. */

@@ -107,6 +107,7 @@ function errorReply(problem: Problem, noun: string | null, message = PROBLEMS[pr
       return jsonReply(400, { error: { type: "idempotency_error", message } });
     case "in-flight":
       return jsonReply(status, { error: { type: "idempotency_error", code: "idempotency_key_in_use", message } });
+    case "invalid":
     case "long-key":
     case "unmodelled":
     case "undeclared":

@@ -19,6 +19,7 @@ const REAL_CASES = {
   "keep-the-promise": "django-payments under the strict contract does not mark its replays",
   "provider-key-from-item": "an autopay run charges an invoice again after a crash",
   "read-unsent-events": "the relay of an outbox skips an event that commits after a later one",
+  "redo-all-after-decline": "the retry of a refused payout makes the transfer, and its debit stays refunded",
   "resume-after-errors": "node-idempotency-core responds with 500 to every retry of an interrupted request",
   "say-done-when-done": 'a reply is "already sent" while its mail can still fail',
 };

@@ -52,6 +52,7 @@ import { countOnce, keepThePromise, parkPoisonMessages } from "./promises.ts";
 import {
   askTheProvider,
   confirmOnlyCharges,
+  redoAllAfterDecline,
   retryThrottledCall,
   stableProviderKey,
   storeTheDecline,
@@ -98,6 +99,7 @@ const LOST = [
   compareBeforeTakeover,
   ...KEYS,
   confirmOnlyCharges,
+  redoAllAfterDecline,
   guardInOwnStore,
   commitKeyWithEffect,
   commitWritesTogether,
@@ -139,6 +141,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
     restartTransaction,
     repeatableRedisWrite,
     ...WORK,
+    redoAllAfterDecline,
     guardInOwnStore,
     findEarlierEffect,
     recogniseRetries,

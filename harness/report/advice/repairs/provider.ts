@@ -2,6 +2,7 @@
 
 import { counted } from "../../../core/counted.ts";
 import { callsOf, chargeCountOf } from "../../../judge/evidence/calls-of.ts";
+import { hasOvercomeDecline } from "../../../judge/evidence/declines.ts";
 import { isRejected, name } from "../../../judge/evidence/responses.ts";
 import { finalThrottles } from "../../../judge/ledger/call-throttles.ts";
 import { resultWordOf, siteOf } from "../../../model/run/outbound.ts";
@@ -68,6 +69,24 @@ export const storeTheDecline: Repair = {
     return {
       facts: [`${name(first)} was refused, and ${name(retry)} repeated it.`, callsFact(incident)],
       attempts: [first, retry],
+    };
+  },
+};
+
+export const redoAllAfterDecline: Repair = {
+  id: "redo-all-after-decline",
+  title: "after a declined call, replay the refusal or execute the whole operation again",
+  code: "if (operation.status === 'rejected') return storedRefusal;   // before the call",
+  text: "A provider need not store a refusal under its key, so the same call can succeed later. Either send every retry the refusal, without a call. Or let the retry repeat every write that the refused attempt took back or left out, such as a debit.",
+  requires: "the provider declined a call and executed it in a retry, and the operation then lacked a part",
+  evidence(incident) {
+    const { history, first, successes, violation } = incident;
+    const [success] = successes;
+    if (violation.harm !== "lost" || success === undefined || !isBefore(first, success)) return null;
+    if (!hasOvercomeDecline(history, success.attempt.reference)) return null;
+    return {
+      facts: [`${name(first)} did not succeed, and its retry ${name(success)} did.`, callsFact(incident)],
+      attempts: [first, success],
     };
   },
 };
