@@ -35,12 +35,19 @@ interface Options {
   readonly refunds?: number;
   readonly isReplayed?: boolean;
   readonly hasBalance?: boolean;
+  /** Refunds are no rows of the ledger. */
+  readonly hasOnlyDebitRows?: boolean;
   readonly first?: Partial<OutboundCall>;
 }
 
 /** The first call of `op` is refused, and its client retries. `other` stays declined. The contract stores declines. */
-function judged({ debits, refunds = 1, isReplayed = false, hasBalance = true, first = UNSTORED }: Options) {
-  const kept = <One>(writes: readonly One[]) => writes.slice(0, hasBalance ? 3 : 2);
+function judged(options: Options) {
+  const { debits, refunds = 1, isReplayed = false, hasBalance = true, first = UNSTORED } = options;
+  const withoutRefunds = <One extends Write>(write: One): One => {
+    const debit = options.hasOnlyDebitRows ? write.states?.["debit"] : undefined;
+    return debit === undefined ? write : { ...write, net: debit, commits: debit, states: { debit } };
+  };
+  const kept = <One extends Write>(writes: readonly One[]) => writes.slice(0, hasBalance ? 3 : 2).map(withoutRefunds);
   const sketch = new HistorySketch()
     .withoutGroundTruth()
     .fault("processor", { operation: "op" }, 0, 10)
@@ -115,6 +122,12 @@ test("a retry may get the refusal again, or execute the whole operation", () => 
 test("a retry may use a debit that the refused attempt has kept, but may not add a second one", () => {
   expect(judged({ debits: 1, refunds: 0 })).toMatchObject(CLEAN);
   expect(judged({ debits: 2, refunds: 0 }).failed).toContain("totals-count-once");
+});
+
+test("a second debit row is no duplicate if the balance shows that the first was taken back", () => {
+  expect(judged({ debits: 2, hasOnlyDebitRows: true })).toMatchObject(CLEAN);
+  expect(judged({ debits: 2, refunds: 0, hasOnlyDebitRows: true }).failed).toContain("totals-count-once");
+  expect(judged({ debits: 1, hasOnlyDebitRows: true }).failed).toEqual(["totals-count-once"]);
 });
 
 test("without a balance, a debit that stays refunded raises a question", () => {

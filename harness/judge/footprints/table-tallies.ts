@@ -86,7 +86,8 @@ export function tableTallies(use: WrittenUse, footprints: readonly Footprint[], 
       ...(!isMain && !part.isCounted && { permit }),
     };
     const isUsual = range.least < 2 && !isMissing && part.role !== "key record" && part.role !== "query";
-    return [tally, ...(isUsual ? otherAmountAt(part, use, footprint, context.rules) : [])];
+    const isNetted = !isMain && counted.least > netExecutionsBeside(part, use, footprint.parts);
+    return [tally, ...(isUsual && !isNetted ? otherAmountAt(part, use, footprint, context.rules) : [])];
   });
   return [
     ...tallies,
@@ -160,12 +161,27 @@ function besideMain(
   // Each row of the main write has its own lines, also if it failed or if the query leaves it out.
   const all = main?.kind === "rows" && part !== main ? Math.ceil(amountOf(main, ofMain) / (main.unit ?? Infinity)) : 0;
   const others = Math.max(0, all - (effects ?? (main ? provedExecutions(main, ofMain) : 0)));
-  const least = part.kind === "rows" || range.least < 2 ? Math.max(0, range.least - others) : range.least;
+  const shown = part.kind === "rows" || range.least < 2 ? Math.max(0, range.least - others) : range.least;
+  const least = Math.min(shown, netExecutionsBeside(part, use, parts));
   const hasOnlyFailed = main && unusualRowsOf(main, ofMain) > 0 && provedExecutions(main, ofMain) === 0;
   if (!use.hasOwnKey || hasOnlyFailed) return { least, most: Infinity };
   const isPartial =
     part.kind === "rows" && write && write.commits < part.commits && amountOf(part, write) < (part.unit ?? 0);
   return { least, most: isPartial && part.bookings === null ? 0 : range.most };
+}
+
+/** After a failed call, a debit may be taken back and made again. Its rows then count as often as the balance does. */
+function netExecutionsBeside(part: Part, { mayHaveFailed, writes }: WrittenUse, parts: readonly Part[]): number {
+  if (!mayHaveFailed || part.kind !== "rows" || !part.traits.has("amount")) return Infinity;
+  const balances = parts.filter((one) => one.kind === "sum" && one.traits.has("amount") && areTogether(part, one));
+  const counts = balances.flatMap((one) => {
+    const write = writeOf(one, writes);
+    const executions = provedExecutions(one, write);
+    return one.unit !== null && write !== undefined && write.commits > one.commits * Math.max(1, executions)
+      ? executions
+      : [];
+  });
+  return Math.min(...counts);
 }
 
 /** After a failed call, the service may give up a part. Without a log, a row that comes and goes may not be seen. */
