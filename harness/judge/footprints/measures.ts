@@ -63,7 +63,9 @@ export function measuresOf(
   rules?: TableRules,
   recall = (_: Site, learn: () => Measure): Measure => learn(),
 ): Measure[] {
-  const written = [...samples.filter(({ kind }) => kind !== "other"), ...uses.filter((use) => use.isComparable)];
+  // A place that is written only after a refused call records that refusal, or takes a write back.
+  const compared = uses.filter((use) => use.isComparable && !use.hasUnstoredRefusal);
+  const written = [...samples.filter(({ kind }) => kind !== "other"), ...compared];
   const sites = new Map([...written.flatMap(({ writes }) => writes), ...others].map((one) => [idOf(one), one]));
   const measures = [...sites.values()]
     .filter((site) => !isStrayFile(site, samples))

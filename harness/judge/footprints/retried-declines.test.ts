@@ -37,6 +37,8 @@ interface Options {
   readonly hasBalance?: boolean;
   /** Refunds are no rows of the ledger. */
   readonly hasOnlyDebitRows?: boolean;
+  /** What else `op` writes. */
+  readonly more?: readonly Write[];
   readonly first?: Partial<OutboundCall>;
 }
 
@@ -60,7 +62,10 @@ function judged(options: Options) {
   );
   const reading = {
     written: [
-      { references: ["op"], writes: kept(writesOf(debits, refunds, isReplayed ? "rejected" : "paid")) },
+      {
+        references: ["op"],
+        writes: [...kept(writesOf(debits, refunds, isReplayed ? "rejected" : "paid")), ...(options.more ?? [])],
+      },
       { references: ["other"], writes: kept(writesOf(1, 1, "rejected")) },
     ],
     untied: [],
@@ -128,6 +133,11 @@ test("a second debit row is no duplicate if the balance shows that the first was
   expect(judged({ debits: 2, hasOnlyDebitRows: true })).toMatchObject(CLEAN);
   expect(judged({ debits: 2, refunds: 0, hasOnlyDebitRows: true }).failed).toContain("totals-count-once");
   expect(judged({ debits: 1, hasOnlyDebitRows: true }).failed).toEqual(["totals-count-once"]);
+});
+
+test("a row that only the refused attempt writes raises no question", () => {
+  const more = [{ table: "errors", kind: "rows", net: 1, commits: 1 }] as const;
+  expect(judged({ debits: 2, more })).toMatchObject(CLEAN);
 });
 
 test("without a balance, a debit that stays refunded raises a question", () => {

@@ -11,6 +11,7 @@ import type { Sample, Span, Write } from "../../model/run/writes.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { acceptanceByReference } from "../evidence/acceptance.ts";
 import { acknowledgementsByReference } from "../evidence/acknowledgement.ts";
+import { callsOf } from "../evidence/calls-of.ts";
 import { hasOvercomeDecline, wasDeclined } from "../evidence/declines.ts";
 import { plainOperations } from "../evidence/final-refusal.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/reference-use.ts";
@@ -34,6 +35,8 @@ export interface WrittenUse extends ReferenceUse {
   readonly mayHaveFailed: boolean;
   /** It was acknowledged, and its declined call took effect in a later try. So it must have the net writes of a sample. */
   readonly isAcceptedAfterDecline: boolean;
+  /** A dependency refused its call, and did not store that refusal. */
+  readonly hasUnstoredRefusal: boolean;
   /** Redis may have lost its keys meanwhile. A write that comes again then only replaces the lost one. */
   readonly hasLostRedis: boolean;
   /** It has no key, and may have been stopped at a call that cannot commit with its writes. */
@@ -104,6 +107,7 @@ export function writtenUses(
         (fault) => fault.fault === "processor" && operations.some(({ operation }) => operation === fault.operation),
       ),
       isAcceptedAfterDecline,
+      hasUnstoredRefusal: callsOf(history, reference).some(({ isUnstored }) => isUnstored),
       hasLostRedis: losses.some((loss) => loss.until >= from && attempts.some((one) => one.completedAt >= loss.from)),
       mayBeCutAtCall: endpoints.some(hasPlainCall) && attempts.some(hasFailed),
       due: witnesses.map((one) => ({ from, until: one.completedAt })),
