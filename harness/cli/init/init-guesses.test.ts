@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { TEST_SECRET } from "../../detect/project/env-values.ts";
 import { projectAt, startOf } from "../../detect/project/project.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
@@ -130,4 +131,34 @@ test("a service that connects late gets the files of SQL only if it reads the ad
     { migrate: expect.stringContaining("db/schema.sql") },
   ]);
   expect(await tries(text, reading("null"))).toEqual([]);
+});
+
+test("the key of a third party gets a value only after a failure that names the party", async () => {
+  const files = {
+    "package.json": JSON.stringify({ scripts: SCRIPTS, dependencies: { express: "5", resend: "4", openai: "5" } }),
+    ".env": "RESEND_API_KEY=re_mine\nOPENAI_API_KEY=sk-mine",
+  };
+  expect(await tries("replica 0 ended:\nError: no key\n at /shop/node_modules/resend/index.js", files)).toMatchObject([
+    { env: { RESEND_API_KEY: TEST_SECRET, OPENAI_API_KEY: "" } },
+  ]);
+  expect(await tries("replica 0 ended:\nError: no luck", files)).toEqual([]);
+});
+
+test("a failed migration in a copy of the project leaves the copy", async () => {
+  const [start] = await tries("start.migrate (…) ended", { "src/server.js": 'open("./shop.sqlite3")' });
+  expect(start?.["migrate"]).toMatch(/^tar .* && cd \$\{scratch\}$/);
+  expect(start?.["prepare"]).toBe("cd ${scratch} && npm run seed");
+});
+
+test("the tables of the README follow a missing table, unless the code creates tables", async () => {
+  const text = 'POST /orders: relation "orders" does not exist';
+  const files = {
+    ...built({ migrate: undefined }),
+    "db/schema.sql": "",
+    "README.md": "```sql\nCREATE TABLE orders (\n  id int\n);\n```",
+  };
+  expect(await tries(text, files)).toEqual([]);
+  expect(await tries(text, { ...files, "src/db.js": "process.env.DATABASE_URL" })).toMatchObject([
+    { migrate: expect.stringMatching(/^awk .* README\.md \| psql /) },
+  ]);
 });

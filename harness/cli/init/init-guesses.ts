@@ -1,8 +1,10 @@
 /** Takes back a guess of `init` that has made a start fail: a variable, a step, or the command. */
 import { ENTERS_COPY } from "../../detect/project/edited-copy.ts";
-import { NO_HOST, upperName } from "../../detect/project/env-values.ts";
+import { NO_HOST, TEST_SECRET, upperName } from "../../detect/project/env-values.ts";
 import { BROKER } from "../../detect/project/kafka-broker.ts";
-import { sqlFilesCommand } from "../../detect/project/sql-files.ts";
+import { KEEPS_CALLS_OFF, partyOf } from "../../detect/project/outside-keys.ts";
+import { makingIn } from "../../detect/project/scratch-copy.ts";
+import { readmeSqlCommand, sqlFilesCommand } from "../../detect/project/sql-files.ts";
 import { sqlKindOf } from "../../detect/project/stack.ts";
 import { isShownAddress, type Variable } from "../../detect/project/variables.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
@@ -37,7 +39,7 @@ export function retractions(text: string, given: Given, service: Service): reado
     ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild]
     : text.startsWith(NOT_SEEN)
       ? [withSqlFiles]
-      : [withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
+      : [withOutsideKeys, withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
   return finders.flatMap((find) => find(text, given, service));
 }
 
@@ -46,12 +48,26 @@ export function namesVariable(text: string, name: string): boolean {
   return text.split(/\W+/).some((word) => word === name || (name.includes("_") && word.toUpperCase() === name));
 }
 
+/** The client of a third party may refuse an empty key. Its error, or its stack, then names that party. */
+function withOutsideKeys(text: string, given: Given, { variables }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const words = text.toLowerCase().split(/[\W_]+/);
+  const empty = variables.filter(({ name, why }) => why === KEEPS_CALLS_OFF && isProposed(given, ["env", name], ""));
+  const named = empty.filter(({ name }) => words.includes(partyOf(name)));
+  const names = (named.length === 0 && /api.?key/i.test(text) ? empty : named).map(({ name }) => name);
+  if (names.length === 0) return [];
+  const env = { ...mapIn(start, ["env"]), ...Object.fromEntries(names.map((name) => [name, TEST_SECRET])) };
+  const title = `a made-up ${names.join(", ")}`;
+  const note = `the service needs a value of ${names.join(", ")}, so it may call a third party where no sandbox runs`;
+  return [{ subject: "outside keys", title, given: noted(given, { ...start, env }, note) }];
+}
+
 function withoutVariables(text: string, given: Given, service: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const log = text.replace(/.*/, "");
   return service.variables
     .filter(({ name, value }) => namesVariable(log, name) && isProposed(given, ["env", name], value))
-    .filter((variable) => !isShield(variable, service))
+    .filter((variable) => variable.why !== KEEPS_CALLS_OFF && !isShield(variable, service))
     .map(({ name }) => {
       const { [name]: _, ...env } = mapIn(start, ["env"]);
       const note = `the service failed with the value that init chose for ${name}, so the file does not set it`;
@@ -133,12 +149,18 @@ function withSqlFiles(text: string, given: Given, service: Service): readonly Re
   const isLate =
     text.startsWith(`${NOT_SEEN}\n`) && service.variables.some(({ value }) => value.includes(`\${${kind}`));
   const isMissing = title !== undefined && start["migrate"] === undefined && (isLate || NO_TABLE.test(text));
-  const migrate = hasFailed || isMissing ? sqlFilesCommand(project.files, kind) : undefined;
+  const ofFiles = hasFailed || isMissing ? sqlFilesCommand(project.files, kind) : undefined;
+  const migrate = ofFiles ?? (isMissing ? readmeSqlCommand(project.files, kind) : undefined);
+  const source = ofFiles === undefined ? "the SQL of the README" : "the files of SQL";
   const isUsed = JSON.stringify(start["env"] ?? {}).includes(`\${${kind}`);
   if (migrate === undefined || migrate === start["migrate"] || !isUsed || blockNotes(given).length > 0) return [];
-  const note = `${hasFailed ? `\`${start["migrate"]}\` failed` : isLate ? "the service created no tables" : "the service failed without a migration"}, so start.migrate runs the files of SQL`;
+  const note = `${hasFailed ? `\`${start["migrate"]}\` failed` : isLate ? "the service created no tables" : "the service failed without a migration"}, so start.migrate runs ${source}`;
   return [
-    { subject: "migrate", title: "the project's files of SQL", given: noted(given, { ...start, migrate }, note) },
+    {
+      subject: "migrate",
+      title: ofFiles ? "the project's files of SQL" : source,
+      given: noted(given, { ...start, migrate }, note),
+    },
   ];
 }
 
@@ -150,6 +172,12 @@ function withoutStep(text: string, given: Given, { steps }: Service): readonly R
   if (subject === undefined || title === undefined || !isGuessed(subject)) return [];
   const { [subject]: step, ...rest } = mapIn(given.place, ["start"]);
   const { prepare, ...unprepared } = rest;
+  const making = subject === "migrate" ? makingIn(String(step)) : undefined;
+  if (making !== undefined && making !== step && blockNotes(given).length === 0) {
+    const failed = String(step).replace(`${making} && `, "");
+    const note = `\`${failed}\` failed, so start.migrate only copies the project. ${advice}${errorIn(text)}`;
+    return [{ subject, title, given: noted(given, { ...rest, migrate: making }, note) }];
+  }
   // Without a migration, the tables exist only after the service has started.
   const isLate = subject === "migrate" && prepare !== undefined;
   const mayMove = isProposed(given, ["prepare"], steps["prepare"]) && rest["seed"] === undefined;

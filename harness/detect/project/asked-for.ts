@@ -29,7 +29,7 @@ export function askedVariables(log: string, known: readonly string[], { files, s
     .filter((line) => COMPLAINT.test(line))
     .flatMap((line) => line.toUpperCase().match(/[A-Z]{4,}/g) ?? []);
   const meant = readVariables(files)
-    .filter(({ name, fallback }) => fallback === undefined && words.includes(name.replace(/.*_/, "")))
+    .filter(({ name, fallback }) => fallback === undefined && endingsOf(name).some((one) => words.includes(one)))
     .map(({ name }) => name);
   const drivers = stack ?? { libraries: "" };
   const [certain = [], likely = []] = [named, meant].map((all) => all.filter((name) => !known.includes(name)));
@@ -39,6 +39,11 @@ export function askedVariables(log: string, known: readonly string[], { files, s
     const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
     return { name, value: usual?.value ?? kind ?? (NUMBER.test(name) ? "3600" : madeUpValue(name, "")) };
   });
+}
+
+/** `ID` and `CLIENTID` for `GOOGLE_CLIENT_ID`. */
+function endingsOf(name: string): readonly string[] {
+  return [1, 2].map((count) => name.split("_").slice(-count).join(""));
 }
 
 /** The variables of `env` with the test secret that the log calls too short, each with a longer one. */

@@ -68,6 +68,8 @@ export function madeUpValue(name: string, value: string): string {
   if (/(DIR|DIRECTORY|FOLDER|ROOT)$/.test(name)) return "${scratch}";
   if (/(PATH|FILE)$/.test(name)) return `\${scratch}/${name.toLowerCase()}`;
   if (namesSecret(name)) return TEST_SECRET;
+  // The made-up secret suits no other kind of signature.
+  if (/(^|(JWT|TOKEN)_(\w+_)?)ALG(ORITHM)?$/.test(name)) return "HS256";
   if (/\S@\S+\.\w+/.test(value)) return "test@example.com";
   // The first second of each year.
   if (/^([\d*/,?-]+ ){4,5}[\w*/,?-]+$/.test(value)) return `${"0 ".repeat(value.split(" ").length - 3)}1 1 *`;

@@ -11,6 +11,7 @@ import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./kafka-broker.ts";
 import { MONGO, missingMongo, mongoServer, needsMongo } from "./mongo-server.ts";
 import { nodeStack } from "./node-stack.ts";
 import { withDownloads } from "./npx-downloads.ts";
+import { withEmptyOutsideKeys } from "./outside-keys.ts";
 import { scriptsRunBy } from "./package-scripts.ts";
 import { processesOf } from "./processes.ts";
 import { isAside, ProjectFiles } from "./project-files.ts";
@@ -118,7 +119,7 @@ export function startOf(
   const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
   const found = variablesFor(readVariables(files), assignments, { ...stack, hasMongo }, loads);
   const ports = portChanges(files, stack, withValues(stack.env, found));
-  const variables = withValues({ ...stack.env, ...ports.env }, found);
+  const variables = withValues({ ...stack.env, ...ports.env }, withEmptyOutsideKeys(found, files, stack.libraries));
   const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
   const copy = isLed ? null : scratchCopy(files, stack.install);
   const ofKafka = variables.find(({ value }) => value === KAFKA_ADDRESS);
@@ -164,9 +165,12 @@ export function guardOf({ files, stack }: Project, commands: string, envFiles: r
     named.includes(file) || (mayBeLoaded && (!file.includes("/") || /^(\.\.|prisma|config|src)\//.test(file)));
   const assignments = envAssignments(files, named, all).filter(isOwn);
   const isNamed = (name: string): boolean => assignments.some((one) => one.name === name && named.includes(one.file));
-  const variables = variablesFor([], assignments, stack ?? { libraries: "" }, false).filter(
-    ({ name, replaces }) => replaces !== undefined || isNamed(name),
-  );
+  const drivers = stack ?? { libraries: "" };
+  const variables = withEmptyOutsideKeys(
+    variablesFor([], assignments, drivers, false),
+    files,
+    drivers.libraries,
+  ).filter(({ name, replaces }) => replaces !== undefined || isNamed(name));
   return { steps: {}, variables, usesStripe: hasStripeKey(variables), hidden: hiddenIn(assignments) };
 }
 

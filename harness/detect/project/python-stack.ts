@@ -59,6 +59,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
         source.path.endsWith(".py") &&
         !/management\/|versions\//.test(source.path) &&
         !scheduled.includes(source.path) &&
+        !server.command.split(" ").includes(source.path) &&
         isIt(source) &&
         /^(if __name__|\w[\w.]*\()/m.test(source.text),
     );
@@ -68,7 +69,8 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     server.migrate ??
     (alembic
       ? alembicOf(files, alembic)
-      : (script(/^(migrate|(init|create|setup)_(db|tables))\.py$/, /schema|create_all|migrat|init_db/i) ??
+      : (declaredMigration(files) ??
+        script(/^(migrate|(init|create|setup)_(db|tables))\.py$/, /schema|create_all|migrat|init_db/i) ??
         running(schemaScript(files, /\.py$/))));
   const seed = server.seed ?? script(/^seed\w*\.py$/);
   const celery = files.find(/^(\w+)\s*=\s*(celery\.)?Celery\(/);
@@ -105,6 +107,12 @@ export function pythonStack(files: ProjectFiles): Stack | null {
     urlOf: (kind) => (/sqlalchemy|sqlmodel|alembic/i.test(usable) ? alchemyUrl(files, usable, kind) : undefined),
     local,
   };
+}
+
+/** Such as `migrate = "app.main:migrate"` among the scripts of pyproject.toml. */
+function declaredMigration(files: ProjectFiles): string | undefined {
+  const [, module, name] = /^(?:db[-_])?migrate *= *["']([\w.]+):(\w+)["']/m.exec(files.text("pyproject.toml")) ?? [];
+  return module && `python3 -c 'from ${module} import ${name}; ${name}()'`;
 }
 
 function moduleOf({ path }: SourceFile, root: string): string {

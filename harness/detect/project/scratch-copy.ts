@@ -17,6 +17,11 @@ export interface ScratchCopy {
   readonly entering: string;
 }
 
+/** The steps of a migration that make the copy. Undefined: it makes none. */
+export function makingIn(migration: string): string | undefined {
+  return /^tar -cf .*? && cd \$\{scratch\}/.exec(migration)?.[0];
+}
+
 /** Null: the code names no such file. */
 export function scratchCopy(files: ProjectFiles, install = ""): ScratchCopy | null {
   const found = files.find(OWN_FILE);

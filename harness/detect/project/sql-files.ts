@@ -63,6 +63,13 @@ export function sqlFilesCommand(files: ProjectFiles, kind: SqlKind | null): stri
     : `${reader} ${paths.join(" ")} | ${SQL_CLIENTS[kind]}`;
 }
 
+/** For a project whose README tells its reader to create the tables by hand. */
+export function readmeSqlCommand(files: ProjectFiles, kind: SqlKind | null): string | undefined {
+  const page = files.paths.find((path) => /^readme\.md$/i.test(path) && /^ *CREATE TABLE /m.test(files.text(path)));
+  if (page === undefined || (kind !== "postgres" && kind !== "mysql") || files.find(RUNS_THEM)) return undefined;
+  return `awk '/^ *CREATE (TABLE|TYPE|EXTENSION|(UNIQUE )?INDEX) /, /;/' ${page} | ${SQL_CLIENTS[kind]}`;
+}
+
 /** A numbered migration may remove a table for good, so it stays. */
 function onlyRemoves(path: string, files: ProjectFiles): boolean {
   const text = files.text(path).replaceAll(/--.*|\/\*[\s\S]*?\*\//g, "");

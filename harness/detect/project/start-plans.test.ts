@@ -1,8 +1,10 @@
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { askedVariables } from "./asked-for.ts";
 import { bodyIn } from "./body-fields.ts";
-import { projectsIn, startOf } from "./project.ts";
+import { TEST_SECRET } from "./env-values.ts";
+import { projectAt, projectsIn, startOf } from "./project.ts";
 import { ProjectFiles } from "./project-files.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -183,4 +185,75 @@ test("only code with transactions gets MongoDB as a replica set", async () => {
     files: { "replica-set.cjs": expect.stringContaining("replSetInitiate") },
   });
   expect(await stepsFor("")).toMatchObject({ beside: { mongodb: expect.not.stringContaining("--replSet") } });
+});
+
+test("the key of a third party is empty, unless it has a stand-in or an empty value would let the real one in", async () => {
+  const files = {
+    "package.json": manifest(["express", "@sendgrid/mail", "twilio"]),
+    "server.js": 'fetch("https://api.tatum.io/v3")',
+    ".env":
+      "SENDGRID_API_KEY=a\nTATUM_API_KEY=b\nSHOP_API_KEY=c\nTWILIO_AUTH_TOKEN=d\nTWILIO_URL=https://twilio.example",
+  };
+  expect((await proposed(files))?.env).toMatchObject({
+    SENDGRID_API_KEY: "",
+    TATUM_API_KEY: "",
+    SHOP_API_KEY: TEST_SECRET,
+    TWILIO_AUTH_TOKEN: TEST_SECRET,
+  });
+  const withCode = { ...files, "server.js": "process.env.SENDGRID_API_KEY || config.key" };
+  expect((await proposed(withCode))?.env["SENDGRID_API_KEY"]).toBe(TEST_SECRET);
+  const python = {
+    "requirements.txt": "fastapi\nopenai",
+    "main.py": "app = FastAPI()\nSettingsConfigDict(env_ignore_empty=True)",
+    ".env": "OPENAI_API_KEY=mine",
+  };
+  expect((await proposed(python))?.env["OPENAI_API_KEY"]).toBe(TEST_SECRET);
+});
+
+test("an environment without the packages gives way to one above it, or gets them", async () => {
+  const environment = (folder: string, names: readonly string[]): Files => ({
+    [`${folder}/bin/python`]: "",
+    ...Object.fromEntries(names.map((name) => [`${folder}/lib/python3.11/site-packages/${name}.dist-info/RECORD`, ""])),
+  });
+  const files = {
+    ".git/HEAD": "",
+    "api/requirements.txt": "FastAPI==1\nuvicorn[standard]\npsycopg2-binary",
+    "api/main.py": "app = FastAPI()",
+    ...environment("api/.venv", ["pip-24", "uvicorn-1"]),
+  };
+  expect((await proposed(files))?.steps["install"]).toBe(
+    "test -x .venv/bin/pip || python3 -m venv .venv && .venv/bin/pip install --quiet -r requirements.txt",
+  );
+  expect(
+    (await proposed({ ...files, ...environment(".venv", ["fastapi-1", "psycopg2_binary-2"]) }))?.steps,
+  ).toMatchObject({
+    install: expect.stringMatching(/^test -d \.\.\/\.venv \|\| .* \|\| \(rm -rf \.\.\/\.venv; false\)\)$/),
+    command: expect.stringContaining("exec ../.venv/bin/uvicorn "),
+  });
+});
+
+test("a script of pyproject.toml is the migration, and the server is none", async () => {
+  const files = {
+    "pyproject.toml": '[project]\ndependencies = ["sanic"]',
+    "service.py": "if __name__ == '__main__':\n    app.run()\nregister(generate_schemas=True)",
+  };
+  expect((await proposed(files))?.steps).toMatchObject({ migrate: undefined });
+  const declared = { ...files, "pyproject.toml": '[project.scripts]\nmigrate = "shop.db:up"' };
+  expect((await proposed(declared))?.steps["migrate"]).toBe(".venv/bin/python3 -c 'from shop.db import up; up()'");
+});
+
+test("PSQL names PostgreSQL, and USER_NAME names a user", async () => {
+  expect((await proposed(express("PSQL_HOST=localhost PSQL_PORT=15432 DB_USER_NAME=app")))?.env).toEqual({
+    PSQL_HOST: "${postgres.host}",
+    PSQL_PORT: "${postgres.port}",
+    DB_USER_NAME: "${postgres.user}",
+  });
+});
+
+test("a setting that the log asks for is found by the end of its name, and an algorithm is a real one", async () => {
+  const project = projectAt(await temporaryFiles({ ...express(""), "server.js": "process.env.GOOGLE_CLIENT_ID" }));
+  expect(askedVariables("OAuth2Strategy requires a clientID option", [], project)).toMatchObject([
+    { name: "GOOGLE_CLIENT_ID" },
+  ]);
+  expect(askedVariables("JWT_ALGORITHM\n  Field required", [], project)).toMatchObject([{ value: "HS256" }]);
 });

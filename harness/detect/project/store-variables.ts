@@ -8,11 +8,11 @@ export interface Drivers extends Pick<Stack, "libraries" | "urlOf"> {
 }
 
 const SQL_NAME =
-  /(^|_)(DB|DATABASE|DATASOURCE|SQL|SQLALCHEMY|TYPEORM|JDBC|POSTGRES(QL)?|PG|MYSQL|MARIADB|SQLITE)(_|$)|^PG|^DB[A-Z]+$|^DSN$/;
+  /(^|_)(DB|DATABASE|DATASOURCE|SQL|SQLALCHEMY|TYPEORM|JDBC|POSTGRES(QL)?|PG|PG?SQL|MYSQL|MARIADB|SQLITE)(_|$)|^PG|^DB[A-Z]+$|^DSN$/;
 const PARTS = {
   host: /(HOST(NAME)?|SERVER)$/,
   port: /PORT$/,
-  user: /USER(NAME)?$/,
+  user: /USER(_?NAME)?$/,
   password: /(PASS(WORD)?|PWD)$/,
   database: /(_NAME|DBNAME|_DB|DATABASE)$/,
 };
@@ -45,7 +45,7 @@ export function storeValue(name: string, value: string, usual: SqlKind, drivers:
   if (/^[\w+]+:\/\//.test(value) || /MONGO|DYNAMO/.test(name)) return undefined;
   const isBroker = /^(CELERY_)?(BROKER_URL|RESULT_BACKEND)$/.test(name);
   if (isBroker) return /redis/i.test(drivers.libraries) ? "${redis}" : "${amqp}";
-  const sql = /POSTGRES|PG/.test(name) ? "postgres" : (sqlKindOf(name) ?? usual);
+  const sql = /POSTGRES|PG|PSQL/.test(name) ? "postgres" : (sqlKindOf(name) ?? usual);
   const store = /REDIS|VALKEY/.test(name) ? "redis" : /RABBIT|AMQP/.test(name) ? "amqp" : SQL_NAME.test(name) && sql;
   if (store === false) return undefined;
   // In spite of its name, such a variable holds no URL.

@@ -110,13 +110,17 @@ export function isShownAddress(name: string): boolean {
   return SHOWN.test(name) && !name.includes("ISSUER");
 }
 
+export function isCallingKey(name: string): boolean {
+  return CALLING_KEY.test(name) && !OWN_KEY.test(name);
+}
+
 export function hasStripeKey(variables: readonly Variable[]): boolean {
   return variables.some(({ value }) => value.startsWith("sk_test_"));
 }
 
 /** Any value of such a key may make the service call an outside host. A service that needs it says so at its start. */
 function switchesCallsOn({ name, value, read, assigned, isInherited }: Known): boolean {
-  if (assigned === undefined || isInherited || OWN_KEY.test(name) || !CALLING_KEY.test(name)) return false;
+  if (assigned === undefined || isInherited || !isCallingKey(name)) return false;
   return value === "" || read?.fallback === "";
 }
 
