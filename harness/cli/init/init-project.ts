@@ -121,6 +121,7 @@ async function found(options: InitOptions, output: string, writes: readonly Samp
     databaseUrl: sqlKindOf(stack.libraries) === "postgres" ? stack.urlOf?.("postgres") : undefined,
     workers: beside.filter((name) => name !== BROKER && name !== MONGO.name),
     notes: [
+      ...(stack.notes ?? []),
       ...(beside.includes(MONGO.name) && start.problem === undefined ? [MONGO.note] : []),
       ...(obstacle === null ? [] : [`the service starts without ${compose}. To use that file: ${obstacle}`]),
       ...(rivals.length === 0 ? [] : [`other services, each for an init in its folder: ${rivals.join(", ")}`]),

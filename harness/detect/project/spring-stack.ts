@@ -1,111 +1,79 @@
 /** A Spring Boot project. Its variables win over application.properties. */
 
-import { parseAllDocuments } from "yaml";
-import { leavesIn } from "../sample.ts";
-import { type Assignment, assignmentsIn } from "./env-files.ts";
 import { KAFKA_ADDRESS } from "./kafka-broker.ts";
 import { MONGO, needsMongo } from "./mongo-server.ts";
 import type { ProjectFiles } from "./project-files.ts";
-import { sqlMigration } from "./sql-files.ts";
-import { isInstalled, type Stack, sqlKindOf, urlWith } from "./stack.ts";
+import { springBuild } from "./spring-build.ts";
+import { springDatabase } from "./spring-database.ts";
+import { placeholderValues } from "./spring-placeholders.ts";
+import { type SpringSettings, springSettings, variableOf } from "./spring-settings.ts";
+import { springTables } from "./spring-tables.ts";
+import { chained, type Stack } from "./stack.ts";
 
 const NO_MONGODB = "mongodb://unset.invalid/app";
-/** A plugin of the build, such as `flyway-maven-plugin`, does not run at the start. */
-const MIGRATING_LIBRARY = /(flyway|liquibase)-core|flyway-(database|mysql)|boot-(starter-)?(flyway|liquibase)/;
-const MIGRATING_SETTING = /ddl[-.]auto\b.*(update|create)|generate-ddl\W+true|\bmode\W+always/i;
+/** These options shorten the start. The last one skips the check of the classes, which the project's own build has made or chosen. */
+const JAVA =
+  "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
 
 export function springStack(files: ProjectFiles): Stack | null {
-  const isMaven = files.has("pom.xml");
-  const builds = isMaven ? ["pom.xml"] : ["build.gradle", "build.gradle.kts"];
-  if (!builds.some((name) => files.has(name))) return null;
-  const module = files.find(/^@SpringBootApplication/)?.path.replace(/src\/main\/.*/, "") ?? "";
-  const libraries = [...new Set(["", module])]
-    .flatMap((folder) => builds.map((name) => files.text(folder + name)))
-    .join("\n");
-  if (!/spring-boot|springframework\.boot|spring\.boot/.test(libraries)) return null;
-  const maven = files.has(".mvn/wrapper/maven-wrapper.properties") && !isInstalled("mvn") ? "sh mvnw" : "mvn";
-  const gradle = files.has("gradle/wrapper/gradle-wrapper.jar") ? "sh gradlew" : "gradle";
-  const hasH2 = /h2database/.test(libraries) && files.find(/jdbc:h2:/) !== undefined;
-  const kind = sqlKindOf(libraries);
+  const build = springBuild(files);
+  if (build === null) return null;
+  const settings = springSettings(files, build.module);
+  const database = springDatabase(files, build.libraries, settings);
+  const tables = springTables(files, build.module, database, settings);
+  const { libraries, driver } = database;
   const has = (pattern: RegExp, env: Readonly<Record<string, string>>) => (pattern.test(libraries) ? env : {});
-  const users = ["datasource", ...["flyway", "liquibase"].filter((one) => hasOwnUrl(files, one))];
-  const database = (prefix: string): readonly (readonly [string, string])[] => {
-    const name = `SPRING_${prefix.toUpperCase()}`;
-    if (kind === "sqlite") return [[`${name}_URL`, "jdbc:sqlite:${scratch}/app.db"]];
-    if (kind === null)
-      return files.find(/jdbc:h2:(?!mem)/) ? [[`${name}_URL`, "jdbc:h2:${scratch}/app;AUTO_SERVER=TRUE"]] : [];
-    const scheme = kind === "postgres" ? "postgresql" : /mariadb/.test(libraries) ? "mariadb" : "mysql";
-    return [
-      [`${name}_URL`, `jdbc:${scheme}://\${${kind}.host}:\${${kind}.port}/\${${kind}.database}`],
-      [`${name}_${prefix === "datasource" ? "USERNAME" : "USER"}`, `\${${kind}.user}`],
-      [`${name}_PASSWORD`, `\${${kind}.password}`],
-    ];
-  };
-  const migratesItself = MIGRATING_LIBRARY.test(libraries) || files.find(MIGRATING_SETTING) !== undefined;
   const mongo = needsMongo(libraries) ? MONGO.url : NO_MONGODB;
   return {
     title: "Spring Boot",
-    install: isMaven ? `${maven} -q -B -Dmaven.test.skip package` : `${gradle} -q --no-daemon bootJar`,
-    migrate: migratesItself ? undefined : sqlMigration(files, kind),
-    // The option shortens the start. The largest jar is the one with the libraries.
-    command: `java -XX:TieredStopAtLevel=1 -jar $(ls -S ${module}${isMaven ? "target" : "build/libs"}/*.jar | head -1)`,
+    install: chained(build.install, driver?.install),
+    migrate: tables.migrate,
+    seed: tables.seed,
+    command: [JAVA, driver?.options, "-jar", build.jar].filter(Boolean).join(" "),
     env: {
       SERVER_PORT: "${port}",
-      ...Object.fromEntries(users.flatMap(database)),
-      ...(hasH2 &&
-        kind === "postgres" && {
-          SPRING_DATASOURCE_DRIVER_CLASS_NAME: "org.postgresql.Driver",
-          SPRING_JPA_DATABASE_PLATFORM: "org.hibernate.dialect.PostgreSQLDialect",
-        }),
-      // Otherwise each restart of a replica would delete the data of all.
-      ...(files.find(/ddl-auto\W+create/) && { SPRING_JPA_HIBERNATE_DDL_AUTO: "update" }),
+      ...otherPorts(libraries, settings),
+      ...(settings.profile !== undefined && { SPRING_PROFILES_ACTIVE: settings.profile }),
+      ...database.env,
+      ...tables.env,
+      ...placeholderValues(files, settings),
       ...has(/kafka/, { SPRING_KAFKA_BOOTSTRAP_SERVERS: KAFKA_ADDRESS }),
       ...has(/data-mongodb/, { SPRING_DATA_MONGODB_URI: mongo, SPRING_MONGODB_URI: mongo }),
-      ...has(
-        /r2dbc/,
-        kind === "postgres" || kind === "mysql" ? { SPRING_R2DBC_URL: urlWith(`r2dbc:${kind}`, kind) } : {},
-      ),
-      ...has(/data-redis/, { SPRING_DATA_REDIS_URL: "${redis}" }),
+      ...has(/data-redis|redisson/, redisVariables(files, libraries, settings)),
       ...has(/starter-amqp/, { SPRING_RABBITMQ_ADDRESSES: "${amqp}" }),
       ...has(/starter-mail/, {
         SPRING_MAIL_HOST: "${dependency.smtp.host}",
         SPRING_MAIL_PORT: "${dependency.smtp.port}",
       }),
+      // A run has none of these servers, and Compose would replace the addresses of its stores.
+      ...has(/eureka-client/, { EUREKA_CLIENT_ENABLED: "false" }),
+      ...has(/cloud-(starter-config|config-client)/, { SPRING_CLOUD_CONFIG_ENABLED: "false" }),
+      ...has(/boot-docker-compose/, { SPRING_DOCKER_COMPOSE_ENABLED: "false" }),
     },
     libraries,
+    notes: [...database.notes, ...(tables.notes ?? [])],
   };
 }
 
-function hasOwnUrl({ sources }: ProjectFiles, tool: string): boolean {
-  return sources.some(({ text }) => new RegExp(`spring\\.${tool}\\.url|${tool}:\\n(    .*\\n)*?    url:`).test(text));
+/** Two replicas cannot listen on the same port. */
+function otherPorts(libraries: string, { get }: SpringSettings): Record<string, string> {
+  return {
+    ...(get("management.server.port") !== undefined && { MANAGEMENT_SERVER_PORT: "${port.management}" }),
+    ...(/grpc-(server-)?spring-boot-starter/.test(libraries) && { GRPC_SERVER_PORT: "${port.grpc}" }),
+    ...(/spring-grpc|starter-grpc-server/.test(libraries) && { SPRING_GRPC_SERVER_PORT: "${port.grpc}" }),
+  };
 }
 
-/** The application's own properties, such as `stripe.api-key`, under the names of the variables that win over them. */
-export function springAssignments({ sources }: ProjectFiles): readonly Assignment[] {
-  return sources.flatMap(({ path, text }) => {
-    if (!/resources\/application\.(properties|ya?ml)$/.test(path)) return [];
-    const pairs = path.endsWith(".properties") ? assignmentsIn(text) : pairsInYaml(text);
-    return pairs
-      .filter(
-        ([name, value]) =>
-          !/^(spring(doc)?|server|logging|management)\./.test(name) &&
-          /:\/\/|^(sk_|rk_|whsec_|SG\.)/.test(value) &&
-          !value.includes("${"),
-      )
-      .map(([name, value]) => ({
-        name: name.toUpperCase().replaceAll(/\W/g, "_"),
-        value,
-        file: path,
-        mayBeLoaded: true,
-      }));
-  });
-}
-
-function pairsInYaml(text: string): readonly (readonly [string, string])[] {
-  const [document] = parseAllDocuments(text, { logLevel: "silent" });
-  if (document === undefined || document.errors.length > 0) return [];
-  return leavesIn(JSON.stringify(document)).map(({ pointer, value }) => [
-    pointer.slice(1).replaceAll("/", "."),
-    String(value),
+/** Spring Boot 2 has another prefix. Redisson and the application's own code read the host and the port, and no URL. */
+function redisVariables(files: ProjectFiles, libraries: string, { all }: SpringSettings): Record<string, string> {
+  const isOld =
+    all.some(({ name }) => name.startsWith("spring.redis.")) ||
+    files.find(/\{spring\.redis\./) !== undefined ||
+    /(starter-parent<\/artifactId>\s*<version>|springframework\.boot\W+version\W+)2\./.test(libraries);
+  const pairs = ["spring.data.redis", ...(isOld ? ["spring.redis"] : [])].map(variableOf).flatMap((prefix) => [
+    [`${prefix}_URL`, "${redis}"],
+    [`${prefix}_HOST`, "${redis.host}"],
+    [`${prefix}_PORT`, "${redis.port}"],
   ]);
+  return Object.fromEntries(pairs);
 }

@@ -23,6 +23,8 @@ export interface Stack {
   /** Variables that the framework reads. */
   readonly env?: Readonly<Record<string, string>>;
   readonly files?: Readonly<Record<string, string>>;
+  /** What the user must know about this way to start. */
+  readonly notes?: readonly string[];
   /** The text of the files that list its libraries. */
   readonly libraries: string;
   /** The URL of a store, if its driver needs another form than `${postgres}`. */
