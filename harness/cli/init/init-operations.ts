@@ -28,6 +28,7 @@ import { blockNotes } from "./init-sandbox.ts";
 import { SeededFailure, tryWithSeed } from "./init-seed.ts";
 import { NOTHING_SEEN, type Summary } from "./init-summary.ts";
 import { askPermission, type Findings, type Trial } from "./init-trial.ts";
+import { withGroups } from "./init-webhook-groups.ts";
 import { withWrites } from "./init-writes.ts";
 
 const ONLY_REDIS = "effects: a run watches Redis. If it finds no effect there, it exits with 3";
@@ -46,10 +47,12 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
   const { output, dialog, isTried } = session;
   const { options } = trial;
   const requestsMax = isTried ? await askPermission(trial, dialog) : 0;
-  const found = isTried ? await withCredentials(trial, source, session) : untried(trial);
+  const tried = isTried ? await withCredentials(trial, source, session) : untried(trial);
   const keyless: KeylessOperation[] = [];
-  for (const operation of found.proposal.keyless) keyless.push(await dialog.once(operation));
-  const webhooks = await foundWebhooks(found.given, source.webhooks ?? [], { ...session, options });
+  for (const operation of tried.proposal.keyless) keyless.push(await dialog.once(operation));
+  const known = { ...tried.proposal, keyless, candidates: trial.candidates };
+  const webhooks = await foundWebhooks(tried.given, source.webhooks ?? [], { ...session, options, operations: known });
+  const found = { ...tried, given: webhooks.given };
   const isAlone = found.proposal.operations.length === 0 && !keyless.some(isOn) && webhooks.lines.length === 0;
   keyless.push(...scheduledCommands(found.given, trial.candidates, session.files, isAlone, found.proposal));
   const remarks = keyless.flatMap(({ line, note, whyOff }) => [
@@ -109,7 +112,7 @@ export async function initOperations(trial: Trial, source: InitSource, session: 
     notes: [...judged.notes, ...keyed.notes, ...untestedNotes(unseen)].map(withoutEnvironment),
     findings: [...judged.findings, ...webhooks.findings].map(withoutEnvironment),
   };
-  await output.save(targetText(keyed.given, accepted, ownText));
+  await output.save(withGroups(targetText(keyed.given, accepted, ownText), webhooks.groups));
   const refusal = refusalIn(ran);
   return {
     ...(refusal !== undefined && { refusal }),

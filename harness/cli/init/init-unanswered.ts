@@ -63,6 +63,19 @@ export function callLeads(failure: Failure, given: Given, files: ProjectFiles): 
   ];
 }
 
+/** The first GET for which a guessed stand-in had no route. */
+export function missingRead<One extends Call>(given: Given, log: readonly One[]): One | undefined {
+  return log.find((call) => call.result === "undeclared" && call.route.startsWith("GET ") && isGuessed(given, call));
+}
+
+export function withResponse(given: Given, call: Call, body: unknown): Given {
+  const all = mapIn(given.place, ["dependencies"]);
+  const route = withoutEnvironment(call.route).replaceAll("[redacted]", "*");
+  const respond = { ...mapIn(all, [call.dependency, "respond"]), [route]: { body } };
+  const dependencies = { ...all, [call.dependency]: { ...mapIn(all, [call.dependency]), respond } };
+  return { ...given, place: { ...given.place, dependencies } };
+}
+
 function explained(failure: Failure, given: Given, log: readonly Call[]): Failure {
   const calls = unansweredIn(log);
   if (calls.length > 0) return new Unanswered(calls, failure);
@@ -72,13 +85,9 @@ function explained(failure: Failure, given: Given, log: readonly Call[]): Failur
 }
 
 function withRoute(given: Given, call: Call, files: ProjectFiles): Given {
-  const all = mapIn(given.place, ["dependencies"]);
   const documented = documentedResponse(files, call.route);
-  const route = withoutEnvironment(call.route).replaceAll("[redacted]", "*");
-  const respond = { ...mapIn(all, [call.dependency, "respond"]), [route]: { body: documented ?? GUESSED_BODY } };
-  const dependencies = { ...all, [call.dependency]: { ...mapIn(all, [call.dependency]), respond } };
   const note = documented ? `the service calls ${nameOf(call)}, which responds as the README says` : guessNote(call);
-  return { ...given, place: { ...given.place, dependencies }, notes: [...(given.notes ?? []), note] };
+  return { ...withResponse(given, call, documented ?? GUESSED_BODY), notes: [...(given.notes ?? []), note] };
 }
 
 function unansweredIn(log: readonly Call[]): readonly Call[] {
