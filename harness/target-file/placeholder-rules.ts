@@ -4,7 +4,7 @@ import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
-import { sharedStepsOf } from "./related-groups.ts";
+import { sharedValuesOf, valuesOfSetup } from "./related-groups.ts";
 
 /** In headers and URLs an unknown name is a mistake. */
 export function unknownInHeaders(file: Json): readonly Mistake[] {
@@ -30,7 +30,7 @@ function namesForHeaders(file: Json, [section, operation = "", part]: Path): rea
 }
 
 function stepsOf(file: unknown, operation: Path[number]): readonly string[] {
-  return [...namesOfSetup(file, ["operations", operation]), ...sharedStepsOf(file, String(operation))];
+  return [...namesOfSetup(file, ["operations", operation]), ...sharedValuesOf(file, String(operation))];
 }
 
 function stepsOfCallers(file: unknown): readonly string[] {
@@ -38,8 +38,7 @@ function stepsOfCallers(file: unknown): readonly string[] {
 }
 
 function namesOfSetup(file: unknown, owner: Path): readonly string[] {
-  const steps = Object.entries(mapIn(file, [...owner, "setup"]));
-  return steps.flatMap(([name, step]) => [name, ...Object.keys(mapIn(step, ["more"]))]);
+  return valuesOfSetup(mapIn(file, [...owner, "setup"]));
 }
 
 /** In a body or a path the text may be meant, so this is only a warning. */

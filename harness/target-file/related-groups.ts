@@ -45,6 +45,15 @@ export function sharedStepsOf(file: unknown, member: string): readonly string[] 
   return groupsWith(file, member).flatMap((group) => Object.keys(setupOfGroup(file, group)));
 }
 
+/** The names of the values that these steps give: their own, and those under `more`. */
+export function valuesOfSetup(setup: Json): readonly string[] {
+  return Object.entries(setup).flatMap(([name, step]) => [name, ...Object.keys(mapIn(step, ["more"]))]);
+}
+
+export function sharedValuesOf(file: unknown, member: string): readonly string[] {
+  return groupsWith(file, member).flatMap((group) => valuesOfSetup(setupOfGroup(file, group)));
+}
+
 /** It has no key: it is the only member of a group, or has a group of its own. */
 export function meetsOnlyItself(file: unknown, operation: string): boolean {
   const { once, scheduled } = mapIn(file, ["operations", operation]);
@@ -59,9 +68,9 @@ export function meetsOnlyItself(file: unknown, operation: string): boolean {
 export function isOnlyMember(file: unknown, operation: string): boolean {
   if (meetsOnlyItself(file, operation)) return true;
   if (groupsWith(file, operation).length === 0) return false;
-  const own = Object.keys(mapIn(file, ["operations", operation, "setup"]));
+  const own = valuesOfSetup(mapIn(file, ["operations", operation, "setup"]));
   const written = mapIn(file, ["operations", operation]);
-  const shared = sharedStepsOf(file, operation);
+  const shared = sharedValuesOf(file, operation);
   if (valueIn(written, ["request", "method"]) === "GET") return true;
   if (own.length === 0) {
     const isLater = groupsWith(file, operation).every((group) => followsAnother(file, group, operation));

@@ -101,3 +101,8 @@ related:
   const oneNamesIt = text.replace("/run }", () => '"/run/${operation}" }');
   expect(await mistakesIn(oneNamesIt)).toEqual([expect.stringMatching(/operations.cron: found no shared object/)]);
 });
+
+test("a member may name its object by a further value of a step of its group", () => {
+  const text = SHOP.replace("value: /id }", "value: /id, more: { page: { value: /page } } }");
+  expect(partOf(text.replace("return?order=${order}", "return?order=${page}"), null).warnings).toBe(undefined);
+});

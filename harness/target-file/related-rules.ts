@@ -13,6 +13,7 @@ import {
   pathOfMember,
   SECTIONS,
   setupOfGroup,
+  valuesOfSetup,
 } from "./related-groups.ts";
 
 /** Five members have 120 orders. A race also runs those of each part of its members. */
@@ -86,11 +87,9 @@ function problemOfName(name: string, known: readonly string[], isRepeated: boole
 /** Each trial has a fresh object, so a member that names none would be about the same one every time. */
 function objectRules(file: Json, group: string): readonly Mistake[] {
   const steps = setupOfGroup(file, group);
-  const shared = [MARKER, ...Object.keys(steps)];
+  const shared = [MARKER, ...valuesOfSetup(steps)];
   const ofCallers = Object.keys(mapIn(file, ["callers"])).map((name) => mapIn(file, ["callers", name, "setup"]));
-  const values = [steps, ...ofCallers]
-    .flatMap((setup) => Object.entries(setup))
-    .flatMap(([name, step]) => [name, ...Object.keys(mapIn(step, ["more"]))]);
+  const values = [steps, ...ofCallers].flatMap(valuesOfSetup);
   const known = [MARKER, ...values, "key", "message"];
   const list = shared.map((name) => `\${${name}}`).join(" or ");
   const paths = [...new Set(membersOf(file, group))].flatMap((member) => [pathOfMember(file, member) ?? []]);
