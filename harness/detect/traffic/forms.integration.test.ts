@@ -127,13 +127,49 @@ const FORMS = [
   ]),
 ];
 
-test("a recorded form without a key gets the token of its page, and a redirect is its success", async () => {
-  const file = await fileFrom(FORMS, await served(formService(PASSWORD)));
+/** Chrome exports no cookies, and no body of a page that the user has left. */
+const OF_CHROME = FORMS.map(({ request, response }) => ({
+  request: { ...request, headers: pairs({ referer: request.url }) },
+  response: { ...response, headers: pairs(response.redirectURL ? { location: "/" } : {}), content: { size: 189 } },
+}));
+
+test.each([
+  ["a whole recording", FORMS],
+  ["an export of Chrome", OF_CHROME],
+  ["an export that began after the first page", OF_CHROME.slice(1)],
+])("a form without a key in %s gets the token of its page, and a redirect is its success", async (_, entries) => {
+  const file = await fileFrom(entries, await served(formService(PASSWORD)));
   const { callers, operations } = parse(file);
   expect(operations.orders).toMatchObject({ success: [302], request: { form: { note: "${operation}" } } });
   const [, step = ""] = /^\$\{(\w+)\}$/.exec(operations.orders.request.form.csrf_token) ?? [];
   expect(callers.caller.setup[step].request).toMatchObject({ method: "GET", path: "/orders" });
   for (const secret of [PASSWORD, BEFORE, AFTER, SESSION]) expect(file).not.toContain(secret);
+});
+
+test("a hidden field of any name gets its value from a page whose body was not exported", async () => {
+  const nonce = randomUUID();
+  const url = await served(({ method }, body) =>
+    method === "GET"
+      ? [200, `<input type="hidden" name="form_nonce" value="${nonce}">`]
+      : [body.includes(nonce) ? 201 : 400, {}],
+  );
+  const { candidates } = await learnedFrom(
+    [
+      entry("http://shop.example/orders", {}, null, [200, ""]),
+      entry("http://shop.example/orders", {}, `form_nonce=${BEFORE}&amount=5`, [201, ""]),
+    ],
+    url,
+  );
+  expect(candidates).toMatchObject([
+    { hasWorked: true, samples: [{ body: expect.stringContaining("${form_nonce}") }] },
+  ]);
+});
+
+test("a refused registration is named, and is not asked for", async () => {
+  const user = `user=mia&password=${PASSWORD}`;
+  const entries = ["register", "login"].map((path) => entry(`http://shop.example/${path}`, {}, user, [200, {}]));
+  const { unfinished } = await learnedFrom(entries, await served(() => [403, {}]));
+  expect(unfinished[0]?.reason).toContain("the recorded registration POST /register was refused");
 });
 
 test("a login form that is shown again has refused its user, and the reason says so", async () => {
