@@ -176,7 +176,7 @@ test("a login form that is shown again has refused its user, and the reason says
   const { unfinished } = await learnedFrom(FORMS, await served(formService("another")));
   expect(unfinished.map(({ line, reason }) => `${line}: ${reason}`)).toEqual([
     expect.stringMatching(/^POST \/login: it got 200 .*a page that refuses the form/),
-    expect.stringMatching(/^POST \/orders: it got 403 Forbidden, .*the recorded login POST \/login was refused/),
+    expect.stringMatching(/^POST \/orders: it got 302, .*the recorded login POST \/login was refused/),
   ]);
 });
 
