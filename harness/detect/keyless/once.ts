@@ -4,6 +4,7 @@ import { Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { isLasting } from "../openapi/setup-plan.ts";
 import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "../proposal/draft.ts";
+import { issuedKeysOf } from "../proposal/issued-key.ts";
 import { contentOf } from "../proposal/key-need.ts";
 import { KEY_SEARCH_REQUESTS } from "../proposal/key-search.ts";
 import type { KeylessOperation } from "../proposal/proposal.ts";
@@ -35,7 +36,8 @@ export async function tryOnce(explored: Explored, candidate: Candidate): Promise
     : !/log-?in|sign-?in/i.test(exchange.answer.headers["location"] ?? "");
   if (!exchange.isSuccess || !hasEffect) return null;
   // Only a refusal shows that a request counts once for a whole session.
-  if (object === sessionOf(draft.sample) && seen.repeat.exchange.isSuccess) return null;
+  const isSession = object === sessionOf(draft.sample) && !issuedKeysOf(draft.sample).includes(object);
+  if (isSession && seen.repeat.exchange.isSuccess) return null;
   for (const placement of [draft.key.placement, ...draft.otherPlaces]) {
     const keyed = await sentTwice(explored, draft.withKey({ placement }), `\${uuid:${randomUUID()}}`);
     if (keyed.first.exchange.isSuccess && outcomeOf(keyed) !== outcomeOf(seen)) return null;
@@ -80,12 +82,12 @@ function samplesOf({ samples, own, keyless, isReplayed }: Candidate): readonly S
   ).slice(0, SAMPLES_MAX);
 }
 
-/** The step that makes what the request acts on: the last one in its path, or else one in its body, or its session. */
+/** The step that issues its key, or makes what it acts on: the last one in its path, one in its body, or its session. */
 function objectOf(sample: Sample): string | undefined {
   const { path, body, ownSetup = {} } = sample;
   const names = [...namesIn(path).toReversed(), ...namesIn(body)].filter((name) => name in ownSetup);
   const [named] = ranked(names, (name) => Number(isLasting(name) && !path.includes(`\${${name}}`)));
-  return namedByMarker(sample) ?? named ?? sessionOf(sample);
+  return issuedKeysOf(sample)[0] ?? namedByMarker(sample) ?? named ?? sessionOf(sample);
 }
 
 /** The client chooses the id of such an object, and the marker is that id. */
@@ -143,6 +145,7 @@ function verdictOn(
     ...(seen.repeat.calls > 0 ? ["made a call"] : []),
   ];
   const why = `${second} ${deeds.length > 0 ? `${deeds.join(" and ")} again` : "was accepted too"}`;
+  if (issuedKeysOf(sample).includes(object)) return { why: `the service issues the key, and ${why}` };
   if (!isLasting(object) && isFinal(sample, seen.first))
     return {
       why: `a guess from its name: ${why}`,

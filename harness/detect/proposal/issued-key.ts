@@ -1,11 +1,23 @@
 /** A key that the service has issued names an object, which counts once. No client can choose another key. */
 import { namesIn } from "../../core/placeholder.ts";
 import { valueIn } from "../../target-file/file-value.ts";
-import { isKeyField } from "../key-place.ts";
+import { isKeyField, isKeyHeader, type KeyPlace, USUAL_PLACE } from "../key-place.ts";
 import { type Candidate, leavesIn, nameAt, type Sample } from "../sample.ts";
 
+/** The steps of its own `setup` that give its key, in a header or in a field. */
+export function issuedKeysOf({ headers, body, ownSetup = {} }: Sample): readonly string[] {
+  const inHeaders = Object.entries(headers).flatMap(([name, value]) => (isKeyHeader(name) ? value : []));
+  const inFields = leavesIn(body).flatMap(({ pointer, value }) => (isKeyField(nameAt(pointer)) ? String(value) : []));
+  return [...inHeaders, ...inFields].flatMap((text) => namesIn(text).filter((name) => name in ownSetup));
+}
+
 export function hasIssuedKey(sample: Sample): boolean {
-  return issuersOf(sample).length > 0;
+  return issuedKeysOf(sample).length > 0;
+}
+
+/** Where a trial may put a key of its own, without replacing the issued one. */
+export function placeBesideIssuedKey({ headers }: Sample): KeyPlace {
+  return "idempotency-key" in headers ? { header: "X-Idempotency-Key" } : USUAL_PLACE;
 }
 
 /** Is it the step from which another candidate has its key? Then the client has no key yet to send with it. */
@@ -14,11 +26,8 @@ export function issuesKey({ isKeyAssumed, samples: [own] }: Candidate, all: read
 }
 
 /** The paths of the steps that give the key. */
-function issuersOf({ body, ownSetup = {} }: Sample): readonly unknown[] {
-  return leavesIn(body)
-    .filter(({ pointer }) => isKeyField(nameAt(pointer)))
-    .flatMap(({ value }) => namesIn(String(value)).filter((name) => name in ownSetup))
-    .map((name) => valueIn(ownSetup, [name, "request", "path"]));
+function issuersOf(sample: Sample): readonly unknown[] {
+  return issuedKeysOf(sample).map((name) => valueIn(sample.ownSetup, [name, "request", "path"]));
 }
 
 /** The code of such a service speaks of keys, also in routes that take none from a client. */

@@ -8,6 +8,7 @@ import { chosenKeyless } from "../keyless/chosen.ts";
 import { linked } from "../keyless/further.ts";
 import { makersAmong } from "../keyless/makers.ts";
 import { isDeclaredKeyless, tryKeyless } from "../keyless/try-keyless.ts";
+import { withEffectsSeen } from "../promises/duplicates.ts";
 import type { Observation } from "../promises/observation.ts";
 import { contractFrom } from "../promises/observe.ts";
 import { type Candidate, ranked } from "../sample.ts";
@@ -42,7 +43,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   const marked = withIssuedKeys(candidates);
   const further = marked.filter(({ isFurther }, index) => isFurther && index > 0);
   for (const candidate of marked.filter((one) => !further.includes(one))) {
-    const found = await tryKeyless(explored, candidate);
+    const found = await keylessOrNull(explored, candidate);
     if (found !== null) unkeyed.push(found);
     if (found === null && issuesKey(candidate, marked)) failures.push(`${candidate.line}: ${ISSUES_KEY}`);
     else if (found === null || !isOn(found)) rest.push(candidate);
@@ -76,7 +77,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   const firstFailures = failures.length;
   for (const plain of firstFailures === 0 ? further : []) {
     const candidate = linked(plain, makersAmong(marked.slice(0, marked.indexOf(plain)), seen));
-    const found = await tryKeyless(explored, candidate);
+    const found = await keylessOrNull(explored, candidate);
     if (found !== null) unkeyed.push(found);
     if (found !== null && isOn(found)) continue;
     rest.push(candidate);
@@ -112,9 +113,13 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       `${line}: its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`,
     );
   }
-  const findings = tried.flatMap(({ line, observations, findings: own, isKeyRead }) => {
+  const seesEffects = explored.given.own?.["effects"] !== undefined || groundTruth.effects?.isOff !== true;
+  const observationsOf = ({ observations, lines }: TriedOperation): readonly Observation[] =>
+    seesEffects || lines.downstream ? observations.map(withEffectsSeen) : observations;
+  const findings = tried.flatMap((operation) => {
+    const { line, findings: own, isKeyRead } = operation;
     // A service that ignores the key does not know that it was used.
-    const harms = observations.filter(
+    const harms = observationsOf(operation).filter(
       ({ actual, promise }) => actual !== undefined && (isKeyRead !== false || promise !== "fingerprint"),
     );
     return [...own, ...harms.map((one) => one.seen)].map((finding) => `${line}: ${finding}`);
@@ -132,12 +137,22 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       [...problems, ...notes],
       "it was not seen to take a key, or to count once",
     ),
-    contract: contractFrom([...kept.flatMap(({ observations }) => observations), ...shortKeys(tried[0])]),
+    contract: contractFrom([...kept.flatMap(observationsOf), ...shortKeys(tried[0])]),
     ...groundTruth,
     tables: explored.database?.hasLog && !isFound ? { on } : {},
     findings,
     notes: [...notes, ...problems.map((one) => `left out ${one}`)],
   };
+}
+
+/** A failure must not end the trial of the others. The trial with a key meets it too, and reports it. */
+async function keylessOrNull(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
+  try {
+    return await tryKeyless(explored, candidate);
+  } catch (error) {
+    if (error instanceof Failure && error.code !== "target-lost" && candidate.own === undefined) return null;
+    throw error;
+  }
 }
 
 /** Asks for the place of the key only if `init` had to guess it, and the request has a place that may be meant. */

@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import Database from "libsql";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
@@ -310,4 +311,102 @@ test("a shorter replay does not hide that another amount is accepted, and a stri
 test("the header webhook-id of a request may be its key", () => {
   const request = { method: "POST", path: "/hooks", headers: { "webhook-id": "msg_1" }, body: "{}" };
   expect(givenCandidate(request, null).key).toEqual({ header: "webhook-id" });
+});
+
+test("a key that the service issues for a header comes from a step, and its operation counts once for it", async () => {
+  const payments = new Map<string, string | null>();
+  const url = await served(({ url: path, headers }) => {
+    const key = path === "/keys" ? randomUUID() : String(headers["idempotency-key"]);
+    if (path === "/keys") payments.set(key, null);
+    if (!payments.has(key)) return [400, { error: "unknown key" }];
+    if (path === "/keys") return [200, { idempotencyKey: key }];
+    payments.set(key, payments.get(key) ?? randomUUID());
+    return [200, { paymentId: payments.get(key) }];
+  });
+  const entries = [
+    entry("http://shop.example/keys", {}, "{}", [200, { idempotencyKey: SESSION }]),
+    entry("http://shop.example/orders", { "Idempotency-Key": SESSION }, '{"amount":5}', [200, { paymentId: AFTER }]),
+  ];
+  const { operations } = parse(await fileFrom(entries, url));
+  expect(Object.keys(operations)).toEqual(["orders"]);
+  expect(operations.orders).toMatchObject({
+    once: "idempotency_key",
+    request: { headers: { "idempotency-key": "${idempotency_key}" } },
+    setup: { idempotency_key: { request: { path: "/keys" }, value: "/idempotencyKey" } },
+  });
+});
+
+/** A seat can be booked once, and a booking confirmed once. `isSeat`: the seats that exist. */
+function cinema(isSeat: (seat: string) => boolean): Handler {
+  const [taken, open, stored] = [new Set<string>(), new Set<string>(), new Map<unknown, Answer>()];
+  return ({ url = "", headers }, body) => {
+    if (url !== "/orders") return open.delete(url.split("/")[2] ?? "") ? [200, {}] : [404, {}];
+    const [key, code] = [headers["idempotency-key"] ?? randomUUID(), randomUUID()];
+    const { tarifa, asientos } = JSON.parse(body) as { tarifa: string; asientos: string[] };
+    if (stored.has(key)) return stored.get(key) ?? [500, {}];
+    if (tarifa !== "normal" || !Array.isArray(asientos) || !asientos.every(isSeat)) return [400, {}];
+    if (new Set(asientos.filter((one) => !taken.has(one))).size < asientos.length) return [409, { error: "ocupado" }];
+    for (const seat of asientos) taken.add(seat);
+    open.add(code);
+    stored.set(key, [201, { code }]);
+    return [201, { code }];
+  };
+}
+
+const SEATS = '{"tarifa":"normal","asientos":["A1","A2"]}';
+const BOOKING = [
+  entry("http://shop.example/orders", { "Idempotency-Key": BEFORE }, SEATS, [201, { code: AFTER }]),
+  entry(`http://shop.example/orders/${AFTER}/confirm`, {}, "{}", [200, {}]),
+];
+
+test("the entries of a list that work once get new values that differ, and other texts stay", async () => {
+  const { operations } = parse(await fileFrom(BOOKING, await served(cinema(() => true))));
+  expect(operations.orders.request.body).toEqual({ tarifa: "normal", asientos: ["${operation}", "${operation}-2"] });
+  expect(Object.values(operations.confirm.setup)).toMatchObject([
+    { request: { body: { asientos: ["${key}", "${key}-2"] } } },
+  ]);
+});
+
+test("an operation with a key that works only once does not give way to one without a key", async () => {
+  const { candidates, unfinished } = await learnedFrom(BOOKING, await served(cinema((seat) => /^A[12]$/.test(seat))));
+  expect(candidates.map(({ line }) => line)).toEqual(["POST /orders"]);
+  expect(unfinished.map(({ reason }) => reason)).toEqual(["it needs POST /orders, which worked only once"]);
+});
+
+const KEYED_ORDER = givenCandidate(
+  { method: "POST", path: "/orders", headers: { "idempotency-key": "k" }, body: '{"amount":5}' },
+  null,
+);
+
+test("an action without a key whose setup stops working is left out beside an operation with a key", async () => {
+  let tickets = 0;
+  const url = await served(({ url: path, headers }) => {
+    if (path === "/tickets") return tickets++ < 2 ? [201, { id: randomUUID() }] : [400, { error: "sold out" }];
+    return [201, { id: path === "/orders" ? (headers["idempotency-key"] ?? randomUUID()) : 1 }];
+  });
+  const ownSetup = { ticket: { request: { method: "POST", path: "/tickets" }, value: "/id" } };
+  const action = givenCandidate({ method: "POST", path: "/tickets/${ticket}/use", headers: {}, body: "" }, null);
+  const file = await fileFor(url, [KEYED_ORDER, { ...action, samples: [{ ...action.samples[0], ownSetup }] }]);
+  expect(Object.keys(parse(file).operations)).toEqual(["orders"]);
+  expect(file).toMatch(/left out POST \/tickets.*sold out/);
+});
+
+test("only a file whose run sees no effects says that a race needs them", async () => {
+  // The key is stored late, so that duplicates at the same moment all run.
+  const stored = new Map<unknown, string>();
+  const server = createServer(async (request, response) => {
+    await text(request);
+    const key = request.headers["idempotency-key"] ?? randomUUID();
+    const id = stored.get(key) ?? (await sleep(20, randomUUID()));
+    stored.set(key, id);
+    response.writeHead(201).end(JSON.stringify({ id }));
+  });
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const given = { name: "shop", place: { urls: [url.origin] }, caller: {}, own: { effects: { command: "true" } } };
+  expect(await fileFor(url, [KEYED_ORDER])).toContain("got different successes. A run can report that only if");
+  const seeing = await fileFor(url, [KEYED_ORDER], {}, { given });
+  expect(seeing).toContain("got different successes");
+  expect(seeing).not.toContain("only if it sees");
 });

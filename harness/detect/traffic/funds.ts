@@ -48,7 +48,7 @@ export async function fundingOf(operations: readonly Step[], known: Roles, playe
     // Each operation then needs a deposit of its own.
     if (funded === undefined && amountIn(source, AMOUNT) < Math.min(...PLENTY)) continue;
     const isMarked = role.marks.size > 0;
-    const request = withTexts(funded ?? source.request, marksOf(isMarked ? role.unique : [], "${key}"));
+    const request = withTexts(funded ?? source.request, marksOf(source.request, isMarked ? role.unique : [], "${key}"));
     // The deposit may also be an operation, or make what another one acts on.
     const copy = { ...source, request, given: new Map() };
     copies.set(source, copy);

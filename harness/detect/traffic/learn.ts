@@ -103,16 +103,24 @@ export async function learnTraffic(
   const writer = new ChainWriter(roles, caller ?? { written: {}, headers: {} }, inFile);
   const writtenOf = (one: Linked): Candidate => plainOf(one, writer.sampleOf(one, chains.get(one)?.steps ?? []));
   const candidates: Candidate[] = [];
-  const onlyOnce = new Set<Linked>();
+  const whyDropped = new Map<Linked, string>();
   for (const one of chosen) {
+    if (whyDropped.has(one)) continue;
     const role = "reply" in one ? roles.get(one) : undefined;
-    const isSetup = role?.isShared === true && chosen.some((other) => chains.get(other)?.steps.includes(one as Step));
-    const candidate =
+    const users = chosen.filter((other) => role?.isShared && chains.get(other)?.steps.includes(one as Step));
+    const renewed = async (isSetup: boolean): Promise<Candidate | null> =>
       role && "reply" in one
-        ? await withNewValues(writtenOf(one), one, { role, mayBeKey: !chosen.some(hasKey), isSetup }, player)
+        ? withNewValues(writtenOf(one), one, { role, mayBeKey: !chosen.some(hasKey), isSetup }, player)
         : writtenOf(one);
+    let candidate = await renewed(users.length > 0);
+    // Operations without a key could pass, and would hide that the key was never tested.
+    if (candidate === null && hasKey(one) && !users.some(hasKey)) {
+      for (const user of users)
+        whyDropped.set(user, `it needs ${lineOf(one.recorded.request)}, which worked only once`);
+      candidate = await renewed(false);
+    }
     if (candidate === null) {
-      onlyOnce.add(one);
+      whyDropped.set(one, "it works only once, and the other operations need it in the caller's `setup`");
       continue;
     }
     const isLimited = wishes.hasLimits || chains.get(one)?.isPrepared;
@@ -125,7 +133,6 @@ export async function learnTraffic(
   }
   const reasonOf = (one: Step | Refused): string => {
     if ("reason" in one) return one.lacks === "credentials" ? `${one.reason}: ${whyLockedOut(replay)}` : one.reason;
-    if (onlyOnce.has(one)) return "it works only once, and the other operations need it in the caller's `setup`";
     if (setsPin(one)) return "it has no key, and only sets a PIN that other requests may need";
     const choice = `give it a file of its own with --request '${lineOf(one.recorded.request)}'`;
     const isElsewhere = hasKey(one) && placeInWords(plainOf(one).key) !== place;
@@ -139,10 +146,10 @@ export async function learnTraffic(
     candidates,
     caller,
     second: caller && (await secondUserOf(caller, inFile, roles, player)),
-    unfinished: [...failedLogins, ...offered.filter((one) => !chosen.includes(one) || onlyOnce.has(one))].map(
+    unfinished: [...failedLogins, ...offered.filter((one) => !chosen.includes(one) || whyDropped.has(one))].map(
       (one) => ({
         ...writtenOf(one),
-        reason: reasonOf(one),
+        reason: whyDropped.get(one) ?? reasonOf(one),
       }),
     ),
     needless: needless.map(({ recorded }) => lineOf(recorded.request)),

@@ -47,7 +47,7 @@ export interface Way {
   readonly guessesIds?: boolean;
   /** Numbers from responses stand in the body as texts. */
   readonly hasTextIds?: boolean;
-  /** The key in its body is one that an earlier response has issued. */
+  /** Its key is one that an earlier response has issued. */
   readonly hasIssuedKey?: boolean;
   readonly isMultipart?: boolean;
   readonly base?: Base;
@@ -101,10 +101,12 @@ export class Linking implements Linked {
   }
 
   #ofSlot(slot: Slot): string | undefined {
-    const isKey = slot.kind === "header" ? isKeyHeader(slot.name) || isRequestId(slot.name) : isKeyField(slot.name);
-    const issued = isKey && slot.kind === "field" && this.#way.hasIssuedKey ? this.#issuedKey(slot) : undefined;
+    const isKey = slot.kind === "header" ? isKeyHeader(slot.name) : isKeyField(slot.name);
+    const issued =
+      isKey && ["header", "field"].includes(slot.kind) && this.#way.hasIssuedKey ? this.#issuedKey(slot) : undefined;
     if (issued !== undefined) return issued;
-    if (isKey || slot.value === "${key}") return slot.value.startsWith('"') ? '"${key}"' : "${key}";
+    if (isKey || (slot.kind === "header" && isRequestId(slot.name)) || slot.value === "${key}")
+      return slot.value.startsWith('"') ? '"${key}"' : "${key}";
     if (slot.value.match(VARIABLE) === null) return this.#ofValue(slot);
     const text = this.#known.secrets.hiddenInside(slot, this.#way.hasRecordedSecrets) ?? slot.value;
     return text.replaceAll(VARIABLE, (_, name: string) => this.#ofVariable(name, slot));

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { givenCandidate, withoutKey } from "../given-request.ts";
 import { isKeyHeader, isRequestId, type KeyPlace } from "../key-place.ts";
-import { hasIssuedKey } from "../proposal/issued-key.ts";
+import { hasIssuedKey, placeBesideIssuedKey } from "../proposal/issued-key.ts";
 import { type Candidate, leavesIn, type Sample } from "../sample.ts";
 import { AMOUNT } from "./keyed.ts";
 import { isId } from "./links.ts";
@@ -24,13 +24,16 @@ export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace |
   const sample = { ...written, headers: { ...written.headers, ...Object.fromEntries(ids) } };
   // Only the headers and the fields matter here, and the body may be any text.
   const plain = { ...sample, headers: { "content-type": "application/json", ...sample.headers } };
-  const { key: found, isKeyAssumed } = givenCandidate(
-    { ...plain, body: sample.body.startsWith("{") && !hasIssuedKey(sample) ? sample.body : "" },
-    place,
-  );
+  const isIssued = hasIssuedKey(sample);
+  const { key: found, isKeyAssumed } =
+    isIssued && place === null
+      ? { key: placeBesideIssuedKey(sample), isKeyAssumed: true }
+      : givenCandidate({ ...plain, body: sample.body.startsWith("{") ? sample.body : "" }, place);
   const key = "header" in found && place === null ? { ...found, header: capitalized(found.header) } : found;
   const keyHeader = "header" in key ? key.header.toLowerCase() : "";
-  const headers = Object.entries(sample.headers).filter(([name]) => name !== keyHeader && !isKeyHeader(name));
+  const headers = Object.entries(sample.headers).filter(
+    ([name, value]) => name !== keyHeader && (!isKeyHeader(name) || (isIssued && !value.includes("${key}"))),
+  );
   return {
     line: lineOf(recorded),
     name: nameOf(recorded),
@@ -64,9 +67,9 @@ export async function withNewValues(
     isId(slotName(field.pointer))
   ) {
     const key = { body: field.pointer };
-    if (await isRepeatable(step, marksOf(role.unique, "${key}"), player)) return { ...candidate, key };
+    if (await isRepeatable(step, marksOf(step.request, role.unique, "${key}"), player)) return { ...candidate, key };
   }
-  const marks = marksOf(role.unique, "${operation}");
+  const marks = marksOf(step.request, role.unique, "${operation}");
   const marked = withTexts(sample, marks);
   if (isSetup) return (await isRepeatable(step, marks, player)) ? { ...candidate, samples: [marked] } : null;
   return field === undefined ? candidate : { ...candidate, samples: [marked, sample] };

@@ -13,7 +13,16 @@ import { isAboutAccount, isLogin, isWrite, nameOf } from "./routes.ts";
 import { isSecretSlot } from "./secrets.ts";
 import { type Slot, slotName, slotsOf } from "./slots.ts";
 import type { Linked, Step } from "./step.ts";
-import { marksOf, mayName, shortIdsOf, type Texts, uniqueValuesOf, variantsOf, withTexts } from "./unique-values.ts";
+import {
+  marksOf,
+  mayName,
+  shortIdsOf,
+  type Texts,
+  textsByField,
+  uniqueValuesOf,
+  variantsOf,
+  withTexts,
+} from "./unique-values.ts";
 
 export interface Role {
   /** The values that the service accepts only once. Later requests may name the thing by them. */
@@ -93,19 +102,23 @@ async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean,
   if (!isWrite(request)) return plain;
   const again = await repeated(step, NO_MARKS, player);
   if (again === "new" || again === "unfunded") return { ...plain, isShared: false };
-  const unique = await uniqueIn(step, player);
+  const isLastingThing = isLasting(nameOf(request).replace(/s$/, ""));
+  const likely = uniqueValuesOf(request).map((one) => [one]);
+  let unique = await uniqueIn(step, likely, player);
   if (unique.length === 0 && again === "refused" && !hasOwnParent) {
     if (await takesNumber(step, later, player)) return { ...plain, isShared: false };
     // Later requests name the thing by the number that the client chose for it.
     for (const id of shortIdsOf(request))
       if (await isRepeatable(step, variantsOf([id]), player)) return { ...plain, unique: [id] };
+    // The other texts of a wallet or an account are its kind or its currency, on which later requests rely.
+    if (!isLastingThing) unique = await uniqueIn(step, textsByField(request), player);
   }
   if (unique.length === 0) return { ...plain, isShared: plain.isShared && again === "refused" };
   const isNamedLater = later.some(
     (one) => nameOf(one.request) !== nameOf(request) && valuesOf(one.request).some((value) => unique.includes(value)),
   );
-  const marks = marksOf(unique, isNamedLater ? "${operation}" : "${key}");
-  const staysOne = isNamedLater && isLasting(nameOf(request).replace(/s$/, ""));
+  const marks = marksOf(request, unique, isNamedLater ? "${operation}" : "${key}");
+  const staysOne = isNamedLater && isLastingThing;
   const isOwn = !staysOne && (await isRepeatable(step, marks, player));
   return isOwn ? { unique, marks, isShared: false } : { unique, marks: NO_MARKS, isShared: true };
 }
@@ -128,10 +141,14 @@ async function takesNumber(step: Step, later: readonly Step[], player: Player): 
   return false;
 }
 
-async function uniqueIn(step: Step, player: Player): Promise<readonly string[]> {
-  const all = uniqueValuesOf(step.request);
-  const singles = all.slice(0, SINGLE_TRIES_MAX).map((one) => [one]);
-  for (const values of all.length > 1 ? [...singles, all] : singles)
+/** The first of the groups that makes the request a new one when it gets new values, or all of them together. */
+async function uniqueIn(
+  step: Step,
+  groups: readonly (readonly string[])[],
+  player: Player,
+): Promise<readonly string[]> {
+  const singles = groups.slice(0, SINGLE_TRIES_MAX);
+  for (const values of groups.length > 1 ? [...singles, [...new Set(groups.flat())]] : singles)
     if (await isRepeatable(step, variantsOf(values), player)) return values;
   return [];
 }

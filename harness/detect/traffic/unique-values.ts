@@ -1,6 +1,7 @@
 /** The values of a request that a service may accept only once, and other values for them. */
 import { randomInt, randomUUID } from "node:crypto";
-import type { Sample } from "../sample.ts";
+import { grouped } from "../../core/grouped.ts";
+import { leavesIn, type Sample } from "../sample.ts";
 import { AMOUNT } from "./keyed.ts";
 import { isId } from "./links.ts";
 import { isSecretSlot } from "./secrets.ts";
@@ -16,11 +17,21 @@ const SHORT = /^\d{1,6}$/;
 const FIXED = /^[A-Z_]+$|^\d{4}-\d\d-\d\d|^[\d.]{0,6}$|\$\{/;
 
 export function uniqueValuesOf(request: Sample): readonly string[] {
-  const slots = slotsOf(request).filter(
-    (slot) => slot.kind === "field" && !isSecretSlot(slot) && !FIXED.test(slot.value),
-  );
-  const likely = slots.filter(({ name, value }) => UNIQUE_NAME.test(name) || isId(name) || /@|\d{4}/.test(value));
-  return [...new Set(likely.map(({ value }) => value))];
+  const isLikely = ({ name, value }: Slot): boolean => UNIQUE_NAME.test(name) || isId(name) || /@|\d{4}/.test(value);
+  return valuesIn(textFieldsOf(request).filter(isLikely));
+}
+
+/** The texts of each field, whatever its name. The entries of a list stay together. */
+export function textsByField(request: Sample): readonly (readonly string[])[] {
+  return [...grouped(textFieldsOf(request), ({ name }) => name).values()].map(valuesIn);
+}
+
+function textFieldsOf(request: Sample): readonly Slot[] {
+  return slotsOf(request).filter((slot) => slot.kind === "field" && !isSecretSlot(slot) && !FIXED.test(slot.value));
+}
+
+function valuesIn(slots: readonly Slot[]): readonly string[] {
+  return [...new Set(slots.map(({ value }) => value))];
 }
 
 /** The ids in its body that are short numbers. Only a try shows whether the client chose one. */
@@ -34,9 +45,15 @@ export function variantsOf(values: readonly string[]): Texts {
   return new Map(values.map((value) => [value, variantOf(value)]));
 }
 
-/** `placeholder`: such as `${operation}`. An e-mail address stays one. */
-export function marksOf(values: readonly string[], placeholder: string): Texts {
-  return new Map(values.map((value) => [value, value.includes("@") ? `${placeholder}@example.com` : placeholder]));
+/** `placeholder`: such as `${operation}`. The entries of a list stay different, and an e-mail address stays one. */
+export function marksOf({ body }: Sample, values: readonly string[], placeholder: string): Texts {
+  const leaves = leavesIn(body);
+  const fields = values.map((value) => leaves.find((one) => one.value === value)?.pointer.replaceAll(/\/\d+\b/g, ""));
+  const markOf = (value: string, index: number): string => {
+    const earlier = fields.slice(0, index).filter((one) => one !== undefined && one === fields[index]).length;
+    return `${placeholder}${earlier === 0 ? "" : `-${earlier + 1}`}${value.includes("@") ? "@example.com" : ""}`;
+  };
+  return new Map(values.map((value, index) => [value, markOf(value, index)]));
 }
 
 export function withTexts(request: Sample, texts: Texts): Sample {
