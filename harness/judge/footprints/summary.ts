@@ -3,6 +3,7 @@
 import { counted } from "../../core/counted.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import { type Question, WATCH_LOST, type WatchedTables } from "../../model/run/footprint.ts";
+import { namesUnwatchedStore, unwatchedStoreReason } from "../../model/run/unwatched-store.ts";
 import {
   choicesFor,
   isListed,
@@ -68,6 +69,10 @@ export function summaryOf(
             footprints,
           ),
         ];
+  const leftOut = [...new Set(readings.flatMap(({ omitted }) => omitted))];
+  const isAllElsewhere = judged.length === 0 && elsewhere.length > 0 && elsewhere.length === unseen.length;
+  const store = isAllElsewhere ? unwatchedStoreReason(leftOut) : null;
+  const inStore = store === null ? null : [`${elsewhere.join(", ")} changed no watched data, and ${store}`];
   // A stream that is lost early leaves no samples.
   const isLost = readings.some(
     ({ written, omitted }) => written === null && (hasStream || omitted.some((one) => one.startsWith(LOST_STREAM))),
@@ -76,17 +81,16 @@ export function summaryOf(
     // A run that can only ask has watched nothing that could fail it.
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
     omitted: [
-      ...new Set(readings.flatMap(({ omitted }) => omitted)),
+      ...leftOut.filter((one) => inStore === null || !namesUnwatchedStore(one)),
       ...unjudged,
       ...unwritten,
       ...unnoticedLosses(judged),
-      ...noEffect(unseen),
-      ...(elsewhere.length === 0 ? [] : [elsewhereOf(elsewhere)]),
+      ...(inStore ?? [...noEffect(unseen), ...(elsewhere.length === 0 ? [] : [elsewhereOf(elsewhere)])]),
     ],
     blindSpots: [
       ...unjudged,
       ...unwritten,
-      ...noEffect(unseen.filter(({ isBlind }) => isBlind)),
+      ...(inStore ?? noEffect(unseen.filter(({ isBlind }) => isBlind))),
       ...(isLost ? [WATCH_LOST] : []),
     ],
     footprints: all.map(({ operation, part }) => ({ operation, name: part.name, role: part.role, seen: seenOf(part) })),

@@ -8,6 +8,7 @@ import { PROCESSOR } from "../../model/run/outbound.ts";
 import { keylessKindOf } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
+import { unwatchedStoreReason } from "../../model/run/unwatched-store.ts";
 import { choicesFor } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
@@ -100,7 +101,7 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
 export function undecidedReasons(history: RunHistory): readonly string[] {
   const { run, scenarios, watchedTables } = history;
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
-  const { warnings = [], blindSpots = [], footprints = [] } = watchedTables ?? {};
+  const { warnings = [], blindSpots = [], footprints = [], omitted = [] } = watchedTables ?? {};
   if (run?.undecided === undefined) return blindSpots.filter((one) => one === WATCH_LOST);
   const hasQuery = run.books.effects || run.books.totals;
   const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
@@ -108,6 +109,10 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const hasEndedEarly = run.groupKinds?.every(isKeyless) ? history.ending !== "done" : history.ending === "interrupted";
   const isBlind = !hasEndedEarly && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
   const names = warnings.map(({ name }) => name).join(", ");
+  const store = unwatchedStoreReason(omitted);
+  const advice = store
+    ? `, and ${store}`
+    : ": let Idemproof start the database, name it in `tables.on`, or add `effects`";
   return [
     ...(warnings.length > 0
       ? [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its lines`]
@@ -118,8 +123,6 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
       () => "Idemproof cannot tell whether blocked keys become free: answer the question with one of its lines",
     ),
     ...blindSpots,
-    ...(isBlind
-      ? ["the run watched no effect: let Idemproof start the database, name it in `tables.on`, or add `effects`"]
-      : []),
+    ...(isBlind ? [`the run watched no effect${advice}`] : []),
   ];
 }

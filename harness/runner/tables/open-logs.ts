@@ -89,7 +89,8 @@ export async function openLogs(
     );
   const isWanted = wantsFiles || logs.length > 0;
   const search = { folder: running.folder, scratch: running.names["scratch"], ignored: tables?.ignore ?? [] };
-  const ofFiles = missing.length === 0 ? await openFileLog({ ...search, isWanted, isEndless }) : null;
+  const hasMongo = running.otherServers?.some((server) => server.startsWith("MongoDB")) ?? false;
+  const ofFiles = missing.length === 0 ? await openFileLog({ ...search, hasMongo, isWanted, isEndless }) : null;
   if (ofFiles !== null) for (const list of [logs, opened]) list.push(ofFiles);
   const others = otherStores(stage, places);
   const hasNoStore = running.folder !== undefined && logs.length + all.length + others.length === 0 && !effects;

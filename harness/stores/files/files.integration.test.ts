@@ -44,11 +44,25 @@ test("a second file for a retry fails the run, although the response is replayed
   expect([report.verdict, violations[0]?.actual]).toEqual(["fail", expect.stringMatching(/effects in file:/)]);
 });
 
-test("a server in a variable and the service's own memory are named, without the address", async () => {
+test("a server in a variable is named once as the reason why no effect was seen, without the address", async () => {
   const { report } = await runAt("/memory", { MONGO_URL: "mongodb://127.0.0.1:1/shop" });
   expect(report.verdict).toBe("inconclusive");
   expect(report.watched?.omitted).toEqual([
-    "writes to MongoDB (MONGO_URL) are not watched",
+    "order changed no watched data, and writes to MongoDB (MONGO_URL) are not watched: read the effects there with `effects: { command: … }`",
+  ]);
+});
+
+test("the files of the MongoDB beside a service are not the service's own", async () => {
+  const { report } = await runAt("/orders", { MONGO_URL: "mongodb://127.0.0.1:1/shop", DATA: "${scratch}/mongodb" });
+  expect([report.verdict, report.watched?.footprints ?? []]).toEqual(["inconclusive", []]);
+  expect(JSON.stringify(report)).toContain(
+    "the run watched no effect, and writes to MongoDB (MONGO_URL) are not watched",
+  );
+});
+
+test("without another store, the service's own memory is named", async () => {
+  const { report } = await runAt("/memory", {});
+  expect(report.watched?.omitted).toEqual([
     expect.stringContaining("no table shows an effect of order"),
     expect.stringMatching(/order succeeded and changed no watched data: .* keeps that in its own memory/),
   ]);

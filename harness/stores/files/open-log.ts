@@ -1,6 +1,6 @@
 /** Decides which folders of an environment are watched. */
 import { realpathSync } from "node:fs";
-import { dirname, sep } from "node:path";
+import { dirname, join, sep } from "node:path";
 import type { ServiceFolder } from "../../environment/running-target.ts";
 import { FILE_TABLE } from "../../model/run/writes.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
@@ -10,6 +10,8 @@ interface Search {
   /** Left out if the service does not run as a process of this environment. */
   readonly folder: ServiceFolder | undefined;
   readonly scratch: string | undefined;
+  /** The service uses MongoDB. The server that `init` proposes has its files in `${scratch}/mongodb`. */
+  readonly hasMongo?: boolean;
   /** `tables.ignore`. */
   readonly ignored: readonly string[];
   /** Watch also if the service has not yet written a file. */
@@ -22,6 +24,7 @@ interface Search {
 export async function openFileLog({
   folder,
   scratch,
+  hasMongo,
   ignored,
   isWanted,
   isEndless,
@@ -32,6 +35,7 @@ export async function openFileLog({
   const reports = `${root}${sep}`.startsWith(`${dirname(logs)}${sep}`) ? logs : dirname(logs);
   // The user may have sent the output of Idemproof to a file.
   const skipped = [reports, realOf("/dev/stdout"), realOf("/dev/stderr")];
+  if (hasMongo) skipped.push(...own.map((path) => join(path, "mongodb")));
   const log = new FileLog(
     [
       ...own.map((path) => ({ root: path, isShared: false, skipped, ignored })),
