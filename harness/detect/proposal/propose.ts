@@ -115,7 +115,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
   }
   const seesEffects = explored.given.own?.["effects"] !== undefined || groundTruth.effects?.isOff !== true;
   const observationsOf = ({ observations, lines }: TriedOperation): readonly Observation[] =>
-    seesEffects || lines.downstream ? observations.map(withEffectsSeen) : observations;
+    seesEffects || lines["downstream"] ? observations.map(withEffectsSeen) : observations;
   const findings = tried.flatMap((operation) => {
     const { line, findings: own, isKeyRead } = operation;
     // A service that ignores the key does not know that it was used.
