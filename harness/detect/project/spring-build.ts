@@ -7,6 +7,8 @@ import { isInstalled } from "./stack.ts";
 export interface SpringBuild {
   /** The folder of the application with its slash, or an empty text. */
   readonly module: string;
+  /** Those of the other applications. */
+  readonly others: readonly string[];
   /** Without comments, and without those that only tests use. */
   readonly libraries: string;
   readonly install: string;
@@ -38,7 +40,7 @@ export function springBuild(files: ProjectFiles): SpringBuild | null {
   // The largest jar is the one with the libraries.
   const jar = `$(ls -S ${folder}/*.jar | head -1)`;
   const install = isMaven ? byMaven(files, module, own) : byGradle(files, folder, jar);
-  return { module, libraries, install, jar };
+  return { module, others: [...new Set(applications)].filter((one) => one !== module), libraries, install, jar };
 }
 
 /** One entry for each file of code that matches. */

@@ -1,4 +1,4 @@
-import { expect, test, vi } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { projectAt, startOf } from "./project.ts";
 
@@ -7,6 +7,8 @@ type Files = Readonly<Record<string, string>>;
 const RESOURCES = "src/main/resources";
 const DDL = "SPRING_JPA_HIBERNATE_DDL_AUTO";
 const PARENT = "spring-boot-starter-parent spring-boot-maven-plugin";
+
+afterEach(() => vi.unstubAllEnvs());
 
 async function proposed(libraries: string, settings = "", files: Files = {}, programs: Files = { mvn: "" }) {
   vi.stubEnv("PATH", await temporaryFiles(programs));
@@ -140,7 +142,7 @@ test("Redis has the names of both versions of Spring Boot, and each replica has 
 });
 
 test("of several modules, Maven builds the application that knows keys, with the libraries of its modules", async () => {
-  const { steps, env } = await proposed("<module>gateway</module><module>pay</module>", "", {
+  const { steps, env, notes } = await proposed("<module>gateway</module><module>pay</module>", "", {
     "App.java": "@SpringBootApplication",
     "gateway/src/main/java/App.java": "package a;\n@SpringBootApplication",
     "pay/pom.xml": "<artifactId>store</artifactId>",
@@ -149,6 +151,7 @@ test("of several modules, Maven builds the application that knows keys, with the
     "store/src/main/java/Row.java": "package a;",
   });
   expect(steps["install"]).toMatch(/-pl pay -am package$/);
+  expect(notes).toContain("not gateway/");
   expect(steps["command"]).toContain("-S pay/target/*.jar");
   expect(env["SPRING_DATASOURCE_URL"]).toContain("postgresql");
 });

@@ -3,7 +3,7 @@
 import { KAFKA_ADDRESS } from "./kafka-broker.ts";
 import { MONGO, needsMongo } from "./mongo-server.ts";
 import type { ProjectFiles } from "./project-files.ts";
-import { springBuild } from "./spring-build.ts";
+import { type SpringBuild, springBuild } from "./spring-build.ts";
 import { springDatabase } from "./spring-database.ts";
 import { placeholderValues } from "./spring-placeholders.ts";
 import { type SpringSettings, springSettings, variableOf } from "./spring-settings.ts";
@@ -51,8 +51,13 @@ export function springStack(files: ProjectFiles): Stack | null {
       ...has(/boot-docker-compose/, { SPRING_DOCKER_COMPOSE_ENABLED: "false" }),
     },
     libraries,
-    notes: [...database.notes, ...(tables.notes ?? [])],
+    notes: [...(build.others.length > 0 ? [withoutOthers(build)] : []), ...database.notes, ...(tables.notes ?? [])],
   };
+}
+
+function withoutOthers({ module, others }: SpringBuild): string {
+  const names = others.map((one) => one || "./").join(", ");
+  return `the file starts ${module || "./"}, and not ${names}. If one of these does a part of the work, add it to start.beside`;
 }
 
 /** Two replicas cannot listen on the same port. */
