@@ -51,3 +51,15 @@ test("a loser of a race may get the status of a winner", () => {
   const pages = ["/bookings/QXZ?new=1", "/shows/7", "/bookings/9?error=full"].map(sentTo);
   expect(pages.map(winning(sentTo("/bookings/1"), sentTo("/bookings/2")))).toEqual([true, false, false]);
 });
+
+test("a 202 is a success only if a clean request gets one", () => {
+  const processing = got(202, '{"state":"processing"}');
+  expect(learned((id) => invoice(id, "paid")).isAccepted(processing)).toBe(false);
+  expect(learned(() => processing).isAccepted(processing)).toBe(true);
+  expect(
+    learned(
+      () => got(409, "taken"),
+      () => processing,
+    ).isAccepted(processing),
+  ).toBe(true);
+});

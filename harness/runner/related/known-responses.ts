@@ -41,7 +41,7 @@ export class KnownResponses {
 
   /** A redirect is a success, unless `success` names another one. */
   isAccepted(outcome: Outcome): boolean {
-    if (outcome.kind !== "responded" || this.#isLoss(outcome)) return false;
+    if (outcome.kind !== "responded" || this.#isLoss(outcome) || this.#isUnfinished(outcome)) return false;
     const isRedirected = isRedirect(outcome.status) && !this.#operation.success.some(isRedirect);
     return isRedirected || readMeaning(this.#contract, this.#operation, outcome).success || this.saysDone(outcome);
   }
@@ -58,6 +58,11 @@ export class KnownResponses {
   promisesEffect(outcome: Outcome): boolean {
     const pattern = this.#patternOf(outcome);
     return pattern !== undefined && !isRedirect(pattern.status) && (hasText(pattern) || isRefusal(outcome));
+  }
+
+  /** A 202 says that the work is not done, unless clean requests get it too. */
+  #isUnfinished({ status }: Responded): boolean {
+    return status === 202 && this.#done.length > 0 && !this.#done.some((one) => one.status === status);
   }
 
   /** A loser may get the status of a winner. Its words say no, or it is sent to another page. */
