@@ -33,6 +33,8 @@ const CLASSES = {
 const DIALECTS = ["spring.jpa.database-platform", "spring.jpa.properties.hibernate.dialect"];
 const ON_POSTGRES =
   "the project has only H2, which a run cannot watch. So the file adds the driver of PostgreSQL, and the service runs on that database";
+const ON_MARIADB =
+  "a run on this machine uses MariaDB, which refuses Hibernate's locks for MySQL. So the file names the dialect of MariaDB. Remove it for a run on MySQL";
 const ON_H2 =
   "the replicas share one file of H2, which a run cannot watch. With the driver of PostgreSQL or MySQL in the build, a run checks more";
 
@@ -45,6 +47,11 @@ export function springDatabase(files: ProjectFiles, listed: string, settings: Sp
   const kind = sqlKindOf(libraries);
   const found = { kind, libraries, wasInMemory, notes: [] };
   if (kind === "sqlite") return { ...found, env: addresses(settings, "jdbc:sqlite:${scratch}/app.db") };
+  if (kind === "mysql" && locksOnMariadb(files)) {
+    const dialects = DIALECTS.map((name) => [variableOf(name), "org.hibernate.dialect.MariaDBDialect"]);
+    const env = { ...onServer(kind, libraries, settings), ...Object.fromEntries(dialects) };
+    return { ...found, env, notes: [ON_MARIADB] };
+  }
   if (kind !== null) return { ...found, env: onServer(kind, libraries, settings) };
   const isOnH2 = wasInMemory || files.find(/jdbc:h2:/) !== undefined;
   if (!isOnH2 || !hasH2) return { ...found, env: {} };
@@ -60,6 +67,12 @@ export function springDatabase(files: ProjectFiles, listed: string, settings: Sp
     ...(url.match(/(?<=;)(MODE|NON_KEYWORDS|\w+_TO_\w+)=[^;]+/gi) ?? []),
   ];
   return { ...found, env: addresses(settings, `jdbc:h2:\${scratch}/app;${options.join(";")}`), notes: [ON_H2] };
+}
+
+/** Since version 6.4, Hibernate writes `for update of` for MySQL. A run prefers MariaDB if that is installed. */
+function locksOnMariadb(files: ProjectFiles): boolean {
+  const isMariadb = isInstalled("mariadb-install-db") && !process.env["IDEMPROOF_MYSQL_URL"];
+  return isMariadb && files.find(/\bPESSIMISTIC_(WRITE|READ|FORCE)/) !== undefined;
 }
 
 /** Hibernate writes all SQL of the application. */

@@ -74,6 +74,16 @@ test("the driver and the dialect of H2 give way to the production driver beside 
   expect(own.env).not.toHaveProperty("SPRING_JPA_DATABASE_PLATFORM");
 });
 
+test("pessimistic locks get the dialect of MariaDB if that server stands in for MySQL", async () => {
+  vi.stubEnv("IDEMPROOF_MYSQL_URL", "");
+  const locking = { "src/main/java/Wallets.java": "@Lock(LockModeType.PESSIMISTIC_WRITE)" };
+  const dialect = async (files: Files, programs: Files) =>
+    (await proposed("data-jpa mysql", "", files, programs)).env["SPRING_JPA_DATABASE_PLATFORM"];
+  expect(await dialect(locking, { "mariadb-install-db": "" })).toContain("MariaDBDialect");
+  expect(await dialect(locking, { mysqld: "" })).toBeUndefined();
+  expect(await dialect({}, { "mariadb-install-db": "" })).toBeUndefined();
+});
+
 test("a project with only H2 runs on PostgreSQL, unless it has SQL of its own", async () => {
   const portable = await proposed("data-jpa h2database");
   expect(portable.env).toMatchObject({ SPRING_DATASOURCE_URL: expect.stringContaining("postgresql"), [DDL]: "update" });
