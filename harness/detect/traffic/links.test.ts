@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { SAME_BASE } from "./base-path.ts";
 import { Linking } from "./linking.ts";
+import { linkByScript, linksByName } from "./links.ts";
 import { offersIn, valueIn } from "./offers.ts";
 import { type RawRequest, type Reply, recorded } from "./recorded.ts";
 import { Secrets } from "./secrets.ts";
@@ -55,4 +56,28 @@ test("another hidden field is linked by its name only if its page was not export
   expect(taken({ body: [["nonce", STALE]] }, pages)).toEqual(["live"]);
   expect(taken({ body: [["nonce", STALE]] }, pages, "<p>")).toEqual([]);
   expect(taken({ body: [["nonce", "checkout"]] }, pages)).toEqual([]);
+});
+
+test("the id of a listed entry comes from the write that made it, unless a read had it first", () => {
+  const names = new Names();
+  const stepOf = (method: string, url: string, body: unknown): Step => {
+    const reply = { status: 200, headers: {}, body: JSON.stringify(body) };
+    const own = { ...recorded({ method, url, headers: [], body: "" }), captures: { userId: { value: "/0/id" } } };
+    const offers = offersIn(reply);
+    return {
+      recorded: own,
+      request: own.request,
+      links: [],
+      reply,
+      offers,
+      recordedOffers: [],
+      given: new Map(),
+      names,
+    };
+  };
+  const write = stepOf("POST", "/users/register", { id: STALE });
+  const list = stepOf("GET", "/users", [{ id: STALE }]);
+  expect(linksByName({ kind: "field", name: "user_id", value: "" }, [write, list])[0]?.step).toBe(write);
+  expect(linkByScript("userId", [write, list])?.step).toBe(write);
+  expect(linkByScript("userId", [list, write])?.step).toBe(list);
 });

@@ -29,7 +29,7 @@ export function linkByScript(variable: string, steps: readonly Step[]): Link | u
     const source = recorded.captures?.[variable];
     return source !== undefined && valueIn(reply, source) !== null;
   });
-  return step && linkTo(step, step.recorded.captures?.[variable] ?? {});
+  return step && linkToMaker(step, step.recorded.captures?.[variable] ?? {}, steps);
 }
 
 /** The response that first had this value. A file without responses is compared with those of the replay. */
@@ -85,7 +85,19 @@ export function linksByName(slot: Slot, steps: readonly Step[]): readonly Link[]
   const distinct = best.filter(
     ({ offer }, index) => best.findIndex((one) => one.offer.value === offer.value) === index,
   );
-  return distinct.map(({ step, offer }) => linkTo(step, offer.source));
+  return distinct.map(({ step, offer }) => linkToMaker(step, offer.source, steps));
+}
+
+/** A list is empty in a fresh database. So the id of an entry that an earlier write has made comes from that write. */
+function linkToMaker(step: Step, source: Source, steps: readonly Step[]): Link {
+  const value = valueIn(step.reply, source) ?? "";
+  const isListed = !isWrite(step.request) && /\/\d+(\/|$)/.test(source.value ?? "") && looksUnique(value);
+  const has = (offer: Offer): boolean => offer.value === value;
+  const first = isListed ? steps.find(({ offers }) => offers.some(has)) : undefined;
+  const offer = first?.offers.find(has);
+  const isMade = first && offer && isWrite(first.request) && !JSON.stringify(first.request).includes(value);
+  if (!isMade) return linkTo(step, source);
+  return linkTo(first, offer.source, offer.name === "id" ? [...nounsOf(step, ""), "id"].join("_") : undefined);
 }
 
 /** What the responses of the replay offer as a credential, the latest first. */
