@@ -56,6 +56,22 @@ test("a value stays if the user gave it, or if it keeps the service from an env 
   expect(await tries("replica 0 ended:\nMONGO_URL does not resolve")).toEqual([]);
 });
 
+test("a value that an error quotes is left out, unless the service could then reach another server", async () => {
+  const quoted = 'replica 0 ended:\nUrlError: pass a URL starting with https. Received: "redis://127.0.0.1:24070"';
+  const reading = (more = "") => ({
+    "package.json": JSON.stringify({ scripts: SCRIPTS, dependencies: { express: "5", dotenv: "16", redis: "4" } }),
+    "src/limit.js": `const url = process.env.REDIS_REST_URL${more};`,
+  });
+  expect(await changes(quoted, reading())).toMatchObject([{ title: "without REDIS_REST_URL" }]);
+  expect(await changes(quoted, reading(' || "redis://localhost"'))).toEqual([]);
+  expect(await changes(quoted, reading(", other = process.env.REDIS_URL"))).toEqual([]);
+  expect(await changes(quoted, { ...reading(), ".env": "REDIS_REST_URL=redis://localhost" })).toEqual([]);
+  expect(await changes('replica 0 ended:\nError: lost "redis://127.0.0.1:24070"', reading())).toEqual([]);
+  expect(await changes('replica 0 ended:\nError: "http://unset.invalid" is no list')).toMatchObject([
+    { title: "without ALLOWED_ORIGINS" },
+  ]);
+});
+
 test("only a prepare that init proposed is left out", async () => {
   expect((await tries(NO_SEED)).map((start) => "prepare" in start)).toEqual([false]);
   expect(await tries(NO_SEED, {}, { prepare: "./mine" })).toEqual([]);

@@ -3,6 +3,7 @@ import { ENTERS_COPY } from "../../detect/project/edited-copy.ts";
 import { NO_HOST, TEST_SECRET, upperName } from "../../detect/project/env-values.ts";
 import { BROKER } from "../../detect/project/kafka-broker.ts";
 import { KEEPS_CALLS_OFF, partyOf } from "../../detect/project/outside-keys.ts";
+import { readVariables } from "../../detect/project/read-variables.ts";
 import { makingIn } from "../../detect/project/scratch-copy.ts";
 import { readmeSqlCommand, sqlFilesCommand } from "../../detect/project/sql-files.ts";
 import { sqlKindOf } from "../../detect/project/stack.ts";
@@ -65,9 +66,9 @@ function withOutsideKeys(text: string, given: Given, { variables }: Service): re
 function withoutVariables(text: string, given: Given, service: Service): readonly Retraction[] {
   const start = mapIn(given.place, ["start"]);
   const log = text.replace(/.*/, "");
-  return service.variables
-    .filter(({ name, value }) => namesVariable(log, name) && isProposed(given, ["env", name], value))
-    .filter((variable) => variable.why !== KEEPS_CALLS_OFF && !isShield(variable, service))
+  const named = service.variables.filter((one) => namesVariable(log, one.name) && !isShield(one, service));
+  return [...new Set([...named, ...quotedVariables(log, service)])]
+    .filter(({ name, value, why }) => why !== KEEPS_CALLS_OFF && isProposed(given, ["env", name], value))
     .map(({ name }) => {
       const { [name]: _, ...env } = mapIn(start, ["env"]);
       const note = `the service failed with the value that init chose for ${name}, so the file does not set it`;
@@ -75,12 +76,32 @@ function withoutVariables(text: string, given: Given, service: Service): readonl
     });
 }
 
+/** An error may quote a value without its name. That shows the variable only if no other one has this value. */
+function quotedVariables(log: string, service: Service): readonly Variable[] {
+  const { variables, project } = service;
+  const errors = log.split("\n").filter((line) => /error|invalid|exception/i.test(line));
+  return variables.filter((variable) => {
+    const { name, value } = variable;
+    if (value === "" || variables.some((one) => one !== variable && one.value === value)) return false;
+    const [, store] = /^\$\{(redis|amqp|postgres|mysql)\}$/.exec(value) ?? [];
+    if (store === undefined)
+      return errors.some((line) => line.split(/["'`]/).slice(1, -1).includes(value)) && !isShield(variable, service);
+    // A client that wants HTTP does not fall back to the usual port of the store. A default in the code may name any server.
+    const wantsHttp = errors.some((line) => line.includes(`${store}://`) && /\bhttps?\b(?!:\/\/\w)/i.test(line));
+    const read = wantsHttp ? readVariables(project.files).find((one) => one.name === name) : undefined;
+    return read !== undefined && read.fallback === undefined && !isInherited(variable, service);
+  });
+}
+
 /** Without this variable, the service would use the developer's value, or a server that is not one of the run. */
-function isShield({ name, value, replaces }: Variable, { hidden }: Service): boolean {
-  const upper = upperName(name);
-  const isInherited =
-    replaces !== undefined || name in process.env || hidden.some((one) => upperName(one.name) === upper);
-  return isInherited || value.includes("${") || (value.includes(NO_HOST) && !isShownAddress(upper));
+function isShield(variable: Variable, service: Service): boolean {
+  const { name, value } = variable;
+  const hidesServer = value.includes("${") || (value.includes(NO_HOST) && !isShownAddress(upperName(name)));
+  return hidesServer || isInherited(variable, service);
+}
+
+function isInherited({ name, replaces }: Variable, { hidden }: Service): boolean {
+  return replaces !== undefined || name in process.env || hidden.some((one) => upperName(one.name) === upperName(name));
 }
 
 /** Only Prisma's migrations need the engine that it downloads, and the project's files of SQL can replace them. */
