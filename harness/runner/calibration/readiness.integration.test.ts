@@ -49,6 +49,16 @@ test("a request that works only twice ends the run, and one that fails now and t
   await checkPlainRequests(other);
 });
 
+test("server errors after a start are noted, and end the run only if they go on", async () => {
+  let asked = 0;
+  await using cold = await serving((_, respond) => respond(++asked <= 4 ? { status: "500" } : {}));
+  await using stage = await stageAt(cold.url, null, join(directory, "cold"));
+  expect((await checkPlainRequests(stage)).notes).toEqual([expect.stringMatching(/got 500 .*after 4 failures/)]);
+  await using broken = await serving((_, respond) => respond({ status: "500" }));
+  await using other = await stageAt(broken.url, null, join(directory, "broken"));
+  await expect(checkPlainRequests(other)).rejects.toThrow(/a plain create .* got 500/);
+});
+
 test("a plain request that is told to wait is sent again, and one that always is ends the run", async () => {
   const asked: string[] = [];
   await using server = await serving((key, respond) => {

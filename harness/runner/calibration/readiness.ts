@@ -35,6 +35,9 @@ const RESPONSE_WITHIN_MS = 10_000;
 const END_KNOWN_MS = 300;
 /** A job may fail, but a plain request must take effect within this many tries. */
 const JOB_TRIES = 8;
+/** The first requests to each replica may get a server error, while it opens its connections. */
+const COLD_TRIES = 4;
+const SERVER_ERROR = /^\S+ a plain \S+ by \S+ at \S+ got 5\d\d\b/;
 
 /** A slow handler must take at least this share of its declared time before it responds. */
 const SLOW_SHARE = 0.5;
@@ -111,11 +114,19 @@ async function checkOperation(
     return { ...look, notes: [...look.notes, ...failures.map(({ message }) => message)] };
   }
   // The first request may have reached a service that was still starting.
-  const again = { operation: `${endpoint}-again`, endpoint, caller: callers[0] ?? "" };
-  look = await checkPlainRequest(stage, builder, again);
+  for (let tries = 1; look.acknowledged.length === 0; tries += 1) {
+    const again = { operation: `${endpoint}-again${tries > 1 ? tries : ""}`, endpoint, caller: callers[0] ?? "" };
+    look = await checkPlainRequest(stage, builder, again).catch((error: unknown) => {
+      const isCold = error instanceof Failure && SERVER_ERROR.test(error.message) && stage.running.ended() === null;
+      if (!isCold || tries === COLD_TRIES) throw error;
+      failures.push(error);
+      return look;
+    });
+  }
   // The file works, so the advice of that failure would mislead.
   const [whatHappened] = first.message.split(/; check |\n/);
-  return { ...look, notes: [`${whatHappened}; a second request got the expected response`] };
+  const next = failures.length === 1 ? "a second request" : `after ${failures.length} failures, the next request`;
+  return { ...look, notes: [`${whatHappened}; ${next} got the expected response`] };
 }
 
 /** Checks that a slow handler really is slow. Otherwise the faults that must interrupt it would never fire. */
