@@ -2,15 +2,17 @@ import { expect, test } from "vitest";
 import type { Proposal } from "../../detect/proposal/proposal.ts";
 import { untriedProposal } from "../../detect/proposal/propose.ts";
 import { candidateOf } from "../../detect/traffic/recorded-candidate.ts";
-import { refusalIn, runnable } from "./init-runnable.ts";
+import { adviceFor, refusalIn, runnable } from "./init-runnable.ts";
 import { NOTHING_SEEN, summaryText } from "./init-summary.ts";
 
 const PLAIN = 'a plain deposits by caller at http://127.0.0.1:1 got 404 with {"error":"Wallet disabled"}';
 const SETUP = "callers.caller.setup.token: POST /init got 500, expected a 2xx";
+const EMPTY = "callers.caller.setup.user_id.value: found nothing at /0/id in the response, expected text or a number";
 
 test.each([
   [`shop: ${PLAIN}\nits last lines`, PLAIN],
   [SETUP, SETUP],
+  [EMPTY, EMPTY],
   ["shop: the retry of a plain deposits by caller got 500 with an empty body", undefined],
   ["it needed more requests than init had announced", undefined],
 ])("only a refused plain request or setup shows that no run can begin: %s", (judgement, refusal) => {
@@ -20,6 +22,11 @@ test.each([
 test("init offers no run of a file whose plain request is refused", () => {
   const summary = { ...NOTHING_SEEN, file: "target.yaml", operations: ["POST /deposits"], refusal: PLAIN };
   expect(summaryText(summary, {}, true)).toBe("wrote target.yaml, which does not run yet");
+});
+
+test("a server error is not blamed on a missing request", () => {
+  expect(adviceFor(PLAIN)).toContain("`setup`");
+  expect(adviceFor(PLAIN.replace("404", "504"))).not.toContain("`setup`");
 });
 
 function candidate(path: string) {

@@ -2,6 +2,8 @@
 import type { Proposal } from "../../detect/proposal/proposal.ts";
 import type { ShortRun } from "./init-run.ts";
 
+const SERVER_ERROR = /\bgot 5\d\d\b/;
+
 /**
  * Leaves out each operation whose plain request is refused, as long as another one stays.
  * `named`: the lines of those that the user has asked for. `sent`: the requests of the earlier runs.
@@ -18,7 +20,7 @@ export async function runnable(
   const operation = drafted.operations.find(({ name, line }) => name === refused && !named.includes(line));
   if (operation === undefined || drafted.operations.length === 1) return { drafted, ran };
   const { line, name, sample } = operation;
-  const why = `it works only after other requests, and at the start of a run it ${got}. Create what it needs in \`start.seed\` or a \`setup\``;
+  const why = `it worked at first, but after a fresh start it ${got}. If it needs other data, create that in \`start.seed\` or a \`setup\``;
   const others = {
     ...drafted,
     operations: drafted.operations.filter((one) => one !== operation),
@@ -29,8 +31,16 @@ export async function runnable(
   return runnable(others, named, run, ran.requests);
 }
 
-/** The plain request or the step of a `setup` at which each run of the file would end. */
+/** The plain request, the login, or the step of a `setup` at which each run of the file would end. */
 export function refusalIn(ran: ShortRun | null): string | undefined {
   const [cause = ""] = typeof ran?.judgement === "string" ? ran.judgement.split("\n") : [];
-  return /(?<=^|: )(a plain |\S*\bsetup\.).* got \d{3}\b.*/.exec(cause)?.[0];
+  return /(?<=^|: )(a plain .* got \d{3}\b|\S*\bsetup\.\S+: |callers\.\S+\.login\b).*/.exec(cause)?.[0];
+}
+
+/** A server error does not show that a request lacks an earlier one. */
+export function adviceFor(refusal: string): string {
+  const seen = "It worked while init tried the operations, and failed after a fresh start.";
+  return SERVER_ERROR.test(refusal)
+    ? `${seen} Look for the cause in the service, such as a timeout that is too short or data that it lacks`
+    : `${seen} If it needs an earlier request, add that to the caller's \`setup\`. If another operation spoils it, remove that one`;
 }

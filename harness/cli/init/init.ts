@@ -33,6 +33,7 @@ import { type Service, serviceOf } from "./init-project.ts";
 import { withReadme } from "./init-readme.ts";
 import { givenWrites } from "./init-recorded.ts";
 import { repositoryNotes } from "./init-repository.ts";
+import { adviceFor } from "./init-runnable.ts";
 import { withSecondSource } from "./init-second-source.ts";
 import { foundSource, initSource, webhookRoute } from "./init-source.ts";
 import { NOTHING_SEEN, type Summary, summaryText, unsetVariables } from "./init-summary.ts";
@@ -40,8 +41,6 @@ import { withStart } from "./init-trial.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
 const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
-const NEEDS_STEP =
-  "It worked only after other requests of init. Add the one that it needs to the caller's `setup`, or remove the operation that spoils it";
 const NO_PROJECT =
   "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>' or --url <url>";
 
@@ -71,7 +70,7 @@ export function initCommand(): Command {
     const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, service !== null);
     process.stdout.write(`${withoutEnvironment(text)}\n`);
     if (found.refusal !== undefined)
-      throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${NEEDS_STEP}`));
+      throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${adviceFor(found.refusal)}`));
   });
 }
 

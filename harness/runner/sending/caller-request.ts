@@ -105,8 +105,14 @@ export function responseValue(response: string, field: string, place: string): s
   if (typeof value === "string" || typeof value === "number") return value;
   const document = parseJson(response);
   const advice =
-    typeof document === "object" && document !== null
-      ? `the response has ${excerpt(Object.keys(document).map(pointerTo).join(", ")) || "no fields"}`
+    typeof document === "object"
+      ? `the response has ${
+          excerpt(
+            Object.keys(document ?? {})
+              .map(pointerTo)
+              .join(", "),
+          ) || "no fields"
+        }`
       : "the response is not JSON, so name a pattern that matches it, such as <id>(.*?)</id>";
   const found = value === undefined ? "nothing" : "another kind of value";
   throw new Failure(
