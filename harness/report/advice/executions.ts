@@ -89,6 +89,7 @@ export function repeatedAfterFailure(incident: Incident): Pair | null {
 
 export function effectsFact({ effects, violation }: Incident): string {
   if (violation.kind === "several-results") return `The responses name different results: ${violation.actual}.`;
-  const count = effects?.length;
+  if (effects === null) return `${violation.message}.`;
+  const count = effects.length;
   return `The operation has ${count === 1 ? "1 effect" : `${count || "no"} effects`}.`;
 }

@@ -104,15 +104,10 @@ export function responseValue(response: string, field: string, place: string): s
   const value = fieldIn(response, field);
   if (typeof value === "string" || typeof value === "number") return value;
   const document = parseJson(response);
+  const fields = Object.keys(document ?? {}).map(pointerTo);
   const advice =
     typeof document === "object"
-      ? `the response has ${
-          excerpt(
-            Object.keys(document ?? {})
-              .map(pointerTo)
-              .join(", "),
-          ) || "no fields"
-        }`
+      ? `the response has ${excerpt(fields.join(", ")) || "no fields"}`
       : "the response is not JSON, so name a pattern that matches it, such as <id>(.*?)</id>";
   const found = value === undefined ? "nothing" : "another kind of value";
   throw new Failure(
