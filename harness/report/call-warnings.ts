@@ -2,8 +2,6 @@
 
 import { counted } from "../core/counted.ts";
 import { grouped } from "../core/grouped.ts";
-import { dependencyCallsOf } from "../judge/evidence/calls-of.ts";
-import { isServerError } from "../judge/evidence/responses.ts";
 import { callFindings } from "../judge/ledger/call-findings.ts";
 import { callQuestions, HOW_TO_TIE, safeChoices } from "../judge/ledger/call-questions.ts";
 import { openRepeatsIn } from "../judge/work-questions.ts";
@@ -21,6 +19,7 @@ import {
   siteOf,
   unmodelledText,
 } from "../model/run/outbound.ts";
+import { declineWarnings } from "./decline-warnings.ts";
 import { missingCallWarnings } from "./missing-call-warnings.ts";
 import type { Report } from "./report.ts";
 import { uncalledText } from "./uncalled.ts";
@@ -56,7 +55,7 @@ export function watchedCalls(history: RunHistory): WatchedCalls {
       ...questions,
       ...missingCallWarnings(scenarios),
       ...repeats(scenarios),
-      ...retriedDeclines(scenarios),
+      ...declineWarnings(scenarios).map((message) => ({ message, choices: [] })),
     ],
   };
 }
@@ -114,21 +113,6 @@ function whyRepeated(call: OutboundCall): string {
   return keyOf(call) === null
     ? "Without keys, a call that a fault interrupts is either repeated or lost"
     : `The call has a key, but the target file does not say that ${call.dependency} honours it`;
-}
-
-function retriedDeclines(scenarios: readonly History[]): readonly Warning[] {
-  const declines = scenarios.flatMap((history) => {
-    const hasDecline = history.faults.some(({ fault }) => fault === "processor");
-    return (hasDecline ? history.operations : []).flatMap(({ reference, attempts }) =>
-      attempts.length > 1 && attempts.every(isServerError)
-        ? dependencyCallsOf(history, reference).filter(({ result }) => result === "declined")
-        : [],
-    );
-  });
-  return bySite(declines).map(([call]) => ({
-    message: `after ${siteOf(call)} had declined a call, every attempt got a 5xx. Clients keep retrying a 5xx, so respond with a 4xx such as 402`,
-    choices: [],
-  }));
 }
 
 function bySite<Call extends Route>(calls: readonly Call[]): readonly (readonly [Call, ...Call[]])[] {
