@@ -232,7 +232,7 @@ test("an environment without the packages gives way to one above it, or gets the
   });
 });
 
-test("a script of pyproject.toml is the migration, and the server is none", async () => {
+test("init takes a migrate script from pyproject.toml, but never the script that starts the server", async () => {
   const files = {
     "pyproject.toml": '[project]\ndependencies = ["sanic"]',
     "service.py": "if __name__ == '__main__':\n    app.run()\nregister(generate_schemas=True)",

@@ -1,12 +1,12 @@
 /** Reads the zip archive in which Playwright saves a HAR file with its bodies. Nothing is unpacked to the disk. */
 import { unzipSync } from "fflate";
 import { Failure } from "../../core/fail.ts";
+import type { Attached } from "./har.ts";
 
 export interface HarArchive {
-  /** That of the HAR file. */
+  /** The text of the HAR file. */
   readonly text: string;
-  /** The text of another file. Null: there is none. */
-  readonly attached: (name: string) => string | null;
+  readonly attached: Attached;
 }
 
 export function isArchive(bytes: Buffer): boolean {

@@ -5,8 +5,8 @@ import { listOf } from "../../environment/openapi/document.ts";
 import { headersOf, type Pairs, type Recorded, type Recording, type Reply, recorded, UPLOADS } from "./recorded.ts";
 import { CSRF_NAME, slotsOf } from "./slots.ts";
 
-/** The text of a file that belongs to the HAR file. Null: there is none. */
-type Attached = (name: string) => string | null;
+/** Reads a body that was saved beside the HAR file. Returns null if that file is missing. */
+export type Attached = (name: string) => string | null;
 
 const LOST_BODY = "the HAR file does not hold its body: export it with content, or use --record";
 
