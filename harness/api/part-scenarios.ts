@@ -14,7 +14,7 @@ export function scenariosOfPart({ file, isRelated }: Target, all: readonly Scena
   if (isRelated) return all.filter((scenario) => runsGroups(scenario, kinds));
   // Only a receiver has something else to do in the scenario of a group.
   const isMoot = (scenario: Scenario): boolean =>
-    runsGroups(scenario, KEYLESS_KINDS) ||
+    runsGroups(scenario, [...KEYLESS_KINDS, "journey"]) ||
     (runsGroups(scenario, kinds) && (file.deliveries === undefined || runsGroups(scenario, ["same"])));
   return all.filter((scenario) => !isMoot(scenario));
 }

@@ -13,6 +13,7 @@ const OF_GROUPS: Readonly<Record<GroupKind, readonly string[]>> = {
   once: ["once-per-object"],
   scheduled: ["each-item-once"],
   race: ["race-ends-as-sequence"],
+  journey: ["ends-as-clean-sequence"],
 } satisfies Record<GroupKind, readonly InvariantId[]>;
 
 export const UNTESTED_ORDER =

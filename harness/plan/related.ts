@@ -10,7 +10,7 @@ const ROUNDS = { least: 3, most: 12 };
 export function groupNeed(kind: GroupKind): Need {
   const section = kind === "once" || kind === "scheduled" ? "operations" : "related";
   return {
-    text: `\`${section}.*.${kind}\``,
+    text: kind === "journey" ? "`journeys`" : `\`${section}.*.${kind}\``,
     unmet({ groups, endpoints }) {
       if (groups?.includes(kind)) return null;
       const hasDeliveries = endpoints.some(({ delivery }) => delivery !== null);

@@ -35,6 +35,7 @@ const OF_GROUPS = [
   "once-per-object",
   "each-item-once",
   "race-ends-as-sequence",
+  "ends-as-clean-sequence",
 ] as const;
 
 /** For each harm, the invariants whose pass proves that a run checked for it. Any invariant can report the harm. */

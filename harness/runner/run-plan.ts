@@ -15,6 +15,7 @@ export function planOf(scenario: Scenario, context: PlanContext): Plan {
       skip: "this part of the target file has only groups, and none that this scenario tests",
       kind: "no-such-group",
     };
+  if (context.groups?.includes("journey")) return planIfPossible(scenario, context);
   const [first, ...others] = context.endpoints.filter((one) => scenario.sendsFailures || !one.compensation?.isPlain);
   if (first === undefined) return { skip: "the request of each operation fails by design", kind: "only-failures" };
   const plan = planIfPossible(scenario, { ...context, endpoints: [first, ...others] });
@@ -46,7 +47,11 @@ export function exercisesOf({ exercises }: Scenario, { holdsDuplicates }: RunSiz
 
 /** Does the plan need Toxiproxy? */
 export function hasNetworkFault(plan: Plan): boolean {
-  return Array.isArray(plan) && faultsIn(plan).some((fault) => "link" in fault);
+  if (!Array.isArray(plan)) return false;
+  return (
+    faultsIn(plan).some((fault) => "link" in fault) ||
+    plan.some((step) => step.do === "related" && step.kind === "journey")
+  );
 }
 
 export function faultsIn(steps: readonly Step[]): readonly FaultStep[] {

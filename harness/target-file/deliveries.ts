@@ -61,7 +61,7 @@ function operationOf({ webhook, queue = "", headers, body, setup, sign, slow, fa
 export function deliveryRules(file: Json): readonly Mistake[] {
   const deliveries = Object.entries(mapIn(file, ["deliveries"]));
   if (deliveries.length === 0) {
-    if (file["operations"] !== undefined) return [];
+    if (file["operations"] !== undefined || file["journeys"] !== undefined) return [];
     return [{ path: ["operations"], problem: "found nothing, expected a map of what clients can do, or deliveries" }];
   }
   return [

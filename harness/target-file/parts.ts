@@ -5,12 +5,12 @@ import type { Delivery, DescribedTarget, TargetFile } from "../model/target/targ
 import { operationsOf, withDeliveries } from "./deliveries.ts";
 import { isOnlyMember, setupOfDelivery, wholeSetupOf } from "./related-groups.ts";
 
-export const PARTS = ["operations", "deliveries", "related"] as const;
+export const PARTS = ["operations", "deliveries", "related", "journeys"] as const;
 export type Part = (typeof PARTS)[number];
 
 export type FilePart = Pick<
   DescribedTarget,
-  "file" | "alsoHas" | "hasGroups" | "isRelated" | "onlyMembers" | "sharesEffects"
+  "file" | "alsoHas" | "hasGroups" | "hasJourneys" | "isRelated" | "onlyMembers" | "sharesEffects"
 > & {
   /** The file has operations too, and a setup of the deliveries is sent as they are. */
   readonly setsUpAsClient?: boolean;
@@ -20,13 +20,14 @@ export type FilePart = Pick<
  * The part that is asked for, or else the first one. `written`: the file as its author wrote it, which shows whether it
  * names a profile.
  */
-export function partOf(whole: TargetFile, written: unknown, asked: Part | null): FilePart {
+export function partOf({ journeys, ...whole }: TargetFile, written: unknown, asked: Part | null): FilePart {
   const operations = Object.entries(whole.operations).filter(([name]) => !isOnlyMember(written, name));
   const deliveries = deliveriesAlone(whole);
   const has = {
     operations: operations.length > 0,
     deliveries: Object.keys(deliveries).length > 0,
     related: groupOutlinesOf(whole).length > 0,
+    journeys: journeys !== undefined,
   };
   const parts = PARTS.filter((part) => has[part]);
   const part = parts.find((one) => one === asked) ?? parts[0];
@@ -34,13 +35,19 @@ export function partOf(whole: TargetFile, written: unknown, asked: Part | null):
   const others = {
     ...(later.includes("deliveries") && { alsoHas: "deliveries" as const }),
     ...(later.includes("related") && { hasGroups: true as const }),
+    ...(later.includes("journeys") && { hasJourneys: true as const }),
   };
   const name = part === parts[0] ? whole.name : `${whole.name}-${part}`;
+  if (part === "journeys") {
+    const { deliveries: _, related: __, records: ___, ...shared } = whole;
+    const callers = { anyone: { headers: {} } };
+    return { file: { ...shared, name, callers, operations: {}, journeys }, isRelated: true };
+  }
   if (part === "related") {
     const alone = [...operations.map(([one]) => one), ...Object.keys(deliveries)];
     const file = { ...withGroups(whole), name };
     const onlyMembers = Object.keys(file.operations).filter((one) => !alone.includes(one));
-    return { file, isRelated: true, onlyMembers };
+    return { file, isRelated: true, onlyMembers, ...others };
   }
   if (part !== "deliveries") {
     const { deliveries: _, ...file } = whole;

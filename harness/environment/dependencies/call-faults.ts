@@ -39,6 +39,9 @@ interface Armed extends Placed {
   readonly healed: Promise<void>;
 }
 
+/** `fail`: the target gets a server error. `close`: it gets no response. */
+export type Passage = "go" | "fail" | "close";
+
 export class CallFaults {
   /** Holds every call for a moment, which shows whether its request waits for it. */
   isLearning = false;
@@ -47,6 +50,8 @@ export class CallFaults {
   late: LateCalls | undefined;
   /** Each call waits for it before it arrives. */
   gate: ((call: SeenCall) => Promise<void>) | undefined;
+  /** Decides about each call, and then about its response, in place of all other faults. */
+  decide: ((call: SeenCall, position: CallPosition) => Promise<Passage>) | undefined;
   readonly #instructions = new Set<Instruction>();
   readonly #armed = new Set<Armed>();
 
@@ -113,8 +118,9 @@ export class CallFaults {
     return false;
   }
 
-  /** Resolves when the call, or its response, may continue. `fail`: the target gets a server error. */
-  async pass(call: SeenCall, position: CallPosition): Promise<"go" | "fail"> {
+  /** Resolves when the call, or its response, may continue. */
+  async pass(call: SeenCall, position: CallPosition): Promise<Passage> {
+    if (this.decide) return this.decide(call, position);
     const isWrite = call.noun !== null && call.marker === undefined;
     if (this.isLearning && position === "before" && isWrite) await sleep(AWAITED_MS);
     if (position === "before" && this.gate) await this.gate(call);

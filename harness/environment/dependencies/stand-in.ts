@@ -141,7 +141,7 @@ export class StandIn {
     const behaviour = this.#faults.behaviourFor(call, this.#hasRetryingSdk);
     if (behaviour !== undefined) return this.#misbehave(call, behaviour, "close");
     const reaction = await read();
-    return (await this.#faults.pass(call, "after")) === "fail" ? error : reaction;
+    return ({ go: reaction, fail: error, close: "close" } as const)[await this.#faults.pass(call, "after")];
   }
 
   async #replyOf(handler: Handler): Promise<Reply> {
@@ -166,7 +166,7 @@ export class StandIn {
     if ((await this.#faults.pass(call, "before")) === "fail" || this.#faults.isDown(call)) return error;
     const used = call.key === null || this.#preset.ignoresKeys ? undefined : this.#keys.get(call.key);
     const reaction = await (used ? this.#again(call, handler, payload, used) : this.#first(call, handler, payload));
-    return (await this.#faults.pass(call, "after")) === "fail" ? error : reaction;
+    return ({ go: reaction, fail: error, close: "close" } as const)[await this.#faults.pass(call, "after")];
   }
 
   async #first(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {

@@ -9,9 +9,14 @@ type Ends = readonly RelatedTrial[];
 export function rightEnds(evidence: Evidence, measure: Measure, trial: RelatedTrial): Ends {
   const ofOrder = trial.kind === "clean" ? withoutRepeatedFact : declaredOrder;
   const scheduled = isScheduledPair(evidence) ? eitherOrder : oneRun;
-  const find = { same: anyOneMember, inOrder: ofOrder, once: oneRun, scheduled, race: sequenceOfWinners }[
-    evidence.kind
-  ];
+  const find = {
+    same: anyOneMember,
+    inOrder: ofOrder,
+    once: oneRun,
+    scheduled,
+    race: sequenceOfWinners,
+    journey: oneRun,
+  }[evidence.kind];
   return find(evidence, measure, trial).filter((end) => measure.isComparable(end, trial));
 }
 

@@ -14,6 +14,7 @@ import { duplicatesCauseNoServerError } from "./duplicates-cause-no-server-error
 import { duplicatesGetAPromisedAnswer } from "./duplicates-get-a-promised-answer.ts";
 import { eachItemOnce } from "./each-item-once.ts";
 import { effectMatchesAnswer } from "./effect-matches-answer.ts";
+import { endsAsCleanSequence } from "./ends-as-clean-sequence.ts";
 import { equalRequestsReplay } from "./equal-requests-replay.ts";
 import { equalTimesSameState } from "./equal-times-same-state.ts";
 import { errorPolicyIsKept } from "./error-policy-is-kept.ts";
@@ -55,6 +56,7 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "once-per-object": oncePerObject,
   "each-item-once": eachItemOnce,
   "race-ends-as-sequence": raceEndsAsSequence,
+  "ends-as-clean-sequence": endsAsCleanSequence,
   "at-most-one-effect": atMostOneEffect,
   "totals-count-once": totalsCountOnce,
   "acknowledged-effect-exists": acknowledgedEffectExists,

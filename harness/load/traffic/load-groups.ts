@@ -6,7 +6,14 @@ import { type GroupKind, kindOfGroup } from "../../model/target/related.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
 import { whyNotSent, withKeyless } from "./keyless-operations.ts";
 
-const NOUNS = { same: "group", inOrder: "group", once: "operation", scheduled: "scheduled run", race: "race" } as const;
+const NOUNS = {
+  same: "group",
+  inOrder: "group",
+  once: "operation",
+  scheduled: "scheduled run",
+  race: "race",
+  journey: "journey",
+} as const;
 const WHY_NOT: Partial<Record<GroupKind, string>> = {
   scheduled: "each run handles whatever is due, so the runs of a load would take each other's items",
   race: "what it may leave depends on its winners, and a load expects the same effects of each operation",

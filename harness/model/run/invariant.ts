@@ -24,6 +24,7 @@ export const INVARIANT_IDS = [
   "once-per-object",
   "each-item-once",
   "race-ends-as-sequence",
+  "ends-as-clean-sequence",
   "at-most-one-effect",
   "totals-count-once",
   "acknowledged-effect-exists",

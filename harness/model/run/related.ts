@@ -10,6 +10,7 @@ export const GROUP_SCENARIOS: Readonly<Record<GroupKind, string>> = {
   once: "double-click",
   scheduled: "scheduled-run",
   race: "race",
+  journey: "journey",
 };
 
 export const KEYLESS_KINDS = ["once", "scheduled", "race"] as const satisfies readonly GroupKind[];

@@ -7,10 +7,10 @@ import { webhooksOf } from "./target-dependencies.ts";
 
 /** The keys of a group that list its members. */
 export const GROUP_LISTS = ["same", "inOrder", "race"] as const;
-/** `once` and `scheduled`: `same` with one operation, which meets only itself. */
-export type GroupKind = (typeof GROUP_LISTS)[number] | "once" | "scheduled";
+/** `once` and `scheduled`: `same` with one operation, which meets only itself. `journey`: a recorded route. */
+export type GroupKind = (typeof GROUP_LISTS)[number] | "once" | "scheduled" | "journey";
 
-/** No key and no id of a message protects its members. */
+/** The target file describes no key and no id of a message for its members. */
 export function isKeyless(kind: GroupKind): boolean {
   return kind !== "same" && kind !== "inOrder";
 }
@@ -72,6 +72,7 @@ interface FileWithGroups {
   readonly operations: Readonly<Record<string, { readonly once?: unknown; readonly scheduled?: unknown }>>;
   readonly deliveries?: Readonly<Record<string, unknown>> | undefined;
   readonly related?: Readonly<Record<string, GroupFile>> | undefined;
+  readonly journeys?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** The groups of `related`, and one for each operation with `once` or `scheduled`. */
@@ -95,6 +96,8 @@ export function kindOfGroup({ operations, deliveries }: FileWithGroups, { same, 
 
 /** The groups of a file, as far as they are known before a run. */
 export function groupOutlinesOf(file: Parameters<typeof webhooksOf>[0] & FileWithGroups): readonly GroupOutline[] {
+  // Only the part of a file that runs its journeys has them.
+  if (file.journeys) return Object.keys(file.journeys).map((name) => ({ name, kind: "journey" }));
   return [
     ...Object.entries(groupsIn(file)).map(([name, one]) => ({ name, kind: kindOfGroup(file, one) })),
     ...(webhooksOf(file).length > 0 ? [{ name: "Stripe's webhook", kind: "inOrder" } as const] : []),
@@ -107,6 +110,7 @@ const PLURALS: Readonly<Record<GroupKind, string>> = {
   once: "operations with `once`",
   scheduled: "scheduled runs",
   race: "races",
+  journey: "journeys",
 };
 
 /** Such as "scheduled runs (remind) and races (seat, voucher)". */

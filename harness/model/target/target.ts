@@ -8,6 +8,7 @@ import { z } from "zod";
 import { caller } from "./caller.ts";
 import { type Contract, contractOverridesSchema } from "./contract.ts";
 import { HARM_IDS, SITUATIONS } from "./harm.ts";
+import { journey } from "./journeys.ts";
 import { group } from "./related.ts";
 import { data, type Rows } from "./rows.ts";
 import { field, route, text } from "./schema-text.ts";
@@ -80,12 +81,19 @@ export const targetSchema = z
       .meta({ minProperties: 1 })
       .default({ anyone: { headers: {} } })
       .describe("The clients that send requests. Scopes can only be tested with two or more"),
+    journeys: z
+      .record(z.string(), journey)
+      .meta({ title: "a map of journeys", minProperties: 1 })
+      .optional()
+      .describe(
+        "Your own tests, each under a name that you choose. A run records them, and tests each request that writes",
+      ),
     operations: z
       .record(z.string(), operation)
       .meta({ propertyNames: { type: "string", ...operationName }, minProperties: 1 })
       .default({})
       .describe(
-        "What clients can do, each operation under a name that you choose. Needed unless there are `deliveries`",
+        "What clients can do, each operation under a name that you choose. Needed unless there are `journeys` or `deliveries`",
       ),
     deliveries: z
       .record(z.string(), delivery)
@@ -177,7 +185,7 @@ export interface Target {
   readonly setupContract?: Contract;
   /** For deliveries: `effects` may be meant for the operations of the file. */
   readonly sharesEffects?: true;
-  /** It is the part of its file that runs the groups of `related`, and nothing else. */
+  /** It is the part of its file that runs the groups of `related` or of `journeys`, and nothing else. */
   readonly isRelated?: true;
   /** In that part: the members that no other part tests. */
   readonly onlyMembers?: readonly string[];
@@ -200,6 +208,8 @@ export interface DescribedTarget extends Target {
   readonly alsoHas?: "deliveries";
   /** The file has groups of related messages too. `#related` after its path chooses them. */
   readonly hasGroups?: true;
+  /** The file has journeys too. `#journeys` after its path chooses them. */
+  readonly hasJourneys?: true;
   /** What is probably a mistake, one line for each. */
   readonly warnings?: readonly string[];
 }

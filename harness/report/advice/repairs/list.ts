@@ -128,6 +128,7 @@ const REPAIRS: Readonly<Record<InvariantId, readonly Repair[]>> = {
   "once-per-object": [refuseBeforeWriting, skipWhatIsDone, guardTheWrite, ...AFTER_FAULT, sayDoneWhenDone],
   "each-item-once": [skipWhatIsDone, claimEachItem, ...AFTER_FAULT],
   "race-ends-as-sequence": [checkTheLimit, refuseBeforeWriting, guardTheWrite, updateInPlace],
+  "ends-as-clean-sequence": [],
   "any-order-same-state": [
     expectEarlyEvents,
     oneEffectPerObject,

@@ -24,6 +24,7 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "once-per-object": null,
   "each-item-once": null,
   "race-ends-as-sequence": null,
+  "ends-as-clean-sequence": null,
   "at-most-one-effect": duplicated,
   "totals-count-once": wrongTotal,
   "acknowledged-effect-exists": lost,

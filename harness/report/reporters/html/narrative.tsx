@@ -21,6 +21,7 @@ const ENDINGS: Readonly<Record<InvariantId, Ending>> = {
   "once-per-object": null,
   "each-item-once": null,
   "race-ends-as-sequence": null,
+  "ends-as-clean-sequence": null,
   "any-order-same-state": null,
   "equal-times-same-state": null,
   "at-most-one-effect": duplicated,

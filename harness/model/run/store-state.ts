@@ -1,0 +1,33 @@
+/** All that one store holds at one moment, as rows of tables. A checkpoint is one such state for each store of a run. */
+
+/** Each value as text, by its column. A time is in ISO 8601 or SQL form, and is UTC unless it names its zone. */
+export type Row = Readonly<Record<string, string | null>>;
+
+export interface TableState {
+  /** By the values of `key`, joined by commas. Without a key: by the whole row, and its number among equal rows. */
+  readonly rows: ReadonlyMap<string, Row>;
+  /** The columns that identify a row. */
+  readonly key: readonly string[];
+  /** Its rows are the calls that this dependency has executed at one route. */
+  readonly dependency?: string;
+}
+
+export interface StoreState {
+  /** By the names that reports and `tables.ignore` use. A table that is left out has no rows. */
+  readonly tables: ReadonlyMap<string, TableState>;
+  /** The next value of each sequence or automatic id. */
+  readonly counters: ReadonlyMap<string, bigint>;
+  /** What else the store needs to come back to this state. It is not compared. */
+  readonly hidden?: unknown;
+}
+
+/** A store that the run owns. The service keeps its connections while the store is read and written. */
+export interface RestorableStore extends AsyncDisposable {
+  /** What is committed. A table that has not changed since the last call is the same object, so it costs nothing to compare. */
+  read(): Promise<StoreState>;
+  /**
+   * Makes the store hold this state, and fires no trigger. The state comes from `read`, but may have other counters, and
+   * other times outside of `key`. Rejects within a few seconds if the service holds a lock that is in the way.
+   */
+  write(state: StoreState): Promise<void>;
+}
