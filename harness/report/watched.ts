@@ -4,7 +4,7 @@ import { z } from "zod";
 import { HARM_IDS } from "../model/target/harm.ts";
 import { GROUP_LISTS } from "../model/target/related.ts";
 
-const kind = z.enum([...GROUP_LISTS, "once", "scheduled"]);
+const kind = z.enum([...GROUP_LISTS, "once", "scheduled", "journey"]);
 
 export const watchedSchema = z.strictObject({
   /** The tables whose change stream was judged. Empty if no operation has an effect in any of them. */
