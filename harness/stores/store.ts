@@ -3,6 +3,7 @@
  * Reading a target file loads every store, so each one imports its driver and its other code only when it is called.
  */
 import type { StartedStore } from "../environment/store.ts";
+import type { RestorableStore } from "../model/run/store-state.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { QueryReader } from "../probes/reading.ts";
 import type { ChangeLog } from "../probes/tables/change-log.ts";
@@ -18,6 +19,8 @@ export interface Store extends StartedStore {
   isInUse(url: string, signal: AbortSignal): Promise<boolean>;
   /** Shows a run every committed change, as rows of tables. A text says why this server has no log. */
   changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
+  /** For checkpoints, and only for a database that the run owns. A text says why it cannot be restored, and the fix. */
+  restorable?(url: string, signal: AbortSignal): Promise<RestorableStore | string>;
   /** For a store that a query of the target file can read. */
   readonly sql?: SqlAccess;
   /** Does a commit survive a crash of the machine? A bench refuses a server where it does not. */

@@ -5,7 +5,7 @@
 import { parseJson, valueAt } from "../../core/json.ts";
 import { jsonReply } from "../processor/processor-server.ts";
 import { routeOf } from "./declared-routes.ts";
-import type { Executed, Handler, Preset } from "./preset.ts";
+import type { Executed, Handler, Preset, Restore } from "./preset.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -28,7 +28,7 @@ const IMPLIED: Readonly<Record<string, Fields>> = {
 const OBJECTS_MAX = 100_000;
 
 export class AnnouncedObjects {
-  readonly #byId = new Map<string, Fields>();
+  #byId = new Map<string, Fields>();
 
   /** `body`: that of a delivery. Anything but a Stripe event is ignored. */
   add(body: string): void {
@@ -40,6 +40,13 @@ export class AnnouncedObjects {
     this.#byId.set(id, { object: kind, ...this.#byId.get(id), ...IMPLIED[type], ...(object as Fields) });
     const [oldest = ""] = this.#byId.keys();
     if (this.#byId.size > OBJECTS_MAX) this.#byId.delete(oldest);
+  }
+
+  save(): Restore {
+    const saved = [...this.#byId];
+    return () => {
+      this.#byId = new Map(saved);
+    };
   }
 
   /** The preset, with the announced fields in each object that a call retrieves. */

@@ -37,7 +37,7 @@ export class Dependencies implements Disposable {
   storeProxies: readonly StoreProxy[] = [];
   /** Only for a load. The stand-ins are there, and none here. */
   thread: StandInThread | undefined;
-  readonly #standIns: readonly StandIn[];
+  readonly standIns: readonly StandIn[];
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #names = new Map<Caller, Names>();
@@ -50,7 +50,7 @@ export class Dependencies implements Disposable {
     this.log = new CallLog(!isBench || isLoad === true, (site) => this.plans.isLate(site), secrets);
     this.late = new LateCalls(this.log, this.plans, signal);
     faults.late = this.late;
-    this.#standIns = Object.entries(dependencies).map(([name, one]) => new StandIn(name, one, this.log, this.faults));
+    this.standIns = Object.entries(dependencies).map(([name, one]) => new StandIn(name, one, this.log, this.faults));
   }
 
   static async open(
@@ -66,9 +66,9 @@ export class Dependencies implements Disposable {
       for (const [caller, names] of await opened.thread.names) opened.#names.set(caller, names);
       return opened;
     }
-    const hosts = opened.#standIns.flatMap(({ file }) => file.host ?? []);
+    const hosts = opened.standIns.flatMap(({ file }) => file.host ?? []);
     // Loading its library takes a noticeable time, and most targets need no TLS.
-    const hasTls = opened.#standIns.some(({ file }) => usesTls(file));
+    const hasTls = opened.standIns.some(({ file }) => usesTls(file));
     const tls = hasTls && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
     const bundle = tls && (await writeProxyFiles(await reaper.makeDirectory("idemproof-proxy-"), tls.authority, hosts));
     if (tls && bundle) opened.#tls = { certificates: tls, bundle };
@@ -77,7 +77,7 @@ export class Dependencies implements Disposable {
   }
 
   get facts(): Readonly<Record<string, DependencyFacts>> {
-    return Object.fromEntries(this.#standIns.map(({ name, facts }) => [name, facts]));
+    return Object.fromEntries(this.standIns.map(({ name, facts }) => [name, facts]));
   }
 
   /** Gives a worker addresses of its own, so that its calls show it. In a load, the services of a compose file share theirs. */
@@ -86,7 +86,7 @@ export class Dependencies implements Disposable {
     if (known !== undefined) return known;
     if (this.thread !== undefined) return this.namesOf(null);
     const { certificates, bundle } = this.#tls ?? {};
-    const hasHosts = this.#standIns.some(({ file }) => file.host !== undefined);
+    const hasHosts = this.standIns.some(({ file }) => file.host !== undefined);
     const proxy = certificates && hasHosts && { proxy: await this.#openProxy(certificates, caller) };
     const names = {
       ...(await this.#openStandIns(caller, certificates)),
@@ -106,11 +106,11 @@ export class Dependencies implements Disposable {
   announce(body: string): void {
     // A failure of the thread ends the load with its own message.
     this.thread?.ask("announce", body).catch(() => undefined);
-    for (const { file, announced } of this.#standIns) if (file.preset === "stripe") announced.add(body);
+    for (const { file, announced } of this.standIns) if (file.preset === "stripe") announced.add(body);
   }
 
   forgetBefore(time: number): void {
-    for (const standIn of this.#standIns) standIn.forgetBefore(time);
+    for (const standIn of this.standIns) standIn.forgetBefore(time);
   }
 
   [Symbol.dispose](): void {
@@ -128,7 +128,7 @@ export class Dependencies implements Disposable {
 
   async #openStandIns(caller: Caller, tls?: Tls): Promise<Names> {
     const names: Record<string, string> = {};
-    for (const standIn of this.#standIns) {
+    for (const standIn of this.standIns) {
       const api = this.#apiOf(standIn, caller);
       names[`dependency.${standIn.name}`] =
         standIn.file.preset === "smtp"
@@ -143,7 +143,7 @@ export class Dependencies implements Disposable {
 
   #openProxy(tls: Tls, caller: Caller): Promise<string> {
     const apiOf = (host: string): Api | undefined => {
-      const standIn = this.#standIns.find(({ file }) => file.host === host);
+      const standIn = this.standIns.find(({ file }) => file.host === host);
       return standIn && this.#apiOf(standIn, caller);
     };
     return this.#listen("http", proxyServer({ tls, apiOf, onRefused: (host) => this.log.refuse(host) }));

@@ -1,16 +1,18 @@
 /** Responds to a call with the example of the dependency's OpenAPI document, changed to fit that call. */
-import { randomInt, randomUUID } from "node:crypto";
+import { randomInt } from "node:crypto";
 import { parseJson } from "../../core/json.ts";
 import type { DependencyFile, DocumentedRoute } from "../../model/target/target-dependencies.ts";
 import type { Incoming } from "../processor/processor-server.ts";
+import { idDigits, seededBytes } from "./id-source.ts";
 import { type Executed, type Handler, newId } from "./preset.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
 const ID = /^id$|_id$|[a-z](Id|ID)$/;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
-/** The ids count up from here. They fit a column of 32 bits, and are too long to occur by chance. */
-let lastNumber = randomInt(100_000_000, 1_000_000_000);
+/** Ids in this range fit a column of 32 bits, and are too long to occur by chance. */
+const NUMBERS = { from: 100_000_000, to: 1_000_000_000 };
+let lastNumber = randomInt(NUMBERS.from, NUMBERS.to);
 
 /** `text`: the body of the call. Null: the document has no such route. */
 export function documentedHandler(
@@ -67,9 +69,15 @@ function executed({ status, type, body }: DocumentedRoute, sent: Fields, isRead:
 }
 
 function idLike(example: unknown): string | number {
-  if (typeof example === "string") return UUID.test(example) ? randomUUID() : newId("id");
+  if (typeof example === "string") return UUID.test(example) ? newUuid() : newId("id");
+  const seeded = seededBytes();
+  if (seeded !== null) return NUMBERS.from + (seeded.readUInt32BE() % (NUMBERS.to - NUMBERS.from));
   lastNumber += 1;
   return lastNumber;
+}
+
+function newUuid(): string {
+  return idDigits().replace(/(.{8})(.{4}).(.{3}).(.{3})/, "$1-$2-4$3-8$4-");
 }
 
 function fieldsIn(value: unknown): Fields {

@@ -1,8 +1,8 @@
 /** A preset knows the routes of one kind of dependency. Keys, faults, and the record of calls are the same for all. */
-import { randomBytes } from "node:crypto";
 import type { ProcessorBehaviour } from "../../model/run/fault.ts";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
 import { type Incoming, jsonReply, type Reaction, type Reply } from "../processor/processor-server.ts";
+import { idDigits } from "./id-source.ts";
 import type { News } from "./news-feed.ts";
 
 export interface Executed {
@@ -74,7 +74,12 @@ export interface Preset {
   errorReply(problem: Problem, noun: string | null, message?: string): Reply;
   /** As `StandIn.forgetBefore`, for a preset that keeps objects. */
   forgetBefore?(time: number): void;
+  /** For a preset that keeps objects. */
+  save?(): Restore;
 }
+
+/** Brings back a saved state, any number of times. */
+export type Restore = () => void;
 
 export const PROBLEMS: Readonly<Record<Problem, readonly [status: number, message: string]>> = {
   declined: [402, "The call was declined."],
@@ -99,5 +104,5 @@ export const NO_PRESET: Preset = {
 };
 
 export function newId(prefix: string): string {
-  return `${prefix}_${randomBytes(16).toString("hex")}`;
+  return `${prefix}_${idDigits()}`;
 }

@@ -12,11 +12,14 @@ import { processorPreset } from "./presets/processor.ts";
 import type { SeenCall } from "./seen-call.ts";
 import { StandIn } from "./stand-in.ts";
 
-export function processorApi(honoursKeys: boolean, faults: CallFaults, tap = new CallTap()): Api {
-  const account = new AccountBook();
+export function processorStandIn(honoursKeys: boolean, faults: CallFaults): StandIn {
   const preset = { ...processorPreset({ needsMarker: true }), ignoresKeys: !honoursKeys, reactions: REACTIONS };
   const log = new CallLog(false, () => false);
-  const standIn = new StandIn("processor", { safe: [], atMostOnce: false }, log, faults, preset);
+  return new StandIn("processor", { safe: [], atMostOnce: false }, log, faults, preset);
+}
+
+export function processorApi(standIn: StandIn, tap = new CallTap()): Api {
+  const account = new AccountBook();
   return async (request) => {
     const route = `${request.method} ${request.path}`;
     if (route === "GET /lab/account") return jsonReply(200, { calls: account.calls, charges: account.charges });

@@ -13,7 +13,8 @@ import type { ServerOptions } from "../server-options.ts";
 import { startOnFreePort } from "../start-on-free-port.ts";
 import type { CallFaults } from "./call-faults.ts";
 import { CallTap } from "./call-tap.ts";
-import { processorApi } from "./processor-api.ts";
+import { processorApi, processorStandIn } from "./processor-api.ts";
+import type { StandIn } from "./stand-in.ts";
 
 const HOST = "127.0.0.1";
 const READY_MS = 10_000;
@@ -26,19 +27,21 @@ export interface Processor extends Disposable {
   readonly url: string;
   /** Says how the processor ended, or null while it runs. */
   readonly ended: () => string | null;
-  /** Left out if it runs in another process. */
+  /** These are left out if it runs in another process. */
   readonly tap?: CallTap;
+  readonly standIn?: StandIn;
   account(): Promise<Account>;
 }
 
 export async function openProcessor(honoursKeys: boolean, faults: CallFaults): Promise<Processor> {
   const tap = new CallTap();
-  const server = processorServer(processorApi(honoursKeys, faults, tap));
+  const standIn = processorStandIn(honoursKeys, faults);
+  const server = processorServer(processorApi(standIn, tap));
   // A start that fails later must not keep the process alive.
   await once(server.listen(0, HOST).unref(), "listening");
   const url = `http://${HOST}:${(server.address() as AddressInfo).port}`;
   const close = (): void => server.close().closeAllConnections();
-  return { url, tap, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
+  return { url, tap, standIn, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
 }
 
 /** For `bench` and `load`, whose own process is busy with sending. The reaper stops it. */

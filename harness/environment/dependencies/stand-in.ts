@@ -20,6 +20,7 @@ import { digestWithoutKey, likenessOf } from "./call-digest.ts";
 import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";
 import { handlerOf, isRead, routeOf } from "./declared-routes.ts";
+import { callRow, ExecutedCalls } from "./executed-calls.ts";
 import { asStep } from "./held-call.ts";
 import { namesInCall, newNamesIn } from "./names.ts";
 import { type Executed, type Handler, NO_PRESET, newId, type Preset } from "./preset.ts";
@@ -42,9 +43,10 @@ export class StandIn {
   readonly #preset: Preset;
   readonly #keys = new KeyStore<Executed>();
   /** The last PUT or DELETE of each URL. To repeat it changes nothing (RFC 9110 section 9.2.2). */
-  readonly #lastWrites = new Map<string, { readonly payload: string; readonly at: number }>();
+  #lastWrites = new Map<string, { readonly payload: string; readonly at: number }>();
   /** The account of the first call with a key. */
   #usualAccount: string | undefined;
+  #executed: ExecutedCalls | undefined;
   readonly #log: CallLog;
   readonly #faults: CallFaults;
 
@@ -97,9 +99,10 @@ export class StandIn {
       if (usesKey && key.length > (this.#preset.keyLengthMax ?? Infinity))
         return { call, reaction: this.#refuseKey(call) };
       const payload = digestOf([method, path, query, [...fields].sort()]);
+      const recorded = this.#executed?.recording(handler, call, callRow(request, fields, keyPlace)) ?? handler;
       const execute = () => {
-        if (handler.noun !== null) return this.#write(call, handler, payload);
-        return this.#read(call, () => (usesKey ? this.#update(call, handler, payload) : this.#replyOf(handler)));
+        if (handler.noun !== null) return this.#write(call, recorded, payload);
+        return this.#read(call, () => (usesKey ? this.#update(call, recorded, payload) : this.#replyOf(recorded)));
       };
       const isStep = proxy?.isScheduled && this.#log.isOfRequest(call);
       const reaction = await (isStep ? asStep(proxy, { call, left: request.left, execute }) : execute());
@@ -125,6 +128,19 @@ export class StandIn {
     this.#keys.forgetBefore(time);
     this.#preset.forgetBefore?.(time);
     for (const [url, { at }] of this.#lastWrites) if (at < time) this.#lastWrites.delete(url);
+  }
+
+  /** From its first call on, the stand-in keeps its executed calls, and its ids follow from them. */
+  restorable(): ExecutedCalls {
+    this.#executed ??= new ExecutedCalls(() => {
+      const parts = [this.#keys.save(), this.announced.save(), this.#preset.save?.()];
+      const lastWrites = [...this.#lastWrites];
+      return () => {
+        for (const restore of parts) restore?.();
+        this.#lastWrites = new Map(lastWrites);
+      };
+    });
+    return this.#executed;
   }
 
   /** The same text in another account is another key, here and for the judge. */

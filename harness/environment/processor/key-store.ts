@@ -51,6 +51,15 @@ export class KeyStore<Result> {
     };
   }
 
+  /** Returns a function that brings back the keys of this moment. Those in flight are left out: they would never settle. */
+  save(): () => void {
+    const saved = [...this.#uses].filter(([, { result }]) => result !== null);
+    return () => {
+      this.#uses.clear();
+      for (const [key, use] of saved) this.#uses.set(key, use);
+    };
+  }
+
   /** Forgets the keys that were last used before this time of `performance.now`. A key in flight stays. */
   forgetBefore(time: number): void {
     for (const [key, { result, usedAt }] of this.#uses) if (result !== null && usedAt < time) this.#uses.delete(key);

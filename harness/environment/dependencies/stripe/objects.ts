@@ -3,7 +3,7 @@
  * earlier values of its fields. They are what a search sees for a while, and what an event calls `previous_attributes`.
  */
 import { isDeepStrictEqual } from "node:util";
-import { newId } from "../preset.ts";
+import { newId, type Restore } from "../preset.ts";
 import { notFound } from "./errors.ts";
 import { eventFields, withoutRequest } from "./events.ts";
 import {
@@ -56,12 +56,33 @@ interface Entry {
 /** The objects of all accounts. */
 export class ObjectStore {
   readonly byId = new Map<string, Entry>();
-  readonly index = new TermIndex<Entry>();
+  index = new TermIndex<Entry>();
   readonly searchLagMs: number;
   lastNumber = 0;
 
   constructor(searchLagMs: number) {
     this.searchLagMs = searchLagMs;
+  }
+
+  /** Each object comes back in place, because others refer to it, and at the age that it had, because searches lag. */
+  save(): Restore {
+    const [savedAt, index] = [performance.now(), this.index.copy()];
+    const saved = [...this.byId.values()].map((entry) => ({
+      entry,
+      copy: { ...entry, changes: [...entry.changes] },
+      fields: { ...entry.object },
+    }));
+    return () => {
+      const ageMs = performance.now() - savedAt;
+      this.index = index.copy();
+      this.byId.clear();
+      for (const { entry, copy, fields } of saved) {
+        const changes = copy.changes.map(({ at, previous }) => ({ at: at + ageMs, previous }));
+        refill(entry, { ...copy, changes, number: copy.number + ageMs });
+        refill(entry.object, fields);
+        this.byId.set(fields.id, entry);
+      }
+    };
   }
 
   /** An object from seed data that was only read needs no memory: the next read assumes the same. */
@@ -77,6 +98,11 @@ export class ObjectStore {
     for (const [id, entry] of this.byId) if (!kept.has(entry)) this.byId.delete(id);
     this.index.keepOnly(kept);
   }
+}
+
+function refill<Value extends object>(object: Value, fields: Value): void {
+  for (const name of Object.keys(object)) if (!(name in fields)) Reflect.deleteProperty(object, name);
+  Object.assign(object, fields);
 }
 
 /** A field and its value, such as `["metadata.order", "7"]`. */

@@ -31,6 +31,12 @@ export class TermIndex<Item extends Numbered> {
       if (items[place]?.number !== above) yield items[place] as Item;
   }
 
+  copy(): TermIndex<Item> {
+    const copy = new TermIndex<Item>();
+    for (const [term, items] of this.#byTerm) copy.#byTerm.set(term, [...items]);
+    return copy;
+  }
+
   keepOnly(kept: ReadonlySet<Item>): void {
     for (const [term, items] of this.#byTerm) {
       const left = items.filter((item) => kept.has(item));

@@ -1,0 +1,102 @@
+/** The state of a stand-in for checkpoints: a table for each route, and a row for each call that took effect. */
+import { parseJson } from "../../core/json.ts";
+import type { Fields } from "../../model/client/request-fields.ts";
+import { siteOf } from "../../model/run/outbound.ts";
+import type { RestorableStore, Row, StoreState, TableState } from "../../model/run/store-state.ts";
+import { rowsOf, tableOf } from "../../model/run/table-state.ts";
+import type { KeyPlace } from "../../model/target/target-dependencies.ts";
+import type { Incoming } from "../processor/processor-server.ts";
+import { withSeededIds } from "./id-source.ts";
+import type { Handler, Restore } from "./preset.ts";
+import type { SeenCall } from "./seen-call.ts";
+
+interface Effect {
+  /** Of its ids. A replay gets the same. */
+  readonly seed: string;
+  readonly digest: string;
+}
+
+export class ExecutedCalls implements RestorableStore {
+  /** A call with a key went to a server of the team, which keeps that key through a restore. */
+  hasForwardedKey = false;
+  readonly #save: () => Restore;
+  #tables: StoreState["tables"] = new Map();
+  /** How many calls have made ids, by route. So the calls of one route do not change the ids of another. */
+  #counts = new Map<string, number>();
+  /** By route and key, for the keys whose replays the stand-in does not answer by itself. */
+  #byKey = new Map<string, Effect>();
+  /** The last PUT or DELETE of each URL. */
+  #byUrl = new Map<string, Effect>();
+
+  /** `save` keeps the rest of the stand-in's state. */
+  constructor(save: () => Restore) {
+    this.#save = save;
+  }
+
+  async read(): Promise<StoreState> {
+    const [counts, byKey, byUrl] = [[...this.#counts], [...this.#byKey], [...this.#byUrl]];
+    const restoreRest = this.#save();
+    const hidden: Restore = () => {
+      [this.#counts, this.#byKey, this.#byUrl] = [new Map(counts), new Map(byKey), new Map(byUrl)];
+      restoreRest();
+    };
+    return { tables: this.#tables, counters: new Map(), hidden };
+  }
+
+  async write({ tables, hidden }: StoreState): Promise<void> {
+    this.#tables = tables;
+    (hidden as Restore)();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#tables = new Map();
+  }
+
+  /** The same handler, with ids that follow from the state. It adds the row as soon as the call takes effect. */
+  recording(handler: Handler, call: SeenCall, row: CallRow): Handler {
+    const key = call.undeclaredKey ?? (handler.isForwarded ? call.key : null);
+    const keyed = key === null || call.noun === null ? null : `${call.route} ${key}`;
+    const earlier = (): Effect | undefined => {
+      const last = this.#byUrl.get(row.url);
+      return this.#byKey.get(keyed ?? "") ?? (last?.digest === call.digest ? last : undefined);
+    };
+    const execute: Handler["execute"] = async (lookup) => {
+      if (handler.isForwarded && keyed !== null) this.hasForwardedKey = true;
+      const [first, count] = [earlier(), this.#counts.get(call.route) ?? 0];
+      const effect = first ?? { seed: `${siteOf(call)} ${count}`, digest: call.digest };
+      const { value, hasIds } = withSeededIds(effect.seed, () => handler.execute(lookup));
+      if (hasIds && first === undefined) this.#counts.set(call.route, count + 1);
+      const executed = value instanceof Promise ? await value : value;
+      if (executed.result !== "executed" || call.noun === null || earlier() !== undefined) return executed;
+      if (keyed !== null) this.#byKey.set(keyed, effect);
+      if (/^(PUT|DELETE) /.test(call.route)) this.#byUrl.set(row.url, effect);
+      this.#add(call, row);
+      return executed;
+    };
+    return { ...handler, execute };
+  }
+
+  #add(call: SeenCall, row: Row): void {
+    const rows = [...rowsOf(this.#tables.get(siteOf(call))), row];
+    const table: TableState = { ...tableOf(rows, []), dependency: call.dependency };
+    this.#tables = new Map(this.#tables).set(siteOf(call), table);
+  }
+}
+
+type CallRow = Readonly<Record<"url" | "body", string>>;
+
+/** Without the provider key. The body is a flat JSON object, such as `{"amount":5,"metadata.order":"7"}`. */
+export function callRow({ path, query }: Incoming, fields: Fields, place: KeyPlace | null): CallRow {
+  const key: { readonly header?: string; readonly body?: string; readonly query?: string } = place ?? {};
+  const parameters = new URLSearchParams(query);
+  if (key.query !== undefined) parameters.delete(key.query);
+  parameters.sort();
+  const members = [...fields]
+    .filter(([pointer]) => pointer !== key.body)
+    .map(([pointer, text]) => {
+      // A form can give one field several values.
+      const value = parseJson(text) === undefined ? `[${text}]` : text;
+      return `${JSON.stringify(pointer.slice(1).replaceAll("/", ".") || "text")}:${value}`;
+    });
+  return { url: parameters.size === 0 ? path : `${path}?${parameters}`, body: `{${members.sort()}}` };
+}

@@ -1,0 +1,33 @@
+/** Makes a store one of several: its names are unique among them, its errors name it, and its calls take turns. */
+import { messageOf } from "../../core/fail.ts";
+import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
+
+/** `owners` is shared by the stores. The first store with a name keeps it, and each other one puts its own before it. */
+export function namedStore(name: string, store: RestorableStore, owners: Map<string, string>): RestorableStore {
+  const ownNames = new Map<string, string>();
+  const shown = (own: string): string => {
+    if (!owners.has(own)) owners.set(own, name);
+    if (owners.get(own) === name) return own;
+    ownNames.set(`${name}.${own}`, own);
+    return `${name}.${own}`;
+  };
+  const own = (unique: string): string => ownNames.get(unique) ?? unique;
+  let turn: Promise<unknown> = Promise.resolve();
+  const inTurn = <Value>(verb: string, work: () => Promise<Value>): Promise<Value> => {
+    const done = turn.then(work, work).catch((cause: unknown) => {
+      throw new Error(`could not ${verb} ${name} (${messageOf(cause)})`, { cause });
+    });
+    turn = done;
+    return done;
+  };
+  return {
+    read: async () => renamed(await inTurn("read", () => store.read()), shown),
+    write: (state) => inTurn("restore", () => store.write(renamed(state, own))),
+    [Symbol.asyncDispose]: () => store[Symbol.asyncDispose](),
+  };
+}
+
+function renamed(state: StoreState, nameOf: (name: string) => string): StoreState {
+  const each = <Value>(all: ReadonlyMap<string, Value>) => new Map([...all].map(([name, one]) => [nameOf(name), one]));
+  return { ...state, tables: each(state.tables), counters: each(state.counters) };
+}

@@ -1,0 +1,54 @@
+/** Opens each store that a run owns for checkpoints, and names the stores that it cannot restore. */
+import type { RunningTarget } from "../../environment/running-target.ts";
+import type { RestorableStore } from "../../model/run/store-state.ts";
+import { storeAt } from "../../stores/list.ts";
+import type { Stage } from "../stage.ts";
+import { namedStore } from "./named-store.ts";
+
+export interface OpenedStores {
+  /** The caller disposes of each. */
+  readonly stores: readonly RestorableStore[];
+  /** A sentence for each store that keeps its state through a restore. It grows with what the service does. */
+  readonly unrestored: readonly string[];
+}
+
+/** Call it before the first request that a checkpoint is to hold. */
+export async function openStores({ running, signal }: Stage): Promise<OpenedStores> {
+  const stores: RestorableStore[] = [];
+  const refused: string[] = [];
+  const owners = new Map<string, string>();
+  const add = async (name: string, opened: RestorableStore | string): Promise<void> => {
+    if (typeof opened === "string") return void refused.push(`${name} is not restored, because ${opened}`);
+    const store = namedStore(name, opened, owners);
+    stores.push(store);
+    // The first reading takes the names of the tables, so they are the same in every run.
+    await store.read();
+  };
+  const standIns = [running.dependencies?.standIns ?? [], running.processor?.standIn ?? []].flat();
+  try {
+    for (const [name, url] of Object.entries(running.databases))
+      await add(name, (await storeAt(url)?.restorable?.(url, signal)) ?? NO_SUPPORT);
+    for (const standIn of standIns) await add(standIn.name, standIn.restorable());
+  } catch (error) {
+    await Promise.all(stores.map((store) => store[Symbol.asyncDispose]()));
+    throw error;
+  }
+  return {
+    stores,
+    get unrestored() {
+      const forwarded = standIns.filter((standIn) => standIn.restorable().hasForwardedKey);
+      return [...refused, ...otherStores(running), ...forwarded.map(({ name }) => forwardedKeys(name))];
+    },
+  };
+}
+
+const NO_SUPPORT = "Idemproof cannot restore this kind of store: test the routes that write to it as `operations`";
+
+function otherStores({ otherServers = [], unknownStores = [] }: RunningTarget): readonly string[] {
+  const names = [...otherServers, ...unknownStores.map((service) => `the compose service ${service}`)];
+  return names.map((name) => `${name} is not restored, because ${NO_SUPPORT}`);
+}
+
+function forwardedKeys(name: string): string {
+  return `the idempotency keys at ${name} are not restored, because its calls go to your own server: replace dependencies.${name}.forward with \`respond\` or a preset`;
+}

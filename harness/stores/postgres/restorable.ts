@@ -1,0 +1,100 @@
+/** Restores a database in place, while the service keeps its connections. */
+import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
+import { RESTORE_LOCK_MS, type Rewrite, rewriteOf } from "../restoring.ts";
+import { type RestoredTable, readSchema, type Sequence } from "./restored-schema.ts";
+import { PostgresSession } from "./session.ts";
+import { StateReader } from "./state-reader.ts";
+import { sqlStateOf, tryAgainOn } from "./user-tables.ts";
+
+/** A replica's session fires no triggers, and so checks no foreign keys. The rest undoes settings of the database. */
+const SETTINGS = `
+  set session_replication_role = replica; set lock_timeout = ${RESTORE_LOCK_MS}; set statement_timeout = 0;
+  set timezone = 'UTC'; set datestyle = 'ISO'; set extra_float_digits = 3; set row_security = off;
+  set jit = off; set max_parallel_workers_per_gather = 0; set synchronize_seqscans = off; set synchronous_commit = off`;
+
+const NO_PRIVILEGE = "42501";
+/** The service has changed a row, or dropped a table, since the transaction began. */
+const OVERTAKEN = ["40001", "42P01"];
+
+export async function openRestorable(url: string, signal: AbortSignal): Promise<RestorableStore | string> {
+  const session = await PostgresSession.open(url, { signal, name: "idemproof-checkpoints" });
+  try {
+    await session.query(SETTINGS);
+    // The values that a session of the service has cached would outlive a restore.
+    for (const { stored, isCached } of (await readSchema(session)).sequences)
+      if (isCached) await session.query(`alter sequence ${stored} cache 1`);
+    return new RestorableDatabase(session);
+  } catch (error) {
+    await session[Symbol.asyncDispose]();
+    if (sqlStateOf(error) !== NO_PRIVILEGE) throw error;
+    return "its user may not switch off triggers: use a superuser, or run `grant set on parameter session_replication_role to USER`";
+  }
+}
+
+class RestorableDatabase implements RestorableStore {
+  readonly #session: PostgresSession;
+  readonly #reader: StateReader;
+
+  constructor(session: PostgresSession) {
+    this.#session = session;
+    this.#reader = new StateReader(session);
+  }
+
+  read(): Promise<StoreState> {
+    return this.#inTransaction(() => this.#reader.read());
+  }
+
+  write(state: StoreState): Promise<void> {
+    return this.#inTransaction(async () => {
+      const present = await this.#reader.read();
+      const { tables, sequences } = this.#reader.schema;
+      const ofTables = tables.flatMap((table) => {
+        const rewrite = rewriteOf(present.tables.get(table.name), state.tables.get(table.name));
+        return rewrite === null ? [] : this.#rewriting(table, rewrite);
+      });
+      const ofSequences = sequences.flatMap((sequence) => {
+        const next = state.counters.get(sequence.name) ?? BigInt(sequence.start);
+        return next === present.counters.get(sequence.name) ? [] : this.#setting(sequence, next);
+      });
+      await this.#session.query([...ofTables, ...ofSequences].join(";"));
+    });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#session[Symbol.asyncDispose]();
+  }
+
+  async #inTransaction<Value>(work: () => Promise<Value>): Promise<Value> {
+    let value: Value | undefined;
+    await tryAgainOn(OVERTAKEN, async () => {
+      await this.#session.query("begin isolation level repeatable read");
+      // After an error, the server takes this for a rollback.
+      value = await work().finally(() => this.#session.query("commit"));
+    });
+    return value as Value;
+  }
+
+  #rewriting({ name, stored, source, columns, triggers }: RestoredTable, { removed, added }: Rewrite): string[] {
+    // A column that is newer than the rows gets its default.
+    const given = columns.filter((column) => !column.isGenerated && added[0]?.[column.name] !== undefined);
+    const values = JSON.stringify(added.map((row) => given.map((column) => row[column.name])));
+    const insert = `insert into ${stored} (${given.map(({ quoted }) => quoted)}) overriding system value
+      select ${given.map(({ type }, at) => `(cells->>${at})::${type}`)}
+      from jsonb_array_elements(${literalOf(values)}) cells`;
+    return [
+      ...triggers.map(({ off }) => off),
+      `delete from ${source} where ${removed === "all" ? "true" : this.#reader.conditionFor(name, removed)}`,
+      ...(added.length > 0 ? [insert] : []),
+      ...triggers.map(({ on }) => on),
+    ];
+  }
+
+  #setting({ stored, min, max }: Sequence, next: bigint): string {
+    const limit = next > BigInt(max) ? max : next < BigInt(min) ? min : null;
+    return `select setval(${literalOf(stored)}, ${limit ?? next}, ${limit !== null})`;
+  }
+}
+
+function literalOf(text: string): string {
+  return `E'${text.replace(/['\\]/g, "$&$&")}'`;
+}

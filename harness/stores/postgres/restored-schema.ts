@@ -1,0 +1,59 @@
+/** What a restore must know about the tables and sequences of a database. */
+import type { PostgresSession } from "./session.ts";
+
+export interface RestoredTable {
+  /** As reports show it. */
+  readonly name: string;
+  /** With its schema, quoted. */
+  readonly stored: string;
+  /** For `from`: with its partitions, and without the tables that inherit from it. */
+  readonly source: string;
+  readonly key: readonly string[];
+  readonly columns: readonly { name: string; quoted: string; type: string; isGenerated: boolean }[];
+  /** Statements for the triggers that fire even in a replica's session. */
+  readonly triggers: readonly { off: string; on: string }[];
+}
+
+export interface Sequence extends Readonly<Record<"name" | "stored" | "start" | "step" | "min" | "max", string>> {
+  readonly isCached: boolean;
+}
+
+export interface Schema {
+  readonly tables: readonly RestoredTable[];
+  readonly sequences: readonly Sequence[];
+}
+
+const RELATIONS = "pg_class t join pg_namespace space on space.oid = relnamespace";
+const IS_OF_USER = "nspname !~ '^pg_' and nspname not in ('information_schema', 'idemproof_faults')";
+const NAMES = `case nspname when 'public' then relname::text else nspname || '.' || relname end as name,
+  format('%I.%I', nspname, relname) as stored`;
+
+/** Changes with each change of the schema. Objects of the system have ids below 16384. */
+export const SCHEMA_MARK = `
+  with own as (select oid, xmin from pg_class where oid >= 16384 and relpersistence <> 't' and relkind in ('r', 'p', 'S'))
+  select concat_ws(' ', (select sum(hashtext(xmin::text)) from own),
+    (select sum(hashtext(xmin::text)) from pg_attribute
+      where attrelid >= 16384 and attnum > 0 and (attrelid in (select oid from own)) is true)) as mark`;
+
+const TABLES = `
+  select ${NAMES}, format('%s %I.%I', case relkind when 'r' then 'only' end, nspname, relname) as source,
+    array(select attname::text from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
+      where conrelid = t.oid and contype = 'p' order by attnum) as key,
+    array(select json_build_object('name', attname, 'quoted', quote_ident(attname),
+        'type', format_type(atttypid, atttypmod), 'isGenerated', attgenerated <> '')
+      from pg_attribute where attrelid = t.oid and attnum > 0 and not attisdropped order by attnum) as columns,
+    array(select json_build_object('off', format('alter table %s disable trigger %I', tgrelid::regclass, tgname),
+        'on', format('alter table %s enable %s trigger %I', tgrelid::regclass,
+          case tgenabled when 'A' then 'always' else 'replica' end, tgname))
+      from pg_trigger where tgrelid = t.oid and tgenabled in ('A', 'R')) as triggers
+  from ${RELATIONS} where relkind in ('r', 'p') and not relispartition and ${IS_OF_USER} order by 1`;
+
+const SEQUENCES = `
+  select ${NAMES}, seqstart::text as start, seqincrement::text as step, seqmin::text as min, seqmax::text as max,
+    seqcache > 1 as "isCached"
+  from ${RELATIONS} join pg_sequence on seqrelid = t.oid where ${IS_OF_USER} order by 1`;
+
+export async function readSchema(session: PostgresSession): Promise<Schema> {
+  const tables = (await session.query<RestoredTable>(TABLES)).rows.filter(({ columns }) => columns.length > 0);
+  return { tables, sequences: (await session.query<Sequence>(SEQUENCES)).rows };
+}
