@@ -4,7 +4,10 @@ import { type Backend, type Backends, EMBEDDED } from "../environment/backend.ts
 export interface EnvironmentChoices {
   readonly database?: Backend;
   readonly toxiproxy?: Backend;
+  readonly skipAddressCheck?: boolean;
 }
+
+export type ChosenServer = "database" | "toxiproxy";
 
 const URLS = {
   database: { protocols: ["postgres:", "postgresql:"], example: "postgres://user@127.0.0.1:5432" },
@@ -12,26 +15,27 @@ const URLS = {
 };
 
 /** Null: the text is not what `expectedBackend` says. */
-export function backendIn(text: string, server: keyof EnvironmentChoices): Backend | null {
+export function backendIn(text: string, server: ChosenServer): Backend | null {
   if (text === "embedded" || text === "container") return { kind: text };
   // libpq allows a URL without a host, whose socket stands behind `?host=`.
   const url = /[?&]host=/.test(text) ? text.replace("@/", "@localhost/") : text;
   return URL.canParse(url) && URLS[server].protocols.includes(new URL(url).protocol) ? { kind: "url", url } : null;
 }
 
-export function expectedBackend(server: keyof EnvironmentChoices): string {
+export function expectedBackend(server: ChosenServer): string {
   return `embedded, container, or a URL such as ${URLS[server].example}`;
 }
 
-export function backendsOf({ database = EMBEDDED, toxiproxy }: EnvironmentChoices): Backends {
-  return { database, ...(toxiproxy === undefined ? {} : { toxiproxy }) };
+export function backendsOf({ database = EMBEDDED, toxiproxy, skipAddressCheck }: EnvironmentChoices): Backends {
+  return { database, ...(toxiproxy === undefined ? {} : { toxiproxy }), ...(skipAddressCheck && { skipAddressCheck }) };
 }
 
 /** The options as arguments, for the command that repeats a run. Passwords are left out. */
-export function environmentArguments({ database, toxiproxy }: EnvironmentChoices): string[] {
+export function environmentArguments({ database, toxiproxy, skipAddressCheck }: EnvironmentChoices): string[] {
   return [
     ...(database === undefined ? [] : ["--database", inWords(database)]),
     ...(toxiproxy === undefined ? [] : ["--toxiproxy", inWords(toxiproxy)]),
+    ...(skipAddressCheck ? ["--skip-address-check"] : []),
   ];
 }
 

@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { counted } from "../core/counted.ts";
 import { Failure, messageOf } from "../core/fail.ts";
-import { urlOf } from "../environment/backend.ts";
+import { serversIn, urlOf } from "../environment/backend.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import { watchWallClock } from "../environment/wall-clock.ts";
 import type { Judgement } from "../judge/judge.ts";
@@ -79,7 +79,7 @@ async function runOnce(
   const path = join(options.directory, "history.ndjson");
   await emptyOf(options.directory, RUN_FILES);
   await makeLogs(join(options.directory, "logs"));
-  const secrets = secretsOf(target.file, Object.values(options.backends ?? {}).flatMap(urlOf));
+  const secrets = secretsOf(target.file, serversIn(options.backends ?? {}).flatMap(urlOf));
   const environments = await openEnvironments(target, scenarios, secrets, options);
   await using _ = stoppedBesideReports(environments, options.signal);
   const judgement = await record(path, { target, scenarios, invariants, environments, secrets, check }, options);

@@ -64,6 +64,8 @@ export interface ExploreOptions extends CheckOptions {
   readonly database?: string | undefined;
   /** Toxiproxy: `"embedded"` (default), `"container"`, or the URL of one on this machine. */
   readonly toxiproxy?: string | undefined;
+  /** Where no sandbox protects the servers and files that the project names, start anyway. */
+  readonly skipAddressCheck?: boolean | undefined;
   /** Runs only this part of the work, such as `"2/4"`. It counts from 1. `merge` joins the folders. */
   readonly shard?: string | { readonly index: number; readonly count: number } | undefined;
   /** With `shard`: a name that all shards of this run share, such as the id of the CI run. It sets the default seed. */

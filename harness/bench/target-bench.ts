@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { settleAll } from "../core/settle-all.ts";
-import { urlOf } from "../environment/backend.ts";
+import { serversIn, urlOf } from "../environment/backend.ts";
 import { Environment } from "../environment/environment.ts";
 import { watchWallClock } from "../environment/wall-clock.ts";
 import type { Ending } from "../model/run/event.ts";
@@ -73,7 +73,7 @@ export class TargetBench implements AsyncDisposable {
     const directory = join(options.directory, folder);
     await emptyOf(directory, REPORT_FILES);
     await makeLogs(join(directory, "logs"));
-    const secrets = secretsOf(target.file, Object.values(backends).flatMap(urlOf));
+    const secrets = secretsOf(target.file, serversIn(backends).flatMap(urlOf));
     const shared = { ...backends, logs: join(directory, "logs"), secrets, signal, onStep: progress.step };
     const environment = await Environment.open(target, {
       ...shared,

@@ -41,8 +41,10 @@ async function detect(path: string, options: Options): Promise<number> {
     );
   }
   checkHosts(target.file, options.allowHost ?? []);
-  const observations = await firstLook(target, backendsOf(options), ({ urls }, signal) =>
-    observeAll(target, trafficTo(urls, signal)),
+  const observations = await firstLook(
+    target,
+    { skipAddressCheck: false, ...backendsOf(options) },
+    ({ urls }, signal) => observeAll(target, trafficTo(urls, signal)),
   );
   const found = {
     target: target.file.name,

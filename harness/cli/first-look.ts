@@ -17,7 +17,10 @@ import { progressOn } from "./output/progress.ts";
 
 export async function firstLook<Result>(
   target: Target,
-  options: Pick<EnvironmentOptions, "database" | "toxiproxy" | "takesAnyResponse" | "showsChanges" | "beforeData">,
+  options: Pick<
+    EnvironmentOptions,
+    "database" | "toxiproxy" | "skipAddressCheck" | "takesAnyResponse" | "showsChanges" | "beforeData"
+  >,
   look: (running: RunningTarget, signal: AbortSignal, progress: ReturnType<typeof progressOn>) => Promise<Result>,
 ): Promise<Result> {
   const progress = progressOn(process.stderr);
@@ -26,6 +29,8 @@ export async function firstLook<Result>(
   using _ = removedAtEnd(logs);
   try {
     await using environment = await Environment.open(target, {
+      // `init` has checked the addresses before its first start.
+      skipAddressCheck: true,
       ...options,
       stores: STORES,
       stage: "calm",

@@ -1,3 +1,5 @@
+import { withUserPaths } from "./user-paths.ts";
+
 /**
  * An error that the user can correct, such as a wrong option or a missing server. Its code decides the exit code of the
  * command. Its message says what was found, what was expected, and what to do. What a run finds out about a target is
@@ -28,7 +30,7 @@ export class Failure extends Error {
   readonly service: ServiceTrouble | undefined;
 
   constructor(code: FailureCode, message: string, options?: ErrorOptions & { service?: ServiceTrouble | undefined }) {
-    super(message, options);
+    super(withUserPaths(message), options);
     this.name = "Failure";
     this.code = code;
     this.service = options?.service;

@@ -9,6 +9,8 @@ export interface Backends {
   readonly database: Backend;
   /** Default: the URL in IDEMPROOF_TOXIPROXY_URL, or embedded. */
   readonly toxiproxy?: Backend;
+  /** Starts the target also where no sandbox protects the servers and files that its project names. */
+  readonly skipAddressCheck?: boolean;
 }
 
 export const EMBEDDED: Backend = { kind: "embedded" };
@@ -16,4 +18,8 @@ export const EMBEDDED: Backend = { kind: "embedded" };
 /** The URL of the backend, or nothing. */
 export function urlOf(backend: Backend): readonly string[] {
   return backend.kind === "url" ? [backend.url] : [];
+}
+
+export function serversIn({ database, toxiproxy }: Partial<Backends>): readonly Backend[] {
+  return [database, toxiproxy].filter((one) => one !== undefined);
 }

@@ -10,5 +10,7 @@ export interface EnvironmentOptions extends ServerOptions {
   /** Also starts a replica whose round trips to the database are counted. */
   readonly countsRoundTrips?: boolean;
   /** Called before `start.prepare` without URLs, and before `start.seed` with them. If it throws, the start ends. */
-  readonly beforeData?: (started: Pick<RunningTarget, "databases" | "names" | "urls">) => Promise<void>;
+  readonly beforeData?: (
+    started: Pick<RunningTarget, "databases" | "names" | "urls"> & { readonly directory?: string },
+  ) => Promise<void>;
 }

@@ -113,10 +113,13 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
   await warnOfLiveKeys(target, stack?.plan.project);
   const ports = file.start === undefined ? {} : await namedPorts(file.start, "sharedPort");
   const served = await withDocuments(withForwardPorts(file, ports), target.directory);
-  const [servers, sandbox] = await settleAll([
-    startServers(reaper, served, stack, options),
-    Sandbox.open(reaper, target, options),
-  ]);
+  const starting = startServers(reaper, served, stack, options);
+  const install = async (): Promise<void> => {
+    // A server that cannot start must not wait for a download.
+    if (file.start?.install !== undefined) await starting;
+    await preparation.install(reaper, target, options);
+  };
+  const [servers, sandbox] = await settleAll([starting, Sandbox.open(reaper, target, options, install)]);
   options.signal.throwIfAborted();
   const given = {
     ...alreadyRunning(file),
@@ -155,7 +158,7 @@ async function startTarget(
       : { storeProxies: [], routes: linked };
   if (servers.dependencies !== null) servers.dependencies.storeProxies = storeProxies;
   const shared = {
-    directory: resolve(directory, start.directory ?? "."),
+    directory: options.sandbox?.directory ?? resolve(directory, start.directory ?? "."),
     logs: options.logs,
     secrets: [...options.secrets, ...Object.values(names).flatMap(passwordIn)].filter((text) => text !== ""),
     sandbox: options.sandbox,
@@ -175,7 +178,8 @@ async function startTarget(
   };
   const services = await routedWorkers(stack?.workerNames ?? [], servers, storeProxies.length > 0);
   await stack?.startBeforeReplicas(names, new Map(services.map((one) => [one.name, one.names])));
-  const beforeData = async (urls: readonly URL[] = []) => options.beforeData?.({ ...given, names, urls });
+  const beforeData = async (urls: readonly URL[] = []) =>
+    options.beforeData?.({ ...given, names, urls, directory: shared.directory });
   await options.preparation.apply(reaper, { ...shared, start, file, databases: servers.databases }, beforeData);
   await options.beforeReplicas?.();
   options.signal.throwIfAborted();
@@ -214,6 +218,7 @@ async function startTarget(
     ...(stack === null && {
       folder: {
         path: shared.directory,
+        copy: options.sandbox?.serviceCopy,
         logs: options.stage === "calm" ? options.logs : dirname(options.logs),
         readyMs: Date.now(),
       },

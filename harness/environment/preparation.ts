@@ -19,16 +19,12 @@ export class Preparation {
   #stack: Promise<SharedStack> | null = null;
 
   /** `install` runs first, because the build may need its result. Null: the target has no compose file. */
-  async openStack(
-    reaper: Reaper,
-    { file, directory: base }: Target,
-    options: EnvironmentOptions,
-  ): Promise<Stack | null> {
+  async openStack(reaper: Reaper, target: Target, options: EnvironmentOptions): Promise<Stack | null> {
+    const { file, directory: base } = target;
     const { start } = file;
     if (start?.compose === undefined) return null;
     const directory = resolve(base, start.directory ?? ".");
-    this.#installed ??= install(reaper, { ...options, start, directory, names: {} });
-    await this.#installed;
+    await this.install(reaper, target, options);
     this.#stack ??= import("./compose/shared-stack.ts").then(({ SharedStack }) => new SharedStack());
     return (await this.#stack).open(
       reaper,
@@ -42,6 +38,18 @@ export class Preparation {
       directory,
       options,
     );
+  }
+
+  /** It runs in the user's folder, so that its downloads serve the next run too. */
+  async install(
+    reaper: Reaper,
+    { file: { start }, directory: base }: Target,
+    options: EnvironmentOptions,
+  ): Promise<void> {
+    if (start === undefined) return;
+    const directory = resolve(base, start.directory ?? ".");
+    this.#installed ??= install(reaper, { ...options, start, directory, names: {} });
+    await this.#installed;
   }
 
   async apply(reaper: Reaper, given: MigrationOptions, onMigrated?: () => Promise<void>): Promise<void> {

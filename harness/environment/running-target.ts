@@ -14,12 +14,15 @@ import type { Processor } from "./dependencies/running-processor.ts";
 import type { Failpoints } from "./failpoints.ts";
 import { LockWaits } from "./lock-waits.ts";
 import type { Supervision } from "./process/supervision.ts";
+import type { ServiceCopy } from "./sandbox/sandbox.ts";
 import type { StatementFailpoints } from "./statement-failpoints.ts";
 import type { Workers } from "./work/workers.ts";
 
-/** The folder in which the processes of a service run. All environments of a run have the same. */
+/** The folder in which the processes of a service run. */
 export interface ServiceFolder {
   readonly path: string;
+  /** Set if `path` lies in a copy that this environment owns. Otherwise it is the user's, and all environments share it. */
+  readonly copy?: ServiceCopy | undefined;
   /** The folder for the logs of all environments. */
   readonly logs: string;
   /** When the service was ready for its first request, by `Date.now()`. */
@@ -115,4 +118,9 @@ export function alreadyRunning(file: TargetFile): RunningTarget {
 /** Says which server or replica has ended, or null. A server comes first, because a replica may end as a result. */
 export function endedProcessOf(running: RunningTarget): string | null {
   return running.environmentEnded() ?? running.ended();
+}
+
+/** Where the commands and SQLite paths of the ground truth start. `directory`: the folder of the target file. */
+export function probeDirectory(directory: string, { folder }: Pick<RunningTarget, "folder">): string {
+  return folder?.copy?.targetDirectory ?? directory;
 }

@@ -3,7 +3,7 @@
 import { devNull } from "node:os";
 import { join } from "node:path";
 import { Failure } from "../core/fail.ts";
-import { type Backends, urlOf } from "../environment/backend.ts";
+import { type Backends, serversIn, urlOf } from "../environment/backend.ts";
 import { Environment } from "../environment/environment.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { RunFacts } from "../model/run/event.ts";
@@ -83,7 +83,7 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
   const { plan, backends, directory, signal, deadline, progress } = options;
   const logs = join(directory, "logs");
   await makeLogs(logs);
-  const secrets = secretsOf(given.target.file, Object.values(backends).flatMap(urlOf));
+  const secrets = secretsOf(given.target.file, serversIn(backends).flatMap(urlOf));
   const wanted = plan.faults === "all" ? FAULT_IDS : plan.faults;
   // After Ctrl-C the target must still run, so that its effects can be read.
   const starting = new AbortController();

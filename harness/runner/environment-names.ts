@@ -1,5 +1,5 @@
 /** Which environments a run has. Their number changes how long a run takes, and never what it checks. */
-import type { Backends } from "../environment/backend.ts";
+import { type Backends, serversIn } from "../environment/backend.ts";
 import { usesGivenBroker } from "../environment/broker/rabbitmq.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
@@ -41,9 +41,7 @@ export function environmentNames(
 
 /** The start of one environment touches no other: they share no server of the user's, and no `prepare`. */
 export function startsOnItsOwn({ file: { start } }: Target, backends: Partial<Backends> = {}): boolean {
-  return (
-    start !== undefined && start.prepare === undefined && Object.values(backends).every(({ kind }) => kind !== "url")
-  );
+  return start !== undefined && start.prepare === undefined && serversIn(backends).every(({ kind }) => kind !== "url");
 }
 
 function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: RunSize): number {

@@ -1,6 +1,7 @@
 /** Everything that a plan needs to run: the running target, its ground truth, the clock, and the history writer. */
 
 import { randomBytes } from "node:crypto";
+import { probeDirectory } from "../environment/running-target.ts";
 import type { RelatedGroup } from "../model/run/related.ts";
 import type { Repeat } from "../model/run/repeat.ts";
 import type { Step } from "../model/run/scenario.ts";
@@ -132,13 +133,14 @@ function sourcesOf({
   secrets,
   signal,
 }: Pick<Stage, "target" | "running" | "secrets" | "signal">): Omit<GroundTruthOptions, "isOurs" | "isOurKey"> {
+  const directory = probeDirectory(target.directory, running);
   return {
     file: target.file,
     urls: running.urls,
-    directory: target.directory,
+    directory,
     databases: running.databases,
     names: running.names,
-    sqlAt: (url) => sqlAt(url, { directory: target.directory, names: running.names }),
+    sqlAt: (url) => sqlAt(url, { directory, names: running.names }),
     secrets,
     signal,
   };

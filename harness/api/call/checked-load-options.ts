@@ -8,13 +8,38 @@ import type { LoadOptions } from "../public-types.ts";
 import { isText } from "./checked-arguments.ts";
 import { arrayOf, BASELINE, checkedBy, RUN_RULES, type Rule, wholeNumber } from "./checked-options.ts";
 
-const { signal, onProgress, cwd, reportDir, database, toxiproxy, shard, runName, seed, allowHost, timeoutMs } =
-  RUN_RULES;
+const {
+  signal,
+  onProgress,
+  cwd,
+  reportDir,
+  database,
+  toxiproxy,
+  skipAddressCheck,
+  shard,
+  runName,
+  seed,
+  allowHost,
+  timeoutMs,
+} = RUN_RULES;
 const rate = z.number().min(0).max(RATE_MAX);
 const percent = z.number().min(0).max(100).exactOptional();
 
 const RULES: Record<keyof LoadOptions, Rule> = {
-  ...{ signal, onProgress, cwd, reportDir, database, toxiproxy, shard, runName, seed, allowHost, timeoutMs },
+  ...{
+    signal,
+    onProgress,
+    cwd,
+    reportDir,
+    database,
+    toxiproxy,
+    skipAddressCheck,
+    shard,
+    runName,
+    seed,
+    allowHost,
+    timeoutMs,
+  },
   rate: ruleOf(`operations per second, above 0 and up to ${RATE_MAX}`, rate.positive()),
   stages: ruleOf(
     "an array such as [{ durationMs: 30000, rate: 100 }]",

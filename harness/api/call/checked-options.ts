@@ -2,7 +2,7 @@
 import { existsSync, statSync } from "node:fs";
 import { suggestion } from "../../core/nearest-name.ts";
 import { EXPECTED_SHARD, type Shard, shardIn, shardSchema, shardText } from "../../model/run/shard.ts";
-import { backendIn, type EnvironmentChoices, expectedBackend } from "../backends.ts";
+import { backendIn, type ChosenServer, expectedBackend } from "../backends.ts";
 import { IdemproofError } from "../idemproof-error.ts";
 import type { CheckOptions, ExploreOptions, FuzzOptions, MergeOptions, RunOptions } from "../public-types.ts";
 import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run-size.ts";
@@ -33,6 +33,7 @@ const explore: Record<keyof ExploreOptions, Rule> = {
   budgetMs: wholeNumber(BUDGET_MS.least, BUDGET_MS.most),
   database: backend("database"),
   toxiproxy: backend("toxiproxy"),
+  skipAddressCheck: BOOLEAN,
   shard: { expected: EXPECTED_SHARD, accepts: (value) => shardOf(value) !== undefined },
   runName: { expected: "a name, such as the id of the CI run", accepts: isText },
 };
@@ -136,6 +137,6 @@ export function arrayOf(items: string): Rule {
   return { expected: `an array of ${items}`, accepts: (value) => Array.isArray(value) && [...value].every(isText) };
 }
 
-function backend(server: keyof EnvironmentChoices): Rule {
+function backend(server: ChosenServer): Rule {
   return { expected: expectedBackend(server), accepts: (value) => isText(value) && backendIn(value, server) !== null };
 }

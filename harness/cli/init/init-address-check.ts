@@ -1,16 +1,16 @@
 /** A migration, or the start of a service, can already write. Where no sandbox stops that, `init` does not begin. */
-import { relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { type LiveStore, liveStores } from "../../detect/project/live-stores.ts";
 import { riskyScriptIn } from "../../detect/project/package-scripts.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
-import { isLoopback, isWithin } from "../../environment/sandbox/policy.ts";
+import { liveStores } from "../../environment/sandbox/live-stores.ts";
+import { isAmong, risksInWords, risksOf } from "../../environment/sandbox/risks.ts";
 import { type Allowed, allowedBy } from "../../model/target/target-sandbox.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Dialog } from "./init-dialog.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
-import { allowedIn } from "./init-sandbox.ts";
+import { allowedIn, startedTarget } from "./init-sandbox.ts";
 
 interface Setting {
   readonly options: InitOptions;
@@ -22,8 +22,6 @@ interface Setting {
   readonly targetFiles: readonly string[];
 }
 
-/** More would hide the ways on. */
-const SHOWN_MAX = 5;
 const WAYS_ON = [
   "Stop that server or move that file away while init runs, or remove the address from the project.",
   "If a test may change the data there, add --allow <address>.",
@@ -38,16 +36,15 @@ export async function checkAddresses(given: Given, setting: Setting): Promise<vo
   const servers = givenServers(options);
   if (options.skipAddressCheck || (gap === null && servers.length === 0)) return;
   const allowed = allowedIn(start["sandbox"]).flatMap((entry) => allowedBy(entry) ?? []);
-  const isAmong = (store: LiveStore, all: readonly Allowed[]) => all.some((one) => isAt(store, one, files.directory));
   const skipped = targetFiles.map((path) => resolve(path));
-  const exposed = (await liveStores(resolve(files.directory), skipped)).filter(
-    (store) => !isAmong(store, allowed) && (gap !== null || isAmong(store, servers)),
+  const target = setting.noSandbox === null ? null : startedTarget(given);
+  const stores = await (target === null ? liveStores(resolve(files.directory), skipped) : risksOf(target, skipped));
+  const exposed = stores.filter(
+    (store) => !isAmong(store, allowed, files.directory) && (gap !== null || isAmong(store, servers, files.directory)),
   );
   if (exposed.length === 0) return;
   const why = gap ?? "the sandbox does not cover other databases on a server that you gave to init";
-  const lines = exposed.slice(0, SHOWN_MAX).map((store) => `${inWords(store)} (${store.place})`);
-  const more = exposed.length > SHOWN_MAX ? `, and ${exposed.length - SHOWN_MAX} more` : "";
-  const found = `${why}, so the project could write to ${lines.join(", ")}${more}`;
+  const found = risksInWords(why, exposed);
   if (await dialog.insists(found, "Have you checked that it does not?")) return;
   throw new Failure("usage", [`nothing was started: ${found}`, ...WAYS_ON].join("\n  "));
 }
@@ -64,18 +61,4 @@ function givenServers(options: InitOptions): readonly Allowed[] {
   const database = databaseOf(options, true);
   const urls = [database.kind === "url" ? database.url : undefined, process.env["IDEMPROOF_MYSQL_URL"]];
   return urls.flatMap((url) => allowedBy(url ?? "") ?? []);
-}
-
-function isAt(store: LiveStore, one: Allowed, directory: string): boolean {
-  if (one.kind === "path") return "path" in store && isWithin(store.path, [resolve(directory, one.path)]);
-  if (store.kind === "remote") return one.host === store.host;
-  return store.kind === "port" && store.port === one.port && (isLoopback(one.host) || one.host === "*");
-}
-
-/** The name of another machine may be a secret. */
-function inWords(store: LiveStore): string {
-  if (store.kind === "remote") return "a server on another machine";
-  if (store.kind === "port") return `the server at localhost:${store.port}`;
-  const near = relative(".", store.path);
-  return `the ${store.kind === "file" ? "database file" : "socket"} ${near.startsWith("..") ? store.path : `./${near}`}`;
 }

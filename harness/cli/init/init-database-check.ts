@@ -73,7 +73,7 @@ export function databaseCheck(given: Given, { options, dialog, directory, isSqlU
     const found = isRunning
       ? NOT_SEEN
       : "init did not run start.prepare, because the migration was not seen to use a database of the run";
-    const [file] = await sqliteFilesIn(directory, performance.timeOrigin);
+    const [file] = await sqliteFilesIn(started.directory ?? directory, performance.timeOrigin);
     const seen = file === undefined ? found : `${found}. It wrote to ./${file}`;
     // The failure gets the blocks, which say more.
     if (blockNotes(given).length > 0) throw new Failure("not-ready", seen);

@@ -4,7 +4,7 @@ import { filledIn } from "../../core/placeholder.ts";
 import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
 import { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
+import { probeDirectory, type RunningTarget } from "../../environment/running-target.ts";
 import { storeAt } from "../../stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
 import { valueIn } from "../../target-file/file-value.ts";
@@ -57,7 +57,7 @@ export async function hasTables(looked: Looked | null): Promise<boolean> {
 
 function urlOf(on: string, options: InitOptions, { given, running }: Context): string {
   if (on.startsWith(SQLITE))
-    return `${SQLITE}${resolve(given.directory ?? ".", filledIn(on.slice(SQLITE.length), running.names))}`;
+    return `${SQLITE}${resolve(probeDirectory(given.directory ?? ".", running), filledIn(on.slice(SQLITE.length), running.names))}`;
   const backend = on === options.database ? databaseOf(options, false) : null;
   if (backend?.kind === "url") return backend.url;
   return running.databases[on] ?? String(withEnvironment(on, process.env).value);
@@ -68,7 +68,7 @@ async function sqliteFile({ given, running, sinceMs }: Context): Promise<string 
   const scratch = running.names["scratch"];
   const directory = String(valueIn(given.place, ["start", "directory"]) ?? ".");
   const inScratch = scratch === undefined ? [] : await sqliteFilesIn(scratch, 0);
-  const inDirectory = await sqliteFilesIn(resolve(given.directory ?? ".", directory), sinceMs);
+  const inDirectory = await sqliteFilesIn(running.folder?.path ?? resolve(given.directory ?? ".", directory), sinceMs);
   const [file = null, other] = [
     ...inScratch.map((one) => `\${scratch}/${one}`),
     ...inDirectory.map((one) => join(directory, one)),

@@ -21,7 +21,7 @@ const NPM_NOTIFIER = "npm_config_update_notifier";
 const REASONS = {
   [`start/env/${NPM_NOTIFIER}`]: "or the sandbox would block npm's search for updates",
   "start/readyMs": "for a slow start",
-  "start/sandbox": "keeps each command except install from your own servers and database files",
+  "start/sandbox": "keeps each command except install from your own servers and files",
   "start/env/DATABASE_URL": "the address of a new database in each run",
   "start/files/idemproof_settings.py": "your settings, with a database of the run",
   "start/env/LISTEN_ADDRESS": "instead of the fixed port",

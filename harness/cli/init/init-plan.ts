@@ -41,7 +41,7 @@ export function planText(
     ...notes,
     ...(noSandbox === null
       ? []
-      : [`this machine has no sandbox, so start.sandbox protects nothing here: ${noSandbox}`]),
+      : [`this machine has no sandbox, so start.sandbox only copies the project here: ${noSandbox}`]),
     ...(valueIn(given.own, ["start", "sandbox"]) === false
       ? ["init uses the sandbox. Your file keeps `sandbox: false`"]
       : []),

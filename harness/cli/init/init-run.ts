@@ -78,7 +78,12 @@ async function judged(target: DescribedTarget, choices: EngineChoices, signal: A
   try {
     progress.step("checking what a retry writes");
     const setting = { size: sizeOf({ quick: true }, false), directory, signal, progress };
-    const options = engineOptionsOf({ target, source: null }, { ...choices, timeoutMs: TIMEOUT_MS.most }, setting);
+    // `init` has checked the addresses before its first start.
+    const options = engineOptionsOf(
+      { target, source: null },
+      { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
+      setting,
+    );
     return await run(target, await loadScenarios(["retry-after-answer"]), invariants, { ...options, isPlain: true });
   } finally {
     progress.end();

@@ -35,7 +35,7 @@ export function sandboxOf({ allow = [], env = [], start = "" }: InitOptions, own
     .map(([, address = ""]) => address)
     .filter((address) => isLoopback(address.replaceAll(/:\d+$|[[\]]/g, "")));
   const added = [...allow, ...mocks];
-  return added.length === 0 ? own || true : { allow: [...new Set([...allowedIn(own), ...added])] };
+  return added.length === 0 ? own || true : { ...mapIn(own, []), allow: [...new Set([...allowedIn(own), ...added])] };
 }
 
 export function allowedIn(sandbox: unknown): readonly string[] {
@@ -66,7 +66,7 @@ function overrideHint(message: string, { reasons = {} }: Given): readonly string
   ];
 }
 
-function startedTarget(given: Given): Target | null {
+export function startedTarget(given: Given): Target | null {
   const start = mapIn(given.place, ["start"]);
   if (start["sandbox"] === undefined) return null;
   const place = { ...given.place, start: { ready: "GET /", ...start } };

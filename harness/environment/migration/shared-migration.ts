@@ -1,7 +1,8 @@
 /**
- * Runs `start.migrate` in the first environment of a run, and clones its stores and its scratch folder for the others.
+ * Runs `start.migrate` in the first environment of a run, and clones its stores and the files that it wrote for the others.
  * Where a clone would differ from a migration, each environment migrates.
  */
+
 import { join } from "node:path";
 import { messageOf } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
@@ -15,6 +16,7 @@ import { folderSnapshots, type Snapshots } from "../snapshots.ts";
 import { runStep, type StepOptions } from "../start-step.ts";
 import { digestOfInputs } from "./inputs.ts";
 import { archiveOf, isUnpacked, pack } from "./migration-cache.ts";
+import { applyChanges, type ProjectChanges, saveChanges, stampsIn } from "./project-changes.ts";
 import { addressStoredIn } from "./stored-address.ts";
 
 export interface MigrationOptions extends StepOptions {
@@ -27,25 +29,33 @@ interface Part extends Snapshots {
   readonly name: string;
 }
 
+interface Migrated {
+  /** Has the snapshot of each part. */
+  readonly folder: string;
+  readonly changes: ProjectChanges | null;
+}
+
 export class SharedMigration {
-  /** The folder of the snapshots. Null: there are none. */
-  #folder: Promise<string | null> | null = null;
+  /** Null: there are no snapshots. */
+  #first: Promise<Migrated | null> | null = null;
   #turn: Promise<void> = Promise.resolve();
 
   async apply(reaper: Reaper, options: MigrationOptions): Promise<void> {
     if (options.start.migrate === undefined) return;
-    const isFirst = this.#folder === null;
-    this.#folder ??= migrateFirst(reaper, options);
-    const folder = await unlessAborted(options.signal, this.#folder);
+    const isFirst = this.#first === null;
+    this.#first ??= migrateFirst(reaper, options);
+    const migrated = await unlessAborted(options.signal, this.#first);
     if (isFirst) return;
-    if (folder !== null) return restore(partsOf(reaper, options), folder);
+    const base = options.sandbox?.copy?.base;
+    if (migrated?.changes && base) await applyChanges(reaper, base, migrated.changes, logOf(options));
+    if (migrated !== null) return restore(partsOf(reaper, options), migrated.folder);
     // The command may write to the project's folder, so it never runs twice at once.
     this.#turn = this.#turn.then(() => migrate(reaper, options));
     return this.#turn;
   }
 }
 
-async function migrateFirst(reaper: Reaper, options: MigrationOptions): Promise<string | null> {
+async function migrateFirst(reaper: Reaper, options: MigrationOptions): Promise<Migrated | null> {
   const foreign = options.databases.find(({ server }) => server.snapshots === undefined);
   if (foreign !== undefined) {
     warn(`start.migrate runs for each environment: ${foreign.store.title} at a URL or in a container cannot be cloned`);
@@ -58,20 +68,36 @@ async function migrateFirst(reaper: Reaper, options: MigrationOptions): Promise<
   if (archive !== null && (await isUnpacked(reaper, archive, folder, logOf(options)))) {
     options.onStep(`restoring the result of start.migrate from ${archive}`);
     await restore(parts, folder);
-    return folder;
+    return { folder, changes: null };
   }
-  await migrate(reaper, options);
+  const changes = await migrateInCopy(reaper, options);
   await settleAll(parts.map(({ name, save }) => save(join(folder, name))));
   if (!(await isPortable(parts, folder, options))) return null;
-  if (archive === null) return folder;
+  if (changes?.archive && (await addressStoredIn(changes.archive, ownNames(options))) !== null) return null;
+  if (archive === null) return { folder, changes };
   try {
+    // They may come from other sources than its inputs, as a build does.
+    if (changes !== null)
+      throw new Error("it changes files of the project. Move that step to start.install or start.prepare");
     if (archive !== (await archiveFor(parts, options))) throw new Error("its inputs changed while it ran");
     await pack(reaper, archive, folder, logOf(options));
   } catch (error) {
     options.signal.throwIfAborted();
     warn(`the result of start.migrate is not cached: ${messageOf(error)}`);
   }
-  return folder;
+  return { folder, changes };
+}
+
+/** Null: there is no copy, or it is unchanged. */
+async function migrateInCopy(reaper: Reaper, options: MigrationOptions): Promise<ProjectChanges | null> {
+  const base = options.sandbox?.copy?.base;
+  const before = base && stampsIn(base);
+  await migrate(reaper, options);
+  return base && before ? saveChanges(reaper, base, before, logOf(options)) : null;
+}
+
+function ownNames({ names, sandbox }: MigrationOptions): MigrationOptions["names"] {
+  return { ...names, ...(sandbox?.copy && { copy: sandbox.copy.base }) };
 }
 
 function migrate(reaper: Reaper, options: MigrationOptions): Promise<void> {
@@ -94,13 +120,13 @@ function logOf({ logs }: MigrationOptions): string {
 /** Null: there is nothing to cache, or no inputs would show that the result is stale. */
 async function archiveFor(
   parts: readonly Part[],
-  { file, start, directory }: MigrationOptions,
+  { file, start, directory, sandbox }: MigrationOptions,
 ): Promise<string | null> {
   const migration = migrationOf(start);
   if (migration?.inputs === undefined || parts.length === 0) return null;
   const shellValues = [...migration.command.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => process.env[name]);
   return archiveOf(file.name, [
-    [migration.command, shellValues, start.install, start.env, start.files, file.versions],
+    [migration.command, shellValues, start.install, start.env, start.files, file.versions, Boolean(sandbox?.copy)],
     parts.map(({ name, madeFrom }) => [name, madeFrom]),
     await digestOfInputs(directory, migration.inputs),
   ]);
@@ -110,10 +136,12 @@ async function restore(parts: readonly Part[], folder: string): Promise<void> {
   await settleAll(parts.map((part) => part.restore(join(folder, part.name))));
 }
 
-async function isPortable(parts: readonly Part[], folder: string, { names }: MigrationOptions): Promise<boolean> {
+async function isPortable(parts: readonly Part[], folder: string, options: MigrationOptions): Promise<boolean> {
   for (const { name } of parts) {
-    const stored = await addressStoredIn(join(folder, name), names);
+    const stored = await addressStoredIn(join(folder, name), ownNames(options));
     if (stored === null) continue;
+    // The user did not choose that path, and has nothing to repair.
+    if (stored === "copy") return false;
     warn(
       `start.migrate runs for each environment: it wrote the value of \${${stored}} into \${${name}}, and each environment has another value. Move that step to start.prepare`,
     );

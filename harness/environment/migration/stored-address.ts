@@ -21,7 +21,7 @@ export async function addressStoredIn(file: string, names: Names): Promise<strin
 
 function spellingsOf(name: string, value: string): readonly string[] {
   // The last part of these paths is random, and needs no escapes in any format.
-  if (name === "scratch" || name === "files") return value.split("/").slice(-1);
+  if (["scratch", "files", "copy"].includes(name)) return value.split("/").slice(-1);
   const isPort = name.endsWith(".port") || name.startsWith("sharedPort.");
   return isPort && value !== "" ? [`127.0.0.1:${value}`, `localhost:${value}`] : [];
 }

@@ -3,6 +3,7 @@
 import { createWriteStream, type WriteStream } from "node:fs";
 import type { Readable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { withUserPaths } from "../../core/user-paths.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { openLogins } from "../../model/target/tokens.ts";
 
@@ -75,7 +76,7 @@ export class ProcessLog {
 
   #writeNow(lines: string): void {
     if (this.#bytes > LOG_BYTES_MAX) return;
-    const text = redacted(lines, this.#secrets);
+    const text = withUserPaths(redacted(lines, this.#secrets));
     this.#bytes += Buffer.byteLength(text);
     this.#stream.write(this.#bytes > LOG_BYTES_MAX ? "[the log was longer and is cut here]\n" : text);
   }

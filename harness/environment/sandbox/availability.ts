@@ -7,7 +7,7 @@ import { findExisting, profileOf } from "./seatbelt.ts";
 const GAPS_OF_MACOS = [
   "servers that start on this machine during the run",
   "other hosts at an allowed port",
-  "database files outside the project",
+  "files outside the project",
 ];
 
 /** Resolves to the reason if this machine has no sandbox. `directory`: the folder of the project. */
@@ -28,7 +28,10 @@ export async function provedSandbox(reaper: Reaper, directory: string): Promise<
 /** Null: this machine has a sandbox that blocks connections and protects database files. */
 export async function sandboxProblem(): Promise<string | null> {
   await using reaper = new Reaper();
-  const proof = await provedSandbox(reaper, await reaper.makeDirectory("idemproof-sb-"));
+  return problemOf(await provedSandbox(reaper, await reaper.makeDirectory("idemproof-sb-")));
+}
+
+export function problemOf(proof: Proof | string): string | null {
   if (typeof proof === "string") return proof;
   const open = proof.gaps.filter((gap) => !GAPS_OF_MACOS.includes(gap));
   return open.length === 0 ? null : `it does not cover ${open.join(" or ")}`;

@@ -86,6 +86,7 @@ async function explanationOf(block: Block, { directory: base, file }: Target): P
 }
 
 function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host }: Holder, directory: string): string {
+  if (block.kind === "original") return originalText(block.path, places, directory);
   const entry =
     block.kind === "address"
       ? addressText({ host: host ?? block.host, port: block.port })
@@ -93,7 +94,7 @@ function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host
   const found =
     block.kind === "file"
       ? `the sandbox blocked a change of ${entry}, a database file from before this run`
-      : block.isAbsent
+      : isAbsent(block)
         ? `the service tried to connect to ${entry}, which is no server of this run`
         : `the sandbox blocked a connection to ${entry}, which is no server of this run`;
   const thing = block.kind === "file" ? "path" : "address";
@@ -106,6 +107,19 @@ function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host
     ...(block.kind === "address" && block.port === HTTPS_PORT
       ? ["  If it downloads packages, do that in start.install."]
       : []),
+  ].join("\n");
+}
+
+function originalText(path: string, places: readonly string[], directory: string): string {
+  const [ofPackage] = /^.*\/(node_modules\/(@[^/]+\/)?|site-packages\/)[^/]+/.exec(path) ?? [];
+  const entry = JSON.stringify(nearPath(ofPackage ?? path, directory));
+  const repair = ofPackage
+    ? `move that step to start.install, or copy the package too, in start: sandbox: { copy: [${entry}] }`
+    : "use a relative path, or one in ${scratch}. If a link or `..` leads there, name its folder in start.sandbox.copy.";
+  return [
+    `the sandbox blocked a change of ${path}, which is outside the run's copy of the project.${places.length === 0 ? "" : ` That path is in ${LIST.format(places)}.`}`,
+    `  Either ${repair}`,
+    `  Or, if a test may change the data there, allow it in start: sandbox: { allow: [${entry}] }`,
   ].join("\n");
 }
 

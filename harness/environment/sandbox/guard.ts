@@ -2,17 +2,20 @@
  * Decides each system call that the filter has stopped. It guards against mistakes, not against a hostile program, which
  * could change an address after the guard has read it.
  */
+
 import { getServers } from "node:dns";
 import { lookup } from "node:dns/promises";
 import { existsSync, lstatSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { constants } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { orElse } from "../../core/or-else.ts";
 import { pathsOf, peerOf } from "./call-arguments.ts";
 import { isDatabaseFile, mainFileOf } from "./database-file.ts";
 import { isThisMachine, socketsOfRun, tcpListeners, unixListeners } from "./listeners.ts";
-import { type Block, type Endpoint, isWithin, type Policy, withoutLinks } from "./policy.ts";
+import { type Block, type Endpoint, isWithin, type Policy, type UserFiles, withoutLinks } from "./policy.ts";
 import { type Notification, protocolOf } from "./seccomp.ts";
+import { isInProject, isKeptOutside } from "./user-files.ts";
 
 const { EACCES, ECONNREFUSED, EFAULT, ENOENT } = constants.errno;
 /** A target that tries address after address must not fill the memory or the screen. */
@@ -31,6 +34,7 @@ export class Guard {
   readonly #reported = new Set<string>();
   readonly #onBlock: (block: Block) => void;
   #since = Infinity;
+  #userFiles: UserFiles | undefined;
 
   constructor(onBlock: (block: Block) => void) {
     this.#onBlock = onBlock;
@@ -41,6 +45,7 @@ export class Guard {
     for (const path of policy.paths) this.#paths.add(path);
     for (const path of policy.protectedFiles) this.#protectedFiles.add(path);
     this.#since = policy.since;
+    this.#userFiles ??= policy.userFiles;
   }
 
   /** Resolves to an error number, or to 0 if the call may go on. What the guard cannot read, it refuses. */
@@ -89,10 +94,25 @@ export class Guard {
     // Removing or renaming a symbolic link leaves its file unchanged.
     const resolved = (path: string): string =>
       stopped.call.does === "write" ? withoutLinks(path) : join(withoutLinks(dirname(path)), basename(path));
-    const path = pathsOf(stopped)
-      .map((one) => mainFileOf(resolved(one)))
-      .find((one) => this.#isProtected(one));
-    return path === undefined ? 0 : this.#refuse({ kind: "file", path }, EACCES);
+    const paths = pathsOf(stopped).map(resolved);
+    const database = paths.map(mainFileOf).find((one) => this.#isProtected(one));
+    if (database !== undefined) return this.#refuse({ kind: "file", path: database }, EACCES);
+    const path = paths.find((one) => this.#changesUserFile(one, stopped));
+    if (path === undefined) return 0;
+    // Python does without its compiled files, so the run has missed nothing.
+    return path.includes("/__pycache__") ? EACCES : this.#refuse({ kind: "original", path }, EACCES);
+  }
+
+  #changesUserFile(path: string, { call }: Notification): boolean {
+    const files = this.#userFiles;
+    if (files === undefined || isWithin(path, this.#paths)) return false;
+    const found = orElse(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
+    // Such a call fails by itself, with the error that `mkdir -p` or `rm -f` expects.
+    if (call.does === (found === undefined ? "unlink" : "create")) return false;
+    if (this.#paths.has(mainFileOf(path))) return false;
+    return (
+      isInProject(path, files) || (found !== undefined && found.birthtimeMs < this.#since && isKeptOutside(path, files))
+    );
   }
 
   #isProtected(path: string): boolean {

@@ -1,7 +1,9 @@
 /** What a process of the target may use, and what the sandbox has kept it from. */
-import { realpathSync } from "node:fs";
+
+import { readlinkSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { orElse } from "../../core/or-else.ts";
 import { allowedBy } from "../../model/target/target-sandbox.ts";
 
 export interface Endpoint {
@@ -11,19 +13,31 @@ export interface Endpoint {
 
 export interface Policy {
   readonly addresses: readonly Endpoint[];
-  /** Unix sockets, database files, and folders with either. They have no symbolic links. */
+  /** Unix sockets, files, and folders with either. They have no symbolic links. */
   readonly paths: readonly string[];
   /** A database file that is older stays unchanged. In milliseconds since 1970. */
   readonly since: number;
   /** Files that stay unchanged, whatever their age. */
   readonly protectedFiles: readonly string[];
+  /** Left out if the process does not run in a copy of its project. */
+  readonly userFiles?: UserFiles;
+}
+
+export interface UserFiles {
+  /** The originals of the copy, and what their links lead to. */
+  readonly project: readonly string[];
+  /** Exceptions in those. */
+  readonly caches: readonly string[];
+  /** The outermost folder of the user around the project. It may lie in a temporary folder. */
+  readonly around: string;
 }
 
 /** `isAbsent`: nothing listens there, so the connection would have failed anyway. */
 export type Block =
   | { readonly kind: "address"; readonly host: string; readonly port: number; readonly isAbsent: boolean }
   | { readonly kind: "socket"; readonly path: string; readonly isAbsent: boolean }
-  | { readonly kind: "file"; readonly path: string }
+  /** `file`: a database. `original`: any other file or folder of the user. */
+  | { readonly kind: "file" | "original"; readonly path: string }
   /** The system does not show what this program asks for, so the sandbox refuses all of it. */
   | { readonly kind: "unreadable"; readonly program: string };
 
@@ -62,17 +76,27 @@ export function policyOf(names: Readonly<Record<string, string>>, allow: readonl
   };
 }
 
+export function allowedPaths(allow: readonly string[], directory: string): readonly string[] {
+  return allow.map(allowedBy).flatMap((one) => (one?.kind === "path" ? pathFrom(directory, one.path) : []));
+}
+
 /** An abstract socket, whose name begins with `@`, is no file. */
-function pathFrom(directory: string, path: string): string {
+export function pathFrom(directory: string, path: string): string {
   return path.startsWith("@") ? path : withoutLinks(resolve(directory, path.replace(/^~(?=\/)/, homedir())));
 }
 
-/** Also for a path whose last parts do not exist yet. */
+/** Also for a path whose last parts do not exist yet, and for a link to such a path. */
 export function withoutLinks(path: string): string {
   try {
     return realpathSync.native(path);
-  } catch {
-    return dirname(path) === path ? path : join(withoutLinks(dirname(path)), basename(path));
+  } catch (error) {
+    if (dirname(path) === path) return path;
+    const folder = withoutLinks(dirname(path));
+    const text = (error as NodeJS.ErrnoException).code === "ENOENT" ? orElse(() => readlinkSync(path), null) : null;
+    // Not `resolve`: it would drop `missing/..`, and so could close a cycle.
+    return text === null
+      ? join(folder, basename(path))
+      : withoutLinks(text.startsWith("/") ? text : `${folder}/${text}`);
   }
 }
 

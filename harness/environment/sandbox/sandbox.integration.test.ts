@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -40,14 +40,14 @@ const actions = {
 (async () => {
   const done = [];
   for (const [name, act] of Object.entries(actions)) try { await act(); done.push(name); } catch {}
-  fs.writeFileSync("done.json", JSON.stringify(done));
+  console.log("done:", JSON.stringify(done));
   process.exit(1);
 })();`;
 const OWN = ["ownPort", "ownSocket", "ownDatabase", "reapedOrphan", "log"];
 const ALL = ["port", "socket", "write", "writeByLink", "journal", "replace", "remove", ...OWN];
 
 /** Runs the migration in a project whose config names a server, a socket, and a database file of the developer. */
-async function migrated(start: (port: number) => object, env = {}) {
+async function migrated(start: (port: number) => object, env = {}, flags: readonly string[] = []) {
   const server = createServer((socket) => socket.destroy());
   const local = createServer((socket) => socket.destroy());
   onTestFinished(() => void [server.close(), local.close()]);
@@ -55,17 +55,23 @@ async function migrated(start: (port: number) => object, env = {}) {
   const { port } = server.address() as AddressInfo;
   const directory = await temporaryFiles({
     "migrate.cjs": MIGRATION,
-    "config.json": JSON.stringify({ port, socket: "dev.sock", file: "data/orders", password: "hunter2" }, null, 1),
     "data/orders": SQLITE,
     "app.log": `the sandbox blocked 127.0.0.1:${port}`,
     "a-draft.yaml": `# FIX: the sandbox blocked 127.0.0.1:${port}`,
   });
+  const config = { port, socket: "dev.sock", file: join(directory, "data/orders"), password: "hunter2" };
+  await writeFile(join(directory, "config.json"), JSON.stringify(config, null, 1));
   await once(local.listen(join(directory, "dev.sock")), "listening");
   const migrate = `${process.execPath} migrate.cjs`;
   await writeTargetFolder(directory, { start: { migrate, storeProxy: false, toxiproxy: false, ...start(port) } });
-  const ran = await idemproof(["run", "target.yaml", "--only", "retry-after-answer"], { directory, env });
+  const ran = await idemproof(["run", "target.yaml", "--only", "retry-after-answer", ...flags], { directory, env });
   const read = (name: string) => readFile(join(directory, name), "utf8").catch(() => null);
-  return { ...ran, port, done: JSON.parse((await read("done.json")) ?? "null"), database: await read("data/orders") };
+  return {
+    ...ran,
+    port,
+    done: JSON.parse(/done: (.*)/.exec(ran.stderr)?.[1] ?? "null"),
+    database: await read("data/orders"),
+  };
 }
 
 test("a sandboxed command reaches only what is its own, and the failure names each block with its line", async () => {
@@ -86,7 +92,7 @@ test("a sandboxed command reaches only what is its own, and the failure names ea
 
 test("a run goes on if the service hides a block, and its report names the block", { tags: "linux" }, async () => {
   const directory = await temporaryFiles({ "dev.sqlite": SQLITE });
-  const command = `echo changed >>dev.sqlite; ${misbehaving("none")}`;
+  const command = `echo changed >>${directory}/dev.sqlite; ${misbehaving("none")}`;
   await writeTargetFolder(directory, { start: { command, sandbox: true } });
   const args = ["run", "target.yaml", "--quick", "--only", "retry-after-answer", "--json"];
   const { code, stdout, stderr } = await idemproof(args, { directory });
@@ -114,8 +120,19 @@ test("a file without the line runs as before, and its run proposes the line", as
   expect(stderr).toContain("Add `sandbox: true` to start");
 });
 
-test("a run says if the machine has no sandbox", { tags: "linux" }, async () => {
-  const { stderr } = await migrated(() => ({ sandbox: true }), { NODE_OPTIONS: WITHOUT_SANDBOX });
+test("without a sandbox, a run names what is at risk and starts nothing", { tags: "linux" }, async () => {
+  const start = () => ({ sandbox: true, install: "rm data/orders" });
+  const { code, stderr, port, database } = await migrated(start, { NODE_OPTIONS: WITHOUT_SANDBOX });
+  expect([code, database]).toEqual([2, SQLITE]);
+  expect(stderr).toContain("nothing was started: this machine has no sandbox");
+  expect(stderr).toContain(`localhost:${port} (config.json:2)`);
+  expect(stderr).toContain("--skip-address-check");
+});
+
+test("with --skip-address-check, a run says that it has no sandbox and goes on", { tags: "linux" }, async () => {
+  const env = { NODE_OPTIONS: WITHOUT_SANDBOX };
+  const { stderr, done } = await migrated(() => ({ sandbox: true }), env, ["--skip-address-check"]);
+  expect(done).toContain("port");
   expect(stderr).toContain("this machine has no sandbox");
   expect(stderr).not.toContain("the sandbox is on");
 });

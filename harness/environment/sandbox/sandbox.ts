@@ -1,33 +1,57 @@
 /** The sandbox of one environment. It keeps the target from the developer's data and from real providers. */
-import { resolve } from "node:path";
-import { warn } from "../../core/warning.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { Reaper } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
 import type { ServerOptions } from "../server-options.ts";
-import { provedSandbox } from "./availability.ts";
+import { problemOf, provedSandbox } from "./availability.ts";
 import { noteBlock } from "./blocks.ts";
-import { policyOf } from "./policy.ts";
+import { isShipped, serviceDirectory, TEMPORARY_FOLDERS } from "./copy-extent.ts";
+import { allowedPaths, isWithin, policyOf } from "./policy.ts";
+import { copyProject, type ProjectCopy, variablesInCopy } from "./project-copy.ts";
 import type { Confine } from "./proof.ts";
+import { checkRisks } from "./risks.ts";
+import { sayOnce } from "./say-once.ts";
+import { userFilesOf } from "./user-files.ts";
+
+/** Its symbolic links may lead to the user's files, so Idemproof must not write through them. */
+export interface ServiceCopy {
+  /** The copy of the repository or workspace. */
+  readonly root: string;
+  /** The copy of the target file's folder. */
+  readonly targetDirectory: string;
+  /** The user's folder that `path` is the copy of. */
+  readonly original: string;
+  /** `start.sandbox.allow` names a path in `original`. */
+  readonly writesOriginal: boolean;
+}
 
 const LIST = new Intl.ListFormat("en", { type: "disjunction" });
 /** They run on this machine, also beside a compose stack. */
 const STEPS = ["install", "migrate", "prepare", "seed"] as const;
 const AT_RISK = "so the service can reach your own databases and real providers";
-/** Each environment of a run would say the same. */
-const said = new Set<string>();
 
 export class Sandbox {
-  readonly #confine: Confine;
+  /** Null: this machine has no sandbox, and only the copy protects. */
+  readonly #confine: Confine | null;
   readonly #allow: readonly string[];
+  readonly #directory: string;
+  /** Null: the commands run in the user's folder. */
+  readonly copy: ProjectCopy | null;
 
-  private constructor(confine: Confine, allow: readonly string[]) {
+  private constructor(confine: Confine | null, allow: readonly string[], directory: string, copy: ProjectCopy | null) {
     this.#confine = confine;
     this.#allow = allow;
+    this.#directory = directory;
+    this.copy = copy;
   }
 
-  /** Proves the sandbox, and says what it does not cover. Null: the target runs without one. */
-  static async open(reaper: Reaper, target: Target, options: ServerOptions): Promise<Sandbox | null> {
+  /** Proves the sandbox, calls `install`, and copies the project. Null: the target asks for no sandbox. */
+  static async open(
+    reaper: Reaper,
+    target: Target,
+    options: ServerOptions,
+    install: () => Promise<void>,
+  ): Promise<Sandbox | null> {
     const { start } = target.file;
     if (start === undefined || start.sandbox === false) return null;
     if (start.compose !== undefined) {
@@ -35,34 +59,71 @@ export class Sandbox {
       return outside.length === 0 ? null : sayOnce(`the isolation of the stack does not cover ${LIST.format(outside)}`);
     }
     if (start.sandbox === undefined) return sayOnce(`no sandbox, ${AT_RISK}. Add \`sandbox: true\` to start`);
-    const proof = await provedSandbox(reaper, resolve(target.directory, start.directory ?? "."));
-    if (typeof proof === "string") return sayOnce(`this machine has no sandbox, ${AT_RISK}: ${proof}`);
-    reaper.onBlock = (block) => noteBlock(target, block);
-    const gaps = [
-      ...(start.install === undefined ? [] : ["start.install"]),
-      ...(usesGivenServer(options) ? ["other databases on a server that you gave to this run"] : []),
-      ...proof.gaps,
-      "UDP",
-      "files that are not databases",
-    ];
-    if (!gaps.every((gap) => said.has(gap))) warn(`the sandbox is on. It does not cover ${LIST.format(gaps)}`);
-    for (const gap of gaps) said.add(gap);
-    return new Sandbox(proof.confine, start.sandbox === true ? [] : start.sandbox.allow);
+    const [allow, directory] = [start.sandbox === true ? [] : start.sandbox.allow, serviceDirectory(target)];
+    const confine = await confinementOf(reaper, target, allow, options);
+    await install();
+    const copy = isCopied(directory, allow) ? await copyProject(reaper, target, options) : null;
+    return new Sandbox(confine, allow, directory, copy);
+  }
+
+  /** The folder in which the commands run. */
+  get directory(): string {
+    return `${this.copy?.base ?? ""}${this.#directory}`;
+  }
+
+  get serviceCopy(): ServiceCopy | undefined {
+    if (this.copy === null) return undefined;
+    const { base, root, targetDirectory, directory } = this.copy;
+    return {
+      root: base + root,
+      targetDirectory: base + targetDirectory,
+      original: directory,
+      writesOriginal: allowedPaths(this.#allow, directory).some((path) => isWithin(path, [directory])),
+    };
   }
 
   /** `names`: the values of `${name}` for this command. */
-  confine(command: StartCommand, names: Readonly<Record<string, string>>): StartCommand {
-    return this.#confine(command, policyOf(names, this.#allow, command.directory));
+  confine(given: StartCommand, names: Readonly<Record<string, string>>): StartCommand {
+    const { copy } = this;
+    const command = copy === null ? given : { ...given, env: variablesInCopy(given.env, copy) };
+    const policy = policyOf(names, [...this.#allow, ...(copy ? [copy.base] : [])], this.#directory);
+    return this.#confine?.(command, { ...policy, ...(copy && { userFiles: userFilesOf(copy) }) }) ?? command;
   }
+}
+
+/** Says what the sandbox does not cover. Null: this machine has none, and nothing is known to be at risk. */
+async function confinementOf(
+  reaper: Reaper,
+  target: Target,
+  allow: readonly string[],
+  options: ServerOptions,
+): Promise<Confine | null> {
+  const proof = await provedSandbox(reaper, serviceDirectory(target));
+  const problem = problemOf(proof);
+  if (problem !== null && !options.skipAddressCheck && !isShipped(target))
+    await checkRisks(target, allow, `this machine has no sandbox (${problem})`);
+  if (typeof proof === "string") return sayOnce(`this machine has no sandbox, ${AT_RISK}: ${proof}`);
+  reaper.onBlock = (block) => noteBlock(target, block);
+  const gaps = [
+    ...(target.file.start?.install === undefined ? [] : ["start.install"]),
+    ...(usesGivenServer(options) ? ["other databases on a server that you gave to this run"] : []),
+    ...proof.gaps,
+    "UDP",
+  ];
+  sayOnce(`the sandbox is on. It does not cover ${LIST.format(gaps)}`, gaps);
+  return proof.confine;
+}
+
+function isCopied(directory: string, allow: readonly string[]): boolean {
+  if (isWithin(directory, allowedPaths(allow, directory))) return false;
+  if (directory !== "/" && !TEMPORARY_FOLDERS.includes(directory)) return true;
+  sayOnce(
+    `${directory} is not copied, so the service can change its files. Name the project's own folder in start.directory`,
+  );
+  return false;
 }
 
 function usesGivenServer({ database }: ServerOptions): boolean {
   const variables = ["IDEMPROOF_MYSQL_URL", "IDEMPROOF_REDIS_URL", "IDEMPROOF_AMQP_URL"];
   return database?.kind === "url" || variables.some((name) => process.env[name]);
-}
-
-function sayOnce(text: string): null {
-  if (!said.has(text)) warn(text);
-  said.add(text);
-  return null;
 }

@@ -2,11 +2,13 @@
  * The sandbox of macOS: a profile for `sandbox-exec`. A profile is fixed when a process starts, and knows no host but
  * `localhost`. So it denies the servers and database files that exist now, and leaves the other ports of this machine open.
  */
+
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { isDatabaseFile } from "./database-file.ts";
-import { isLoopback, isWithin, type Policy, withoutLinks } from "./policy.ts";
+import { isLoopback, isWithin, type Policy, type UserFiles, withoutLinks } from "./policy.ts";
 import { filesIn } from "./project-search.ts";
+import { PACKAGE_CACHES } from "./user-files.ts";
 
 /** What was there before the processes of the target. */
 export interface Existing {
@@ -34,10 +36,10 @@ export function listenersIn(netstat: string): Pick<Existing, "ports" | "sockets"
 }
 
 /** The last rule that matches decides. */
-export function profileOf({ addresses, paths, protectedFiles }: Policy, existing: Existing): string {
+export function profileOf({ addresses, paths, protectedFiles, userFiles }: Policy, existing: Existing): string {
   const sockets = existing.sockets.filter((path) => !isWithin(path, paths));
   const files = [...existing.files.filter((path) => !isWithin(path, paths)), ...protectedFiles];
-  const withJournals = files.flatMap((path) => ["", "-wal", "-shm", "-journal"].map((end) => `${path}${end}`));
+  const withJournals = files.flatMap(withJournalsOf);
   const tcp = (address: string): string => `network-outbound (remote tcp ${quoted(address)})`;
   const rules = [
     "version 1",
@@ -47,9 +49,23 @@ export function profileOf({ addresses, paths, protectedFiles }: Policy, existing
     ...existing.ports.map((port) => `deny ${tcp(`localhost:${port}`)}`),
     ...addresses.map(({ host, port }) => `allow ${tcp(`${isLoopback(host) ? "localhost" : "*"}:${port}`)}`),
     ...sockets.map((path) => `deny network-outbound (remote unix-socket (path-literal ${quoted(path)}))`),
+    ...(userFiles === undefined ? [] : projectRules(userFiles, paths)),
     ...withJournals.map((path) => `deny file-write* (literal ${quoted(path)})`),
   ];
   return [...new Set(rules)].map((rule) => `(${rule})`).join("\n");
+}
+
+function projectRules({ project, caches }: UserFiles, allowed: readonly string[]): readonly string[] {
+  const open = [...caches, ...allowed.filter((path) => isWithin(path, project)).flatMap(withJournalsOf)];
+  return [
+    ...project.map((path) => `deny file-write* (subpath ${quoted(path)})`),
+    ...open.map((path) => `allow file-write* (subpath ${quoted(path)})`),
+    `allow file-write* (regex #"${PACKAGE_CACHES.source.replaceAll("\\/", "/")}")`,
+  ];
+}
+
+function withJournalsOf(path: string): readonly string[] {
+  return ["", "-wal", "-shm", "-journal"].map((end) => `${path}${end}`);
 }
 
 function quoted(text: string): string {

@@ -10,7 +10,8 @@ import koffi from "koffi";
 type PathArguments = readonly [folder: number | null, path: number];
 
 export interface SystemCall {
-  readonly does: "connect" | "write" | "unlink";
+  /** Only `write` follows a symbolic link at the end of its path. `move` also stands for a hard link. */
+  readonly does: "connect" | "write" | "create" | "unlink" | "move";
   readonly paths: readonly PathArguments[];
   /** The position of the flags of `open`. The call is stopped only if they ask to write. */
   readonly flags?: number;
@@ -33,9 +34,18 @@ const CALLS: Readonly<Record<string, SystemCall>> = {
   truncate: { does: "write", paths: [[null, 0]], x64: 76, arm64: 45 },
   unlink: { does: "unlink", paths: [[null, 0]], x64: 87 },
   unlinkat: { does: "unlink", paths: [[0, 1]], x64: 263, arm64: 35 },
-  rename: { does: "unlink", paths: [[null, 0], [null, 1]], x64: 82 },
-  renameat: { does: "unlink", paths: [[0, 1], [2, 3]], x64: 264, arm64: 38 },
-  renameat2: { does: "unlink", paths: [[0, 1], [2, 3]], x64: 316, arm64: 276 },
+  rename: { does: "move", paths: [[null, 0], [null, 1]], x64: 82 },
+  renameat: { does: "move", paths: [[0, 1], [2, 3]], x64: 264, arm64: 38 },
+  renameat2: { does: "move", paths: [[0, 1], [2, 3]], x64: 316, arm64: 276 },
+  link: { does: "move", paths: [[null, 0], [null, 1]], x64: 86 },
+  linkat: { does: "move", paths: [[0, 1], [2, 3]], x64: 265, arm64: 37 },
+  rmdir: { does: "unlink", paths: [[null, 0]], x64: 84 },
+  mkdir: { does: "create", paths: [[null, 0]], x64: 83 },
+  mkdirat: { does: "create", paths: [[0, 1]], x64: 258, arm64: 34 },
+  symlink: { does: "create", paths: [[null, 1]], x64: 88 },
+  symlinkat: { does: "create", paths: [[1, 2]], x64: 266, arm64: 36 },
+  chmod: { does: "write", paths: [[null, 0]], x64: 90 },
+  fchmodat: { does: "write", paths: [[0, 1]], x64: 268, arm64: 53 },
 };
 /** `io_uring_setup` and `openat2` would pass the filter. Programs fall back to the calls above, as on an older kernel. */
 const MISSING_CALLS = [425, 437];
@@ -51,8 +61,8 @@ const BY_NUMBER = new Map(
 const BPF = { load: 0x20, ifEqual: 0x15, ifAnyBit: 0x45, result: 0x06 };
 const OFFSET = { number: 0, arch: 4, args: 16 };
 const RESULT = { allow: 0x7fff0000, notify: 0x7fc00000, missing: 0x00050000 + constants.errno.ENOSYS };
-/** O_WRONLY, O_RDWR, and O_TRUNC. */
-const WRITE_FLAGS = 0o1003;
+/** O_WRONLY, O_RDWR, O_CREAT, and O_TRUNC. */
+const WRITE_FLAGS = 0o1103;
 const FILTER = { set: 1, newListener: 8, waitKillable: 32 };
 const IOCTL = { receive: 0xc0502100, send: 0xc0182101, setFlags: 0x40082104 };
 const NO_NEW_PRIVILEGES = 38;

@@ -28,6 +28,8 @@ const entry = z
   .transform(String)
   .meta({ title: "an address with a port such as localhost:9080, a URL, or a path with a slash such as ./test.db" });
 
+const paths = z.array(z.string().trim().min(1)).optional();
+
 export const sandbox = z.union([
   z.boolean(),
   z.strictObject({
@@ -35,8 +37,14 @@ export const sandbox = z.union([
       .array(entry)
       .default([])
       .describe(
-        "What else the target may use: addresses such as `localhost:9080`, `api.example.com:443`, or `*:443`, URLs, and the paths of Unix sockets, database files, or their folders",
+        "What else the target may use: addresses such as `localhost:9080`, `api.example.com:443`, or `*:443`, URLs, and the paths of Unix sockets, files, or folders. The service changes the originals of these paths",
       ),
+    link: paths.describe(
+      "Large files or folders that the run's copy of the project leaves out. The service reads them through a link, and cannot change them",
+    ),
+    copy: paths.describe(
+      "What the run's copy of the project also holds: files or folders outside the project, or packages that the service changes",
+    ),
   }),
 ]);
 

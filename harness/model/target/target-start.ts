@@ -118,7 +118,7 @@ export const start = z.strictObject({
   sandbox: sandbox
     .optional()
     .describe(
-      "`true`: each command except `install` can connect only to the servers of its run and to its own ports, and cannot change a database file from before the run. `{ allow: [localhost:9080, ./test.db] }` does the same, and also allows these addresses and paths",
+      "`true`: each command except `install` runs in a copy of the project, can connect only to the servers of its run and to its own ports, and cannot change your files. `{ allow: [localhost:9080, ./test.db] }` does the same, and also allows these addresses and paths",
     ),
   storeProxy: z
     .boolean()

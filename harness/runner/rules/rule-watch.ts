@@ -5,6 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
+import { probeDirectory } from "../../environment/running-target.ts";
 import { type RuleReading, type RuleRow, type RuleRows, rowsText } from "../../model/run/owner-rules.ts";
 import { EFFECT_WITHIN_MS, QUIET_READINGS_MS, RULE_QUERY_MS, WORKER_BACKLOG_MS } from "../../model/run/tolerances.ts";
 import { onlyTableOf } from "../../model/target/rule-sql.ts";
@@ -28,7 +29,7 @@ const FAILING_MS = 2_000;
 const reportedBy = new Map<string, string>();
 
 type Parts = Pick<StageParts, "target" | "secrets" | "now"> & {
-  readonly running: Pick<StageParts["running"], "databases" | "names">;
+  readonly running: Pick<StageParts["running"], "databases" | "names" | "folder">;
 };
 type Failed = Extract<RuleResult, { failure: string }>;
 
@@ -152,7 +153,12 @@ export class RuleWatch {
   /** Resolves to the first rule that could not be read. The lanes of an environment read in turn. */
   #read(signal: AbortSignal): Promise<Failed | undefined> {
     const { target, running, now } = this.#parts;
-    const reader = { directory: target.directory, names: running.names, limitMs: this.#limitMs, signal };
+    const reader = {
+      directory: probeDirectory(target.directory, running),
+      names: running.names,
+      limitMs: this.#limitMs,
+      signal,
+    };
     const done = this.#turn.then(async () => {
       const from = now();
       const results = await readRules([...this.#watched.keys()], reader);

@@ -2,7 +2,7 @@
 import { devNull } from "node:os";
 import { join } from "node:path";
 import type { Failure } from "../../core/fail.ts";
-import { type Backends, urlOf } from "../../environment/backend.ts";
+import { type Backends, serversIn, urlOf } from "../../environment/backend.ts";
 import { Environment } from "../../environment/environment.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -32,7 +32,7 @@ export function failureWith(suspect: Suspect | null, target: Target, options: Tr
 
 async function trial(suspect: Suspect | null, target: Target, options: TrialOptions): Promise<Failure | null> {
   const { backends = {}, directory, timeoutMs, signal } = options;
-  const secrets = secretsOf(target.file, Object.values(backends).flatMap(urlOf));
+  const secrets = secretsOf(target.file, serversIn(backends).flatMap(urlOf));
   await using environment = await Environment.open(target, {
     ...backends,
     stores: STORES,

@@ -1,7 +1,7 @@
 /** Opens a change log for each database of an environment, and names the stores that have none. */
 
 import { settleAll } from "../../core/settle-all.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
+import { probeDirectory, type RunningTarget } from "../../environment/running-target.ts";
 import { isFile } from "../../model/run/writes.ts";
 import type { Target, TargetFile } from "../../model/target/target.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
@@ -63,7 +63,9 @@ export async function openLogs(
     places.filter((one) => !hasSql(one)).flatMap(open),
   ];
   const files = await sqliteLogs(places, {
-    ...target,
+    directory: probeDirectory(target.directory, running),
+    folder: running.folder,
+    hasSqlServer: onServers.length > 0,
     names: running.names,
     searches: tables?.on === undefined,
     signal,

@@ -30,7 +30,7 @@ export async function openFileLog({
   isEndless,
 }: Search): Promise<ChangeLog | null> {
   if (folder === undefined || ignored.includes(`${FILE_TABLE}*`)) return null;
-  const [root, logs] = [realOf(folder.path), realOf(folder.logs)];
+  const [root, logs] = [folder.copy?.original ?? realOf(folder.path), realOf(folder.logs)];
   const own = scratch === undefined ? [] : [realOf(scratch)];
   const reports = `${root}${sep}`.startsWith(`${dirname(logs)}${sep}`) ? logs : dirname(logs);
   // The user may have sent the output of Idemproof to a file.
@@ -39,7 +39,13 @@ export async function openFileLog({
   const log = new FileLog(
     [
       ...own.map((path) => ({ root: path, isShared: false, skipped, ignored })),
-      { root, isShared: !isEndless, skipped: [...skipped, ...own], ignored },
+      {
+        root: realOf(folder.path),
+        isShared: !isEndless && folder.copy === undefined,
+        skipped: [...skipped, ...own],
+        ignored,
+      },
+      ...(folder.copy?.writesOriginal ? [{ root, isShared: !isEndless, skipped: [...skipped, ...own], ignored }] : []),
     ],
     isEndless,
   );

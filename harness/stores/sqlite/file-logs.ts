@@ -1,15 +1,23 @@
 /** Decides which SQLite files of an environment are watched, and which of them may get triggers. */
+import { statSync } from "node:fs";
 import { realpath } from "node:fs/promises";
+import { relative } from "node:path";
+import type { ServiceFolder } from "../../environment/running-target.ts";
 import type { ChangeLog } from "../../probes/tables/change-log.ts";
 import { type FileContext, pathOf, SQLITE_PREFIX } from "./access.ts";
 import { isInside, sqliteFilesBelow } from "./scratch-files.ts";
 
 interface Search extends FileContext {
-  /** Also watch the files in the scratch folder that no URL names. */
+  /** Also watch the files in the scratch folder, or in the copy of the project, that no URL names. */
   readonly searches: boolean;
+  readonly folder?: ServiceFolder | undefined;
+  readonly hasSqlServer?: boolean;
   readonly signal: AbortSignal;
   readonly isEndless?: boolean;
 }
+
+/** A project has too many files to open each. */
+const USUAL_NAME = /\.(db|sqlite)3?$/i;
 
 /** `places`: URLs, of any store. A text says why a file has no log. */
 export async function sqliteLogs(
@@ -31,5 +39,19 @@ export async function sqliteLogs(
     };
     return (await import("./change-log.ts")).openChangeLog(path, options);
   };
-  return { named: [...named].map(open), found: found.filter((path) => !named.has(path)).map(open) };
+  const { folder } = search;
+  const inCopy = folder?.copy && search.searches ? await sqliteFilesBelow(folder.path, USUAL_NAME) : [];
+  // Beside another database, such a file is mostly a fixture or a leftover.
+  const hasOthers = search.hasSqlServer === true || named.size + found.length > 0;
+  const ofCopy = inCopy
+    .filter((path) => !named.has(path))
+    .flatMap((path) => (hasOthers ? noteOn(path, search) : open(path)));
+  return { named: [...named].map(open), found: [...found.filter((path) => !named.has(path)).map(open), ...ofCopy] };
+}
+
+function noteOn(path: string, { folder, directory }: Search): Promise<string>[] {
+  const times = [path, `${path}-wal`].map((one) => statSync(one, { throwIfNoEntry: false })?.mtimeMs ?? 0);
+  if (Math.max(...times) < (folder?.readyMs ?? 0)) return [];
+  const url = `${SQLITE_PREFIX}${relative(directory, path)}`;
+  return [Promise.resolve(`writes to ${url} are not watched, because tables.on does not name it`)];
 }

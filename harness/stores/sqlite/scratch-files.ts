@@ -8,14 +8,14 @@ const LEVELS_MAX = 4;
 const FOREIGN = /^(node_modules|vendor|\.git|\.?venv|\.cache)$/;
 
 /** It follows no links. */
-export async function sqliteFilesBelow(folder: string, levels = LEVELS_MAX): Promise<readonly string[]> {
+export async function sqliteFilesBelow(folder: string, name = /./, levels = LEVELS_MAX): Promise<readonly string[]> {
   const found: string[] = [];
   // The service may delete a folder meanwhile.
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
     const path = join(folder, entry.name);
     const isSearched = entry.isDirectory() && levels > 1 && !FOREIGN.test(entry.name);
-    if (isSearched) found.push(...(await sqliteFilesBelow(path, levels - 1)));
-    if (entry.isFile() && (await isSqlite(path).catch(() => false))) found.push(path);
+    if (isSearched) found.push(...(await sqliteFilesBelow(path, name, levels - 1)));
+    if (entry.isFile() && name.test(entry.name) && (await isSqlite(path).catch(() => false))) found.push(path);
   }
   return found.sort();
 }

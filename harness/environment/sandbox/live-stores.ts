@@ -1,25 +1,34 @@
 /**
- * What a service could write to if no sandbox stops it: the servers and database files that its project names, and that
+ * What a service could write to if no sandbox stops it: the servers and files that its project names, and that
  * exist. No code is understood here, so a place counts even if a variable of the run replaces it.
  */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { accepts } from "../../environment/port.ts";
-import { isDatabaseFile } from "../../environment/sandbox/database-file.ts";
-import { isLoopback } from "../../environment/sandbox/policy.ts";
-import { filesIn } from "../../environment/sandbox/project-search.ts";
-import { isEnvFile } from "./env-files.ts";
-import { ProjectFiles } from "./project-files.ts";
+import { accepts } from "../port.ts";
+import { foldersAround } from "./copy-extent.ts";
+import { isDatabaseFile } from "./database-file.ts";
+import { isLoopback, isWithin, withoutLinks } from "./policy.ts";
+import { filesIn, textOf } from "./project-search.ts";
 
 /** `place`: such as `knexfile.js:2`. */
 export type LiveStore = { readonly place: string } & (
   | { readonly kind: "port"; readonly port: number }
-  | { readonly kind: "socket" | "file"; readonly path: string }
+  /** `file`: a database. `original`: a file or folder that the copy of the project does not protect. */
+  | { readonly kind: "socket" | "file" | "original"; readonly path: string }
   /** Nothing is sent to another machine, so it counts as running. */
   | { readonly kind: "remote"; readonly host: string }
 );
+
+/** What is known about a project that runs in a copy. */
+interface Copied {
+  readonly root: string;
+  /** The files and folders that are copied. */
+  readonly others: readonly string[];
+  /** The commands and variables of the target file. */
+  readonly start: object;
+}
 
 interface Line {
   readonly path: string;
@@ -38,6 +47,9 @@ const STORE_URL =
 const ANY_URL = /:\/\/(?:\S*@)?([\w.-]+)/g;
 const QUOTED_HOST = /\bhost(?:name)?["']?\s*[:=]\s*["']([\w.-]+)["']/gi;
 const BARE_HOST = /host(?:name)?\s*[:=]\s*["']?([\w.-]+)/gi;
+const ENV_FILE = /^\.env([._-][\w.-]+)?$|^[\w.-]+\.env$|^\.flaskenv$/;
+/** A command runs these, and does not write them. */
+const CODE = /\/(node_modules|bin)(\/|$)|\.([cm]?[jt]s|py|rb|sh|jar)$/;
 const CONFIG_FILE = /\.(ya?ml|toml|ini|cfg|conf|properties)$/;
 /** Names of containers, and names that RFC 2606 reserves. */
 const NO_MACHINE = /^[^.]*$|(^|\.)(invalid|example|example\.(com|org|net)|localhost|docker\.internal)$/;
@@ -51,13 +63,25 @@ const USUAL = [
 ] as const;
 
 /** `skipped`: target files, whose addresses the user has chosen. */
-export async function liveStores(directory: string, skipped: readonly string[]): Promise<readonly LiveStore[]> {
-  const files = new ProjectFiles(directory);
-  const paths = (await filesIn(directory))
-    .filter(({ path }) => !skipped.includes(resolve(path)))
-    .map(({ path }) => relative(directory, path))
+export async function liveStores(
+  directory: string,
+  skipped: readonly string[],
+  copied?: Copied,
+): Promise<readonly LiveStore[]> {
+  const places = [...new Set([directory, ...(copied?.others ?? [])])];
+  const found = (await Promise.all(places.map(filesIn))).flat().map(({ path }) => resolve(path));
+  const paths = [...new Set([...found, ...places.slice(1)])]
+    .filter((path) => !skipped.includes(path))
+    .map((path) => relative(directory, path))
     .filter((path) => !UNREAD.test(path) || /requirements/.test(path));
-  const lines = [...paths, "../.env", "../../.env"].flatMap((path) => linesOf(path, files.text(path)));
+  const lines = [
+    ...[...paths, "../.env", "../../.env"].flatMap((path) => linesOf(path, textOf(resolve(directory, path)))),
+    ...Object.entries(copied?.start ?? {}).map(([key, value]) => ({
+      path: "start",
+      place: `start.${key}`,
+      text: JSON.stringify(value ?? ""),
+    })),
+  ];
   const drivers = USUAL.flatMap(([pattern, port, sockets]) => {
     const { place } = lines.find(({ text }) => pattern.test(text)) ?? {};
     return place === undefined ? [] : { place: `the default of the driver in ${place}`, port, sockets };
@@ -70,8 +94,9 @@ export async function liveStores(directory: string, skipped: readonly string[]):
     ...drivers.flatMap(({ place, sockets }) => sockets.flatMap((path) => storesAt(path, place))),
     ...paths.flatMap((path) => storesAt(resolve(directory, path), "the project's folder")),
     ...lines.flatMap(remoteStoresIn),
+    ...(copied === undefined ? [] : originalsIn(lines, copied, directory)),
   ];
-  const idOf = ({ place: _, ...store }: LiveStore): string => JSON.stringify(store);
+  const idOf = ({ place: _, ...store }: LiveStore): string => ("path" in store ? store.path : JSON.stringify(store));
   const ids = all.map(idOf);
   return all.filter((one, index) => ids.indexOf(idOf(one)) === index);
 }
@@ -114,6 +139,21 @@ function pathsIn({ path, text }: Line, directory: string): readonly string[] {
   });
 }
 
+/** The user's files that an absolute path, or a path that leaves the copy, leads to. */
+function originalsIn(lines: readonly Line[], { root, others }: Copied, directory: string): readonly LiveStore[] {
+  const own = [...foldersAround(root), homedir()];
+  return lines.flatMap(({ path: file, place, text }) =>
+    (text.match(/(?<![\w.~/})-])(?:\.\.|~)?\/[\p{L}\d_.@/-]+/gu) ?? []).flatMap((word) => {
+      const given = resolve(directory, dirname(file), word.replace(/^~/, homedir()));
+      if (CODE.test(given) || !existsSync(given)) return [];
+      const path = withoutLinks(given);
+      const isSafe = word.startsWith("..") && (isWithin(path, others) || isWithin(root, [path]));
+      const isOfTool = path.startsWith(`${homedir()}/.`) && !isWithin(path, others);
+      return isSafe || isOfTool || !isWithin(path, own) ? [] : { kind: "original" as const, path, place };
+    }),
+  );
+}
+
 /** The clients of PostgreSQL take the folder of its socket. */
 function storesAt(path: string, place: string): readonly LiveStore[] {
   const facts = orElse(() => statSync(path, { throwIfNoEntry: false }), undefined);
@@ -126,7 +166,7 @@ function storesAt(path: string, place: string): readonly LiveStore[] {
 
 /** Code is full of links, but each address in an env file is one of the developer's. */
 function remoteStoresIn({ path, place, text }: Line): readonly LiveStore[] {
-  const patterns = isEnvFile(basename(path))
+  const patterns = ENV_FILE.test(basename(path))
     ? [ANY_URL, BARE_HOST]
     : [CONFIG_FILE.test(path) ? BARE_HOST : QUOTED_HOST];
   return [STORE_URL, ...patterns]

@@ -1,0 +1,97 @@
+/** Which folders are the project of a service. Their files are copied, and everything around them is linked. */
+import { existsSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import type { Target } from "../../model/target/target.ts";
+import { allowedPaths, isWithin, pathFrom, withoutLinks } from "./policy.ts";
+import { textOf } from "./project-search.ts";
+
+/** All paths are the user's, without symbolic links. */
+export interface Extent {
+  /** The folder in which the commands run. */
+  readonly directory: string;
+  /** The folder of the target file. */
+  readonly targetDirectory: string;
+  /** The repository or workspace around `directory`, or `directory` itself. */
+  readonly root: string;
+  /** The root, and the files and folders that the project names elsewhere. */
+  readonly copied: readonly string[];
+  /** Exceptions below those: `sandbox.link` and `sandbox.allow`. */
+  readonly linked: readonly string[];
+}
+
+// biome-ignore format: a list
+const ROOT_MARKS = [".git", ".hg", "package.json", "pnpm-workspace.yaml", "pyproject.toml", "go.mod", "go.work", "Cargo.toml", "pom.xml", "settings.gradle", "settings.gradle.kts", "composer.json", "Gemfile"];
+const NAMING_FILES = ["package.json", "pyproject.toml", "requirements.txt", "Makefile", "Procfile", ".env"];
+const UPWARD_PATH = /(?<![\w./])(?:\.\/)?(?:\.\.\/)+\.?[\p{L}\d_@][\p{L}\d_.@+-]*/gu;
+/** This file runs from `dist/harness/environment/sandbox`. */
+const OWN_TARGETS = resolve(import.meta.dirname, "../../../../targets");
+export const TEMPORARY_FOLDERS = [tmpdir(), "/tmp", "/var/tmp"].map(withoutLinks);
+
+export function serviceDirectory({ directory, file }: Target): string {
+  return withoutLinks(resolve(directory, file.start?.directory ?? "."));
+}
+
+/** A target that ships with Idemproof. The rest of the package is one of its dependencies. */
+export function isShipped(target: Target): boolean {
+  return isWithin(serviceDirectory(target), [OWN_TARGETS]);
+}
+
+export function extentOf(target: Target): Extent {
+  const [directory, targetDirectory] = [serviceDirectory(target), withoutLinks(resolve(target.directory))];
+  const sandbox = target.file.start?.sandbox;
+  const { allow = [], copy = [], link = [] } = typeof sandbox === "object" ? sandbox : {};
+  const root = isShipped(target) ? directory : rootOf(directory, targetDirectory);
+  const named = isShipped(target) ? [] : namedPaths(target, directory, targetDirectory);
+  const linked = link.map((path) => pathFrom(directory, path));
+  if (isWithin(directory, linked))
+    throw new Failure(
+      "usage",
+      `start.sandbox.link: the commands run in ${directory}, so name only folders in it or beside it`,
+    );
+  return {
+    directory,
+    targetDirectory,
+    root,
+    copied: [
+      root,
+      directory,
+      ...named.filter((path) => !isWithin(path, [root])),
+      ...copy.map((path) => pathFrom(directory, path)),
+    ],
+    linked: [...linked, ...allowedPaths(allow, directory)],
+  };
+}
+
+/** Many programs keep files there, so it is no project. */
+export function isCommonFolder(folder: string): boolean {
+  return [withoutLinks(homedir()), ...TEMPORARY_FOLDERS].some((path) => isWithin(path, [folder]));
+}
+
+/** The folder itself, and then its parents below the first common folder. */
+export function foldersAround(folder: string): readonly string[] {
+  return [folder, ...(isCommonFolder(dirname(folder)) ? [] : foldersAround(dirname(folder)))];
+}
+
+function rootOf(directory: string, targetDirectory: string): string {
+  const isMarked = (folder: string) => ROOT_MARKS.some((name) => existsSync(join(folder, name)));
+  const marked = foldersAround(directory).filter((folder) => folder === targetDirectory || isMarked(folder));
+  return marked.find((folder) => existsSync(join(folder, ".git"))) ?? marked.at(-1) ?? directory;
+}
+
+/** A linked script would find its files beside the original. */
+function namedPaths({ file }: Target, directory: string, targetDirectory: string): readonly string[] {
+  const texts = [JSON.stringify(file.start), ...NAMING_FILES.map((name) => textOf(join(directory, name)))];
+  const probes = [file.effects, file.totals, file.records].map((one) => (one && "command" in one ? one.command : ""));
+  const paths = [
+    ...(texts.join("\n").match(UPWARD_PATH) ?? []).map((path) => resolve(directory, path)),
+    ...(probes.join("\n").match(/(?<![\w./-])(?:\.\.?\/)*\w[\w.-]*/g) ?? []).map((path) =>
+      resolve(targetDirectory, path),
+    ),
+  ];
+  return paths
+    .filter((path) => existsSync(path) && dirname(path) !== "/")
+    .map(withoutLinks)
+    .filter((path) => !isCommonFolder(path) && !isWithin(directory, [path]));
+}

@@ -1,0 +1,70 @@
+/** The thread that copies a project. Synchronous calls are the quickest, and would delay the scenarios of other environments. */
+import { constants, copyFileSync, mkdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { parentPort, workerData } from "node:worker_threads";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { Extent } from "./copy-extent.ts";
+import { type CopyPlan, type Entry, linkAdvice, planOf } from "./copy-plan.ts";
+
+export interface CopyOrder {
+  readonly extent: Extent;
+  /** The copy of a path is this folder and then the path. */
+  readonly base: string;
+}
+
+export type Copied = Pick<CopyPlan, "exits" | "caches">;
+export type CopyNews = { readonly step: string } | { readonly warning: string } | { readonly problem: string } | Copied;
+
+/** From this size on, a user notices the wait. */
+const LARGE = { files: 20_000, bytes: 500 * 2 ** 20 };
+const BETWEEN_STEPS_MS = 1_000;
+
+const { extent, base } = workerData as CopyOrder;
+const tell = (news: CopyNews): void => parentPort?.postMessage(news);
+const anyCopied = extent.copied.map((path) => path.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("|");
+const PROJECT_PATH = new RegExp(`(?<![\\w.-])(?:${anyCopied})(?![\\w.-])`, "g");
+
+try {
+  copyAll(planOf(extent));
+} catch (error) {
+  const advice = "Set TMPDIR to a folder with more room, or leave a folder out with start.sandbox.link";
+  tell({
+    problem: error instanceof Failure ? error.message : `cannot copy the project (${messageOf(error)}). ${advice}`,
+  });
+}
+
+function copyAll(plan: CopyPlan): void {
+  const { entries, files, bytes, exits, caches } = plan;
+  const size = `${files.toLocaleString("en")} files, ${Math.ceil(bytes / 2 ** 20)} MiB`;
+  if (files > LARGE.files || bytes > LARGE.bytes)
+    tell({ warning: `each environment copies a large project. ${linkAdvice(plan, extent)}` });
+  let toldMs = performance.now();
+  for (const [done, entry] of entries.entries()) {
+    copyIfThere(entry);
+    if (performance.now() - toldMs < BETWEEN_STEPS_MS) continue;
+    toldMs = performance.now();
+    tell({ step: `copying the project (${size}): ${Math.floor((100 * done) / entries.length)}%` });
+  }
+  tell({ exits, caches });
+}
+
+/** The service could not read a file either that has gone, or that belongs to another user. */
+function copyIfThere(entry: Entry): void {
+  try {
+    copy(entry, `${base}${entry.path}`);
+  } catch (error) {
+    if (!["ENOENT", "EACCES"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  }
+}
+
+function copy(entry: Entry, to: string): void {
+  if (entry.kind === "link") symlinkSync(entry.to, to);
+  else if (entry.kind === "folder") entry.path === "/" || mkdirSync(to);
+  else {
+    const text = entry.kind === "script" ? readFileSync(entry.path, "utf8") : "";
+    const moved = text.includes("\0") ? text : text.replace(PROJECT_PATH, (path) => `${base}${path}`);
+    if (moved === text) copyFileSync(entry.path, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE);
+    else writeFileSync(to, moved, { mode: entry.facts.mode });
+    // Build tools compare the times of files.
+    utimesSync(to, entry.facts.atimeMs / 1_000, entry.facts.mtimeMs / 1_000);
+  }
+}

@@ -1,0 +1,74 @@
+/** The copy of the project in which the commands of one environment run. The reaper removes it. */
+import { existsSync } from "node:fs";
+import { isAbsolute, join } from "node:path";
+import { Worker } from "node:worker_threads";
+import { Failure } from "../../core/fail.ts";
+import { COPY_PREFIX } from "../../core/user-paths.ts";
+import type { Target } from "../../model/target/target.ts";
+import { unlessAborted } from "../abort.ts";
+import type { Reaper } from "../process/reaper.ts";
+import type { ServerOptions } from "../server-options.ts";
+import { type Extent, extentOf } from "./copy-extent.ts";
+import type { Copied, CopyNews, CopyOrder } from "./copy-thread.ts";
+import { isWithin, withoutLinks } from "./policy.ts";
+import { activeVenv } from "./python-environments.ts";
+import { sayOnce } from "./say-once.ts";
+
+export interface ProjectCopy extends Copied, Extent {
+  /** The copy of a path is this folder and then the path. */
+  readonly base: string;
+  readonly venv: string | undefined;
+}
+
+type Variables = Readonly<Record<string, string>>;
+type Options = Pick<ServerOptions, "signal" | "onStep">;
+
+/** They say where programs and code are. `npx` and an activated virtual environment set them to the user's folders. */
+const SEARCH_PATHS = [
+  "PATH",
+  "NODE_PATH",
+  "PYTHONPATH",
+  "VIRTUAL_ENV",
+  "INIT_CWD",
+  "npm_config_local_prefix",
+  "npm_package_json",
+];
+
+export async function copyProject(reaper: Reaper, target: Target, options: Options): Promise<ProjectCopy> {
+  const found = extentOf(target);
+  const venv = await activeVenv(JSON.stringify(target.file.start), found.directory);
+  const extent = { ...found, copied: [...found.copied, ...(venv === undefined ? [] : [venv])] };
+  const base = withoutLinks(await reaper.makeDirectory(COPY_PREFIX));
+  return { ...extent, ...(await copyInThread({ extent, base }, options)), base, venv };
+}
+
+export function variablesInCopy(env: Variables, { base, copied, directory, root, venv }: ProjectCopy): Variables {
+  const moved = (path: string) =>
+    isAbsolute(path) && isWithin(withoutLinks(path), copied) ? base + withoutLinks(path) : path;
+  const all: Variables = {
+    // pnpm and uv would take the new path for a reason to install again.
+    pnpm_config_verify_deps_before_run: "false",
+    ...([directory, root].some((folder) => existsSync(join(folder, ".venv"))) && { UV_NO_SYNC: "1" }),
+    ...(venv !== undefined && { VIRTUAL_ENV: venv }),
+    ...env,
+  };
+  return Object.fromEntries(
+    Object.entries(all).map(([name, text]) => [
+      name,
+      SEARCH_PATHS.includes(name) ? text.split(":").map(moved).join(":") : text,
+    ]),
+  );
+}
+
+async function copyInThread(workerData: CopyOrder, { signal, onStep }: Options): Promise<Copied> {
+  const thread = new Worker(new URL("./copy-thread.js", import.meta.url), { workerData, execArgv: [] });
+  const copied = new Promise<Copied>((resolve, reject) => {
+    thread.on("error", reject).on("message", (news: CopyNews) => {
+      if ("step" in news) onStep(news.step);
+      else if ("warning" in news) sayOnce(news.warning);
+      else if ("problem" in news) reject(new Failure("usage", news.problem));
+      else resolve(news);
+    });
+  });
+  return unlessAborted(signal, copied).finally(() => thread.terminate());
+}

@@ -1,0 +1,34 @@
+/** Which files are the user's, if the service runs in a copy. Absolute paths and links still lead to them. */
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { foldersAround, TEMPORARY_FOLDERS } from "./copy-extent.ts";
+import { isWithin, type UserFiles, withoutLinks } from "./policy.ts";
+import type { ProjectCopy } from "./project-copy.ts";
+
+/** A linked package finds these from its own path. Without them it fails, or starts slowly each time. */
+export const PACKAGE_CACHES = /\/node_modules\/\.cache(\/|$)|\/site-packages\/(.*\/)?__pycache__(\/|$)/;
+const SYSTEM_FOLDERS = ["/dev", "/proc", "/sys", "/run", "/var/log", ...TEMPORARY_FOLDERS];
+/** What programs keep for themselves outside a project, such as `~/.npm` and `~/go/pkg`. */
+const OF_A_TOOL = /\/\.(?!git\/|env)|cache[^/]*\/|\/go\/pkg\/|\/go-build|\.(log|pid|lock|sock)$/i;
+
+export function userFilesOf({ root, copied, exits, caches }: ProjectCopy): UserFiles {
+  const project = [...copied, ...exits.map(({ to }) => to)];
+  const ofTools = [...TEMPORARY_FOLDERS, ...[".cache", ".npm"].map((name) => withoutLinks(join(homedir(), name)))];
+  return {
+    project,
+    caches: [...caches, ...ofTools.filter((folder) => isWithin(folder, project))],
+    around: foldersAround(root).at(-1) ?? root,
+  };
+}
+
+/** Nothing there may change, and nothing may be added. */
+export function isInProject(path: string, { project, caches }: UserFiles): boolean {
+  return isWithin(path, project) && !isWithin(path, caches) && !PACKAGE_CACHES.test(path);
+}
+
+/** For a file or folder from before the run. */
+export function isKeptOutside(path: string, { project, around }: UserFiles): boolean {
+  if (isWithin(path, project)) return false;
+  if (isWithin(path, [around])) return !OF_A_TOOL.test(path.slice(around.length));
+  return !isWithin(path, SYSTEM_FOLDERS) && !OF_A_TOOL.test(path);
+}
