@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
 import { idemproof } from "../../dev/testing/command.ts";
@@ -37,12 +37,14 @@ async function shop(scripts: Readonly<Record<string, string>>) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
+  // The copy of the project would take the log with it.
+  const log = join(await temporaryFiles(), "steps.log");
   const directory = await temporaryFiles({
-    "package.json": JSON.stringify({ scripts }),
-    "server.js": SERVICE,
+    "package.json": JSON.stringify({ scripts }).replace("steps.log", log),
+    "server.js": SERVICE.replace("steps.log", log),
     ".env": `LEDGER_URL=http://127.0.0.1:${port}\nSIGNING_PHRASE=correct horse\nACCOUNT={"key":"seahorse-8842"}`,
   });
-  const read = (name: string) => readFile(join(directory, name), "utf8").catch(() => "");
+  const read = (name: string) => readFile(resolve(directory, name), "utf8").catch(() => "");
   return {
     port,
     directory,
@@ -50,7 +52,7 @@ async function shop(scripts: Readonly<Record<string, string>>) {
       const { code, stdout, stderr } = await idemproof(["init", "--yes", ...args], { directory, env });
       const text = await read("target.yaml");
       expect(stdout + stderr + text).not.toContain("horse");
-      return { code, stderr, text, connections, steps: await read("steps.log") };
+      return { code, stderr, text, connections, steps: await read(log) };
     },
   };
 }
@@ -62,7 +64,7 @@ test.each([
   const { init } = await shop({ ...scripts, seed: "TOKEN=horse npm run fill", fill: "echo seed >> steps.log" });
   const { code, stderr, steps, text } = await init(ORDER);
   expect([code, steps]).toEqual([2, ""]);
-  expect(stderr).toContain("fill: echo seed >> steps.log");
+  expect(stderr).toContain("fill: echo seed >> ");
   expect(stderr).toMatch(new RegExp(`${who} was not seen to use a database[\\s\\S]*--skip-database-check`));
   expect(parse(text).start.sandbox).toBe(true);
 });
