@@ -7,15 +7,18 @@ import { FIXTURES } from "../dev/testing/released-files.ts";
 import * as api from "./index.ts";
 
 const textOf = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
-const released = JSON.parse(textOf(FIXTURES, "2ce031bd", "exports.json"));
+const RELEASES = ["2ce031bd", "87ffe7fe"].map((commit) => [
+  commit,
+  JSON.parse(textOf(FIXTURES, commit, "exports.json")),
+]);
 
-test("the API has every value and type that 2ce031bd exported", () => {
+test.each(RELEASES)("the API has every value and type that %s exported", (_, released) => {
   expect(Object.keys(api)).toEqual(expect.arrayContaining(released.values));
   const lists = textOf(import.meta.dirname, "index.d.ts").match(/^export type \{[^}]*\}/gm);
   expect(lists?.join().match(/\w+/g)).toEqual(expect.arrayContaining(released.types));
 });
 
-test("the package has every entry point and npm script of 2ce031bd", () => {
+test.each(RELEASES)("the package has every entry point and npm script of %s", (_, released) => {
   const { exports, bin, scripts } = JSON.parse(textOf(PROJECT, "package.json"));
   expect({ exports, bin }).toMatchObject({ exports: released.paths, bin: released.bin });
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining(released.scripts));

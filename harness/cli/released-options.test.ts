@@ -6,7 +6,7 @@ import { idemproof } from "../dev/testing/command.ts";
 import { FIXTURES } from "../dev/testing/released-files.ts";
 import { COMMANDS } from "./commands.ts";
 
-const releases: Record<string, string[]>[] = ["format-1", "9567da2", "2ce031bd"].map((release) =>
+const releases: Record<string, string[]>[] = ["format-1", "9567da2", "2ce031bd", "87ffe7fe"].map((release) =>
   JSON.parse(readFileSync(join(FIXTURES, release, "options.json"), "utf8")),
 );
 
