@@ -1,6 +1,7 @@
 /**
  * The tests that the default run of CI leaves to `.ci/run all`. Paths have no `.test.ts`. List a test only if the default
- * run has another one that fails when the same fault, invariant, or report format breaks.
+ * run has another one that fails when the same fault, invariant, or report format breaks. Never list a test that protects
+ * the data or the secrets of users, or the files of earlier releases.
  */
 
 export const NIGHTLY_FILES: readonly string[] = [
@@ -17,9 +18,11 @@ export const NIGHTLY_FILES: readonly string[] = [
 /** Of each list, the seed draws one file that runs. These files start many whole commands. */
 export const FILES_IN_TURNS: readonly (readonly string[])[] = [
   [
-    "harness/cli/init/init-project.integration",
-    "harness/cli/init/init-safety.integration",
     "harness/cli/init/init-writes.integration",
+    "harness/cli/init/init-observation.integration",
+    "harness/cli/init/init-second-source.integration",
+    "harness/cli/init/init-webhook-objects.integration",
+    "harness/cli/init/init-keyless.integration",
   ],
   ["harness/cli/merge.integration", "harness/cli/replay.integration", "harness/api/minimise/minimise.integration"],
   [
@@ -44,6 +47,7 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
     "harness/cli/without-failpoints.long",
   ],
   ["harness/cli/run-choices.long", "targets/stores/stores.long"],
+  ["harness/cli/box-office.long", "harness/cli/dependencies.long", "harness/cli/examples.long"],
 ];
 
 /**
@@ -53,18 +57,28 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
 export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly string[])[]>> = {
   "harness/api/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
+  "harness/api/load/deadline.integration": [
+    ["waits in a queue without limit", "keeps the duplicates of such a service", "a slow query left unjudged"],
+  ],
+  "harness/api/repeats.integration": [
+    ["a scenario without responses is repeated", "a violation in a repeat", "a run that has failed is not repeated"],
+  ],
   "harness/cli/action.integration": [['repository "ann/tool"', 'repository ""']],
   "harness/cli/crash.integration": [
     ["an uncaught error exits with 5", "an unhandled rejection exits with 5"],
     ["an uncaught error in a call", "a full heap in a call"],
   ],
+  "harness/cli/init/init-project.integration": [
+    [
+      "init learns the path and the request",
+      "a SQLite file of the first request",
+      "a saved event becomes a signed delivery",
+      "a caller's setup runs once for all operations",
+    ],
+  ],
   "harness/cli/merge.integration": [
     ["a later pass never hides", "a killed shard of an API", "operations and deliveries are merged apart"],
     "the shards of a load add up",
-  ],
-  "harness/cli/released-runs.integration": [
-    ["a failure that 9567da2 kept", "an interleaving from a report of 9567da2", "the first release is replayed"],
-    ["of 9567da2 in known", "of 9567da2 in interleavings"],
   ],
   "harness/cli/replay.integration": ["a replay against a repaired target", "an interrupted replay"],
   "harness/cli/zoo/zoo.integration": ["with --seeds"],
@@ -102,6 +116,31 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["without a limit, the job of a killed worker", "a job that names no operation"],
   ],
 
+  "harness/bench/bench.long": [
+    ["one operation in twenty is lost", "a second time after the last answers"],
+    [
+      "refused first uses count",
+      "a conflict that waits until its key is free",
+      "a stall counts for every request",
+      "counts with the whole time limit",
+      "load that is shed with 429",
+      "load that is shed with 503",
+    ],
+    [
+      "a bench whose generator was late",
+      "a bench at a rate that",
+      "pauses right before the end",
+      "a bench whose target ends during",
+      "a bench whose target ends after",
+      "no request of a class could be sent",
+    ],
+    [
+      "first use is compared with replay",
+      "without books, the report says",
+      "the reports cannot be written at the end",
+      "only a threshold is missed",
+    ],
+  ],
   "harness/cli/any-api.long": [
     ['["form"] passes', '["jobs"] passes', '["jobs","xml"] passes'],
     ["keys-of-tokens", "amount-rounded", "key-ends-with-job", "unnamed-second-job"],
@@ -129,14 +168,41 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["before Toxiproxy is available", "if Toxiproxy is not available", "wait for Toxiproxy"],
   ],
   "harness/cli/fuzz.long": ["fuzz does not accuse the reference"],
+  "harness/cli/init/init-sources.long": [
+    ["a curl command may send a form", "an answer 202 is followed", "a PUT that ignores keys"],
+  ],
+  "harness/cli/load/load.long": [
+    ["finds the capacity", "passes the reference with faults", "begins with a kill"],
+    ["queues under overload", "shed load misses a threshold", "queue is longer than its retention"],
+    [
+      "one page of the effects",
+      "finds the table of effects if",
+      "reads only its own rows",
+      "starts only the replicas that",
+    ],
+  ],
   "harness/cli/load/keyless.long": [["no key is sent", "needs the effect", "leave its state unfinished"]],
   "harness/cli/keep.long": ["--keep ends everything"],
-  "harness/cli/late-calls.long": [["names: 'yes'", "names: 'no'"]],
+  "harness/cli/late-calls.long": [
+    ["names: 'yes'", "names: 'no'"],
+    ["a lost job fails", "a worker with a backlog loses nothing"],
+  ],
   "harness/cli/matrix/matrix.long": ["--resume keeps"],
   "harness/cli/run-choices.long": [
     ["names orders-of-equal-requests", "names fault-before-commit", "names store-evicts", "names client-network"],
   ],
   "harness/cli/without-failpoints.long": [["a commit that failed is found", "a record completed outside"]],
+  "harness/detect/proposal/propose.long": [
+    [
+      "an outbox, a trail of attempts",
+      "found by the id that it acts on",
+      "of a double entry one row counts",
+      "one row for two effects",
+      "operations share one query",
+      "a second effect only raises",
+      "a stored request is never taken",
+    ],
+  ],
   "harness/dev/docs/guides.long": [
     ["api", "clients", "interleavings", "promises", "sandbox", "setup", "starting", "webhooks"].map(guide),
     ["ci", "dependencies", "effects", "faults", "keyless", "load", "stripe"].map(guide),

@@ -13,6 +13,11 @@ test("each file with nightly tests exists", () => {
   expect(paths.filter((path) => !existsSync(join(PROJECT, `${path}.test.ts`)))).toEqual([]);
 });
 
+test("the tests of safety and of compatibility always run", () => {
+  const paths = [...NIGHTLY_FILES, ...FILES_IN_TURNS.flat(), ...Object.keys(NIGHTLY_TESTS)];
+  expect(paths.filter((path) => /safety|sandbox|secret|release|project-copy/.test(path))).toEqual([]);
+});
+
 test.each(SUITES)("in the suite %s, a seed runs exactly one of each list, and each gets its turn", (suite) => {
   const patterns = SEEDS.map((seed) => namesThatRun(leftOutOf(suite, seed)));
   for (const entry of Object.entries(NIGHTLY_TESTS).flatMap(([path, all]) => (path.endsWith(suite) ? all : []))) {
