@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { answer, HistorySketch, lost, SCENARIO } from "../../dev/testing/history-builder.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
+import { unreadWriteText } from "../../model/run/unread-writes.ts";
 import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../model/run/writes.ts";
 import type { Job } from "../../model/target/job.ts";
 import { historyOf } from "../../recording/history-builder.ts";
@@ -276,6 +277,15 @@ test("a stream that was lost before its first sample is a blind spot, unlike a d
   const watchedTables = { blindSpots: blindSpotsWith("the change stream was lost") };
   const withoutTheLine = { run: {}, scenarios: [], watchedTables } as unknown as RunHistory;
   expect(undecidedReasons(withoutTheLine)).toEqual([expect.stringContaining("`tables.watch: false`")]);
+});
+
+test("a write that could not be read prevents a pass, unless its table is ignored", () => {
+  const omitted = [unreadWriteText("redis:voucher:*", "HSETEX")];
+  const reasonsWith = (...ignore: string[]) => {
+    const tables = new Map([["calm", { rules: { ignore } }]]);
+    return undecidedReasons({ run: {}, scenarios: [], tables, watchedTables: { omitted } } as unknown as RunHistory);
+  };
+  expect([reasonsWith("orders"), reasonsWith("redis:voucher:*")]).toEqual([omitted, []]);
 });
 
 test("a time that is noted later does not stand for the operation", () => {

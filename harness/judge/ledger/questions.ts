@@ -8,8 +8,9 @@ import { PROCESSOR } from "../../model/run/outbound.ts";
 import { keylessKindOf } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
+import { unreadWritesIn } from "../../model/run/unread-writes.ts";
 import { unwatchedStoreReason } from "../../model/run/unwatched-store.ts";
-import { choicesFor } from "../../model/run/writes.ts";
+import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { callQuestions } from "./call-questions.ts";
@@ -53,9 +54,8 @@ function harmsAt(entry: Entry, isProof: boolean): readonly Pick<Doubt, "tally" |
 
 /** Adds the doubts of all scenarios to what the samples leave open, as one question for each table or column. */
 export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): RunHistory {
-  const { watchedTables, tables } = history;
-  const [reading] = tables?.values() ?? [];
-  const { rules } = reading ?? history.scenarios.flatMap(({ related = [] }) => related)[0] ?? {};
+  const { watchedTables } = history;
+  const rules = rulesIn(history);
   if (watchedTables === undefined || rules === undefined) return history;
   const isProved = (name: string, harm: Harm): boolean =>
     doubts.some((one) => one.tally.isProof && one.tally.site === name && one.harm === harm);
@@ -77,6 +77,11 @@ export function withQuestions(history: RunHistory, doubts: readonly Doubt[]): Ru
     ...history,
     watchedTables: { ...watchedTables, warnings },
   };
+}
+
+function rulesIn({ tables, scenarios }: RunHistory): TableRules | undefined {
+  const [reading] = tables?.values() ?? [];
+  return (reading ?? scenarios.flatMap(({ related = [] }) => related)[0])?.rules;
 }
 
 export function joinedQuestions(questions: readonly Question[]): readonly Question[] {
@@ -102,7 +107,8 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const { run, scenarios, watchedTables } = history;
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
   const { warnings = [], blindSpots = [], footprints = [], omitted = [] } = watchedTables ?? {};
-  if (run?.undecided === undefined) return blindSpots.filter((one) => one === WATCH_LOST);
+  const unread = unreadWritesIn(omitted, rulesIn(history)?.ignore ?? []);
+  if (run?.undecided === undefined) return [...unread, ...blindSpots.filter((one) => one === WATCH_LOST)];
   const hasQuery = run.books.effects || run.books.totals;
   const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
   // A run that ended early may not have read its tables, and has that as its reason.
@@ -122,6 +128,7 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
     ...claimQuestions(history).map(
       () => "Idemproof cannot tell whether blocked keys become free: answer the question with one of its lines",
     ),
+    ...unread,
     ...blindSpots,
     ...(isBlind ? [`the run watched no effect${advice}`] : []),
   ];

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -5,11 +6,12 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { RunningServer } from "../../environment/server.ts";
+import { unreadWritesIn } from "../../model/run/unread-writes.ts";
 import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
 import { differencesOf } from "../../probes/tables/differences.ts";
 import { livesIn } from "../../probes/tables/row-lives.ts";
 import { openChangeLog } from "./change-log.ts";
-import { RedisConnection } from "./connection.ts";
+import { encoded, RedisConnection } from "./connection.ts";
 import { startRedis } from "./redis.ts";
 import { wordsOf } from "./resp.ts";
 
@@ -22,6 +24,14 @@ async function send(...lines: readonly (string | readonly string[])[]): Promise<
   using connection = await RedisConnection.open(server.url);
   const asked = lines.map((line) => connection.ask(...(typeof line === "string" ? line.split(" ") : line)));
   return await Promise.all(asked.map((one) => one.catch(() => Buffer.from("refused"))));
+}
+
+/** In one packet, so that Redis executes all of them before the log can read a key. */
+async function sendAtOnce(...lines: readonly string[]): Promise<void> {
+  using connection = await RedisConnection.open(server.url);
+  const socket = connection.handOver();
+  socket.write(lines.map((line) => encoded(line.split(" "))).join("") + encoded(["QUIT"]));
+  await once(socket.resume(), "close");
 }
 
 async function watched(...before: readonly string[]): Promise<ChangeLog> {
@@ -90,16 +100,66 @@ describe("the log of Redis", { tags: "redis" }, () => {
     ]);
   });
 
-  test("has one row for a job of a queue, and names a command that it does not know", async () => {
+  test("has one row for a job of a queue", async () => {
     await using log = await watched();
     await send("INCR bull:mail:id", "HSET bull:mail:welcome name x", "LPUSH bull:mail:wait welcome");
     await send("HINCRBY bull:mail:welcome atm 1", "DEL bull:mail:welcome", "LPUSH celery x", "RPOP celery");
-    await send("HSET unacked 1 x", "SET celery-task-meta-1 x", "PFADD visitors 1");
+    await send("HSET unacked 1 x", "SET celery-task-meta-1 x");
     expect(await told(log)).toEqual([
       ["insert redis:bull:mail:*", "delete redis:bull:mail:*"],
       ["insert redis:celery", "delete redis:celery"],
     ]);
-    expect(log.omitted).toEqual(["what these commands write to Redis is not counted: PFADD"]);
+  });
+
+  test("has a job that a waiting worker takes before any client can read it", async () => {
+    await using log = await watched();
+    const worker = send("BRPOP celery 5");
+    await expect.poll(async () => String(await send("INFO clients"))).toContain("blocked_clients:1");
+    expect(String((await send("LPUSH celery x", "EXISTS celery"))[1])).toBe(":0\r\n");
+    await worker;
+    expect(await told(log)).toEqual([["insert redis:celery", "delete redis:celery"]]);
+  });
+
+  test("compares the values of the keys that any other command writes", async () => {
+    await using log = await watched("SET balance:1 500", "SADD paid 7 8", "HSET order:1 sum 5", "SETBIT seats 0 1");
+    await send("SETRANGE balance:1 0 4", "SUNIONSTORE all paid", "SETBIT seats 1 1", "SELECT 2", "PFADD visitors 1");
+    await send("MULTI", "INCR count:1", "COPY order:1 voucher:1", "HINCRBY voucher:1 sum 1", "EXEC");
+    expect(await told(log)).toEqual([
+      ["update redis:balance:* value -100"],
+      ["insert redis:all", "insert redis:all"],
+      [expect.stringContaining("update redis:seats")],
+      ["insert redis:visitors"],
+      ["insert redis:count:*", "insert redis:voucher:*"],
+    ]);
+    expect(log.omitted).toEqual([]);
+  });
+
+  test("counts the changes of a value that is no number", async () => {
+    await using log = await watched();
+    await send("BITFIELD credit INCRBY i32 0 200");
+    await commitsOf(log);
+    await sendAtOnce("BITFIELD credit INCRBY i32 0 1", "BITFIELD credit INCRBY i32 0 1");
+    expect(await told(log)).toEqual([[expect.stringContaining("changes 2")]]);
+  });
+
+  test("merges the writes that come before a key is read, and counts none twice", async () => {
+    await using log = await watched("SET balance:1 500");
+    await sendAtOnce("SETRANGE balance:1 0 4", "INCRBY balance:1 5", "SETRANGE balance:1 0 3");
+    expect(await commitsOf(log)).toMatchObject([
+      { isMerged: true, changes: [{ before: { value: "500" }, after: { value: "305" } }] },
+    ]);
+  });
+
+  test.each([
+    ["is gone before it is read", ["SETRANGE voucher:1 0 a", "DEL voucher:1"]],
+    ["goes to another database", ["SET voucher:1 a", "MOVE voucher:1 3"]],
+    ["is too large", [`SADD all ${[...Array(10_001).keys()].join(" ")}`, "SUNIONSTORE voucher:1 all"]],
+  ])("names a key that %s", async (_, commands) => {
+    await using log = await watched();
+    await sendAtOnce(...commands);
+    await commitsOf(log);
+    expect(log.lost).toEqual(["redis:voucher:*"]);
+    expect(unreadWritesIn(log.omitted, [])).toEqual([expect.stringContaining('"redis:voucher:*" to tables.ignore')]);
   });
 
   test("ends with the rows that Redis holds, after any commands", async () => {
@@ -133,6 +193,7 @@ describe("the log of Redis", { tags: "redis" }, () => {
         "ZPOPMIN s:z",
       ],
       ...["HSET h:$ $ $", "HINCRBY h:$ $ $", "HDEL h:$ $", "DEL l:$ s:$ h:$"],
+      ...["COPY h:$ c:$ REPLACE", "SORT l:$ STORE c:$", "SUNIONSTORE c:$ s:$ s:$", "SETRANGE c:$ 0 $", "RPUSH c:$ $"],
     ];
     const command = fc
       .tuple(fc.constantFrom(...forms), fc.array(word, { minLength: 4, maxLength: 4 }))

@@ -5,13 +5,16 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
+import { unreadWriteText } from "../../model/run/unread-writes.ts";
 import type { ChangeLog, Commit, RowRewrite, StoredRow, Values } from "../../probes/tables/change-log.ts";
 import { LogMarks } from "../log-marks.ts";
 import type { ChangeLogOptions } from "../store.ts";
+import { Backlog } from "./backlog.ts";
+import { CommitBuilder } from "./commit-builder.ts";
 import { RedisConnection } from "./connection.ts";
-import { firstKeys } from "./first-keys.ts";
+import { readAllValues } from "./key-values.ts";
 import { Keyspace } from "./keyspace.ts";
-import { Replication, type Words } from "./replication.ts";
+import { Replication } from "./replication.ts";
 import { rewriteKey } from "./rewrite.ts";
 import { apply } from "./writes.ts";
 
@@ -25,8 +28,7 @@ const ENDLESS_ROWS_MAX = 20_000;
 interface Following {
   readonly stream: Replication;
   readonly connection: RedisConnection;
-  /** The keys were read at this offset. */
-  readonly first: number;
+  readonly backlog: Backlog;
   /** The position of offset 0. */
   readonly base: bigint;
 }
@@ -53,7 +55,7 @@ class RedisLog implements ChangeLog {
   readonly #database: number | null;
   readonly #keys: Keyspace;
   readonly #marks = new LogMarks();
-  readonly #unknown = new Set<string>();
+  readonly #builder: CommitBuilder;
   #following: Following | null = null;
   #commits: Commit[] = [];
   #reached = 0n;
@@ -64,6 +66,7 @@ class RedisLog implements ChangeLog {
     this.#signal = AbortSignal.any([signal, this.#ended.signal]);
     this.#database = isOwnDatabase ? null : Number(new URL(url).pathname.slice(1));
     this.#keys = new Keyspace(values, isEndless ? ENDLESS_ROWS_MAX : Infinity);
+    this.#builder = new CommitBuilder(this.#keys);
   }
 
   async start(): Promise<void> {
@@ -72,8 +75,11 @@ class RedisLog implements ChangeLog {
   }
 
   get omitted(): readonly string[] {
-    const names = [...this.#unknown].sort().join(", ");
-    return names === "" ? [] : [`what these commands write to Redis is not counted: ${names}`];
+    return [...this.#builder.unread].map(([table, command]) => unreadWriteText(table, command));
+  }
+
+  get lost(): readonly string[] {
+    return [...this.#builder.unread.keys()];
   }
 
   tables() {
@@ -103,9 +109,12 @@ class RedisLog implements ChangeLog {
       const position = await this.#end();
       const following = this.#following;
       if (following === null) throw new Error("Redis ended the replication");
-      await this.#until(following.stream, () => following.base + BigInt(following.stream.reached) >= position);
+      await this.#until(following.stream, () => {
+        this.#collect();
+        const offset = Number(position - following.base);
+        return following.backlog.hasPassed(offset) && !this.#builder.isComparing(position);
+      });
     });
-    this.#collect();
     yield this.#commits.splice(0);
   }
 
@@ -133,14 +142,17 @@ class RedisLog implements ChangeLog {
     try {
       await this.#until(stream, () => stream.id !== "");
       connection = await RedisConnection.open(this.#url);
-      const { info, commands } = await firstKeys(connection, this.#database);
+      const { info, offset, commands } = await readAllValues(connection, this.#database);
       if (!info.includes(stream.id)) throw new Error("it was replaced meanwhile");
       this.#keys.clear();
-      for (const command of commands) this.#apply(command, Date.now());
+      for (const words of commands) {
+        if (words[0] === "select") this.#keys.database = Number(words[1]);
+        else apply(this.#keys, words, Date.now());
+      }
       this.#keys.takeChanges();
-      const first = Number(/master_repl_offset:(\d+)/.exec(info)?.[1]);
+      const backlog = new Backlog(stream, connection, offset, this.#database);
       // Beyond all earlier positions.
-      return { stream, connection, first, base: this.#reached + this.#marks.last + 1n };
+      return { stream, connection, backlog, base: this.#reached + this.#marks.last + 1n };
     } catch (error) {
       stream[Symbol.dispose]();
       connection?.[Symbol.dispose]();
@@ -148,27 +160,19 @@ class RedisLog implements ChangeLog {
     }
   }
 
-  #collect(): void {
+  #collect(isLast = false): void {
     if (this.#following === null) return;
-    const { stream, first, base } = this.#following;
-    for (const { offset, arrivedMs, commands } of stream.take()) {
-      // The keys that were read have the earlier writes. The stream names the database only when it changes.
-      for (const words of commands) if (offset > first || isSelect(words)) this.#apply(words, arrivedMs);
-      const changes = this.#keys.takeChanges();
-      this.#reached = base + BigInt(offset);
-      const fromMs = this.#marks.fromMsOf(this.#reached);
-      if (changes.length > 0) this.#commits.push({ position: this.#reached, fromMs, atMs: arrivedMs, changes });
+    const { backlog, base } = this.#following;
+    for (const [transaction, later] of backlog.take(isLast)) {
+      const position = base + BigInt(transaction.offset);
+      const time = { position, fromMs: this.#marks.fromMsOf(position), atMs: transaction.arrivedMs };
+      this.#reached = position;
+      this.#commits.push(...this.#builder.commitsOf(transaction, later, time));
     }
   }
 
-  #apply(words: Words, atMs: number): void {
-    if (isSelect(words)) this.#keys.database = Number(words[1]);
-    else if (this.#database !== null && this.#keys.database !== this.#database) return;
-    else if (!apply(this.#keys, words, atMs)) this.#unknown.add(words[0]?.toUpperCase() ?? "");
-  }
-
   #leave(): void {
-    this.#collect();
+    this.#collect(true);
     this.#following?.stream[Symbol.dispose]();
     this.#following?.connection[Symbol.dispose]();
     this.#following = null;
@@ -205,8 +209,4 @@ class RedisLog implements ChangeLog {
 async function withoutDelay(url: string): Promise<void> {
   using connection = await RedisConnection.open(url);
   await connection.ask("CONFIG", "SET", "repl-diskless-sync-delay", "0").catch(() => undefined);
-}
-
-function isSelect([name]: Words): boolean {
-  return name?.toLowerCase() === "select";
 }

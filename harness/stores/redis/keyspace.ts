@@ -21,6 +21,8 @@ export interface Entry {
   /** The members of a list, from left to right. */
   readonly order: string[];
   expiresAt: string | null;
+  /** It has so many members that some were forgotten. */
+  isPartial?: true;
 }
 
 interface Table extends TableShape {
@@ -33,6 +35,7 @@ export const OWN = "";
 const RESERVED = ["key", "expires_at"];
 
 export class Keyspace {
+  readonly values: readonly string[];
   readonly patterns: KeyPatterns;
   /** The number of the database to which commands go. */
   database = 0;
@@ -46,6 +49,7 @@ export class Keyspace {
 
   /** Beyond `rowsMax` rows, the keys that were not written for longest are forgotten. They then count as new. */
   constructor(values: readonly string[], rowsMax: number) {
+    this.values = values;
     this.patterns = new KeyPatterns(values);
     this.#rowsMax = rowsMax;
   }
@@ -67,6 +71,11 @@ export class Keyspace {
 
   find(key: string): Entry | undefined {
     return this.#entries.get(`${this.database} ${key}`);
+  }
+
+  /** Also for a key that is not known. Null: its changes are left out. */
+  tableNameOf(key: string): string | null {
+    return (this.find(key) ?? this.#newEntry(key, "hash")).table?.name ?? null;
   }
 
   /** In any database. */
@@ -99,7 +108,10 @@ export class Keyspace {
     if (!entry.rows.delete(member)) this.#rows += 1;
     entry.rows.set(member, after);
     // A collection that only grows must not push out all other keys.
-    if (entry.rows.size > this.#rowsMax / 4) this.forget(entry, [...entry.rows.keys()].slice(0, this.#rowsMax / 8));
+    if (entry.rows.size > this.#rowsMax / 4) {
+      entry.isPartial = true;
+      this.forget(entry, [...entry.rows.keys()].slice(0, this.#rowsMax / 8));
+    }
     const { table } = entry;
     if (table === null) return;
     for (const [column, text] of Object.entries(values)) table.columns[column] ??= isNumber(text) ? "number" : "other";

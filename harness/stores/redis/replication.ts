@@ -28,6 +28,8 @@ export class Replication implements Disposable {
   /** Everything up to this offset has arrived. */
   reached = 0;
   failure: Error | null = null;
+  /** Called when transactions may have arrived. */
+  onArrival: (() => void) | null = null;
   readonly #socket: Socket;
   readonly #commands = new RespReader();
   #transactions: Transaction[] = [];
@@ -84,6 +86,7 @@ export class Replication implements Disposable {
         this.#open = null;
       }
     }
+    this.onArrival?.();
   }
 
   #headReader(): (bytes: Buffer) => Buffer | null {

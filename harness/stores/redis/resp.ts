@@ -80,6 +80,11 @@ export function wordsOf(command: Buffer): readonly string[] {
   return words;
 }
 
+/** The values of an array, each as it was sent. */
+export function membersOf(array: Buffer): readonly Buffer[] {
+  return [...new RespReader().read(array.subarray(array.indexOf(NEWLINE) + NEWLINE.length))];
+}
+
 const SHOWN_CHARACTERS = 40;
 
 /** A reply in a few words: `OK`, `null`, `1`, or the error. */

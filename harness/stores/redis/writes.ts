@@ -1,4 +1,7 @@
-/** What each command of the replication stream does to the keys. Redis sends only commands that changed something. */
+/**
+ * Applies the common commands of the replication stream to the keys. All others are compared by value (`commit-builder.ts`),
+ * so a new command needs no entry. These stay because no reading sees a job that a waiting worker takes, or a short lock.
+ */
 import { columnOf, type Entry, isNumber, type Keyspace, OWN } from "./keyspace.ts";
 import type { Words } from "./replication.ts";
 
@@ -102,11 +105,17 @@ const BY_NAME = new Map(
   Object.entries(WRITES).flatMap(([names, write]) => names.split(" ").map((name) => [name, write] as const)),
 );
 
-/** False: the command is unknown. */
-export function apply(keys: Keyspace, [name = "", key = "", ...words]: Words, atMs: number): boolean {
-  const write = BY_NAME.get(name.toLowerCase());
-  write?.(keys, key, words, atMs);
-  return write !== undefined;
+export function canApply([name = ""]: Words): boolean {
+  return BY_NAME.has(name.toLowerCase());
+}
+
+export function apply(keys: Keyspace, [name = "", key = "", ...words]: Words, atMs: number): void {
+  BY_NAME.get(name.toLowerCase())?.(keys, key, words, atMs);
+}
+
+/** For a command that can be applied. */
+export function hasFurtherKeys([name = "", ...words]: Words): boolean {
+  return words.length > 1 && /^(mset|del|unlink|rename|rpoplpush|[ls]move)/i.test(name);
 }
 
 /** For a command that does nothing to a key that is not known. */

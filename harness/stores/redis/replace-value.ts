@@ -1,0 +1,51 @@
+/** Gives a key the value that was read from Redis. Only the differences become changes. */
+import { grouped } from "../../core/grouped.ts";
+import type { Values } from "../../probes/tables/change-log.ts";
+import { type Entry, Keyspace, OWN } from "./keyspace.ts";
+import type { Words } from "./replication.ts";
+import { apply } from "./writes.ts";
+
+/** `commands` write the value into an empty server. `writes`: how many commands led to it. */
+export function replaceValue(
+  keys: Keyspace,
+  key: string,
+  commands: readonly Words[],
+  atMs: number,
+  writes: number,
+): void {
+  const empty = new Keyspace(keys.values, Infinity);
+  for (const words of commands) apply(empty, words, atMs);
+  const found = empty.find(key);
+  if (typeOf(found) !== typeOf(keys.find(key))) keys.delete(key);
+  if (found === undefined) return;
+  const entry = keys.open(key, found.type);
+  keys.expire(entry, found.expiresAt === null ? null : Date.parse(found.expiresAt));
+  // The items of a list have no names, so equal values are the same item.
+  const items = grouped(entry.order, (member) => entry.rows.get(member)?.["value"]);
+  const members = [...found.rows].map(([name, values]) => {
+    const member = found.type === "list" ? (items.get(values["value"])?.shift() ?? keys.newMember()) : name;
+    const cleared = Object.keys(entry.rows.get(member) ?? {}).map((column) => [column, null]);
+    keys.write(entry, member, {
+      ...Object.fromEntries(cleared),
+      ...values,
+      ...(found.type === "string" && countOf(entry, values, writes)),
+    });
+    return member;
+  });
+  if (found.type === "list") entry.order.splice(0, Infinity, ...members);
+  const kept = new Set(members);
+  const gone = [...entry.rows.keys()].filter((member) => !kept.has(member));
+  // The log does not follow the cuts of a stream, so these entries may have gone long ago.
+  if (found.type === "stream") keys.forget(entry, gone);
+  else keys.remove(entry, gone);
+}
+
+/** A bitmap or a document may hold a sum or a list. As a text that is overwritten, a second write would look harmless. */
+function countOf({ rows }: Entry, { value }: Values, writes: number): Values {
+  const before = rows.get(OWN);
+  return { changes: String(Number(before?.["changes"] ?? 0) + (before?.["value"] === value ? 0 : writes)) };
+}
+
+function typeOf(entry: Entry | undefined): string | undefined {
+  return entry?.type === "number" ? "string" : entry?.type;
+}

@@ -1,0 +1,34 @@
+/** Asks Redis which keys a command writes, and what they hold now. This needs no knowledge of the command. */
+import type { RedisConnection } from "./connection.ts";
+import { type KeyValues, readValues } from "./key-values.ts";
+import type { Words } from "./replication.ts";
+import { membersOf, wordsOf } from "./resp.ts";
+
+/** Null: Redis did not say it, for example because a fault has stopped it. */
+export async function readWritten(
+  connection: RedisConnection,
+  database: number,
+  command: Words,
+): Promise<KeyValues | null> {
+  try {
+    const keys = await keysOf(connection, command);
+    // Redis names these keys without the other database that they go to.
+    if (/^move$/i.test(command[0] ?? "") || (/^copy$/i.test(command[0] ?? "") && command.length > 4)) return null;
+    // A name that is not UTF-8 was damaged when it was decoded.
+    if (keys.length === 0 || keys.some((key) => key.includes("\uFFFD"))) return null;
+    return await readValues(connection, database, keys);
+  } catch {
+    return null;
+  }
+}
+
+async function keysOf(connection: RedisConnection, command: Words): Promise<Words> {
+  const flagged = await connection.ask("COMMAND", "GETKEYSANDFLAGS", ...command).catch(() => null);
+  // Redis 6 has no flags. A key that the command only reads shows no difference.
+  if (flagged === null) return wordsOf(await connection.ask("COMMAND", "GETKEYS", ...command));
+  const all = membersOf(flagged).map((pair) => ({
+    key: wordsOf(pair)[0] ?? "",
+    isRead: membersOf(pair)[1]?.includes("+RO\r\n"),
+  }));
+  return all.flatMap(({ key, isRead }) => (isRead ? [] : key));
+}
