@@ -12,6 +12,7 @@ import { mainCallsOf } from "./evidence/calls-of.ts";
 import { effectCounter } from "./evidence/effect-counts.ts";
 import { keyAsTaken } from "./evidence/key-group.ts";
 import type { ReferenceUse } from "./evidence/reference-use.ts";
+import { refusedCallsOf } from "./evidence/refused-calls.ts";
 import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/responses.ts";
 import { isVariation } from "./evidence/told-apart.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
@@ -29,7 +30,7 @@ const CLASSES = [
   "ghost",
   /** Certainly rejected, and not in the database. */
   "refused",
-  /** The client never learned the outcome, and all sources agree on one effect or on none. */
+  /** The client never learned the outcome, and all sources agree on one effect or on none. Or a refusal left an excused call. */
   "resolved-unknown",
   /**
    * The client never learned the outcome, and the sources disagree or show unfinished work; or they contradict the
@@ -104,7 +105,7 @@ export function reconcile(history: History, violations: readonly Violation[]): R
     const holdings = withChargeOfKey(history, use, holdingsOf(history, entry));
     // In a load, the effect may come with the payment. A client that gave up leaves its Checkout Session unpaid.
     const isUnpaid = isUnderLoad(history.scenario) && !entry.isAcknowledged && !holdings.isMoney && !holdings.effects;
-    const found = harmed ?? classOf(entry, isUnpaid ? { ...holdings, charged: null } : holdings);
+    const found = harmed ?? classOf(history, entry, isUnpaid ? { ...holdings, charged: null } : holdings);
     counts[found] = (counts[found] ?? 0) + 1;
     // How a target treats a value that it may refuse does not make the run inconclusive.
     const isOdd = use.attempts.every(({ attempt }) => isVariation(attempt) || attempt.malformed !== null);
@@ -225,14 +226,16 @@ function statesOf({ records, contract }: History, { operations }: ReferenceUse):
   return found.length > 0 ? found : undefined;
 }
 
-function classOf(entry: Entry, holdings: Holdings): KeyClass {
+function classOf(history: History, entry: Entry, holdings: Holdings): KeyClass {
   const { harms, allowed } = entry;
   // The judge has set such a harm aside, for example because the request may have waited beyond the retention.
   if (harms.includes("twice") || harms.includes("lost") || entry.awaited || doubtsOf(entry).length > 0)
     return "undecided";
   if (isContradictory(holdings)) return "unresolved-unknown";
   if (entry.isAcknowledged) return "exactly-once";
-  return allowed === 0 && !holdings.effects ? "refused" : "resolved-unknown";
+  const calls = refusedCallsOf(history, entry.use);
+  if (calls.some(({ weight }) => weight === "question")) return "undecided";
+  return allowed === 0 && !holdings.effects && calls.length === 0 ? "refused" : "resolved-unknown";
 }
 
 /** The processor and the database differ, an effect's record is not completed, or the key is still in progress. */

@@ -10,6 +10,7 @@ import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exis
 import { invariants } from "../invariants/list.ts";
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";
 import { oneDownstreamOperation } from "../invariants/one-downstream-operation.ts";
+import { refusalIsTrue } from "../invariants/refusal-is-true.ts";
 import { judge } from "../judge.ts";
 import { reconcile } from "../reconciliation.ts";
 import { undeclaredCallReasons, unlessUnmodelled } from "../undeclared-calls.ts";
@@ -211,6 +212,31 @@ test("a fault before the first mail does not explain the second", () => {
 test("a charge of an operation that was refused permanently is found", () => {
   const { history } = judged(retried(answer(403), answer(403)).books([]), [charge(10)]);
   expect(noEffectWithoutAcceptance.check(history).result).toBe("fail");
+});
+
+const SEND = { ...MAIL, count: 1, isAwaited: true, isNamed: true };
+const UNHEARD = mail(10, { cut: "after" });
+const FAILED = mail(12, { route: "POST /other", result: "failed", cut: "before" });
+
+test.each<[string, OutboundCall[], CallSite[], string]>([
+  ["lost its reply", [UNHEARD], [SEND], "failed-for-good"],
+  ["lost its reply, before an alert elsewhere", [UNHEARD, mail(12, { dependency: "chat" })], [SEND], "failed-for-good"],
+  ["is required", [mail(10), FAILED], [{ ...SEND, isRequired: true }], "failed-for-good"],
+  ["moved money", [mail(10, { noun: "transfer" })], [SEND], "failed-for-good"],
+  ["came before a fault", [mail(10), FAILED], [SEND], "undecided"],
+  ["is optional", [UNHEARD], [{ ...SEND, isRequired: false }], "resolved-unknown"],
+  ["may be cancelled", [UNHEARD, mail(12, { route: "POST /cancel" })], [SEND], "resolved-unknown"],
+  ["prepares a payment", [UNHEARD], [SEND, { ...SEND, ...CHARGE }], "resolved-unknown"],
+  ["met no fault", [mail(10)], [SEND], "resolved-unknown"],
+  ["reports the failure", [mail(10, { likeness: "sorry" }), FAILED], [{ ...SEND, payloads: { thanks: 1 } }], "refused"],
+  ["was not executed", [mail(10, { result: "failed", cut: "before" })], [SEND], "refused"],
+])("a refusal is judged with a call that %s", (_, calls, sites, expected) => {
+  const { history, run } = judged(new HistorySketch().attempt({}, 0, 20, answer(402)).books([]), calls, { sites });
+  const verdict = refusalIsTrue.check(history);
+  expect(reconcile(history, verdict.result === "fail" ? verdict.violations : []).counts).toMatchObject({
+    [expected]: 1,
+  });
+  expect(callQuestions(run)).toHaveLength(expected === "undecided" ? 1 : 0);
 });
 
 test("a success without a charge is lost, but a call without a tie accuses no operation and is reported", () => {

@@ -19,9 +19,12 @@ import {
   siteOf,
 } from "../../model/run/outbound.ts";
 import { keyQuestion } from "../evidence/key-question.ts";
+import { referenceUses } from "../evidence/reference-use.ts";
+import { refusedCallsOf } from "../evidence/refused-calls.ts";
 import { lackedByOthers, type Moved, unequalCallsIn } from "../evidence/unequal-calls.ts";
 import { type UntiedCalls, untiedCalls } from "../evidence/untied-calls.ts";
 import { callFindings } from "./call-findings.ts";
+import { entryOf } from "./ledger.ts";
 import { markerChoices } from "./marker-choices.ts";
 
 export const HOW_TO_TIE = "To match them, put ${operation} into a request field that the service copies into this call";
@@ -30,7 +33,7 @@ export function callQuestions(history: RunHistory): readonly Question[] {
   const { run, scenarios } = history;
   if (run === null || (run.dependencies === undefined && !run.books.downstream)) return [];
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
-  const unequal = scenarios.map(unequalCallsIn);
+  const unequal = scenarios.map((one) => ({ refused: openRefusalsIn(one), ...unequalCallsIn(one) }));
   const untied = untiedCalls(scenarios);
   const dependsOnKey = ({ count, distinct, may }: UntiedCalls): boolean => count > may && distinct <= may;
   return [
@@ -41,6 +44,7 @@ export function callQuestions(history: RunHistory): readonly Question[] {
     ...identical(run.dependencies ?? {}, environments),
     ...onlyInSamples(scenarios, environments),
     ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)], run.dependencies ?? {}),
+    ...refused(unequal.flatMap((one) => one.refused)),
     ...resent(
       unequal.flatMap((one) => one.resent),
       untied.filter(dependsOnKey).map(({ call }) => call),
@@ -114,6 +118,27 @@ function skipped(
     harms: ["lost"],
     message: `${counted(more.length + 1, "operation")} succeeded without the ${site.noun} that a fault-free one makes with ${siteOf(site)}`,
     choices: [...neededChoices(site), ...crashChoices(site, facts[site.dependency])],
+  }));
+}
+
+function openRefusalsIn(history: History): readonly OutboundCall[] {
+  if (history.outbound === null || history.run.isRelated) return [];
+  return referenceUses(history).flatMap((use) =>
+    refusedCallsOf(history, use).flatMap(({ call, weight }) =>
+      weight === "question" && entryOf(history, use.reference)?.harms.length === 0 ? call : [],
+    ),
+  );
+}
+
+function refused(calls: readonly OutboundCall[]): readonly Question[] {
+  return [...grouped(calls, siteOf)].map(([name, same]) => ({
+    name,
+    harms: ["wrong-answer"],
+    message: `${counted(same.length, "operation")} reported a final failure after ${name} had executed the call`,
+    choices: [
+      { when: "if the call is an effect of the operation", line: routeListLine("required", same[0]) },
+      { when: "if a failed operation may leave it", line: routeListLine("optional", same[0]) },
+    ],
   }));
 }
 

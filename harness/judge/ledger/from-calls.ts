@@ -1,6 +1,6 @@
 /**
  * What the processor and the dependencies count of an operation. The main call stands for the operation. Any other route
- * has a tally only where it differs from one fault-free execution.
+ * has a tally only where it differs from one fault-free execution, or where it contradicts a refusal.
  */
 import { grouped } from "../../core/grouped.ts";
 import type { History } from "../../model/run/history.ts";
@@ -28,6 +28,7 @@ import { type MissingCall, missingCalls } from "../evidence/missing-calls.ts";
 import { type MissingLateCall, missingLateCalls } from "../evidence/missing-late-calls.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
+import { refusedCallsOf } from "../evidence/refused-calls.ts";
 import { endpointOf, firstSuccess, isSuccess, withinRetention } from "../evidence/responses.ts";
 import {
   dependsOnKey,
@@ -45,8 +46,10 @@ export function fromCalls(history: History, use: ReferenceUse, isRemembered: boo
   if (!history.calls.known) return [];
   const routes = routeCallsOf(history, use.reference);
   const sharing = isRemembered ? routes.filter((route) => sharedCallOf(history, route) !== undefined) : [];
+  const main = sharing.length > 0 ? [] : mainCall(history, use);
   return [
-    ...(sharing.length > 0 ? [] : mainCall(history, use)),
+    ...main,
+    ...(routes.length === 0 || main.some(({ least }) => least > 0) ? [] : despiteRefusal(history, use)),
     ...routes.flatMap((route) => [...repeats(history, route), ...amount(history, route)]),
     ...sharing.flatMap((route) => borrowed(history, route)),
     ...(lostCalls(history).get(use.reference) ?? []).map(absent),
@@ -67,6 +70,13 @@ function mainCall(history: History, use: ReferenceUse): readonly Tally[] {
   const [main] = askers.flatMap((one) => endpointOf(history, one).mainCall ?? []);
   const permit = main && count === 0 && { permit: routeListLine("optional", main) };
   return [{ ...PART, site: other === undefined ? CHARGES : siteOf(other), ...range, isMain: true, ...permit }];
+}
+
+function despiteRefusal(history: History, use: ReferenceUse): readonly Tally[] {
+  return refusedCallsOf(history, use).flatMap(({ call, weight }) => {
+    const permit = !movesMoney(call) && { permit: routeListLine("optional", call) };
+    return weight === "proof" ? { ...PART, site: siteOf(call), least: 1, ...permit } : [];
+  });
 }
 
 /** False if a call without a tie may be its charge or its refund, or if it has no charge and needs none. */
