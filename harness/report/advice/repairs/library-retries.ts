@@ -12,14 +12,16 @@ import { countOnce } from "./promises.ts";
 import { atomicClaim } from "./races.ts";
 import { replayFirstResponse } from "./responses.ts";
 
-const MYSQL_DEADLOCK = "error 1213 ";
+/** The errors after which InnoDB has rolled the whole transaction back. */
+const ROLLBACKS: Readonly<Record<string, string>> = { 1213: "a deadlock", 1020: "a snapshot conflict (error 1020)" };
 
 export const restartTransaction: Repair = {
   id: "restart-transaction",
-  title: "after a deadlock, restart the whole transaction",
-  code: "on error 1213: rollback; begin; run every statement again",
-  text: "MySQL rolls the whole transaction back in a deadlock. Its earlier writes are gone, and later statements are no longer a part of it. Do not repeat or skip the one statement: go back to `begin`, or respond with an error.",
-  requires: "MySQL ended a transaction in a deadlock, and the request went on without a rollback or a new start",
+  title: "after a deadlock or a conflict, restart the whole transaction",
+  code: "on error 1213 or 1020: rollback; begin; run every statement again",
+  text: "MySQL rolls the whole transaction back in a deadlock, and MariaDB also in a snapshot conflict. Its earlier writes are gone, and later statements are no longer a part of it. Do not repeat or skip the one statement: go back to `begin`, or respond with an error.",
+  requires:
+    "MySQL or MariaDB ended a transaction in a deadlock or a snapshot conflict, and the request went on without a rollback or a new start",
   explains: [
     commitKeyWithEffect,
     commitWritesTogether,
@@ -30,13 +32,14 @@ export const restartTransaction: Repair = {
   ],
   evidence({ history, first, successes, faults, violation }) {
     const steps = history.trace?.steps.filter((step) => step.type === "statement") ?? [];
-    for (const failed of steps.filter(({ result }) => result.startsWith(MYSQL_DEADLOCK))) {
-      const next = nextInSpiteOf(failed, steps);
+    for (const failed of steps) {
+      const cause = ROLLBACKS[/^error (\d+) /.exec(failed.result)?.[1] ?? ""];
+      const next = cause === undefined ? undefined : nextInSpiteOf(failed, steps);
       if (next === undefined) continue;
       const then = next.text === failed.text ? "sent only that statement again" : `went on with ${quoted(next.text)}`;
       return {
         facts: [
-          `${quoted(failed.text)} ended in a deadlock, which rolled its transaction back. The service ${then}.`,
+          `${quoted(failed.text)} ended in ${cause}, which rolled its transaction back. The service ${then}.`,
           `${violation.message}.`,
         ],
         attempts: [first],
