@@ -48,7 +48,7 @@ test("a command in one word is split as a shell does it", () => {
 
 test("without a URL, or with a file to upload, it says what to do", () => {
   expect(() => curlRequest(["curl", "-v"])).toThrow("found no URL");
-  expect(() => curlRequest(["curl", "-F", "file=@a", "http://localhost"])).toThrow("expected a JSON body");
+  expect(() => curlRequest(["curl", "-F", "file=@a", "http://localhost"])).toThrow("found an upload in --form file");
 });
 
 const read = (command: string) => curlRequest([command]);
@@ -84,7 +84,8 @@ test("headers and cookies come from files, and only the cookies of this host", a
 });
 
 test.each([
-  ["curl localhost --form-string a=b", "--form-string"],
+  ["curl localhost -F a=b -d c=d", "both --form and --data"],
+  ["curl localhost -H 'Authorization: a' -H 'Authorization: b'", "two values of the header authorization"],
   ["curl localhost --resolve a:80:127.0.0.1", "--resolve"],
   ["curl localhost -d '{", "an open '"],
   ["curl localhost -H \u201ca: b\u201d", "typographic quotes"],
@@ -115,4 +116,30 @@ test("credentials move into the environment, under the name that it has for them
     body: "password=${env:IDEMPROOF_AUTH_PASSWORD}&token=tok_visa",
   });
   expect(moved.map(({ value }) => value)).toEqual(["s=in-cookie", "in-query", "in form"]);
+});
+
+test("a repeated header keeps each value", () => {
+  const { sample } = curlRequest(["curl localhost -H 'X-Tag: a' -H 'x-tag: b' -H 'Cookie: a=1' -H 'Cookie: b=2'"]);
+  expect(sample.headers).toEqual({ "x-tag": "a, b", cookie: "a=1; b=2" });
+});
+
+test("-F gives a multipart form that a parser reads", async () => {
+  const { sample } = curlRequest([
+    `curl localhost -F a=1 -F 'a="x;y"' -F 'b={};type=application/json' --form-string c=@d`,
+  ]);
+  const [{ method, headers, body }] = givenCandidate(sample, null).samples;
+  const form = await new Request("http://localhost", { method, headers, body }).formData();
+  expect([...form].map((pair) => pair.join("="))).toEqual(["a=1", "a=x;y", "b={}", "c=@d"]);
+});
+
+test.each([
+  `-d '{"to":"postgres://shop:Zq7Lw2Xv9Kp4Hn6T@db.test"}'`,
+  "--data-urlencode 'file=https://a.test/a?b=1&sig=Zq7Lw2Xv9Kp4Hn6T'",
+  "-F password=Zq7Lw2Xv9Kp4Hn6T",
+  "--url-query sessionid=Zq7Lw2Xv9Kp4Hn6T",
+  "-e https://a.test/?access_token=Zq7Lw2Xv9Kp4Hn6T",
+])("the secret in %s moves into a variable", (option) => {
+  const { sample, moved } = withoutCredentials(curlRequest([`curl localhost ${option}`]).sample, {});
+  expect(JSON.stringify(sample)).not.toContain("Zq7");
+  expect(moved.map(({ value }) => value)).toEqual(["Zq7Lw2Xv9Kp4Hn6T"]);
 });

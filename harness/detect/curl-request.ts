@@ -1,9 +1,12 @@
 /** Reads a curl command, as browsers and documentation give it. */
+
 import { unescape as percentDecoded } from "node:querystring";
 import { Failure } from "../core/fail.ts";
+import { checkDepth } from "./body-depth.ts";
 import { type CurlOption, optionsIn } from "./curl/options.ts";
-import { cookiesOf, dataOf, headerLines, withNames } from "./curl/values.ts";
+import { cookiesOf, dataOf, headerLines, partOf, withNames } from "./curl/values.ts";
 import { commandWords } from "./curl/words.ts";
+import { MULTIPART_TYPE, multipartText } from "./multipart.ts";
 import type { Sample } from "./sample.ts";
 
 export interface CurlRequest {
@@ -14,9 +17,11 @@ export interface CurlRequest {
 
 /** Headers that every client sets by itself. */
 const OWN_HEADERS = /^(content-length|connection|accept-encoding|sec-.*|priority)$/i;
+/** These hold no list, and servers differ in which of two lines they take. */
+const SINGLE_HEADERS = /^(authorization|content-type|host)$/;
 /** Ignoring these options would change the request, or send it to another server. */
 const UNSUPPORTED: readonly (readonly [names: RegExp, advice: string])[] = [
-  [/^(form|form-string|upload-file)$/, "a JSON body or a form with -d: write the target file by hand for others"],
+  [/^upload-file$/, "a JSON body or a form with -d or -F: write the target file by hand for others"],
   [/^(config|variable|expand-.*|next|request-target)$/, "one request with all its options in the command"],
   [/^(netrc.*|digest|ntlm|negotiate|aws-sigv4)$/, "credentials in a header or with -u"],
   [/^(.*unix-socket|connect-to|resolve)$/, "the address of the service in the URL, and its name in -H 'Host: …'"],
@@ -32,9 +37,14 @@ export function curlRequest(words: readonly string[]): CurlRequest {
   const all = (names: RegExp): readonly CurlOption[] => options.filter(({ name }) => names.test(name));
   const url = urlOf(all(/^url$/));
   const data = all(/^(data(-.*)?|json)$/).map(dataOf);
+  const parts = all(/^form(-string)?$/).map(partOf);
+  if (parts.length > 0 && data.length > 0)
+    throw new Failure("usage", "found both --form and --data in the curl command, expected one of them");
+  const body = parts.length > 0 ? multipartText(parts) : data.join(all(/^json$/).length > 0 ? "" : "&");
+  checkDepth(body, "the curl command");
   const isGet = all(/^get$/).length > 0;
   const query = [url.search.slice(1), ...(isGet ? data : []), ...all(/^url-query$/).map(dataOf)].filter(Boolean);
-  const usual = all(/^head$/).length > 0 ? "HEAD" : isGet || data.length === 0 ? "GET" : "POST";
+  const usual = all(/^head$/).length > 0 ? "HEAD" : isGet || data.length + parts.length === 0 ? "GET" : "POST";
   return {
     origin: url.origin,
     sample: {
@@ -46,8 +56,8 @@ export function curlRequest(words: readonly string[]): CurlRequest {
         /%7B(\w+)%7D/g,
         "{$1}",
       ),
-      headers: headersOf(options, url),
-      body: isGet ? "" : data.join(all(/^json$/).length > 0 ? "" : "&"),
+      headers: { ...headersOf(options, url), ...(parts.length > 0 && { "content-type": MULTIPART_TYPE }) },
+      body: isGet ? "" : body,
     },
   };
 }
@@ -74,15 +84,28 @@ function headersOf(options: readonly CurlOption[], url: URL): Record<string, str
   }
   const cookies = options.filter(({ name }) => name === "cookie").flatMap((one) => cookiesOf(one, url));
   if (cookies.length > 0) headers["cookie"] = cookies.join("; ");
+  const written = new Map<string, string>();
   for (const line of options.filter(({ name }) => name === "header").flatMap(headerLines)) {
     const [, given = "", sign, value = ""] = /^\s*([^\s:;]+)\s*([:;])\s*(.*?)\s*$/s.exec(line) ?? [];
     const name = given.toLowerCase();
     // `Name:` removes a header, and `Name;` sends it empty.
     if (sign === ":" && value === "") delete headers[name];
-    else if (sign !== undefined && !OWN_HEADERS.test(name)) headers[name] = value;
+    else if (sign !== undefined && !OWN_HEADERS.test(name)) written.set(name, joined(name, written.get(name), value));
   }
+  Object.assign(headers, Object.fromEntries(written));
   if (headers["host"] === url.host) delete headers["host"];
   return headers;
+}
+
+/** Repeated lines of a header mean the same as one line with a list (RFC 9110, section 5.3). */
+function joined(name: string, earlier: string | undefined, value: string): string {
+  if (earlier === undefined) return value;
+  if (!SINGLE_HEADERS.test(name)) return `${earlier}${name === "cookie" ? ";" : ","} ${value}`;
+  if (earlier === value) return value;
+  throw new Failure(
+    "usage",
+    `found two values of the header ${name} in the curl command, expected one: remove the other`,
+  );
 }
 
 function basic(user: string): string {

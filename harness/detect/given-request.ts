@@ -2,14 +2,18 @@
  * A request that the user gave: detects whether its body is a form or JSON, finds the key, and keeps the caller's
  * headers apart.
  */
+
 import { Failure } from "../core/fail.ts";
-import { parseJson, pointerTo, valueAt } from "../core/json.ts";
+import { parseJson, valueAt } from "../core/json.ts";
 import { withValue } from "../core/payload-text.ts";
 import type { Headers } from "../model/target/operation.ts";
+import { formJson } from "../model/target/payload-form.ts";
+import { checkDepth } from "./body-depth.ts";
 import { isKeyField, isKeyHeader, isRequestId, type KeyPlace, PATH_PLACE, USUAL_PLACE } from "./key-place.ts";
+import { multipartFields } from "./multipart.ts";
 import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "./sample.ts";
 
-const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$|^webhook-id$/i;
+const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$|^(webhook|svix)-id$/i;
 
 /** `place`: where the user says that the key is. */
 export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate {
@@ -38,29 +42,14 @@ export function callerHeaders(headers: Headers, key: KeyPlace): Headers {
 
 /** Throws if the text is neither JSON nor a form, and no header says what it is. */
 export function withBody(sample: Sample, given: string): Sample {
-  const body = given.trim();
+  checkDepth(given, "the body");
+  const body = /^multipart/i.test(sample.headers["content-type"] ?? "") ? given : given.trim();
   if (body === "" || parseJson(body) !== undefined || "content-type" in sample.headers) return { ...sample, body };
-  if (/^[\w%.[\]-]+=/.test(body)) return { ...sample, body: formAsJson(body), isForm: true };
+  if (/^[\w%.[\]-]+=/.test(body)) return { ...sample, body: formJson(new URLSearchParams(body)), isForm: true };
   throw new Failure(
     "usage",
     "found a body that is neither valid JSON nor a form: correct it, or name its type with --header 'content-type: …'",
   );
-}
-
-/** Names keep their brackets, so that the form is sent as it was given. */
-function formAsJson(text: string): string {
-  const fields = [...new URLSearchParams(text)];
-  const names = fields.map(([name]) => name);
-  return fields.reduce((json, [name, value], index) => {
-    const before = names.slice(0, index).filter((one) => one === name).length;
-    if (before > 0 && !name.endsWith("[]")) {
-      throw new Failure(
-        "usage",
-        `found the field ${name} twice in the form, expected it once, or as ${name}[0] and ${name}[1]`,
-      );
-    }
-    return withValue(json, pointerTo(name.replace(/\[\]$/, `[${before}]`)), value);
-  }, "{}");
 }
 
 /** `${key}` marks the place. Null: the request shows none. */
@@ -68,6 +57,8 @@ function keyIn({ path, headers, body }: Sample): KeyPlace | null {
   if (path.includes("${key}")) return PATH_PLACE;
   const header = Object.keys(headers).find((name) => isKeyHeader(name) || headers[name]?.includes("${key}"));
   if (header !== undefined) return { header, ...(headers[header]?.startsWith('"') && { quoted: true }) };
+  const part = multipartFields(body).find(({ name, value }) => value === "${key}" || isKeyField(name));
+  if (part !== undefined) return { body: part.pattern };
   const field = leavesIn(body).find(({ pointer, value }) => value === "${key}" || isKeyField(nameAt(pointer)));
   return field === undefined ? null : { body: field.pointer };
 }

@@ -1,6 +1,8 @@
 /** A request that may become an operation of the target file, and the fields of its body. */
+
 import { parseJson, pointerTo, stepsOf } from "../core/json.ts";
 import type { Headers } from "../model/target/operation.ts";
+import { BODY_DEPTH_MAX } from "./body-depth.ts";
 import type { KeyPlace } from "./key-place.ts";
 
 /** A part of a target file as it is written. */
@@ -75,9 +77,10 @@ export function leavesIn(text: string): readonly Leaf[] {
   return leavesOf(parseJson(text), "");
 }
 
-function leavesOf(value: unknown, pointer: string): readonly Leaf[] {
+function leavesOf(value: unknown, pointer: string, depth = 0): readonly Leaf[] {
+  if (depth > BODY_DEPTH_MAX) return [];
   if (typeof value !== "object" || value === null) return pointer === "" ? [] : [{ pointer, value }];
-  return Object.entries(value).flatMap(([name, one]) => leavesOf(one, `${pointer}${pointerTo(name)}`));
+  return Object.entries(value).flatMap(([name, one]) => leavesOf(one, `${pointer}${pointerTo(name)}`, depth + 1));
 }
 
 export function nameAt(pointer: string): string {

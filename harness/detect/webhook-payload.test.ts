@@ -32,6 +32,9 @@ test("a payload without an id is refused with the places that were searched", as
 });
 
 test.each([
+  [{ type: "paid" }, 'import { Webhook } from "svix"', "svix", { header: "svix-id" }],
+  [{ type: "paid" }, 'import "standardwebhooks"; get("svix-id")', "svix", { header: "svix-id" }],
+  [{ type: "paid" }, 'import "svix"; get("webhook-id")', "standard-webhooks", { header: "webhook-id" }],
   [{ entity: "event", contains: [] }, "", "razorpay", { header: "x-razorpay-event-id" }],
   [{ id: "1", admin_graphql_api_id: "gid" }, "", "shopify", { header: "x-shopify-webhook-id" }],
   [{ id: 1 }, 'get("X-Shopify-Hmac-Sha256");\nget("X-Shopify-Event-Id")', "shopify", { header: "x-shopify-event-id" }],

@@ -1,9 +1,11 @@
 /** Turns a saved webhook payload into a delivery: each message gets an id of its own, and is about a new object. */
+
 import { Failure } from "../core/fail.ts";
 import { parseJson, valueAt } from "../core/json.ts";
 import { withValue } from "../core/payload-text.ts";
 import type { Headers } from "../model/target/operation.ts";
 import type { Scheme } from "../model/target/signature.ts";
+import { checkDepth } from "./body-depth.ts";
 import { withBody } from "./given-request.ts";
 import type { ProjectFiles } from "./project/project-files.ts";
 import { isMap, leavesIn, nameAt, operationName, type Sample, type Written } from "./sample.ts";
@@ -68,6 +70,7 @@ export function hasMessageId({ path, body }: Sample, files: ProjectFiles): boole
 
 /** `files`: the code of the receiver. `route`: the path of the webhook, if the user gave it. */
 export function payloadIn(file: string, text: string, files: ProjectFiles, route = ""): Payload {
+  checkDepth(text, file);
   if (FORM.test(text)) {
     const { body } = withBody({ method: "POST", path: route, headers: {}, body: "" }, text);
     return { ...payloadIn(file, body, files, route), isForm: true };

@@ -6,7 +6,8 @@ import type { ProjectFiles } from "./project/project-files.ts";
 const LIBRARIES: Partial<Record<Scheme, RegExp>> = {
   stripe: /webhooks?\.construct_?event/i,
   github: /x.hub.signature|@octokit\/webhooks/i,
-  "standard-webhooks": /svix|standardwebhooks/i,
+  "standard-webhooks": /standardwebhooks/i,
+  svix: /svix|@clerk\/[\w-]+\/webhooks|resend\.webhooks\.verify/i,
   shopify: /authenticate\.webhook|shopify\w*\.(processWebhooks|webhooks\.(validate|process))/i,
   razorpay: /razorpay.*(validate|verify)_?webhook_?signature/i,
   paddle: /webhooks\.unmarshal|paddle_billing\.Notifications/i,
@@ -18,6 +19,16 @@ const SIGNATURE_HEADER = /["'`](x-[\w-]*(?:signature|hmac)[\w-]*)["'`]/i;
 
 /** Of several, the one whose name is in `hint`, such as the path of the webhook. Null: the code shows none. */
 export function schemeIn(files: ProjectFiles, hint: string): Scheme | null {
+  const scheme = likeliestScheme(files, hint.replace(/clerk|resend/i, "svix"));
+  if (scheme !== "svix" && scheme !== "standard-webhooks") return scheme;
+  // Both sign alike, and the library of one can check the other. The headers that the code names decide.
+  if (files.find(/svix[-_](id|signature)/i)) return "svix";
+  return files.find(/(?<![\w-])webhook-(id|signature)|webhook_signature\s*:|HTTP_WEBHOOK_/i)
+    ? "standard-webhooks"
+    : scheme;
+}
+
+function likeliestScheme(files: ProjectFiles, hint: string): Scheme | null {
   const found = (Object.keys(SCHEMES) as Scheme[]).filter((scheme) => {
     const { header } = hmacOf({ scheme, secret: "" });
     if (header === "") return false;

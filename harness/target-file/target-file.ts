@@ -14,6 +14,7 @@ import { withoutTestedRoutes } from "../model/target/untested.ts";
 import { asMeant } from "./as-meant.ts";
 import { withAnyRequests, withCommandsAsRequests, withScheduledCommands } from "./commands.ts";
 import { withDottedKeys } from "./dotted-keys.ts";
+import { envFileSecrets } from "./env-secrets.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { type FileKind, fileAt, textIn } from "./file-text.ts";
 import { isMap } from "./file-value.ts";
@@ -107,6 +108,7 @@ function check(
     value,
     part,
   );
+  keepSecret(envFileSecrets(file, directory));
   const written = input as DescribedTarget["written"];
   const warnings = [...unknownInBodies(value), ...lookAlikeWarnings(input)];
   return {

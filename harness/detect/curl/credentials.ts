@@ -1,9 +1,13 @@
 /** Moves the credentials of a pasted request into `${env:NAME}`, so that the target file can be committed. */
+
 import { parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
+import { secretsInMessage } from "../../model/target/message-secrets.ts";
+import { isSecretField, isSecretParameter } from "../../model/target/secret-names.ts";
 import { SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
-import { isCredentialHeader, isKeyField } from "../key-place.ts";
+import { isCredentialHeader } from "../key-place.ts";
 import { leavesIn, nameAt, type Sample } from "../sample.ts";
+import { withNames } from "./values.ts";
 
 export interface Moved {
   readonly name: string;
@@ -15,11 +19,8 @@ export interface Moved {
 type Environment = Readonly<Record<string, string | undefined>>;
 type Move = (value: string, name: string, place: string) => string;
 
-/** A plain `token` or `key` in a body is usually data, such as a card token. */
-const SECRET_FIELD = /passw(or)?d|secret|(api|access|auth|private)[_-]?(key|token)/i;
-export const SECRET_PARAMETER = /^(key|token|auth|sig|signature|jwt)$/i;
-/** Signed tokens, and the keys of well-known providers. */
-export const SECRET_SHAPE = /\beyJ[\w-]+\.[\w-]+\.[\w-]*|\b(?:[sr]k_(?:live|test)|whsec|gh[pos]|xox[bp])[_-][\w-]{8,}/g;
+/** A shorter secret without a name of its own may be a part of other values. */
+const INNER_CHARACTERS_MIN = 6;
 
 /** `keyHeader`: the header of the idempotency key, if the user named it. */
 export function withoutCredentials(
@@ -42,13 +43,33 @@ export function withoutCredentials(
     isCredentialHeader(name) && name !== keyHeader.toLowerCase() ? inHeader(name, value, move) : value,
   ]);
   const path = sample.path.replaceAll(/(?<=[?&]([^=&]+)=)[^&]+/g, (value, name: string) =>
-    isSecretField(name) || SECRET_PARAMETER.test(name) ? move(value, name, `${name} in the query`) : value,
+    isSecretParameter(name) ? move(value, name, `${name} in the query`) : value,
   );
-  return { sample: { ...sample, path, headers: Object.fromEntries(headers), body: inBody(sample.body, move) }, moved };
+  const named = {
+    ...sample,
+    path,
+    headers: Object.fromEntries(headers),
+    body: withFields(sample.body, (text, name, place) => (isSecretField(name) ? move(text, name, place) : text)),
+  };
+  return { sample: withoutInnerSecrets(named, move), moved };
 }
 
-export function isSecretField(name: string): boolean {
-  return SECRET_FIELD.test(name) && !isKeyField(name);
+/** Those that the name of their field does not show, such as the password in a URL. */
+function withoutInnerSecrets(sample: Sample, move: Move): Sample {
+  const others = Object.entries(sample.headers).filter(([name]) => !isCredentialHeader(name));
+  const secrets = secretsInMessage({ headers: Object.fromEntries(others), url: sample.path, body: sample.body }).filter(
+    // Numbers are those of test cards, and a variable would turn them into texts.
+    (one) => one.length >= INNER_CHARACTERS_MIN && /\D/.test(one),
+  );
+  const hidden = (text: string, name: string): string =>
+    secrets.reduce((rest, one) => rest.replaceAll(one, () => move(one, name, `the secret in ${name}`)), text);
+  const body = withFields(sample.body, hidden);
+  return {
+    ...sample,
+    path: hidden(sample.path, "url"),
+    headers: { ...sample.headers, ...Object.fromEntries(others.map(([name, value]) => [name, hidden(value, name)])) },
+    body: parseJson(body) === undefined ? hidden(body, "body") : body,
+  };
 }
 
 /** The scheme stays readable. */
@@ -60,19 +81,20 @@ function inHeader(name: string, value: string, move: Move): string {
     : `${scheme} ${move(rest, "token", `what follows ${scheme} in the header ${name}`)}`;
 }
 
-function inBody(body: string, move: Move): string {
-  if (parseJson(body) === undefined) {
-    return body.replaceAll(/(?<=(?:^|&)([\w%.[\]-]+)=)[^&]+/g, (value, name: string) => {
-      const text = new URLSearchParams(`a=${value}`).get("a") ?? "";
-      const moved = isSecretField(name) ? move(text, name, `the field ${name}`) : text;
-      return moved === text ? value : moved;
-    });
-  }
+function withFields(body: string, change: Move): string {
+  if (parseJson(body) === undefined) return inForm(body, change);
   return leavesIn(body).reduce((text, { pointer, value }) => {
-    const name = nameAt(pointer);
-    if (typeof value !== "string" || !isSecretField(name)) return text;
-    return withValue(text, pointer, move(value, name, `the field ${pointer}`));
+    const changed = typeof value === "string" ? change(value, nameAt(pointer), `the field ${pointer}`) : value;
+    return changed === value ? text : withValue(text, pointer, changed);
   }, body);
+}
+
+function inForm(body: string, change: Move): string {
+  return body.replaceAll(/(?<=(?:^|&)([\w%.[\]-]+)=)[^&]+/g, (value, name: string) => {
+    const text = new URLSearchParams(`a=${value}`).get("a") ?? "";
+    const changed = change(text, name, `the field ${name}`);
+    return changed === text ? value : withNames(encodeURIComponent(changed));
+  });
 }
 
 /** The user's shell may have filled in a variable. The target file then uses the name of that variable. */

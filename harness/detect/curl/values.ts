@@ -1,6 +1,7 @@
 /** What the value of a curl option stands for: it may name a file, or need encoding. */
 import { readFileSync } from "node:fs";
 import { Failure, messageOf } from "../../core/fail.ts";
+import type { Part } from "../multipart.ts";
 import type { CurlOption } from "./options.ts";
 
 export function dataOf(option: CurlOption): string {
@@ -17,6 +18,22 @@ function encodedField(option: CurlOption): string {
   const [, name = "", sign, rest = option.value] =
     /^([^=]*)(=)(.*)$/s.exec(option.value) ?? /^([^@]*)(@)(.*)$/s.exec(option.value) ?? [];
   return `${name && `${name}=`}${withNames(encodeURIComponent(sign === "@" ? fileText(option, rest) : rest))}`;
+}
+
+/** `name=content`, `name="content"`, or `name=<file`, each with an optional `;type=`. */
+export function partOf(option: CurlOption): Part {
+  const [, name, content = ""] = /^([^=]+)=(.*)$/s.exec(option.value) ?? [];
+  if (name === undefined)
+    throw new Failure("usage", `found --${option.name} without a name in the curl command, expected name=value`);
+  if (option.name === "form-string") return [name, content];
+  const [, quoted, bare = "", rest = ""] = /^\s*(?:"((?:\\.|[^"\\])*)"|([^;]*))(.*)$/s.exec(content) ?? [];
+  if (bare.startsWith("@") || /;\s*(filename|headers|encoder)=/.test(rest))
+    throw new Failure(
+      "usage",
+      `found an upload in --form ${name} of the curl command, expected only text fields: a target file cannot upload a file`,
+    );
+  const text = bare.startsWith("<") ? fileText(option, bare.slice(1)) : bare.trim();
+  return [name, quoted?.replaceAll(/\\(["\\])/g, "$1") ?? text, /;\s*type=(.+)/.exec(rest)?.[1]];
 }
 
 /** Undoes the percent-encoding of `${name}`. */

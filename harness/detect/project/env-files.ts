@@ -1,5 +1,7 @@
-/** Reads the env files of a project, in the forms that dotenv libraries and shells accept. */
+/** Reads the env files that a project may load. */
+
 import { basename } from "node:path";
+import { assignmentsIn, ENV_FILE, SAMPLE } from "../../target-file/env-text.ts";
 import type { ProjectFiles } from "./project-files.ts";
 
 export interface Assignment {
@@ -11,30 +13,11 @@ export interface Assignment {
   readonly mayBeLoaded: boolean;
 }
 
-const ENV_FILE = /^\.env([._-][\w.-]+)?$|^[\w.-]+\.env$|^\.flaskenv$|^env[._-](example|sample|template)$/;
-const SAMPLE = /example|sample|template|dist$|tpl$/;
 /** An application loads these only in another mode, or if its code names them. */
 const OF_ANOTHER_MODE = /prod|stag|test|\bci\b|\bbak|backup|\bold/;
-const QUOTED = /"((?:\\.|[^"\\])*)"|'([^']*)'|[`“‘]([^`”’]*)[`”’]/.source;
-const LINE = new RegExp(
-  `^[^\\S\\n]*(?:(?:export|set|declare -x)\\s+|\\$env:)?([A-Za-z_][\\w.-]*)[^\\S\\n]*(?:=|: )[^\\S\\n]*(?:(?:${QUOTED});?[^\\S\\n]*(?:#.*)?|(.*))$`,
-  "gm",
-);
-/** Without quotes, the last line of a private key would look like a variable. */
-const BARE_KEY = /(=[^\S\n]*-----BEGIN[^\n]*)\n(?:[\w+/=]+\n)+-----END.*/g;
 
 export function isEnvFile(name: string): boolean {
   return ENV_FILE.test(name);
-}
-
-export function assignmentsIn(text: string): readonly (readonly [name: string, value: string])[] {
-  return [...text.replaceAll(BARE_KEY, "$1").matchAll(LINE)].map(([, name = "", double, single, ticked, bare = ""]) => [
-    name,
-    double?.replaceAll(/\\([n"\\])/g, (_, letter) => (letter === "n" ? "\n" : letter)) ??
-      single ??
-      ticked ??
-      bare.replace(/(^|\s)#.*/, "").trim(),
-  ]);
 }
 
 /** The files that win come first. `named`: files that the user gave. `commands`: those that start the service. */

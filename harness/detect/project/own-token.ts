@@ -1,7 +1,7 @@
 /** Many services only verify a token that another service has issued. `init` chooses their secret, so it can sign one. */
 import { createHmac } from "node:crypto";
 import { parseJson } from "../../core/json.ts";
-import { SECRET_SHAPE } from "../curl/credentials.ts";
+import { SECRET_SHAPE } from "../../model/target/message-secrets.ts";
 import { isCredentialHeader } from "../key-place.ts";
 import { isMap, type Sample, type Written } from "../sample.ts";
 import { namesSecret, TEST_SECRET, testSecretOf, upperName } from "./env-values.ts";

@@ -1,7 +1,9 @@
 /** The settings that a Spring Boot application reads from its files, with those of its active profiles. */
+
 import { parseAllDocuments } from "yaml";
+import { assignmentsIn } from "../../target-file/env-text.ts";
 import { leavesIn } from "../sample.ts";
-import { type Assignment, assignmentsIn } from "./env-files.ts";
+import type { Assignment } from "./env-files.ts";
 import type { ProjectFiles, SourceFile } from "./project-files.ts";
 
 interface Setting {

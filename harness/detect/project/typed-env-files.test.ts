@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { assignmentsIn } from "./env-files.ts";
+import { assignmentsIn } from "../../target-file/env-text.ts";
 import { TEST_SECRET } from "./env-values.ts";
 import { variablesFor } from "./variables.ts";
 

@@ -147,7 +147,7 @@ function portValue({ name, value, read }: Known): string | undefined {
 
 function stripeValue({ name, value }: Known): string | undefined {
   if (/[sr]k_(live|test)_/.test(value)) return "sk_test_idemproof";
-  if (value.startsWith("whsec_") || /(WEBHOOK|ENDPOINT|SIGNING).*SECRET/.test(name)) return WEBHOOK_SECRET;
+  if (value.startsWith("whsec_") || /(WEBHOOK|ENDPOINT|SIGNING|SVIX).*SECRET/.test(name)) return WEBHOOK_SECRET;
   if (!name.includes("STRIPE") || SHOWN.test(name)) return undefined;
   if (/PUBLI/.test(name)) return "pk_test_idemproof";
   if (/(KEY|SECRET|TOKEN)$/.test(name)) return "sk_test_idemproof";

@@ -1,6 +1,8 @@
 /** The fields of a request that may take `${operation}`. */
+import { withField } from "../../core/field.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
+import { multipartFields } from "../multipart.ts";
 import { type Candidate, isMap, leavesIn, nameAt, operationName, ranked, type Sample } from "../sample.ts";
 
 export interface Spot {
@@ -58,9 +60,17 @@ function spotsOf(sample: Sample, { key, choices = {}, spareTexts = [] }: Candida
     isAdded: false,
     isLookup: looksUp(name, whole),
   }));
+  const inParts = multipartFields(body)
+    .filter(({ pattern, value }) => !value.includes("${") && !("body" in key && key.body === pattern))
+    .map(({ name, value, pattern }) => ({
+      name,
+      mark: (text: string) => withField(text, pattern, OPERATION),
+      isAdded: false,
+      isLookup: looksUp(name, value),
+    }));
   const kindOf = (name: string): number =>
     [...FREE_TEXTS, /^(?!.*(currency|country|amount))/i, /^/].findIndex((pattern) => pattern.test(name));
-  return ranked([...inJson, ...inXml], ({ name, isAdded, isLookup }) =>
+  return ranked([...inJson, ...inXml, ...inParts], ({ name, isAdded, isLookup }) =>
     isAdded ? FREE_TEXTS.length - 0.5 : isLookup ? Math.max(FREE_TEXTS.length + 0.5, kindOf(name)) : kindOf(name),
   )
     .slice(0, SPOTS_MAX)

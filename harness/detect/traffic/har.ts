@@ -1,9 +1,11 @@
 /** Reads a HAR file (HTTP Archive 1.2), as browsers and proxies export it. */
+
 import { unescape as percentDecoded } from "node:querystring";
 import { valueAt } from "../../core/json.ts";
 import { listOf } from "../../environment/openapi/document.ts";
+import { CSRF_NAME } from "../../model/target/secret-names.ts";
 import { headersOf, type Pairs, type Recorded, type Recording, type Reply, recorded, UPLOADS } from "./recorded.ts";
-import { CSRF_NAME, slotsOf } from "./slots.ts";
+import { slotsOf } from "./slots.ts";
 
 /** Reads a body that was saved beside the HAR file. Returns null if that file is missing. */
 export type Attached = (name: string) => string | null;

@@ -1,9 +1,11 @@
-/** Reads an `.http` file, in the forms of VS Code's REST Client and of JetBrains' HTTP Client. */
-import { parseJson } from "../../core/json.ts";
+/** Reads an `.http` file, in the forms of VS Code's REST Client, JetBrains' HTTP Client, and httpYac. */
+
 import { isCurl } from "../curl/words.ts";
+import { BETWEEN_REQUESTS, httpyacProblem, NAME, withoutHttpyac } from "./httpyac.ts";
 import { basic, headersOf, type Pairs, type Recorded, type Recording, recorded, type Source } from "./recorded.ts";
+import { ScriptVariables } from "./script-variables.ts";
 import { capturesIn, namesSetBy, pointerOf } from "./scripts.ts";
-import { asJson, filled, secretsAmong, type Variables } from "./variables.ts";
+import { asJson, graphqlJson, secretsAmong, type Variables } from "./variables.ts";
 
 /** The text of a file that a request includes. Null: it cannot be read, or lies outside the project. */
 export type Include = (path: string) => string | null;
@@ -20,24 +22,29 @@ const AFTER_THE_BODY = /^(>>?!?|<>) /;
 const SCRIPT_FILE = /^> +(\S.*\.m?js) *$/gm;
 
 export function httpRecording(whole: string, environment: Variables, include: Include): Recording {
-  const text = whole
-    .replaceAll(/\r\n?/g, "\n")
-    .replaceAll(SCRIPT_FILE, (_, file: string) => `> {%\n${include(file)?.replaceAll(/###|%\}/g, "") ?? ""}\n%}`);
+  const text = withoutHttpyac(whole, include).replaceAll(
+    SCRIPT_FILE,
+    (_, file: string) => `> {%\n${include(file)?.replaceAll(/###|%\}/g, "") ?? ""}\n%}`,
+  );
   const definitionsIn = (part: string): Variables =>
     Object.fromEntries([...part.matchAll(DEFINITION)].map(([, name = "", value = ""]) => [name, value]));
-  const after = [...text.matchAll(SCRIPT)].filter(([, side]) => side === ">");
-  const live = new Set(after.flatMap(([script]) => namesSetBy(script)));
+  const live = new Set(namesSetBy(scriptsIn(text, ">")));
   const defaults = { ...environment, ...definitionsIn(text) };
   let variables = defaults;
-  const requests = text.split(/^\s*###.*$/m).flatMap((block) => {
+  const scripted = new ScriptVariables(live);
+  const requests = text.split(BETWEEN_REQUESTS).flatMap((block) => {
     // A name that is defined twice has its latest value.
     variables = { ...variables, ...definitionsIn(block) };
-    const request = requestIn(block, (part) => filled(part, variables, live), include);
-    if (request === null) return [];
-    const name = /^\s*(?:#|\/\/)\s*@name[\s=]+([\w-]+)/m.exec(block)?.[1];
-    return { ...request, captures: { ...capturesIn(block), ...referencesTo(name, text) } };
+    const scripts = { before: scriptsIn(block, "<"), after: scriptsIn(block, ">") };
+    const captures = { ...capturesIn(block), ...referencesTo(NAME.exec(block)?.[1], text) };
+    const found = scripted.request(scripts, variables, (fill) => requestIn(block, fill, include));
+    return found.map((request) => ({ ...request, captures }));
   });
-  return { requests, defaults, secrets: secretsAmong(defaults) };
+  return { requests, defaults, secrets: [...secretsAmong(defaults), ...scripted.secrets] };
+}
+
+function scriptsIn(text: string, side: "<" | ">"): string {
+  return [...text.matchAll(SCRIPT)].flatMap(([, sign, script = ""]) => (sign === side ? script : [])).join("\n;");
 }
 
 function requestIn(block: string, fill: (text: string) => string, include: Include): Recorded | null {
@@ -57,11 +64,16 @@ function requestIn(block: string, fill: (text: string) => string, include: Inclu
     return name === undefined ? [] : [[name, withBasic(value)] as const];
   });
   const url = fill(target ?? bare) + continued.join("");
-  const host = url.startsWith("/") ? (headers.find(([name]) => /^host$/i.test(name))?.[1] ?? "") : "";
+  // httpYac puts the variable `host` before a path.
+  const base = fill("{{host}}").replace(/^\{\{host\}\}$|\/$/, "");
+  const host = url.startsWith("/") ? (headers.find(([name]) => /^host$/i.test(name))?.[1] ?? base) : "";
   const written = rest.slice(end).join("\n").replaceAll(DEFINITION, "").trim();
   const [, file] = /^<@?\w* +(.+)$/.exec(written) ?? [];
   const body = file === undefined ? written : include(file);
-  const problem = body === null ? `its body is in ${file}, which is no text file in the project` : undefined;
+  const problem =
+    body === null
+      ? `its body is in ${file}, which is no text file in the project`
+      : (httpyacProblem(block) ?? expressionProblem(fill(body ?? "")));
   const isGraphql = [method, headersOf(headers)["x-request-type"] ?? ""].some((one) => /^graphql$/i.test(one));
   return recorded({
     method: isGraphql ? "POST" : method,
@@ -72,10 +84,16 @@ function requestIn(block: string, fill: (text: string) => string, include: Inclu
   });
 }
 
+/** httpYac evaluates JavaScript in a variable. A made-up text in its place would be another request. */
+function expressionProblem(body: string): string | undefined {
+  const [expression] = /\{\{(?!\$|[\w-]+\.response\.)[^{}"']*[(+*][^{}"']*\}\}/.exec(body) ?? [];
+  return expression && `its body has the JavaScript ${expression}, and init runs no script: write a value in its place`;
+}
+
 /** Both tools take a query, and then its variables as JSON. */
 function graphqlBody(text: string): string {
   const [, query = text, variables = ""] = /^(.*?\})\s*\n\s*(\{\s*["}].*)$/s.exec(text) ?? [];
-  return JSON.stringify({ query, variables: parseJson(asJson(variables)) });
+  return graphqlJson(query, variables);
 }
 
 /** REST Client also sends curl lines. Only their route is read, so that the file can name what it lacks. */

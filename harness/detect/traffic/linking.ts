@@ -1,9 +1,10 @@
 /** Turns a recorded request into one for a fresh database: links take the place of its ids, tokens, and cookies. */
+
 import { hash } from "node:crypto";
-import { parseJson } from "../../core/json.ts";
-import { mapOf } from "../../environment/openapi/document.ts";
+import { formText } from "../../model/target/payload-form.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
 import { isKeyField, isKeyHeader, isRequestId } from "../key-place.ts";
+import { MULTIPART_TYPE, multipartText } from "../multipart.ts";
 import { TEST_USER_ID } from "../project/own-token.ts";
 import type { Sample } from "../sample.ts";
 import { type Base, rebased } from "./base-path.ts";
@@ -53,7 +54,6 @@ export interface Way {
   readonly base?: Base;
 }
 
-const BOUNDARY = "idemproof-boundary";
 const LOOKS_LIKE_ID = /^(?!v\d+$)[\w.:-]*\d[\w.:-]*$|^[<:{]|[-_](id|here)$/i;
 /** Shorter ids and cookies are not told apart by their value alone. */
 const LONG_CHARACTERS_MIN = 8;
@@ -190,11 +190,7 @@ function madeUp(variable: string, about: string): string {
   return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-8$4-$5");
 }
 
-/** A target file has no key for such a form, so it becomes text. */
 function multipart({ isForm: _, ...request }: Sample): Sample {
-  const parts = Object.entries(mapOf(parseJson(request.body))).map(
-    ([name, value]) => `--${BOUNDARY}\r\ncontent-disposition: form-data; name="${name}"\r\n\r\n${value}\r\n`,
-  );
-  const headers = { ...request.headers, "content-type": `multipart/form-data; boundary=${BOUNDARY}` };
-  return { ...request, headers, body: `${parts.join("")}--${BOUNDARY}--\r\n` };
+  const headers = { ...request.headers, "content-type": MULTIPART_TYPE };
+  return { ...request, headers, body: multipartText(new URLSearchParams(formText(request.body))) };
 }

@@ -1,13 +1,15 @@
 /** Finds the earlier response that a value of a request comes from: by a script, by the value, or by its name. */
+
 import { fieldIn } from "../../core/field.ts";
 import { stepsOf } from "../../core/json.ts";
+import { CSRF_NAME } from "../../model/target/secret-names.ts";
 import { isLasting } from "../openapi/setup-plan.ts";
 import { operationName, ranked } from "../sample.ts";
 import type { Offer } from "./offers.ts";
 import { valueIn } from "./offers.ts";
 import type { Source } from "./recorded.ts";
 import { isAboutAccount, isLogin, isWrite, nameOf } from "./routes.ts";
-import { CSRF_NAME, type Slot, slotsOf } from "./slots.ts";
+import { type Slot, slotsOf } from "./slots.ts";
 import type { Link, Step } from "./step.ts";
 
 interface Offered {

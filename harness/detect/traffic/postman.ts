@@ -1,15 +1,19 @@
 /** Reads a Postman collection (v2.0 and v2.1) with its environments. */
-import { parseJson, valueAt } from "../../core/json.ts";
+
+import { valueAt } from "../../core/json.ts";
 import { listOf, mapOf } from "../../environment/openapi/document.ts";
 import { textAt } from "./har.ts";
 import { basic, headersOf, type Pairs, type Recorded, type Recording, recorded, UPLOADS } from "./recorded.ts";
+import { constantOf, statementsOf } from "./script-constants.ts";
+import { type Fill, ScriptVariables } from "./script-variables.ts";
 import { capturesIn, namesSetBy } from "./scripts.ts";
-import { asJson, filled, secretsAmong, type Variables } from "./variables.ts";
+import { asJson, graphqlJson, secretsAmong, type Variables } from "./variables.ts";
 
 /** A request with the folders around it, the collection first. */
 type Nesting = readonly unknown[];
-type Fill = (text: string) => string;
 
+const ADDS_HEADER =
+  /^pm\.request\.(?:headers\.(?:add|upsert)|(?:add|upsert)Header)\(\s*\{\s*["']?key["']?:\s*["']([\w-]+)["'],\s*["']?value["']?:(.*?),?\s*\}\s*\)$/s;
 const TYPES: Variables = { xml: "application/xml", html: "text/html" };
 
 export function postmanRecording(collection: unknown, environments: readonly unknown[]): Recording {
@@ -25,10 +29,15 @@ export function postmanRecording(collection: unknown, environments: readonly unk
   const marked = [...entries, ...listOf(valueAt(collection, "/variable"))].filter(
     (one) => textAt(one, "/type") === "secret",
   );
+  const scripted = new ScriptVariables(live);
+  const requests = all.flatMap((nesting) => {
+    const scripts = { before: scriptsOf(nesting, "prerequest"), after: scriptsOf(nesting, "test") };
+    return scripted.request(scripts, variablesOf(nesting), (fill) => requestOf(nesting, fill));
+  });
   return {
-    requests: all.map((nesting) => requestOf(nesting, (text) => filled(text, variablesOf(nesting), live))),
+    requests,
     defaults,
-    secrets: [...secretsAmong(defaults), ...marked.map((one) => textAt(one, "/value"))],
+    secrets: [...secretsAmong(defaults), ...scripted.secrets, ...marked.map((one) => textAt(one, "/value"))],
   };
 }
 
@@ -47,9 +56,15 @@ function requestOf(nesting: Nesting, fill: Fill): Recorded {
   );
   const { type, ...body } = bodyOf(valueAt(request, "/body"), fill);
   const own = filledPairs(headerPairs(valueAt(request, "/header")), fill);
+  const added = filledPairs(headersAddedBy(scriptsOf(nesting, "prerequest")), fill);
   const url = fill(urlOf(typeof request === "string" ? request : valueAt(request, "/url")));
   const example = listOf(valueAt(item, "/response")).find((one) => /^2/.test(textAt(one, "/code")));
-  const headers = { ...headersOf([["content-type", type]]), ...headersOf(own), ...headersOf(auth.headers ?? []) };
+  const headers = {
+    ...headersOf([["content-type", type]]),
+    ...headersOf(own),
+    ...headersOf(added),
+    ...headersOf(auth.headers ?? []),
+  };
   return recorded({
     method: textAt(request, "/method") || "GET",
     url: auth.query === undefined ? url : `${url}${url.includes("?") ? "&" : "?"}${auth.query}`,
@@ -117,13 +132,27 @@ function bodyOf(body: unknown, fill: Fill): { type: string; body: string | Pairs
       const fields = filledPairs(pairsOf(texts), fill);
       return { type: "multipart/form-data", body: fields, ...(hasFile && { problem: UPLOADS }) };
     }
-    case "graphql": {
-      const variables = parseJson(asJson(fill(textAt(content, "/variables"))));
-      return { type: "", body: JSON.stringify({ query: fill(textAt(content, "/query")), variables }) };
-    }
+    case "graphql":
+      return { type: "", body: graphqlJson(fill(textAt(content, "/query")), fill(textAt(content, "/variables"))) };
     default:
       return { type: "", body: "", ...(mode === "file" && { problem: UPLOADS }) };
   }
+}
+
+/** As in `pm.request.headers.add({ key: "Idempotency-Key", value: uuid.v4() })`. A computed value becomes a variable. */
+function headersAddedBy(script: string): Pairs {
+  return statementsOf(script).flatMap((statement) => {
+    const [, name, expression = ""] = ADDS_HEADER.exec(statement) ?? [];
+    if (name === undefined) return [];
+    const [, variable = name] = /\.get\(\s*["']([^"']+)/.exec(expression) ?? [];
+    const scheme = /^\s*.Bearer /.test(expression) ? "Bearer " : "";
+    return [[name, String(constantOf(expression) ?? `${scheme}{{${variable}}}`)] as const];
+  });
+}
+
+/** Postman runs the script of the collection first, and then those of the folders. */
+function scriptsOf(nesting: Nesting, listen: string): string {
+  return nesting.map((one) => scriptOf(one, listen)).join("\n;");
 }
 
 function scriptOf(item: unknown, listen: string): string {

@@ -1,10 +1,13 @@
 /** A request of a HAR file, a collection, an `.http` file, or a recording, in one form for all of them. */
+
 import { unescape as percentDecoded } from "node:querystring";
 import { parseJson } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";
 import { literal } from "../../environment/openapi/document.ts";
 import type { Headers } from "../../model/target/operation.ts";
+import { formJson } from "../../model/target/payload-form.ts";
 import { type Cookies, cookiesSentIn } from "../../runner/sending/cookies.ts";
+import { isTooDeep, TOO_DEEP } from "../body-depth.ts";
 import type { Sample } from "../sample.ts";
 
 export interface Reply {
@@ -33,6 +36,8 @@ export interface Recorded {
   readonly captures?: Readonly<Record<string, Source>> | undefined;
   /** `init` sent it a second time, for a second thing. It changes no session. */
   readonly isSpare?: boolean;
+  /** The variables in it that a script computes before the request. */
+  readonly computed?: readonly string[];
   /** Why it cannot be sent. */
   readonly problem?: string | undefined;
 }
@@ -115,6 +120,7 @@ function bodyOf(content: string | Pairs, type: string): Pick<Sample, "body" | "i
   const [, boundary] = /^multipart\/.*boundary="?([^";]+)/i.exec(type) ?? [];
   if (boundary !== undefined) return partsOf(content, boundary);
   if (/[\0\ufffd]/.test(text)) return { body: "", problem: "its body is not text" };
+  if (isTooDeep(text)) return { body: "", problem: `its body is ${TOO_DEEP}` };
   if (parseJson(text) !== undefined) return { body: inLayout(text, { isReversed: false, indent: "" }) };
   const isForm = /urlencoded/i.test(type) || (type === "" && /^[\w%.[\]-]+=/.test(text));
   if (isForm) return formOf([...new URLSearchParams(text.replaceAll(/\s*\n\s*/g, ""))]);
@@ -136,12 +142,6 @@ function partsOf(text: string, boundary: string): ReturnType<typeof bodyOf> {
   return texts.length < parts.length ? { ...form, problem: UPLOADS } : form;
 }
 
-/** A name that repeats gets an index, since a map has each name once. */
 function formOf(fields: Pairs): Pick<Sample, "body" | "isForm"> {
-  const named = fields.map(([name, value], at) => {
-    const same = fields.flatMap(([other], index) => (other === name ? index : []));
-    const isList = same.length > 1 || name.endsWith("[]");
-    return [isList ? `${name.replace(/\[\]$/, "")}[${same.indexOf(at)}]` : name, value];
-  });
-  return fields.length === 0 ? { body: "" } : { body: JSON.stringify(Object.fromEntries(named)), isForm: true };
+  return fields.length === 0 ? { body: "" } : { body: formJson(fields), isForm: true };
 }

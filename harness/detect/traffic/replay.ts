@@ -2,6 +2,7 @@
  * Sends the recorded requests to a service with a fresh database, in their order. One that is refused is sent in other
  * ways, and again after the others, because a collection may list a login last.
  */
+
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { shownResponse } from "../client.ts";
 import { ranked } from "../sample.ts";
@@ -12,6 +13,7 @@ import { offersIn } from "./offers.ts";
 import { hasWorked, type Player, refusesCaller } from "./player.ts";
 import type { Recorded, Reply } from "./recorded.ts";
 import { isAboutAccount, isLogin, isWrite, lineOf } from "./routes.ts";
+import { withScriptAdvice } from "./script-variables.ts";
 import type { Secrets } from "./secrets.ts";
 import { type Link, type Linked, Names, type Step } from "./step.ts";
 import { switchesIn } from "./switches.ts";
@@ -155,7 +157,7 @@ export class Replay implements Known {
     this.refused.delete(recorded);
   }
 
-  #reasonOf({ request, open }: Linking, reply: Reply | null): Pick<Refused, "reason" | "lacks"> {
+  #reasonOf({ request, open, recorded }: Linking, reply: Reply | null): Pick<Refused, "reason" | "lacks"> {
     // A validator may repeat what it was sent.
     const body = this.secrets
       .movedIn(request)
@@ -164,7 +166,7 @@ export class Replay implements Known {
     if (reply?.status === 200 && /^\s*</.test(body))
       return { reason: `${got}, a page that refuses the form: check that its user and its data exist`, lacks: "data" };
     if (reply !== null && refusesCaller(reply)) return { reason: `${got}, expected a 2xx`, lacks: "credentials" };
-    if (open.length === 0) return { reason: got, lacks: "data" };
+    if (open.length === 0) return { reason: withScriptAdvice(got, recorded.computed), lacks: "data" };
     return { reason: `no response and no environment gives a value for {{${open[0]}}}`, lacks: "value" };
   }
 }

@@ -1,10 +1,11 @@
 /** What a recorded request is for, by its method, its path, and its fields. */
+
 import { parseJson } from "../../core/json.ts";
+import { PASSWORD_FIELD } from "../../model/target/secret-names.ts";
 import { isLoginPath } from "../keyless/route-words.ts";
 import { leavesIn, nameAt, operationName, type Sample } from "../sample.ts";
 import { textAt } from "./har.ts";
 
-export const PASSWORD_FIELD = /passw|passphrase|^(pwd|pass)$/i;
 /** These would end a session, or change a password that later requests need. */
 const ENDS_A_SESSION = /log[-_]?out|sign[-_]?out|passw|refresh/i;
 

@@ -2,10 +2,13 @@
 import { pointerTo } from "../../core/json.ts";
 import type { Source } from "./recorded.ts";
 
-const SET =
-  /(?:(?:pm|client|request)\.(?:environment|collectionVariables|globals?|variables)\.set|postman\.set\w+Variable)\(\s*(["'`])([^"'`]+)\1\s*,\s*([^;\n]+)/g;
+export const SETTER =
+  /(?:(?:pm|client|request)\.(?:environment|collectionVariables|globals?|variables)\.set|postman\.set\w+Variable)/
+    .source;
+const SET = new RegExp(`${SETTER}\\(\\s*(["'\`])([^"'\`]+)\\1\\s*,\\s*([^;\\n]+)`, "g");
 const DECLARATION = /\b(?:const|let|var)\s+(\w+|\{[\w\s,:]+\})\s*=\s*([^;\n]+)/g;
-const BODY = /^(pm\.response\.json\(\)|JSON\.parse\((responseBody|pm\.response\.text\(\))\)|response\.body|\w+)/;
+const BODY =
+  /^(pm\.response\.json\(\)|JSON\.parse\((responseBody|pm\.response\.text\(\))\)|response\.(parsedB|b)ody|\w+)/;
 const STEPS = /^(\??\.[\w$]+(?![\w$(])|(\?\.)?\[(\d+|"[^"]*"|'[^']*')\])*/;
 const HEADER = /^(?:(?:pm\.)?response\.headers\.(?:get|valueOf)|postman\.getResponseHeader)\(\s*["']([\w-]+)/;
 

@@ -25,6 +25,11 @@ test.each<[string, Partial<RawRequest>]>([
   ["a password that is repeated", { body: JSON.stringify({ password: "letmein", again: "letmein" }) }],
   ["XML", { headers: XML, body: `<a><w:Password type="x">${SECRET}</w:Password></a>` }],
   ["a GraphQL query", { body: JSON.stringify({ query: `mutation { login(password: "${SECRET}") { id } }` }) }],
+  ["a session id", { url: `/orders?sessionid=${SECRET}-0001` }],
+  ["a connection string", { body: JSON.stringify({ to: "postgres://shop:letmein@db.test" }) }],
+  ["a signed URL", { body: [["file", `https://a.test/a?X-Amz-Signature=${SECRET}`]] }],
+  ["JSON in a string", { body: JSON.stringify({ a: JSON.stringify({ api_key: SECRET, pwd: "letmein" }) }) }],
+  ["the fields of credentials", { body: JSON.stringify({ credentials: { value: "letmein", data: SECRET } }) }],
   ["broken JSON", { body: `{"password": ${SECRET}` }],
   [
     "a token that a response gave",

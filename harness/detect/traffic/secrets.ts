@@ -2,20 +2,29 @@
  * Keeps the secrets of recorded traffic out of the file. Each gets a value of our own first. Only one that the service
  * insists on becomes `${env:NAME}`.
  */
+
+import { secretsInMessage } from "../../model/target/message-secrets.ts";
+import {
+  CSRF_NAME,
+  isCardField,
+  isSecretField,
+  isSecretParameter,
+  PASSWORD_FIELD,
+  SESSION_COOKIE,
+} from "../../model/target/secret-names.ts";
 import { keepSecret, SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
-import { isSecretField, type Moved, SECRET_PARAMETER, SECRET_SHAPE, variableFor } from "../curl/credentials.ts";
+import { type Moved, variableFor } from "../curl/credentials.ts";
 import { isCredentialHeader } from "../key-place.ts";
 import { TEST_SECRET } from "../project/env-values.ts";
 import { TEST_PASSWORD } from "../sign-up.ts";
 import { offersIn } from "./offers.ts";
 import { basic, type Recording } from "./recorded.ts";
-import { PASSWORD_FIELD } from "./routes.ts";
-import { CSRF_NAME, type Slot, slotsOf } from "./slots.ts";
+import { type Slot, slotsOf } from "./slots.ts";
 
-const PRIVATE_FIELD =
-  /(refresh|session|id|bearer|csrf|xsrf|authenticity|reset|middleware)[_-]?token|^_?csrf|^jwt$|credential|(^|[_-])(pin|otp|cv[cv]2?)([_-]?code)?$|card[_-]?number/i;
 /** A shorter text, or a plain word, is also a part of other values. */
 const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;
+/** Where a secret that is not distinct can be replaced: in JSON, in a URL, and in a connection string. */
+const INNER_VALUE = /(?<=": ?")[^"]+(?=")|(?<=[:=])[^\s:=@&;"]+(?=[@&;"]|$)/g;
 /** Test users are often `admin` with the password `admin`. */
 const NAMES_A_USER = /user|login|name|role/i;
 const TEST_CARD = "4242424242424242";
@@ -33,8 +42,9 @@ export class Secrets {
   constructor({ requests, secrets = [] }: Recording) {
     const found = requests.flatMap(({ request, cookies, reply }) => [
       ...slotsOf(request).flatMap((slot) => (isSecretSlot(slot) ? slot.value : [])),
-      ...(JSON.stringify(request).match(SECRET_SHAPE) ?? []),
-      ...[...cookies].flatMap(([name, value]) => (/sess|sid|auth|token|jwt|[cx]srf/i.test(name) ? value : [])),
+      ...secretsInMessage({ ...request, url: request.path }),
+      ...secretsInMessage(reply ?? {}),
+      ...[...cookies].flatMap(([name, value]) => (SESSION_COOKIE.test(name) ? value : [])),
       ...(reply === undefined ? [] : offersIn(reply))
         .filter(({ name }) => /token$|jwt/i.test(name) || isSecretSlot({ kind: "field", name, value: "" }))
         .map(({ value }) => value),
@@ -58,10 +68,11 @@ export class Secrets {
   /** The same for secrets that are only a part of the value. */
   hiddenInside(slot: Slot, asRecorded = false): string | undefined {
     const standIn = (value: string): string => this.#standIn({ ...slot, value }, asRecorded);
-    const inside = this.#distinct.filter((one) => slot.value.includes(one));
-    return inside.length === 0
-      ? undefined
-      : inside.reduce((text, one) => text.replaceAll(one, () => standIn(one)), slot.value);
+    const words = secretsInMessage({ body: slot.value }).filter((one) => !DISTINCT.test(one) && isUsable(one));
+    const text = this.#distinct
+      .reduce((rest, one) => rest.replaceAll(one, () => standIn(one)), slot.value)
+      .replaceAll(INNER_VALUE, (one) => (words.includes(one) ? standIn(one) : one));
+    return text === slot.value ? undefined : text;
   }
 
   #standIn(slot: Slot, asRecorded: boolean): string {
@@ -97,9 +108,7 @@ export class Secrets {
 export function isSecretSlot({ kind, name }: Slot): boolean {
   if (kind !== "path" && CSRF_NAME.test(name)) return true;
   if (kind === "header") return isCredentialHeader(name);
-  const snake = name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, "_");
-  const isField = isSecretField(name) || PASSWORD_FIELD.test(name) || PRIVATE_FIELD.test(snake);
-  return kind !== "path" && (isField || (kind === "query" && (SECRET_PARAMETER.test(name) || /token$/i.test(name))));
+  return kind !== "path" && (isCardField(name) || (kind === "query" ? isSecretParameter : isSecretField)(name));
 }
 
 function isUsable(value: string): boolean {

@@ -1,7 +1,10 @@
 /** The places of a request that hold one value each: in its path, its query, its headers, and its body. */
+
 import { unescape as percentDecoded } from "node:querystring";
 import { parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
+import { REPEAT } from "../../model/target/payload-form.ts";
+import { isSecretField } from "../../model/target/secret-names.ts";
 import { leavesIn, type Sample } from "../sample.ts";
 
 export interface Slot {
@@ -18,9 +21,6 @@ type Change = (slot: Slot) => string | undefined;
 const SCHEME = /^(?!basic )[a-z-]+ +(?=\S)/i;
 /** In XML, and in the text of a GraphQL query. */
 const IN_TEXT = /(?<=<(?:\w+:)?([\w.-]+)(?: [^<>]*)?>)[^<>]+(?=<\/)|(?<=\b(\w+)\s*[:=]\s*")[^"]+(?=")/g;
-
-/** The name of a field, a header, or a cookie that holds a token against cross-site request forgery. */
-export const CSRF_NAME = /([cx]srf|authenticity|requestverification|forgery)[\w-]*token$|[cx]srf$|^_token$/i;
 
 export function slotsOf(request: Sample): readonly Slot[] {
   const slots: Slot[] = [];
@@ -52,8 +52,12 @@ export function withSlots(request: Sample, change: Change): Sample {
 
 /** `wallet id` for `/data/wallet/id`, and `product_ids` for `/product_ids/0`. */
 export function slotName(pointer: string): string {
-  const names = pointer.split(/[/[\]]/).filter((one) => !/^\d*$/.test(one));
-  return names.slice(/^_?(id|uuid)$/i.test(names.at(-1) ?? "") ? -2 : -1).join(" ");
+  const names = pointer
+    .replace(REPEAT, "")
+    .split(/[/[\]]/)
+    .filter((one) => !/^\d*$/.test(one));
+  const [last = "", outer = ""] = names.toReversed();
+  return names.slice(/^_?(id|uuid)$/i.test(last) || (last === "value" && isSecretField(outer)) ? -2 : -1).join(" ");
 }
 
 function encoded(part: string): string {

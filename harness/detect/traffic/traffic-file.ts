@@ -1,9 +1,11 @@
 /** Recognises the files that hold traffic, and reads them. No message shows their content, which may be secret. */
+
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { mapOf } from "../../environment/openapi/document.ts";
+import { isDeeperThan } from "../../target-file/nesting.ts";
 import { decodedText } from "../../target-file/text-encoding.ts";
 import { ranked } from "../sample.ts";
 import { harRecording } from "./har.ts";
@@ -15,6 +17,8 @@ import type { Variables } from "./variables.ts";
 
 /** A HAR file holds every script and picture of its pages. Node.js has no text of twice this size. */
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
+/** Folders are read recursively, and each takes two levels. */
+const COLLECTION_DEPTH_MAX = 200;
 const BY_NAME = /\.(har|zip|http|rest)$|postman_(collection|environment|globals)[^/]*\.json$/i;
 const BY_CONTENT = /"_postman_(id|variable_scope)"|schema\.(get)?postman\.com|^\s*\{\s*"log"\s*:\s*\{.*"entries"/s;
 const EXPECTED = "a HAR file, a Postman collection (v2.0 or v2.1), or an .http file";
@@ -81,6 +85,11 @@ function contentOf(path: string): { readonly text: string; readonly value: unkno
 function jsonFile(path: string, value: unknown, environments: readonly unknown[], attached: Include): Recording {
   const entries = valueAt(value, "/log/entries");
   if (Array.isArray(entries)) return harRecording(entries, attached);
+  if (isDeeperThan(value, COLLECTION_DEPTH_MAX))
+    throw new Failure(
+      "usage",
+      `${path}: found JSON with more than ${COLLECTION_DEPTH_MAX} levels, expected ${EXPECTED}`,
+    );
   // Postman's API wraps a collection.
   const collection = valueAt(value, "/collection") ?? value;
   if (Array.isArray(valueAt(collection, "/item"))) return postmanRecording(collection, environments);

@@ -1,7 +1,9 @@
 /** Fills in the `{{name}}` of Postman and of `.http` files. A name that only a response can fill stays as it is. */
+
 import { randomInt, randomUUID } from "node:crypto";
 import { parseJson } from "../../core/json.ts";
 import { withoutComments } from "../../core/payload-text.ts";
+import { isSecretField } from "../../model/target/secret-names.ts";
 import { isSecretName } from "../../model/target/secrets.ts";
 
 export type Variables = Readonly<Record<string, string>>;
@@ -33,9 +35,15 @@ export function asJson(body: string): string {
   return parseJson(quoted) === undefined ? body : quoted;
 }
 
+/** The variables stay text, so that their numbers keep all digits. */
+export function graphqlJson(query: string, variables: string): string {
+  const json = asJson(variables);
+  return `{"query":${JSON.stringify(query)}${parseJson(json) === undefined ? "" : `,"variables":${json}`}}`;
+}
+
 export function secretsAmong(variables: Variables): readonly string[] {
   return Object.entries(variables).flatMap(([name, value]) =>
-    isSecretName(name, false) && !/idempot/i.test(name) ? value : [],
+    (isSecretName(name, false) || isSecretField(name)) && !/idempot/i.test(name) ? value : [],
   );
 }
 

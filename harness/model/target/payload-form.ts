@@ -1,6 +1,25 @@
 /** Writes JSON as the fields of a form (application/x-www-form-urlencoded). */
 import { parseJson, stepsOf } from "../../core/json.ts";
 
+/** A map has each name once. So `extra#2` beside `extra` stands for the second field with the name `extra`. */
+export const REPEAT = /#(\d+)$/;
+
+/** The JSON from which `formText` writes exactly these fields. */
+export function formJson(fields: Iterable<readonly [name: string, value: string]>): string {
+  const counts = new Map<string, number>();
+  const members = [...fields].map(([name, value]) => {
+    const count = (counts.get(name) ?? 0) + 1;
+    counts.set(name, count);
+    return [count === 1 ? name : `${name}#${count}`, value];
+  });
+  return JSON.stringify(Object.fromEntries(members));
+}
+
+export function repeatsField(form: unknown): boolean {
+  const names = fieldsOf(form, "").map(([name]) => name);
+  return new Set(names).size < names.length;
+}
+
 /** `{ "card": { "number": "42" }, "items": ["a"] }` becomes `card[number]=42&items[0]=a`. Other text stays as it is. */
 export function formText(json: string): string {
   const document = parseJson(json);
@@ -11,12 +30,16 @@ export function formText(json: string): string {
 /** What a form has for a pointer into the JSON that it was written from. */
 export function formValue(form: string, pointer: string): string | undefined {
   const name = stepsOf(pointer).reduce(nameWithin, "");
-  return new URLSearchParams(form).get(name) ?? undefined;
+  const fields = new URLSearchParams(form);
+  return fields.get(name) ?? fields.getAll(name.replace(REPEAT, ""))[Number(REPEAT.exec(name)?.[1]) - 1];
 }
 
 function fieldsOf(value: unknown, name: string): string[][] {
   if (typeof value !== "object" || value === null) return [[name, value === null ? "" : String(value)]];
-  return Object.entries(value).flatMap(([key, one]) => fieldsOf(one, nameWithin(name, key)));
+  return Object.entries(value).flatMap(([key, one]) => {
+    const first = key.replace(REPEAT, "");
+    return fieldsOf(one, nameWithin(name, Object.hasOwn(value, first) ? first : key));
+  });
 }
 
 function nameWithin(outer: string, inner: string): string {

@@ -9,6 +9,7 @@ import { inLayout, withValue } from "../../core/payload-text.ts";
 import type { Contract } from "./contract.ts";
 import { withInvalidLastItem } from "./invalid-item.ts";
 import type { Payload, Spelling } from "./operation.ts";
+import { repeatsField } from "./payload-form.ts";
 import { escapedFor, filledBody, type Values } from "./payload-format.ts";
 import { otherValueOf } from "./payload-value.ts";
 import { isFreeText, type VariationName, variationsOf, variedValue } from "./payload-variation.ts";
@@ -24,7 +25,9 @@ export function spellingsOf(operation: TargetOperation, contract: Contract): rea
   // With an unknown fingerprint the target may refuse another spelling, but it must not execute it again.
   if (body === null || (contract.fingerprint !== "canonical" && contract.fingerprint !== "undocumented")) return own;
   const spaced = { name: "spaced" };
-  return Object.keys(body).length > 1 ? [{ name: "reordered" }, spaced, ...own] : [spaced, ...own];
+  // Repeated fields are a list, which is another list in another order.
+  const canReorder = Object.keys(body).length > 1 && !repeatsField(operation.request.form);
+  return canReorder ? [{ name: "reordered" }, spaced, ...own] : [spaced, ...own];
 }
 
 /** The fields that must be fingerprinted and have another valid value. */

@@ -77,3 +77,15 @@ test("only a signature with a time expires", () => {
   );
   expect(lifetimes).toEqual([{ signatureValidMs: 4_000 }, { signatureValidMs: 299_000 }, {}]);
 });
+
+test.each(["whsec_ZmFrZS1mYWtl", "ZmFrZS1mYWtl"])(
+  "Svix signs with %s like Standard Webhooks, in its own headers",
+  (secret) => {
+    const standard = signatureOf({ scheme: "standard-webhooks", secret: "fake-fake" }, "msg_1", "{}", 17);
+    expect(signatureOf({ scheme: "svix", secret }, "msg_1", "{}", 17)).toEqual({
+      "svix-id": "msg_1",
+      "svix-timestamp": "17",
+      "svix-signature": standard["webhook-signature"],
+    });
+  },
+);

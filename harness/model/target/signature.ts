@@ -44,6 +44,14 @@ export const SCHEMES = {
     headers: { "webhook-id": "${message}", "webhook-timestamp": "${timestamp}" },
     encoding: "base64",
   },
+  svix: {
+    header: "svix-signature",
+    value: "v1,${digest}",
+    text: "${message}.${timestamp}.${body}",
+    headers: { "svix-id": "${message}", "svix-timestamp": "${timestamp}" },
+    encoding: "base64",
+    secretEncoding: "base64",
+  },
   stripe: { header: "stripe-signature", value: "t=${timestamp},v1=${digest}", text: "${timestamp}.${body}" },
   github: { header: "x-hub-signature-256", value: "sha256=${digest}", headers: { "x-github-delivery": "${message}" } },
   shopify: { header: "x-shopify-hmac-sha256", headers: { "x-shopify-webhook-id": "${message}" }, encoding: "base64" },
@@ -73,7 +81,7 @@ export const signSchema = z.strictObject({
     .string()
     .min(1)
     .describe(
-      "The secret that sender and receiver share. It appears in no output. For `standard-webhooks` it is base64 after `whsec_`; without that prefix it is base64 or plain text, whichever the receiver accepts",
+      "The secret that sender and receiver share. It appears in no output. For `svix` it is base64. For `standard-webhooks` it is base64 after `whsec_`; without that prefix it is base64 or plain text, whichever the receiver accepts",
     ),
   ...hmacSchema.shape,
 });
@@ -83,7 +91,7 @@ export type Sign = z.output<typeof signSchema>;
 /** `sign` with the values of its scheme, and with the defaults. */
 export function hmacOf(sign: Sign) {
   const named: Hmac = SCHEMES[sign.scheme];
-  const isPrefixed = sign.scheme === "standard-webhooks" && sign.secret.startsWith("whsec_");
+  const isPrefixed = ["standard-webhooks", "svix"].includes(sign.scheme) && sign.secret.startsWith("whsec_");
   const isDecoded = isPrefixed && sign.secretEncoding !== "utf8";
   return {
     header: sign.header ?? named.header ?? "",
@@ -93,7 +101,7 @@ export function hmacOf(sign: Sign) {
     algorithm: sign.algorithm ?? "sha256",
     encoding: sign.encoding ?? named.encoding ?? "hex",
     secret: isDecoded ? sign.secret.slice("whsec_".length) : sign.secret,
-    secretEncoding: sign.secretEncoding ?? (isDecoded ? "base64" : "utf8"),
+    secretEncoding: sign.secretEncoding ?? named.secretEncoding ?? (isDecoded ? "base64" : "utf8"),
     validMs: sign.validMs ?? named.validMs,
   };
 }

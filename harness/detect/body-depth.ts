@@ -1,0 +1,17 @@
+/** Limits how deep the JSON of a request is nested. The code that edits it is recursive. */
+import { Failure } from "../core/fail.ts";
+import { parseJson } from "../core/json.ts";
+import { isDeeperThan } from "../target-file/nesting.ts";
+
+/** A target file has 64 levels, and the body of a step begins at the seventh. */
+export const BODY_DEPTH_MAX = 56;
+export const TOO_DEEP = `JSON with more than ${BODY_DEPTH_MAX} levels`;
+
+export function isTooDeep(body: string): boolean {
+  return isDeeperThan(parseJson(body), BODY_DEPTH_MAX);
+}
+
+/** Throws a `usage` failure that begins with `place`. */
+export function checkDepth(body: string, place: string): void {
+  if (isTooDeep(body)) throw new Failure("usage", `${place}: found ${TOO_DEEP}, expected fewer: remove the deep field`);
+}

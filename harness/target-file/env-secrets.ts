@@ -1,0 +1,98 @@
+/**
+ * The secrets in the env files of a service. It may load them by itself, and repeat one in its log or in a response.
+ * Settings stay readable: a history without `eur` or the name of a table could not be judged.
+ */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { secretsInMessage } from "../model/target/message-secrets.ts";
+import { isSecretField, snakeCased } from "../model/target/secret-names.ts";
+import { isLongEnough } from "../model/target/secrets.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import { assignmentsIn, ENV_FILE, SAMPLE } from "./env-text.ts";
+import { decodedText } from "./text-encoding.ts";
+
+/** A shorter value also occurs by chance. */
+const CHARACTERS_MIN = 6;
+/** Any value of such a variable is a secret, even a plain word. */
+const SECRET_NAME = /(pass(word|wd|phrase)?|pwd?|secret|token|salt|pepper|mnemonic|(^|_)pin)(_?\d+)?$/;
+const LIKELY_NAME = /key|token|pass|auth|sign|hmac|hash|salt|cred|private|licen[cs]e|cookie|seed/;
+const SETTING_NAME = /(^|_)(id|name|host|header|prefix|table|path|file|dir|ttl|model|version|bucket|queue|topic)$/;
+/** Words, a number with its unit, a host, a path, or an e-mail address. */
+const SETTING = /^([a-z_ ,:-]+|[A-Z_]+|\d+[a-z]*|[a-z\d.@-]+\.[a-z]+(:\d+)?|[\d.:]+|\.*\/[a-z\d/._-]*)$/;
+/** Letters and digits take turns, as they do in no word. */
+const RANDOM = /\d[a-z]+\d|[a-z]\d+[a-z]/i;
+const RANDOM_CHARACTERS_MIN = 12;
+/** The passwords of tutorials are also words of statements and messages. */
+const USUAL = /^(postgres(ql)?|mariadb|rabbitmq|password|secret|example|default|development|testing)$/i;
+const NAMED_FILE =
+  /(?:--env-file(?:-if-exists)?[= ]|\bsource |\bdotenv -[ef] |dotenv_config_path\W{1,3}?(?=[\w./]))([\w./-]+)/gi;
+
+export function envFileSecrets(file: TargetFile, directory: string): readonly string[] {
+  const texts = pathsOf(file, directory).map(textAt);
+  const variables = texts.flatMap(assignmentsIn).map(([name, value]) => ({ name: snakeCased(name), value }));
+  const secrets = [
+    ...variables.flatMap(({ name, value }) => [...(isSecret(name, value) ? [value] : []), ...partsOf(value)]),
+    // A private key without quotes is no single assignment.
+    ...texts.flatMap((text) => text.match(/-----BEGIN.*?-----END/gs) ?? []).flatMap(partsOf),
+  ];
+  // The judge needs the words of the requests, and a password is often the name of its database.
+  const readable = JSON.stringify([
+    file.name,
+    file.operations,
+    variables.filter(({ name }) => /(name|db|user)$/.test(name)),
+  ]);
+  return secrets.filter(
+    (one) => one.length >= CHARACTERS_MIN && isLongEnough(one) && !USUAL.test(one) && !readable.includes(one),
+  );
+}
+
+function pathsOf({ start }: TargetFile, directory: string): readonly string[] {
+  if (start === undefined) return [];
+  const own = resolve(directory, start.directory ?? ".");
+  // Loaders also search the folders above, and a project may keep its file in one such as `config`.
+  const folders = [directory, ".", "..", "../..", ...namesIn(own)].map((one) => resolve(own, one));
+  const found = folders.flatMap((folder) =>
+    namesIn(folder).flatMap((name) => (ENV_FILE.test(name) && !SAMPLE.test(name) ? resolve(folder, name) : [])),
+  );
+  const commands = JSON.stringify(start) + textAt(resolve(own, "package.json"));
+  const named = [...commands.matchAll(NAMED_FILE)].map(([, path = ""]) => path).concat(start.compose?.envFile ?? []);
+  return [...new Set([...found, ...named.map((path) => resolve(own, path))])];
+}
+
+function isSecret(name: string, value: string): boolean {
+  if (/^\$\{\w+\}$|^[\w+:]+:\/\/|^-----BEGIN/.test(value)) return false;
+  if (SECRET_NAME.test(name) || (isSecretField(name) && name.endsWith("key"))) return true;
+  if (SETTING_NAME.test(name) || SETTING.test(value)) return false;
+  return isSecretField(name) || LIKELY_NAME.test(name) || isRandom(value);
+}
+
+/** The host of a URL stays readable, because the message about a blocked connection names it. */
+function partsOf(value: string): readonly string[] {
+  const path = /^https?:\/\/[^/]+([^?#]*)/.exec(value)?.[1] ?? "";
+  return [...secretsInMessage({ body: value }), ...path.split("/").filter(isRandom)];
+}
+
+function isRandom(text: string): boolean {
+  return text.length >= RANDOM_CHARACTERS_MIN && RANDOM.test(text);
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    // It is a file, or a folder that the service cannot read either.
+    return [];
+  }
+}
+
+function textAt(path: string): string {
+  try {
+    // `.env` may be a virtual environment, or the pipe of a password manager.
+    const bytes = statSync(path).isFile() ? readFileSync(path) : Buffer.alloc(0);
+    const text = decodedText(bytes);
+    return (typeof text === "string" ? text : String(bytes)).replaceAll(/\r\n?/g, "\n");
+  } catch {
+    // The service cannot read it either.
+    return "";
+  }
+}

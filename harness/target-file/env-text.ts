@@ -1,0 +1,21 @@
+/** The names and the syntax of env files, in the forms that dotenv libraries and shells accept. */
+
+export const ENV_FILE = /^\.env([._-][\w.-]+)?$|^[\w.-]+\.env$|^\.flaskenv$|^env[._-](example|sample|template)$/;
+export const SAMPLE = /example|sample|template|dist$|tpl$/;
+const QUOTED = /"((?:\\.|[^"\\])*)"|'([^']*)'|[`“‘]([^`”’]*)[`”’]/.source;
+const LINE = new RegExp(
+  `^[^\\S\\n]*(?:(?:export|set|declare -x)\\s+|\\$env:)?([A-Za-z_][\\w.-]*)[^\\S\\n]*(?:=|: )[^\\S\\n]*(?:(?:${QUOTED});?[^\\S\\n]*(?:#.*)?|(.*))$`,
+  "gm",
+);
+/** Without quotes, the last line of a private key would look like a variable. */
+const BARE_KEY = /(=[^\S\n]*-----BEGIN[^\n]*)\n(?:[\w+/=]+\n)+-----END.*/g;
+
+export function assignmentsIn(text: string): readonly (readonly [name: string, value: string])[] {
+  return [...text.replaceAll(BARE_KEY, "$1").matchAll(LINE)].map(([, name = "", double, single, ticked, bare = ""]) => [
+    name,
+    double?.replaceAll(/\\([n"\\])/g, (_, letter) => (letter === "n" ? "\n" : letter)) ??
+      single ??
+      ticked ??
+      bare.replace(/(^|\s)#.*/, "").trim(),
+  ]);
+}
