@@ -1,6 +1,7 @@
 /** What the restorable stores share. */
-import type { Row, TableState } from "../model/run/store-state.ts";
-import { areSameRows, isSameRow, rowsOf } from "../model/run/table-state.ts";
+import { grouped } from "../core/grouped.ts";
+import type { Row, StoreState, TableState } from "../model/run/store-state.ts";
+import { areSameRows, isSameRow, rowsOf, tableOf } from "../model/run/table-state.ts";
 
 /** Limit for a lock of the service that is in the way. Its statements wait meanwhile, so it may never be released. */
 export const RESTORE_LOCK_MS = 2_000;
@@ -26,3 +27,42 @@ function onlyIn(table: TableState, other: TableState): readonly Row[] {
   for (const [id, row] of table.rows) if (!isSameRow(row, other.rows.get(id))) rows.push(row);
   return rows;
 }
+
+/** For a store that keeps exact bytes beside its rows: each row as it was read, and what the caller has made of it. */
+export function editedRows(read: StoreState["tables"], given: StoreState["tables"]): ReadonlyMap<Row, Row> {
+  const edited = new Map<Row, Row>();
+  for (const [name, table] of read) {
+    const other = given.get(name);
+    if (other === table) continue;
+    const inOrder = rowsOf(other);
+    for (const [at, [id, row]] of [...table.rows].entries()) {
+      // The id of a row without a key changes with its values.
+      const now = other?.rows.get(id) ?? inOrder[at] ?? row;
+      if (!isSameRow(row, now)) edited.set(row, now);
+    }
+  }
+  return edited;
+}
+
+/** The rows that one Redis key or one file adds to a table. */
+export interface TablePart {
+  readonly table: string;
+  readonly key: readonly string[];
+  readonly rows: readonly Row[];
+}
+
+/** `exact` has the row objects of the parts. In `tables`, each table of `before` with equal rows stays. */
+export function tablesOf(parts: readonly TablePart[], before: StoreState["tables"]): JoinedTables {
+  const [exact, tables] = [new Map<string, TableState>(), new Map<string, TableState>()];
+  for (const [name, own] of grouped(parts, ({ table }) => table)) {
+    const rows = own.flatMap((part) => part.rows);
+    const [table, old] = [tableOf(rows, own[0]?.key ?? []), before.get(name)];
+    exact.set(name, table);
+    tables.set(name, old !== undefined && areSameRows(rows, rowsOf(old)) ? old : table);
+  }
+  return { exact, tables };
+}
+
+export type JoinedTables = Readonly<Record<"exact" | "tables", StoreState["tables"]>>;
+
+export const NO_TABLES: JoinedTables = { exact: new Map(), tables: new Map() };

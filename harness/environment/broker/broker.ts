@@ -10,12 +10,15 @@ import type { Delivery, OnDelivery } from "./delivery-watch.ts";
 import { Listener } from "./listener.ts";
 import { Copy, type OnSeen, PublishedMessage } from "./published-message.ts";
 import { Publisher } from "./publisher.ts";
+import { VARIABLE } from "./rabbitmq.ts";
+import { SentMessages } from "./sent-messages.ts";
 
 const DEFAULT_PORT = 5672;
 
 export class Broker implements AsyncDisposable {
   readonly url: string;
   readonly #publisher: Publisher;
+  readonly #sent = new SentMessages((queue) => this.#publisher.purge(queue));
   /** By name, and then by queue: two queues can get the same message. */
   readonly #messages = new Map<string, Map<string, PublishedMessage>>();
   /** When a delivery ended last. */
@@ -34,7 +37,7 @@ export class Broker implements AsyncDisposable {
     const address = { host: hostOf(place), port: Number(place.port || DEFAULT_PORT) };
     broker.#listeners = await Promise.all(
       Array.from({ length: replicas }, (_, replica) =>
-        Listener.open(address, (delivery) => broker.#deliver(delivery, replica)),
+        Listener.open(address, (delivery) => broker.#deliver(delivery, replica), broker.#sent),
       ),
     );
     return broker;
@@ -46,6 +49,12 @@ export class Broker implements AsyncDisposable {
     const listener = this.#listeners[replica];
     if (listener !== undefined) url.host = `127.0.0.1:${listener.port}`;
     return url.href;
+  }
+
+  /** For checkpoints. A text says why the queues must not be drained, and the fix. */
+  restorable(): SentMessages | string {
+    if (this.url !== process.env[VARIABLE]) return this.#sent;
+    return `the broker in ${VARIABLE} may hold other messages: unset the variable, so that the run starts its own`;
   }
 
   isConsuming(replica: number): boolean {

@@ -1,4 +1,4 @@
-/** The AMQP 0-9-1 methods that deliver a message or acknowledge or reject it. All others are ignored. */
+/** The AMQP 0-9-1 methods that declare a queue, or publish, deliver, acknowledge, or reject a message. All others are ignored. */
 
 /** What the broker says about a message that it delivers. */
 export interface Envelope {
@@ -62,6 +62,23 @@ export function methodOf(payload: Buffer): Method | null {
     default:
       return null;
   }
+}
+
+/** In the exchange without a name, the routing key is the name of a queue. */
+export interface Destination {
+  readonly exchange: string;
+  readonly key: string;
+  /** A message follows. Otherwise the queue is declared. */
+  readonly isPublished: boolean;
+}
+
+export function destinationOf(payload: Buffer): Destination | null {
+  const reader = new Reader(payload);
+  const method = `${reader.short()}.${reader.short()}`;
+  const isPublished = method === "60.40";
+  if (!isPublished && method !== "50.10") return null;
+  reader.short();
+  return { exchange: isPublished ? reader.text() : "", key: reader.text(), isPublished };
 }
 
 /** `basic.ack`, after which the broker forgets the message. */

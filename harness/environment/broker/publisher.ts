@@ -10,6 +10,9 @@ export interface Published {
   readonly body: string;
 }
 
+/** The queue is gone, or only its own connection may use it. */
+const OUT_OF_REACH = [404, 405];
+
 export class Publisher implements AsyncDisposable {
   readonly #connection: ChannelModel;
   readonly #channel: ConfirmChannel;
@@ -60,6 +63,19 @@ export class Publisher implements AsyncDisposable {
       }
       if (error) onRefused(`the broker did not take the message: ${messageOf(error)}`);
     });
+  }
+
+  /** Removes the messages that no consumer has. It uses its own channel, because the broker closes one after an error. */
+  async purge(queue: string): Promise<void> {
+    const channel = await this.#connection.createChannel();
+    // The call reports the same error.
+    channel.on("error", () => undefined);
+    try {
+      await channel.purgeQueue(queue);
+      await channel.close();
+    } catch (error) {
+      if (!OUT_OF_REACH.includes(Object(error).code)) throw error;
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

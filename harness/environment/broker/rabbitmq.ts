@@ -18,7 +18,7 @@ import { FAST_START } from "./erlang-start.ts";
 /** It needs some seconds of processor time, which a busy machine may not have at once. */
 const READY_MS = 90_000;
 const IMAGE = "rabbitmq:4-alpine";
-const VARIABLE = "IDEMPROOF_AMQP_URL";
+export const VARIABLE = "IDEMPROOF_AMQP_URL";
 
 /** Does the target take its messages from a broker that was there before? */
 export function usesGivenBroker({ deliveries = {} }: TargetFile): boolean {

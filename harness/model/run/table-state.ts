@@ -29,3 +29,9 @@ export function isSameRow(row: Row, other: Row | undefined): boolean {
   const columns = Object.keys(row);
   return columns.length === Object.keys(other).length && columns.every((column) => row[column] === other[column]);
 }
+
+/** Bytes that are no text are in hexadecimal. */
+export function cellOf(bytes: Buffer): string {
+  const text = bytes.toString();
+  return text.includes("\ufffd") ? `\\x${bytes.toString("hex")}` : text;
+}

@@ -1,9 +1,10 @@
 /** Opens each store that a run owns for checkpoints, and names the stores that it cannot restore. */
-import type { RunningTarget } from "../../environment/running-target.ts";
 import type { RestorableStore } from "../../model/run/store-state.ts";
 import { storeAt } from "../../stores/list.ts";
 import type { Stage } from "../stage.ts";
-import { namedStore } from "./named-store.ts";
+import { namedStore } from "../../stores/named-store.ts";
+import { type FolderStore, folderStores } from "../../stores/folder-stores.ts";
+import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
 
 export interface OpenedStores {
   /** The caller disposes of each. */
@@ -13,9 +14,10 @@ export interface OpenedStores {
 }
 
 /** Call it before the first request that a checkpoint is to hold. */
-export async function openStores({ running, signal }: Stage): Promise<OpenedStores> {
+export async function openStores({ running, target, signal }: Pick<Stage, "running" | "target" | "signal">): Promise<OpenedStores> {
   const stores: RestorableStore[] = [];
-  const refused: string[] = [];
+  const refused = [...foreignStores(target.file, running)];
+  const folders: FolderStore[] = [];
   const owners = new Map<string, string>();
   const add = async (name: string, opened: RestorableStore | string): Promise<void> => {
     if (typeof opened === "string") return void refused.push(`${name} is not restored, because ${opened}`);
@@ -29,6 +31,10 @@ export async function openStores({ running, signal }: Stage): Promise<OpenedStor
     for (const [name, url] of Object.entries(running.databases))
       await add(name, (await storeAt(url)?.restorable?.(url, signal)) ?? NO_SUPPORT);
     for (const standIn of standIns) await add(standIn.name, standIn.restorable());
+    if (running.broker !== null) await add("RabbitMQ", running.broker.restorable());
+    folders.push(...folderStores(running, { ignored: target.file.tables?.ignore ?? [], owners, signal }));
+    stores.push(...folders.map(({ store }) => store));
+    for (const { store } of folders) await store.read();
   } catch (error) {
     await Promise.all(stores.map((store) => store[Symbol.asyncDispose]()));
     throw error;
@@ -37,16 +43,9 @@ export async function openStores({ running, signal }: Stage): Promise<OpenedStor
     stores,
     get unrestored() {
       const forwarded = standIns.filter((standIn) => standIn.restorable().hasForwardedKey);
-      return [...refused, ...otherStores(running), ...forwarded.map(({ name }) => forwardedKeys(name))];
+      return [...refused, ...folders.flatMap((one) => one.unrestored()), ...forwarded.map(({ name }) => forwardedKeys(name))];
     },
   };
-}
-
-const NO_SUPPORT = "Idemproof cannot restore this kind of store: test the routes that write to it as `operations`";
-
-function otherStores({ otherServers = [], unknownStores = [] }: RunningTarget): readonly string[] {
-  const names = [...otherServers, ...unknownStores.map((service) => `the compose service ${service}`)];
-  return names.map((name) => `${name} is not restored, because ${NO_SUPPORT}`);
 }
 
 function forwardedKeys(name: string): string {

@@ -11,7 +11,7 @@ const FOREIGN =
 /** They mark a virtualenv, the cache of a tool, and a report of Idemproof. */
 const FOREIGN_SIGNS = ["pyvenv.cfg", "CACHEDIR.TAG", "history.ndjson"];
 /** Most files of a project. The first walk saves the time to look at them. */
-const CODE = /\.([cm]?[jt]sx?|map|py|rb|go|rs|java|class|kt|cs|php|vue|s?css)$/;
+export const CODE = /\.([cm]?[jt]sx?|map|py|rb|go|rs|java|class|kt|cs|php|vue|s?css)$/;
 /** Limits for the first walk, which takes the highest folders first. */
 const FIRST_FOLDERS_MAX = 1_000;
 const FIRST_FILES_MAX = 10_000;
@@ -43,6 +43,16 @@ export class FolderWatch implements Disposable {
   /** Returns the files that are there, without code. */
   begin(): readonly string[] {
     return this.#walk(this.#root, true);
+  }
+
+  /** As `begin`, with code, and without the limits of the first walk. */
+  beginWithAll(): readonly string[] {
+    return this.#walk(this.#root, false);
+  }
+
+  /** As of the last call of `changed`. */
+  get folders(): readonly string[] {
+    return [...this.#watchers.keys()];
   }
 
   /** The paths that were written or removed since the last call. `isComplete`: also on a system that reports late. */

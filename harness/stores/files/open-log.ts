@@ -54,7 +54,7 @@ export async function openFileLog({
   return null;
 }
 
-function realOf(path: string): string {
+export function realOf(path: string): string {
   try {
     return realpathSync.native(path);
   } catch {

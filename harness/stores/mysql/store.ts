@@ -22,6 +22,7 @@ export const mysql: Store = {
   dialect: async () => (await import("./dialect.ts")).MysqlDialect,
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
+  restorable: async (...args) => (await import("./restorable.ts")).openRestorable(...args),
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readMysql(...args),

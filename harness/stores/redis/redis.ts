@@ -15,7 +15,7 @@ import { checkLoaded, redisSnapshots } from "./snapshots.ts";
 
 const READY_MS = 10_000;
 const IMAGE = "redis:7-alpine";
-const VARIABLE = "IDEMPROOF_REDIS_URL";
+export const VARIABLE = "IDEMPROOF_REDIS_URL";
 const PROGRAMS = ["redis-server", "valkey-server"] as const;
 /** The first version that can change its port while it runs. */
 const MOVES_FROM = 7;

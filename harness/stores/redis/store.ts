@@ -15,6 +15,7 @@ export const redis: Store = {
   isInUse: async (url) => (await import("./in-use.ts")).isInUse(url),
   dialect: async () => (await import("./dialect.ts")).RedisDialect,
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
+  restorable: async (url) => (await import("./restorable.ts")).openRestorable(url),
   commandCounter: async (url) => (await import("./costs.ts")).RedisCounter.open(url),
   growth(url, records) {
     if (records !== undefined) return null;

@@ -38,7 +38,7 @@ export async function copied(path: string, copy: string, timeoutMs: number): Pro
 }
 
 /** Zeros for a file that is missing. */
-function headOf(path: string, bytes = HEADER_BYTES): Buffer {
+export function headOf(path: string, bytes = HEADER_BYTES): Buffer {
   const head = Buffer.alloc(bytes);
   try {
     const file = openSync(path, "r");

@@ -3,11 +3,13 @@ import { rmSync } from "node:fs";
 import type Libsql from "libsql";
 import { messageOf } from "../../core/fail.ts";
 import { sqlText } from "../written-row.ts";
-import { useFile } from "./file-use.ts";
+import { type FileUse, useFile } from "./file-use.ts";
 
 const BUSY_MS = 10_000;
 
-export interface FileJob {
+export type FileOptions = Partial<Pick<FileUse, "timeoutMs" | "scratch">>;
+
+export interface FileJob extends FileOptions {
   readonly path: string;
   /** Where a copy may be for a moment. */
   readonly copy: string;
@@ -33,12 +35,12 @@ async function run(job: FileJob): Promise<FileResult> {
   const { default: Database } = await import("libsql");
   const own = database ?? new Database(":memory:");
   database = own;
-  return useFile({ ...job, Database, timeoutMs: BUSY_MS }, (url, busyMs) => runAt(own, url, busyMs, job));
+  return useFile({ timeoutMs: BUSY_MS, ...job, Database }, (url, busyMs) => runAt(own, url, busyMs, job));
 }
 
 /** The driver closes a file only when its statements are collected. `detach` closes it at once. */
 function runAt(own: Libsql.Database, url: string, busyMs: number, { copy, statements, isWrite }: FileJob): FileResult {
-  own.exec(`pragma busy_timeout = ${busyMs}; pragma writable_schema = ${isWrite}`);
+  own.exec(`pragma busy_timeout = ${busyMs}; pragma writable_schema = ${isWrite}; pragma foreign_keys = off`);
   own.exec(`attach ${sqlText(url)} as watched`);
   rmSync(copy, { force: true });
   try {

@@ -3,6 +3,7 @@
  * reads a copy if it can, and holds a lock only while the replicas are paused.
  */
 import { existsSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { messageOf } from "../../core/fail.ts";
@@ -26,17 +27,20 @@ export interface FileUse {
   readonly isWrite: boolean;
   /** How long to wait for a lock of the service. */
   readonly timeoutMs: number;
+  /** The scratch folder of the replicas, for a file that may lie outside of it. */
+  readonly scratch?: string | undefined;
 }
 
 /** It blocks the thread. `work` may run again, and must hold no lock when it returns or throws. */
 export async function useFile<T>(use: FileUse, work: (url: string, busyMs: number) => T): Promise<T> {
   const { path, copy, isWrite, timeoutMs } = use;
   const url = `${pathToFileURL(path).href}?mode=${isWrite ? "rw" : "ro"}`;
+  const inScratch = use.scratch === undefined ? path : join(use.scratch, basename(path));
   const until = performance.now() + timeoutMs;
   try {
     for (let isCopied = !isWrite && (await copied(path, copy, COPY_MS)); !isCopied; await sleep(RETRY_MS)) {
       // With WAL, a reader locks out no writer.
-      using pause = isWrite || !existsSync(`${path}-wal`) ? await pauseUsersOf(path) : null;
+      using pause = isWrite || !existsSync(`${path}-wal`) ? await pauseUsersOf(inScratch) : null;
       if (pause === null) return work(url, timeoutMs);
       try {
         checkUnlocked(use, url);

@@ -3,7 +3,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { newCopyPath } from "./file-copy.ts";
-import type { FileJob, FileResult, TextRow } from "./file-process.ts";
+import type { FileJob, FileOptions, FileResult, TextRow } from "./file-process.ts";
 
 export class WatchedFile implements AsyncDisposable {
   readonly #path: string;
@@ -11,9 +11,11 @@ export class WatchedFile implements AsyncDisposable {
   readonly #child = fork(new URL("./file-process.js", import.meta.url), { execArgv: [], stdio: "ignore" });
   readonly #exited = new AbortController();
   readonly #signal: AbortSignal;
+  readonly #options: FileOptions;
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(path: string, signal: AbortSignal) {
+  constructor(path: string, signal: AbortSignal, options: FileOptions = {}) {
+    this.#options = options;
     this.#path = path;
     this.#signal = signal;
     const end = (): void => this.#exited.abort();
@@ -31,7 +33,7 @@ export class WatchedFile implements AsyncDisposable {
 
   #run(statements: readonly string[], isWrite: boolean): Promise<readonly (readonly TextRow[])[]> {
     const done = this.#turn.then(async () => {
-      this.#child.send({ path: this.#path, copy: this.#copy, statements, isWrite } satisfies FileJob);
+      this.#child.send({ ...this.#options, path: this.#path, copy: this.#copy, statements, isWrite } satisfies FileJob);
       const signal = AbortSignal.any([this.#signal, this.#exited.signal]);
       const [result]: FileResult[] = await once(this.#child, "message", { signal }).catch(() => []);
       this.#signal.throwIfAborted();

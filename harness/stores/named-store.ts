@@ -1,6 +1,6 @@
 /** Makes a store one of several: its names are unique among them, its errors name it, and its calls take turns. */
-import { messageOf } from "../../core/fail.ts";
-import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
+import { messageOf } from "../core/fail.ts";
+import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
 
 /** `owners` is shared by the stores. The first store with a name keeps it, and each other one puts its own before it. */
 export function namedStore(name: string, store: RestorableStore, owners: Map<string, string>): RestorableStore {

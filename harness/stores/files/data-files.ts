@@ -1,0 +1,67 @@
+/** Says which files below a folder the service has changed, apart from its logs and the files of its processes. */
+import { realpathSync } from "node:fs";
+import { relative, sep } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { FolderWatch, statOf } from "./folder-watch.ts";
+import { FILE_CLOCK_MS } from "./watched-folder.ts";
+
+const OF_PROCESS = /(-shm|-journal|\.(pid|pyc))$|(^|\/)(history\.ndjson|nohup\.out)$/;
+const MAY_BE_LOG = /\.(log|out|err)([.-][\d-]+)?$|(^|\/)logs?\//;
+const LOG = /(^|\/)(logs?\/|(access|app|application|combined|debug|errors?|http|requests?|server)\b[^/]*$)/;
+
+/** A cache is restored, but what it holds is no effect. */
+export function isCache(name: string): boolean {
+  return /(^|\/)\.?caches?\//.test(name);
+}
+
+export class DataFiles implements Disposable {
+  /** The files that were there at the start. */
+  readonly first: readonly string[];
+  readonly #base: string;
+  readonly #watch: FolderWatch;
+  /** Such a file as `mail.log` may hold effects. It is a log if the service wrote to it before any request. */
+  readonly #logs: ReadonlySet<string>;
+  #lookedMs = Date.now();
+
+  /** Names are relative to `base`. */
+  constructor(root: string, skipped: readonly string[], base = root) {
+    this.#base = realpathSync.native(base);
+    this.#watch = new FolderWatch(realpathSync.native(root), skipped);
+    const all = this.#watch.beginWithAll();
+    this.#logs = new Set(all.filter((path) => MAY_BE_LOG.test(this.nameOf(path)) && isWrittenInRun(path)));
+    this.first = all.filter((path) => this.#isData(path));
+  }
+
+  get folders(): readonly string[] {
+    return this.#watch.folders;
+  }
+
+  /** Since the last call. A folder that was removed ends with a separator. */
+  async changedUntilNow(): Promise<readonly string[]> {
+    // A whole turn of the event loop delivers the events that the system has queued.
+    await nextTurn();
+    await nextTurn();
+    const sinceMs = this.#lookedMs - FILE_CLOCK_MS;
+    this.#lookedMs = Date.now();
+    return this.#watch.changed(sinceMs, true).filter((path) => this.#isData(path));
+  }
+
+  nameOf(path: string): string {
+    return relative(this.#base, path).replaceAll(sep, "/");
+  }
+
+  [Symbol.dispose](): void {
+    this.#watch[Symbol.dispose]();
+  }
+
+  #isData(path: string): boolean {
+    const name = this.nameOf(path);
+    return !OF_PROCESS.test(name) && !this.#logs.has(path) && !(MAY_BE_LOG.test(name) && LOG.test(name));
+  }
+}
+
+/** The copy of a project keeps the times of its files. */
+export function isWrittenInRun(path: string): boolean {
+  const { size = 0, mtimeMs = 0 } = statOf(path) ?? {};
+  return size > 0 && mtimeMs >= performance.timeOrigin;
+}

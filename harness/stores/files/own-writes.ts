@@ -1,0 +1,36 @@
+/** Changes a folder of the run. Its links may lead to the user's files, so nothing here follows one. */
+import { chmodSync, mkdirSync, readdirSync, realpathSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { statOf } from "./folder-watch.ts";
+
+const OWNER_WRITES = 0o200;
+
+/** It exists, and neither it nor a folder above it is a link. */
+export function isDirect(path: string): boolean {
+  return statOf(path)?.isSymbolicLink() === false && realpathSync.native(path) === path;
+}
+
+/** In place if it can, because the service may keep the file open. */
+export function writeOwnFile(path: string, bytes: Buffer, mode: number): void {
+  makeOwnFolder(dirname(path));
+  const found = statOf(path);
+  if (found && (!found.isFile() || found.nlink > 1 || (found.mode & OWNER_WRITES) === 0)) rmSync(path, { recursive: true });
+  writeFileSync(path, bytes);
+  chmodSync(path, mode);
+}
+
+export function makeOwnFolder(path: string): void {
+  if (isDirect(path) && statOf(path)?.isDirectory()) return;
+  makeOwnFolder(dirname(path));
+  rmSync(path, { force: true });
+  mkdirSync(path);
+}
+
+export function removeOwnFile(path: string): void {
+  if (isDirect(path)) rmSync(path);
+}
+
+/** A folder stays if it holds what no checkpoint has, such as a log. */
+export function removeOwnFolder(path: string): void {
+  if (isDirect(path) && readdirSync(path).length === 0) rmdirSync(path);
+}

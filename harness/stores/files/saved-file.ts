@@ -1,0 +1,66 @@
+/** One file in a checkpoint: its bytes, and the rows that show it. */
+import { isUtf8 } from "node:buffer";
+import { hash } from "node:crypto";
+import { grouped } from "../../core/grouped.ts";
+import type { Row } from "../../model/run/store-state.ts";
+import { FILE_TABLE } from "../../model/run/writes.ts";
+import { documentOf } from "../../probes/tables/cell-values.ts";
+import { PATH_COLUMN } from "../../probes/tables/change-log.ts";
+import type { TablePart } from "../restoring.ts";
+import { isCache } from "./data-files.ts";
+import { documentEntry, type Entry, lineEntries, listEntries, numberEntry } from "./entries.ts";
+import { isBinary } from "./file-reader.ts";
+import { hasFixedName, patternOf } from "./path-pattern.ts";
+
+export interface SavedFile {
+  /** Null: a file of the project that the service has deleted. */
+  readonly bytes: Buffer | null;
+  readonly mode: number;
+  readonly parts: readonly TablePart[];
+}
+
+/** A larger file is one row with its digest. */
+const TEXT_BYTES_MAX = 1_000_000;
+/** The parts of a text that a moved time can change. */
+const TIMES = /\d{4}-\d\d-\d\d[T ][\d:.]+|\d{10,}(?:\.\d+)?/g;
+
+/** `name`: the relative path. */
+export function partsOf(name: string, bytes: Buffer | null): readonly TablePart[] {
+  if (isCache(name)) return [];
+  const entries = bytes === null ? [{ key: "", values: { deleted: "true" } }] : entriesOf(name, bytes);
+  return [...grouped(entries, ({ list = "" }: Entry) => list)].map(([list, own]) => {
+    const rows = own.map(({ values }): Row => ({ [PATH_COLUMN]: name, ...values }));
+    return { table: `${FILE_TABLE}${patternOf(name)}${list}`, key: keyOf(own), rows };
+  });
+}
+
+/** The bytes with the times that the caller has moved in the rows. */
+export function editedBytes({ bytes, parts }: SavedFile, edited: ReadonlyMap<Row, Row>): Buffer | null {
+  const moves = new Map<string, string>();
+  for (const row of parts.flatMap(({ rows }) => rows))
+    for (const [column, text] of Object.entries(edited.get(row) ?? {})) {
+      const before = row[column]?.match(TIMES) ?? [];
+      for (const [at, time] of text?.match(TIMES)?.entries() ?? []) if (time !== before[at]) moves.set(before[at] ?? "", time);
+    }
+  if (bytes === null || moves.size === 0) return bytes;
+  return Buffer.from(bytes.toString("latin1").replace(TIMES, (time) => moves.get(time) ?? time), "latin1");
+}
+
+function entriesOf(name: string, bytes: Buffer): readonly Entry[] {
+  if (bytes.length > TEXT_BYTES_MAX || isBinary(bytes) || !isUtf8(bytes))
+    return [documentEntry({ digest: hash("sha1", bytes) })];
+  const text = bytes.toString();
+  // A file with lines of JSON must have the same columns with one line as with two.
+  const isOneLine = text.indexOf("\n") === text.length - 1;
+  const document = name.endsWith(".json") || !isOneLine ? documentOf(text) : undefined;
+  if (document !== undefined) return hasFixedName(name) ? listEntries(document) : [documentEntry(document)];
+  if (text.trim() === "") return hasFixedName(name) ? [] : [{ key: "", values: {} }];
+  const number = isOneLine ? null : numberEntry(text);
+  return number === null ? lineEntries(text) : [number];
+}
+
+function keyOf(entries: readonly Entry[]): readonly string[] {
+  if (entries.every(({ key, list }) => ["document", "number", list].includes(key))) return [PATH_COLUMN];
+  const column = ["(name)", "id"].find((one) => entries.every(({ isMutable, values }) => isMutable && one in values));
+  return column === undefined ? [] : [PATH_COLUMN, column];
+}

@@ -1,0 +1,82 @@
+/** Decides which folders of an environment are restored, with their SQLite files, and which are only watched. */
+import { dirname, join, sep } from "node:path";
+import type { RunningTarget } from "../environment/running-target.ts";
+import type { RestorableStore } from "../model/run/store-state.ts";
+import { FILE_TABLE, isListed } from "../model/run/writes.ts";
+import { DataFiles, isCache } from "./files/data-files.ts";
+import { statOf } from "./files/folder-watch.ts";
+import { realOf } from "./files/open-log.ts";
+import { patternOf } from "./files/path-pattern.ts";
+import { RestorableFolder } from "./files/restorable.ts";
+import { namedStore } from "./named-store.ts";
+import { FoundDatabases } from "./sqlite/found-databases.ts";
+
+export interface FolderStore {
+  readonly store: RestorableStore;
+  /** What the service has changed so far that is not restored, in sentences. */
+  unrestored(): readonly string[];
+}
+
+interface Options {
+  /** `tables.ignore`. */
+  readonly ignored: readonly string[];
+  /** As for `namedStore`. */
+  readonly owners: Map<string, string>;
+  readonly signal: AbortSignal;
+}
+
+type Places = Pick<RunningTarget, "folder" | "names" | "otherServers">;
+
+export function folderStores({ folder, names, otherServers }: Places, options: Options): readonly FolderStore[] {
+  const scratch = names["scratch"] && realOf(names["scratch"]);
+  // The server that `init` proposes has its files there.
+  const hasMongo = otherServers?.some((server) => server.startsWith("MongoDB"));
+  const inScratch = scratch
+    ? ownFolder("scratch", new DataFiles(scratch, hasMongo ? [join(scratch, "mongodb")] : []), scratch, options)
+    : [];
+  if (folder === undefined) return inScratch;
+  const { copy } = folder;
+  const [original, logs] = [copy?.original ?? realOf(folder.path), realOf(folder.logs)];
+  const reports = `${original}${sep}`.startsWith(`${dirname(logs)}${sep}`) ? logs : dirname(logs);
+  const skipped = [reports, realOf("/dev/stdout"), realOf("/dev/stderr"), scratch ?? ""];
+  return [
+    ...inScratch,
+    ...(copy ? ownFolder("project", new DataFiles(copy.root, skipped, folder.path), scratch, options) : []),
+    ...(copy?.writesOriginal === false ? [] : [usersFolder(new DataFiles(original, skipped), options)]),
+  ];
+}
+
+function ownFolder(name: string, watch: DataFiles, scratch: string | undefined, options: Options): FolderStore[] {
+  const { owners, signal } = options;
+  const files = new RestorableFolder(watch);
+  const found = async () => (await files.databases()).map((path) => ({ path, name: `${name}/${watch.nameOf(path)}` }));
+  const databases = new FoundDatabases(found, { owners, signal, scratch });
+  const tooLarge = "it is too large to keep in memory: use a smaller file";
+  return [
+    { store: namedStore(name, files, owners), unrestored: () => sentencesOn(files.lost, tooLarge, options) },
+    { store: databases, unrestored: () => databases.unrestored },
+  ];
+}
+
+/** Its store is always empty, and changes nothing. */
+function usersFolder(watch: DataFiles, options: Options): FolderStore {
+  const [written, first] = [new Set<string>(), new Set(watch.first)];
+  const read: RestorableStore["read"] = async () => {
+    for (const path of await watch.changedUntilNow())
+      if (first.has(path) || statOf(path)?.isFile()) written.add(watch.nameOf(path).replace(/-wal$/, ""));
+    return { tables: new Map(), counters: new Map() };
+  };
+  const reason =
+    "it is in your own folder: let the service write it below ${scratch}, or in the copy that `start.sandbox: true` makes";
+  return {
+    store: { read, write: async () => undefined, [Symbol.asyncDispose]: async () => watch[Symbol.dispose]() },
+    unrestored: () => sentencesOn(written, reason, options),
+  };
+}
+
+function sentencesOn(names: ReadonlySet<string>, reason: string, { ignored }: Options): readonly string[] {
+  const tables = new Set([...names].filter((name) => !isCache(name)).map((name) => `${FILE_TABLE}${patternOf(name)}`));
+  return [...tables]
+    .filter((table) => !isListed(ignored, { table }))
+    .map((table) => `${table} is not restored, because ${reason}, or list it in tables.ignore`);
+}

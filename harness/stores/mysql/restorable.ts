@@ -1,0 +1,113 @@
+/** Restores a database in place, while the service keeps its connections. */
+import type { RestorableStore, Row, StoreState } from "../../model/run/store-state.ts";
+import { rowsOf } from "../../model/run/table-state.ts";
+import { RESTORE_LOCK_MS, rewriteOf } from "../restoring.ts";
+import { type Column, literalOf, quoted, type RestoredTable } from "./restored-schema.ts";
+import { MysqlSession } from "./session.ts";
+import { StateReader } from "./state-reader.ts";
+
+/** It accepts each value that a table can hold, such as the id 0 or a date of zeros. */
+const SQL_MODE = "sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'";
+/** MySQL 8 would cache the next automatic ids for a day. */
+const SETTINGS = `set names utf8mb4, ${SQL_MODE}, time_zone = '+00:00', foreign_key_checks = 0, autocommit = 1,
+  lock_wait_timeout = ${RESTORE_LOCK_MS / 1000}, innodb_lock_wait_timeout = ${RESTORE_LOCK_MS / 1000}
+  /*!80003 , information_schema_stats_expiry = 0 */`;
+/** Keeps a statement below the server's limit for a packet. */
+const STATEMENT_CHARACTERS = 500_000;
+
+export async function openRestorable(url: string, signal: AbortSignal): Promise<RestorableStore> {
+  const session = await MysqlSession.open(url, { signal, isExact: true });
+  try {
+    await session.query(SETTINGS);
+    await session.query("set session transaction isolation level repeatable read");
+    return new RestorableDatabase(session);
+  } catch (error) {
+    await session[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+class RestorableDatabase implements RestorableStore {
+  readonly #session: MysqlSession;
+  readonly #reader: StateReader;
+  /** The triggers that are dropped. One stays here until it is back, even if a restore fails. */
+  readonly #dropped: { readonly mode: string; readonly sql: string }[] = [];
+
+  constructor(session: MysqlSession) {
+    this.#session = session;
+    this.#reader = new StateReader(session);
+  }
+
+  read(): Promise<StoreState> {
+    return this.#reader.read();
+  }
+
+  async write(state: StoreState): Promise<void> {
+    await this.#createTriggers();
+    const present = await this.#reader.read();
+    const changed = this.#reader.schema
+      .map((table) => ({ ...table, statements: rewriting(table, present, state) }))
+      .filter(({ statements }) => statements.length > 0);
+    try {
+      for (const trigger of changed.flatMap(({ triggers }) => triggers)) await this.#dropTrigger(trigger);
+      await this.#run("begin", ...changed.flatMap(({ statements }) => statements), "commit");
+    } finally {
+      await this.#run("rollback");
+      await this.#createTriggers();
+    }
+    for (const [name, now] of present.counters) {
+      const next = state.counters.get(name);
+      if ((next ?? 1n) === now) continue;
+      const isSequence = this.#reader.sequences.has(name);
+      await this.#run(
+        isSequence ? `alter sequence ${quoted(name)} restart ${next ?? ""}` : `alter table ${quoted(name)} auto_increment = ${next ?? 1}`,
+      );
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#session[Symbol.asyncDispose]();
+  }
+
+  /** No setting switches triggers off. */
+  async #dropTrigger(name: string): Promise<void> {
+    const [found] = (await this.#session.query(`show create trigger ${quoted(name)}`)).rows;
+    await this.#run(`drop trigger ${quoted(name)}`);
+    this.#dropped.push({ mode: String(found?.["sql_mode"]), sql: String(found?.["SQL Original Statement"]) });
+  }
+
+  async #createTriggers(): Promise<void> {
+    for (const { mode, sql } of [...this.#dropped]) {
+      await this.#run(`set sql_mode = '${mode}'`, sql).finally(() => this.#run(`set ${SQL_MODE}`));
+      this.#dropped.shift();
+    }
+  }
+
+  async #run(...statements: readonly string[]): Promise<void> {
+    for (const sql of statements) await this.#session.query(sql);
+  }
+}
+
+function rewriting({ name, key, columns }: RestoredTable, present: StoreState, wanted: StoreState): readonly string[] {
+  const rewrite = rewriteOf(present.tables.get(name), wanted.tables.get(name));
+  if (rewrite === null) return [];
+  const namesOf = (some: readonly Column[]): string => some.map((column) => quoted(column.name)).join();
+  const given = columns.filter(({ isGenerated }) => !isGenerated);
+  const inserting = (rows: readonly Row[]) =>
+    listsOf(given, rows).map((list) => `insert into ${quoted(name)} (${namesOf(given)}) values ${list}`);
+  const deleting = `delete from ${quoted(name)}`;
+  if (rewrite.removed === "all" || key.length === 0) return [deleting, ...inserting(rowsOf(wanted.tables.get(name)))];
+  const ofKey = columns.filter((column) => key.includes(column.name));
+  const removed = listsOf(ofKey, rewrite.removed).map((list) => `${deleting} where (${namesOf(ofKey)}) in (${list})`);
+  return [...removed, ...inserting(rewrite.added)];
+}
+
+/** Each is such as `(1,'a'),(2,'b')`. */
+function listsOf(columns: readonly Column[], rows: readonly Row[]): readonly string[] {
+  const lists: string[] = [];
+  for (const row of rows) {
+    const values = `(${columns.map((column) => literalOf(column, row[column.name]))})`;
+    lists.push((lists.at(-1)?.length ?? Infinity) < STATEMENT_CHARACTERS ? `${lists.pop()},${values}` : values);
+  }
+  return lists;
+}

@@ -1,0 +1,121 @@
+/** One key in a checkpoint: the bytes that bring it back, and the rows that show it. Bytes are Latin-1 texts here. */
+import type { Row } from "../../model/run/store-state.ts";
+import { cellOf } from "../../model/run/table-state.ts";
+import { REDIS_TABLE } from "../../model/run/writes.ts";
+import type { TablePart } from "../restoring.ts";
+import type { KeyPatterns } from "./key-patterns.ts";
+import { queueKeyOf } from "./queue-keys.ts";
+
+export type Command = readonly string[];
+
+export interface KeyContent {
+  readonly type: string;
+  /** The reply to DUMP. */
+  readonly dump: string;
+  /** Its members, as the command that reads all of them gives them. */
+  readonly items: readonly unknown[];
+}
+
+export interface FoundKey {
+  readonly database: string;
+  readonly name: string;
+  readonly digest: string;
+  /** Negative: never. */
+  readonly expiresMs: number;
+  readonly content: KeyContent;
+}
+
+export interface SavedKey extends FoundKey {
+  /** Null: it is the bookkeeping of a job queue, which is restored but not compared. */
+  readonly part: TablePart | null;
+  /** One for each row. */
+  readonly members: readonly Member[];
+}
+
+interface Member {
+  readonly cells: Row;
+  /** The command that gives a column other bytes. */
+  readonly set?: (column: string, bytes: string) => Command;
+}
+
+const OWN_COLUMNS = ["key", "member", "expires"];
+/** The other fields of a job count the attempts of its worker. */
+const JOB_FIELDS = ["name", "data"];
+/** The place in a list and the id in a stream depend on other entries, or on the clock. */
+const KEYS: Readonly<Record<string, readonly string[]>> = { string: ["key"], list: [], stream: [] };
+/** The last time that a `Date` can hold. */
+const TIME_MS_MAX = 8.64e15;
+
+/** `tables` remembers the table of each key, because patterns learn from later keys. */
+export function savedKey(found: FoundKey, patterns: KeyPatterns, tables: Map<string, string>): SavedKey {
+  const { database, expiresMs, content } = found;
+  const [name, { type }] = [shown(found.name), content];
+  const ofQueue = queueKeyOf(name, type);
+  if (ofQueue === "bookkeeping") return { ...found, part: null, members: [] };
+  const isJob = ofQueue === "job" && type === "hash";
+  const usual = isJob ? name.replace(/(?<=^[^:]*:[^:]*:).*/s, "1") : name;
+  const table = tables.get(usual) ?? `${REDIS_TABLE}${patterns.patternOf(usual, type)}`;
+  tables.set(usual, table);
+  const members = type === "hash" ? fieldsOf(found, patterns, isJob) : membersOf(found);
+  const key = database === "0" ? name : `${name} (database ${database})`;
+  const expires = expiresMs < 0 ? null : new Date(Math.min(expiresMs, TIME_MS_MAX)).toISOString();
+  const rows = members.map(({ cells }) => ({ key, ...cells, expires }));
+  return { ...found, members, part: { table, key: KEYS[type] ?? ["key", "member"], rows } };
+}
+
+/** The commands that apply the caller's edits to the restored key, apart from its expiry. */
+export function editsOf({ part, members }: SavedKey, edited: ReadonlyMap<Row, Row>): readonly Command[] {
+  return (part?.rows ?? []).flatMap((row, at) =>
+    Object.entries(edited.get(row) ?? {}).flatMap(([column, text]) => {
+      const set = members[at]?.set;
+      if (set === undefined || text === null || text === row[column] || OWN_COLUMNS.includes(column)) return [];
+      return [set(column, Buffer.from(text).toString("latin1"))];
+    }),
+  );
+}
+
+/** Fields that a programmer has named are the columns of one row. Each other field is a row. */
+function fieldsOf({ name, content }: FoundKey, patterns: KeyPatterns, isJob: boolean): readonly Member[] {
+  const fields = pairsOf(content.items).filter(([field]) => !isJob || JOB_FIELDS.includes(field));
+  const isColumn = (field: string): boolean => !patterns.isData(field) && !OWN_COLUMNS.includes(field);
+  const columns = fields.filter(([field]) => isColumn(field)).map(([field, value]) => [field, shown(value)]);
+  const others = fields
+    .filter(([field]) => !isColumn(field))
+    .map(([field, value]): Member => ({
+      cells: { member: shown(field), value: shown(value) },
+      set: (_, bytes) => ["hset", name, field, bytes],
+    }));
+  const cells = { member: null, ...Object.fromEntries(columns) };
+  return columns.length === 0 ? others : [{ cells, set: (field, bytes) => ["hset", name, field, bytes] }, ...others];
+}
+
+function membersOf({ name, digest, content: { type, items } }: FoundKey): readonly Member[] {
+  switch (type) {
+    case "string":
+      return [{ cells: { value: shown(items[0]) }, set: (_, bytes) => ["set", name, bytes] }];
+    case "list":
+      return items.map((item, at) => ({ cells: { value: shown(item) }, set: (_, bytes) => ["lset", name, `${at}`, bytes] }));
+    case "set":
+      return items.toSorted().map((item) => ({ cells: { member: shown(item) } }));
+    case "zset":
+      return pairsOf(items).map(([member, score]) => ({
+        cells: { member: shown(member), score },
+        set: (_, bytes) => ["zadd", name, bytes, member],
+      }));
+    case "stream":
+      return (items as [id: string, fields: string[]][]).map(([, fields]) => ({
+        cells: { value: JSON.stringify(Object.fromEntries(pairsOf(fields.map(shown)))) },
+      }));
+    default:
+      return [{ cells: { member: null, digest } }];
+  }
+}
+
+function pairsOf(items: readonly unknown[]): readonly (readonly [string, string])[] {
+  const pairs = items.flatMap((item, at) => (at % 2 === 0 ? [[String(item), String(items[at + 1])] as const] : []));
+  return pairs.sort(([one], [other]) => (one < other ? -1 : 1));
+}
+
+function shown(bytes: unknown): string {
+  return cellOf(Buffer.from(String(bytes), "latin1"));
+}

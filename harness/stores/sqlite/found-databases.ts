@@ -1,0 +1,87 @@
+/** The SQLite files of a folder as one store, because a service may create one at any time. */
+import { statSync } from "node:fs";
+import { messageOf } from "../../core/fail.ts";
+import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
+import { namedStore } from "../named-store.ts";
+import { RestorableFile } from "./restorable.ts";
+
+type Search = () => Promise<readonly { readonly path: string; readonly name: string }[]>;
+/** By path. */
+type Saved = ReadonlyMap<string, StoreState>;
+
+interface Options {
+  readonly owners: Map<string, string>;
+  readonly signal: AbortSignal;
+  readonly scratch: string | undefined;
+}
+
+export class FoundDatabases implements RestorableStore {
+  readonly #search: Search;
+  readonly #options: Options;
+  /** By path. Null: it cannot be read. */
+  readonly #stores = new Map<string, Promise<RestorableStore | null>>();
+  readonly #failures = new Map<string, string>();
+  readonly #openedMs = Date.now();
+
+  constructor(search: Search, options: Options) {
+    this.#search = search;
+    this.#options = options;
+  }
+
+  /** A file that cannot be read matters only if it changes. */
+  get unrestored(): readonly string[] {
+    const isWritten = (path: string) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) > this.#openedMs;
+    return [...this.#failures].flatMap(([path, sentence]) => ([path, `${path}-wal`].some(isWritten) ? sentence : []));
+  }
+
+  async read(): Promise<StoreState> {
+    const hidden = new Map<string, StoreState>();
+    for (const [path, store] of await this.#present()) hidden.set(path, await store.read());
+    const all = [...hidden.values()];
+    const tables = new Map(all.flatMap((one) => [...one.tables]));
+    return { tables, counters: new Map(all.flatMap((one) => [...one.counters])), hidden };
+  }
+
+  /** A file that is newer than the state is emptied and not deleted, because the service may keep it open. */
+  async write({ tables, counters, hidden }: StoreState): Promise<void> {
+    const [saved, present] = [hidden as Saved, await this.#present()];
+    const gone = [...saved.keys()].find((path) => !present.has(path));
+    if (gone !== undefined) throw new Error(`could not restore ${gone} (the service has deleted this SQLite file)`);
+    for (const [path, store] of present) {
+      const own = saved.get(path);
+      await store.write({
+        tables: new Map([...tables].filter(([name]) => own?.tables.has(name))),
+        counters: new Map([...counters].filter(([name]) => own?.counters.has(name))),
+        hidden: own?.hidden,
+      });
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const store of this.#stores.values()) await (await store)?.[Symbol.asyncDispose]();
+  }
+
+  async #present(): Promise<ReadonlyMap<string, RestorableStore>> {
+    const present = new Map<string, RestorableStore>();
+    for (const { path, name } of await this.#search()) {
+      if (!this.#stores.has(path)) this.#stores.set(path, this.#open(path, name));
+      const store = await this.#stores.get(path);
+      if (store) present.set(path, store);
+    }
+    return present;
+  }
+
+  async #open(path: string, name: string): Promise<RestorableStore | null> {
+    const { owners, signal, scratch } = this.#options;
+    const store = namedStore(name, new RestorableFile(path, signal, scratch), owners);
+    try {
+      await store.read();
+      return store;
+    } catch (error) {
+      await store[Symbol.asyncDispose]();
+      const fix = "check that another process can open the file while the service runs";
+      this.#failures.set(path, `${name} is not restored, because Idemproof ${messageOf(error)}: ${fix}`);
+      return null;
+    }
+  }
+}
