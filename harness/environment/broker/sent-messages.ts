@@ -49,7 +49,8 @@ export class SentMessages implements RestorableStore {
         byChannel.set(channel, { ...named, messageId: "", missingBytes: 0, body: [] });
       const coming = byChannel.get(channel);
       if (coming === undefined || type === FRAME.method) return;
-      if (type === FRAME.header) ({ messageId: coming.messageId, bodyBytes: coming.missingBytes } = contentHeaderOf(payload));
+      if (type === FRAME.header)
+        ({ messageId: coming.messageId, bodyBytes: coming.missingBytes } = contentHeaderOf(payload));
       else {
         coming.body.push(payload);
         coming.missingBytes -= payload.length;

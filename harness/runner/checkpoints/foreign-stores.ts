@@ -2,7 +2,8 @@
 import type { RunningTarget } from "../../environment/running-target.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 
-export const NO_SUPPORT = "Idemproof cannot restore this kind of store: test the routes that write to it as `operations`";
+export const NO_SUPPORT =
+  "Idemproof cannot restore this kind of store: test the routes that write to it as `operations`";
 
 /** By the name under which a run starts such a server. */
 const SCHEMES = { postgres: /^postg/, mysql: /^(mysql|mariadb)/, redis: /^(redis|valkey)/, amqp: /^amqp/ };

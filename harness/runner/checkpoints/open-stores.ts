@@ -1,9 +1,9 @@
 /** Opens each store that a run owns for checkpoints, and names the stores that it cannot restore. */
 import type { RestorableStore } from "../../model/run/store-state.ts";
-import { storeAt } from "../../stores/list.ts";
-import type { Stage } from "../stage.ts";
-import { namedStore } from "../../stores/named-store.ts";
 import { type FolderStore, folderStores } from "../../stores/folder-stores.ts";
+import { storeAt } from "../../stores/list.ts";
+import { namedStore } from "../../stores/named-store.ts";
+import type { Stage } from "../stage.ts";
 import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
 
 export interface OpenedStores {
@@ -14,7 +14,11 @@ export interface OpenedStores {
 }
 
 /** Call it before the first request that a checkpoint is to hold. */
-export async function openStores({ running, target, signal }: Pick<Stage, "running" | "target" | "signal">): Promise<OpenedStores> {
+export async function openStores({
+  running,
+  target,
+  signal,
+}: Pick<Stage, "running" | "target" | "signal">): Promise<OpenedStores> {
   const stores: RestorableStore[] = [];
   const refused = [...foreignStores(target.file, running)];
   const folders: FolderStore[] = [];
@@ -43,7 +47,11 @@ export async function openStores({ running, target, signal }: Pick<Stage, "runni
     stores,
     get unrestored() {
       const forwarded = standIns.filter((standIn) => standIn.restorable().hasForwardedKey);
-      return [...refused, ...folders.flatMap((one) => one.unrestored()), ...forwarded.map(({ name }) => forwardedKeys(name))];
+      return [
+        ...refused,
+        ...folders.flatMap((one) => one.unrestored()),
+        ...forwarded.map(({ name }) => forwardedKeys(name)),
+      ];
     },
   };
 }

@@ -14,7 +14,8 @@ export function isDirect(path: string): boolean {
 export function writeOwnFile(path: string, bytes: Buffer, mode: number): void {
   makeOwnFolder(dirname(path));
   const found = statOf(path);
-  if (found && (!found.isFile() || found.nlink > 1 || (found.mode & OWNER_WRITES) === 0)) rmSync(path, { recursive: true });
+  if (found && (!found.isFile() || found.nlink > 1 || (found.mode & OWNER_WRITES) === 0))
+    rmSync(path, { recursive: true });
   writeFileSync(path, bytes);
   chmodSync(path, mode);
 }

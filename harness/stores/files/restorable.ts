@@ -77,7 +77,11 @@ export class RestorableFolder implements RestorableStore {
       else if (!this.#files.get(path)?.bytes?.equals(bytes)) writeOwnFile(path, bytes, wanted.mode);
     }
     const present = new Set(this.#watch.folders);
-    for (const folder of [...present].filter((one) => !folders.has(one)).sort().reverse()) removeOwnFolder(folder);
+    for (const folder of [...present]
+      .filter((one) => !folders.has(one))
+      .sort()
+      .reverse())
+      removeOwnFolder(folder);
     for (const folder of folders) if (!present.has(folder)) makeOwnFolder(folder);
     await this.#follow();
   }

@@ -40,10 +40,14 @@ export function editedBytes({ bytes, parts }: SavedFile, edited: ReadonlyMap<Row
   for (const row of parts.flatMap(({ rows }) => rows))
     for (const [column, text] of Object.entries(edited.get(row) ?? {})) {
       const before = row[column]?.match(TIMES) ?? [];
-      for (const [at, time] of text?.match(TIMES)?.entries() ?? []) if (time !== before[at]) moves.set(before[at] ?? "", time);
+      for (const [at, time] of text?.match(TIMES)?.entries() ?? [])
+        if (time !== before[at]) moves.set(before[at] ?? "", time);
     }
   if (bytes === null || moves.size === 0) return bytes;
-  return Buffer.from(bytes.toString("latin1").replace(TIMES, (time) => moves.get(time) ?? time), "latin1");
+  return Buffer.from(
+    bytes.toString("latin1").replace(TIMES, (time) => moves.get(time) ?? time),
+    "latin1",
+  );
 }
 
 function entriesOf(name: string, bytes: Buffer): readonly Entry[] {

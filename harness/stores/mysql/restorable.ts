@@ -60,7 +60,9 @@ class RestorableDatabase implements RestorableStore {
       if ((next ?? 1n) === now) continue;
       const isSequence = this.#reader.sequences.has(name);
       await this.#run(
-        isSequence ? `alter sequence ${quoted(name)} restart ${next ?? ""}` : `alter table ${quoted(name)} auto_increment = ${next ?? 1}`,
+        isSequence
+          ? `alter sequence ${quoted(name)} restart ${next ?? ""}`
+          : `alter table ${quoted(name)} auto_increment = ${next ?? 1}`,
       );
     }
   }

@@ -67,7 +67,9 @@ class RestorableKeys implements RestorableStore {
 
   async read(): Promise<StoreState> {
     const found = (await this.#find()).map((key) => [`${key.database} ${key.name}`, key] as const);
-    const keys = found.sort(([one], [other]) => (one < other ? -1 : 1)).map(([id, key]) => [id, this.#saved(id, key)] as const);
+    const keys = found
+      .sort(([one], [other]) => (one < other ? -1 : 1))
+      .map(([id, key]) => [id, this.#saved(id, key)] as const);
     if (keys.length !== this.#keys.size || keys.some(([id, key]) => key !== this.#keys.get(id))) {
       const parts = keys.flatMap(([, { part }]) => part ?? []);
       [this.#keys, this.#joined] = [new Map(keys), tablesOf(parts, this.#joined.tables)];
@@ -81,7 +83,8 @@ class RestorableKeys implements RestorableStore {
     const edited = editedRows(exact, tables);
     await this.read();
     const commands: Command[] = [];
-    for (const [id, { database, name }] of this.#keys) if (!keys.has(id)) commands.push(["select", database], ["del", name]);
+    for (const [id, { database, name }] of this.#keys)
+      if (!keys.has(id)) commands.push(["select", database], ["del", name]);
     for (const [id, key] of keys) {
       const [present, edits, expiresMs] = [this.#keys.get(id), editsOf(key, edited), expiryOf(key, edited, atMs)];
       if (present?.digest === key.digest && present.expiresMs === expiresMs && edits.length === 0) continue;

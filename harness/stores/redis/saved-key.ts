@@ -81,10 +81,12 @@ function fieldsOf({ name, content }: FoundKey, patterns: KeyPatterns, isJob: boo
   const columns = fields.filter(([field]) => isColumn(field)).map(([field, value]) => [field, shown(value)]);
   const others = fields
     .filter(([field]) => !isColumn(field))
-    .map(([field, value]): Member => ({
-      cells: { member: shown(field), value: shown(value) },
-      set: (_, bytes) => ["hset", name, field, bytes],
-    }));
+    .map(
+      ([field, value]): Member => ({
+        cells: { member: shown(field), value: shown(value) },
+        set: (_, bytes) => ["hset", name, field, bytes],
+      }),
+    );
   const cells = { member: null, ...Object.fromEntries(columns) };
   return columns.length === 0 ? others : [{ cells, set: (field, bytes) => ["hset", name, field, bytes] }, ...others];
 }
@@ -94,7 +96,10 @@ function membersOf({ name, digest, content: { type, items } }: FoundKey): readon
     case "string":
       return [{ cells: { value: shown(items[0]) }, set: (_, bytes) => ["set", name, bytes] }];
     case "list":
-      return items.map((item, at) => ({ cells: { value: shown(item) }, set: (_, bytes) => ["lset", name, `${at}`, bytes] }));
+      return items.map((item, at) => ({
+        cells: { value: shown(item) },
+        set: (_, bytes) => ["lset", name, `${at}`, bytes],
+      }));
     case "set":
       return items.toSorted().map((item) => ({ cells: { member: shown(item) } }));
     case "zset":

@@ -48,7 +48,8 @@ export class RestorableFile implements RestorableStore {
       if (isSame || name === SEQUENCES) return [];
       return [`delete from watched.${quoted(name)}`, ...(wanted === undefined ? [] : inserting(wanted, edited))];
     });
-    if (ofTables.length === 0 && [...this.#counters].every(([name, next]) => next === (counters.get(name) ?? 1n))) return;
+    if (ofTables.length === 0 && [...this.#counters].every(([name, next]) => next === (counters.get(name) ?? 1n)))
+      return;
     // No statement switches triggers off.
     await this.#file.write([
       ...this.#triggers.map(([name]) => `drop trigger watched.${quoted(String(name))}`),
@@ -66,7 +67,9 @@ export class RestorableFile implements RestorableStore {
     const [schema = [], triggers = [], counted = []] = await this.#file.read([SCHEMA, TRIGGERS, COUNTED]);
     const tables = tablesIn(schema);
     const contents = await this.#file.read(tables.map(contentOf));
-    const saved = tables.map((table, at) => savedTable(table, contents[at]?.[0]?.[0] ?? "", this.#saved.get(table.name)));
+    const saved = tables.map((table, at) =>
+      savedTable(table, contents[at]?.[0]?.[0] ?? "", this.#saved.get(table.name)),
+    );
     this.#saved = new Map(saved.map((table) => [table.name, table]));
     this.#triggers = triggers;
     const last = new Map(rowsOf(this.#saved.get(SEQUENCES)?.state).map(({ name, seq }) => [name, seq]));
@@ -86,6 +89,8 @@ function shownOf(saved: Saved): StoreState["tables"] {
 }
 
 function setting(counters: StoreState["counters"]): readonly string[] {
-  const inserts = [...counters].map(([name, next]) => `insert into watched.${SEQUENCES} values (${sqlText(name)}, ${next - 1n})`);
+  const inserts = [...counters].map(
+    ([name, next]) => `insert into watched.${SEQUENCES} values (${sqlText(name)}, ${next - 1n})`,
+  );
   return [`delete from watched.${SEQUENCES}`, ...inserts];
 }

@@ -41,7 +41,9 @@ export function tablesIn(schema: readonly TextRow[]): readonly RestoredTable[] {
 
 /** A query for all rows as one text. A text value is `T` and its bytes in hexadecimal, and any other is its literal. */
 export function contentOf(table: RestoredTable): string {
-  const cells = storedColumns(table).map((name) => `iif(typeof(${name}) = 'text', 'T' || hex(${name}), quote(${name}))`);
+  const cells = storedColumns(table).map(
+    (name) => `iif(typeof(${name}) = 'text', 'T' || hex(${name}), quote(${name}))`,
+  );
   return `select group_concat(${cells.join(" || ',' || ")}, ';') from watched.${quoted(table.name)} not indexed`;
 }
 
@@ -65,7 +67,9 @@ export function inserting(table: SavedTable, edited: ReadonlyMap<Row, Row>): rea
     });
     return `(${literals})`;
   });
-  return rows.length === 0 ? [] : [`insert into watched.${quoted(table.name)} (${storedColumns(table)}) values ${values}`];
+  return rows.length === 0
+    ? []
+    : [`insert into watched.${quoted(table.name)} (${storedColumns(table)}) values ${values}`];
 }
 
 function storedColumns({ columns, hasRowid }: RestoredTable): readonly string[] {

@@ -1,0 +1,29 @@
+/** A connection to a SQLite file in another process. In this one, each reading of the file would release its locks. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+
+const PROGRAM = `const database = new (require("libsql"))(process.argv[1]);
+  process.on("message", ([statements, ...queries]) => {
+    try {
+      database.exec(statements);
+      process.send(queries.map((sql) => database.prepare(sql).raw().all()));
+    } catch (error) {
+      process.send(error.message);
+    }
+  });`;
+
+export function sqliteSession(path: string) {
+  const child = spawn(process.execPath, ["-e", PROGRAM, path], { cwd: import.meta.dirname, stdio: ["ignore", "ignore", "inherit", "ipc"] });
+  return {
+    /** Resolves to the rows of each query. */
+    async run(statements: string, ...queries: readonly string[]): Promise<unknown> {
+      child.send([statements, ...queries]);
+      const [result] = await once(child, "message");
+      if (typeof result === "string") throw new Error(result);
+      return result;
+    },
+    async [Symbol.asyncDispose]() {
+      if (child.kill()) await once(child, "exit");
+    },
+  };
+}

@@ -1,0 +1,66 @@
+import { expect, test } from "vitest";
+import { openStandIns } from "../../dev/testing/stand-ins.ts";
+import { rowsOf } from "../../model/run/table-state.ts";
+
+const respond = { "POST /*": { status: 201, body: { id: "${id}" } }, "PUT /*": { status: 200, body: {} } };
+
+async function provider(declared: object) {
+  const standIns = await openStandIns({ bank: declared });
+  const store = standIns.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
+  const call = async (line: string, key?: string) => {
+    const [method = "", path = "", form] = line.split(" ");
+    const request = { method, headers: key ? { "idempotency-key": key } : {}, body: form ? new URLSearchParams(form) : null };
+    return (await (await fetch(new URL(path, standIns.urlOf("bank")), request)).json()) as Record<string, unknown>;
+  };
+  const rows = async (route: string) => rowsOf((await store.read()).tables.get(`${route} at bank`));
+  return { ...standIns, store, call, rows };
+}
+
+test("a call on a restored state gets the same id, even after a call to another route", async () => {
+  await using bank = await provider({ respond });
+  const first = await bank.store.read();
+  const recorded = await bank.call("POST /pay a=1");
+  expect(await bank.call("POST /pay a=1")).not.toEqual(recorded);
+  await bank.store.write(first);
+  await bank.call("POST /mail a=1");
+  expect(await bank.call("POST /pay a=1")).toEqual(recorded);
+  expect(await bank.rows("POST /pay")).toEqual([{ url: "/pay", body: '{"a":"1"}' }]);
+});
+
+test.each([
+  [{}, 1],
+  [{ key: { header: "idempotency-key" } }, 1],
+  [{ ignoresKeys: true }, 2],
+])("with %j, two calls under one key make %i rows and ids, and a restore frees the key", async (settings, count) => {
+  await using bank = await provider({ respond, ...settings });
+  const first = await bank.store.read();
+  for (const _ of ["recording", "trial"]) {
+    const replies = [await bank.call("POST /pay a=1", "k"), await bank.call("POST /pay a=1", "k")];
+    expect(new Set(replies.map(({ id }) => id)).size).toBe(count);
+    expect(await bank.rows("POST /pay")).toHaveLength(count);
+    await bank.store.write(first);
+  }
+});
+
+test("a row has no provider key, and a repeated PUT adds no row", async () => {
+  await using bank = await provider({ respond, key: { body: "/token" } });
+  for (const line of ["POST /pay token=k&a[b]=1", "PUT /plan a=1", "PUT /plan a=1", "PUT /plan a=2"]) await bank.call(line);
+  expect(await bank.rows("POST /pay")).toEqual([{ url: "/pay", body: '{"a.b":"1"}' }]);
+  expect(await bank.rows("PUT /plan")).toHaveLength(2);
+});
+
+test("Stripe's objects and keys come back, backwards and forwards", async () => {
+  await using bank = await provider({ preset: "stripe" });
+  const pay = () => bank.call("POST /v1/payment_intents amount=500&currency=usd&confirm=true&payment_method=pm_card_visa", "k");
+  const empty = await bank.store.read();
+  const { id } = await pay();
+  const [paid, charges] = [await bank.store.read(), await bank.call("GET /v1/charges")];
+  const refund = await bank.call(`POST /v1/refunds payment_intent=${id}`);
+  await bank.store.write(empty);
+  expect(await bank.call("GET /v1/charges")).toMatchObject({ data: [] });
+  expect(await pay()).toMatchObject({ id });
+  await bank.store.write(paid);
+  expect(await pay()).toMatchObject({ id });
+  expect(await bank.call("GET /v1/charges")).toEqual(charges);
+  expect(await bank.call(`POST /v1/refunds payment_intent=${id}`)).toMatchObject({ id: refund["id"], amount: 500 });
+});

@@ -1,0 +1,52 @@
+// @module-tag mysql
+import { afterAll, beforeAll } from "vitest";
+import { DAY, testRestoring } from "../../dev/testing/restorable-contract.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import type { RestorableStore } from "../../model/run/store-state.ts";
+import { startMysql } from "./mysql.ts";
+import { openRestorable } from "./restorable.ts";
+import { MysqlSession } from "./session.ts";
+
+const SCHEMA = String.raw`
+  create table orders (id int auto_increment primary key, amount float, twice double as (amount * 2) stored, bytes blob,
+    flags bit(9), note text charset utf8mb4, data json, size enum('2', '1'), place point, at timestamp(6) null);
+  create table items (order_id int, name text, foreign key (order_id) references orders (id) on delete cascade);
+  create table many (id bigint primary key, n int);
+  create table audit (n serial);
+  create table still as select 1 as n;
+  /*M! create sequence numbers */;
+  create trigger note after insert on orders for each row insert into audit values ();
+  insert into orders values (1, 1.2345678, default, x'00ff', 257, 'it''s \\ ? 😀', '{"a": 1}', '1', point(1, 2), '${DAY} 10:00:00.123456');
+  insert into orders () values ();
+  insert into items values (2, 'b'), (1, 'a'), (1, 'a');
+  insert into many values ${Array.from({ length: 400 }, (_, n) => `(${2n ** 60n + BigInt(n)}, ${n})`)}`;
+const CHANGE = `update orders set amount = 3 /*M! + nextval(numbers) */ where id = 1; delete from orders where id = 2;
+  insert into orders () values (); update many set n = -1 where n = 1; delete from many where n = 9;
+  create table if not exists later (id serial); insert into later values ()`;
+
+const { signal } = new AbortController();
+const reaper = new Reaper();
+let service: MysqlSession;
+let store: RestorableStore;
+const run = (all: string) => Promise.all(all.split(";").map(async (sql) => (await service.query(sql)).rows));
+beforeAll(async () => {
+  const { url } = await startMysql(reaper, await reaper.makeDirectory("idemproof-test-"), { secrets: [], signal });
+  service = await MysqlSession.open(url, { isExact: true });
+  for (const sql of SCHEMA.split(";")) await run(sql);
+  store = await openRestorable(url, signal);
+});
+afterAll(async () => {
+  for (const one of [store, service, reaper]) await one[Symbol.asyncDispose]();
+});
+
+testRestoring(
+  () => ({
+    store,
+    change: () => run(CHANGE),
+    changed: ["orders", "items", "many", "audit", "later"],
+    dump: () => run("select * from orders; select * from items; select * from many; select * from audit"),
+    nextId: async () => Number((await service.query("insert into orders () values ()")).rows[0]?.["insertId"]),
+    lock: () => run("begin; update items set name = 'c'").then(() => () => run("rollback")),
+  }),
+  { isSql: true },
+);

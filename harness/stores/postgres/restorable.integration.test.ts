@@ -1,0 +1,64 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { DAY, opened, testRestoring } from "../../dev/testing/restorable-contract.ts";
+import { Reaper } from "../../environment/process/reaper.ts";
+import type { RestorableStore } from "../../model/run/store-state.ts";
+import { startPostgres } from "./postgres.ts";
+import { openRestorable } from "./restorable.ts";
+import { PostgresSession } from "./session.ts";
+
+const SCHEMA = String.raw`
+  create schema shop;
+  create table orders (id int generated always as identity (cache 20) primary key, amount float8,
+    twice float8 generated always as (amount * 2) stored, bytes bytea, tags text[], "a ""note" json, at timestamptz);
+  create table shop.items (order_id int references orders on delete cascade, name char(4));
+  create table parts (id int primary key, n int) partition by hash (id);
+  create table part0 partition of parts for values with (modulus 2, remainder 0);
+  create table part1 partition of parts for values with (modulus 2, remainder 1);
+  create table pairs (a text, b text, primary key (a, b));
+  create table audit (n serial);
+  create table still as select 1 as n;
+  create function note() returns trigger language plpgsql as 'begin insert into audit default values; return null; end';
+  create trigger note after insert or delete on orders for each row execute function note();
+  alter table orders enable always trigger note;
+  insert into orders (amount, bytes, tags, "a ""note", at) values
+    (0.1, '\x00ff', '{"a,b",NULL,"it''s \\ é"}', '{"b": 1,  "a": 2}', '${DAY} 10:00:00.123456Z'), (2, null, '{}', 'null', null);
+  insert into shop.items values (2, 'b'), (1, 'a'), (1, 'a');
+  insert into parts select generate_series(1, 400), 0;
+  insert into pairs values ('a,b', 'c'), ('a', 'b,c')`;
+const CHANGE = `update orders set amount = amount + 0.2 where id = 1; delete from orders where id = 2;
+  insert into orders default values; update parts set n = 1 where id = 1; delete from parts where id = 9; truncate pairs;
+  create table if not exists later (id serial); insert into later default values`;
+const DUMP = ["orders t", "shop.items t", "parts t order by id", "pairs t", "audit t"].map((from) => `array(select t::text from ${from})`);
+
+const { signal } = new AbortController();
+const reaper = new Reaper();
+let url: string;
+let service: PostgresSession;
+let store: RestorableStore;
+beforeAll(async () => {
+  ({ url } = await startPostgres(reaper, await reaper.makeDirectory("idemproof-test-"), { secrets: [], signal }));
+  service = await PostgresSession.open(url);
+  await service.query(SCHEMA);
+  store = opened(await openRestorable(url, signal));
+});
+afterAll(async () => {
+  for (const one of [store, service, reaper]) await one[Symbol.asyncDispose]();
+});
+
+testRestoring(
+  () => ({
+    store,
+    change: () => service.query(CHANGE),
+    changed: ["orders", "shop.items", "parts", "pairs", "audit", "later"],
+    dump: async () => (await service.query({ text: `select ${DUMP}`, rowMode: "array" })).rows,
+    nextId: async () => (await service.query("insert into orders default values returning id")).rows[0].id,
+    lock: () => service.query("begin; update orders set amount = 9").then(() => () => service.query("rollback")),
+  }),
+  { isSql: true },
+);
+
+test("a user who may not switch off triggers is told the grant", async () => {
+  await service.query("create user plain password 'plain'");
+  const plain = Object.assign(new URL(url), { username: "plain", password: "plain" });
+  expect(await openRestorable(plain.href, signal)).toContain("grant set on parameter");
+});
