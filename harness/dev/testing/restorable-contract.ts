@@ -28,8 +28,12 @@ export function opened(store: RestorableStore | string): RestorableStore {
 }
 
 export function withCells(state: StoreState, edit: (text: string, column: string) => string): StoreState {
-  const edited = (row: Row): Row => Object.fromEntries(Object.entries(row).map(([name, text]) => [name, text && edit(text, name)]));
-  return { ...state, tables: new Map([...state.tables].map(([name, one]) => [name, tableOf(rowsOf(one).map(edited), one.key, one)])) };
+  const edited = (row: Row): Row =>
+    Object.fromEntries(Object.entries(row).map(([name, text]) => [name, text && edit(text, name)]));
+  return {
+    ...state,
+    tables: new Map([...state.tables].map(([name, one]) => [name, tableOf(rowsOf(one).map(edited), one.key, one)])),
+  };
 }
 
 export function testRestoring(subjectOf: () => Subject, { isSql = false } = {}): void {
@@ -52,7 +56,11 @@ export function testRestoring(subjectOf: () => Subject, { isSql = false } = {}):
     await change();
     const [second, after] = [await store.read(), await dump()];
     expect(after).not.toEqual(before);
-    for (const [state, data] of [[first, before], [second, after], [first, before]] as const) {
+    for (const [state, data] of [
+      [first, before],
+      [second, after],
+      [first, before],
+    ] as const) {
       await store.write(state);
       expect(await dump()).toEqual(data);
       expect({ ...(await store.read()), hidden: null }).toEqual({ ...state, hidden: null });

@@ -13,7 +13,10 @@ const PROGRAM = `const database = new (require("libsql"))(process.argv[1]);
   });`;
 
 export function sqliteSession(path: string) {
-  const child = spawn(process.execPath, ["-e", PROGRAM, path], { cwd: import.meta.dirname, stdio: ["ignore", "ignore", "inherit", "ipc"] });
+  const child = spawn(process.execPath, ["-e", PROGRAM, path], {
+    cwd: import.meta.dirname,
+    stdio: ["ignore", "ignore", "inherit", "ipc"],
+  });
   return {
     /** Resolves to the rows of each query. */
     async run(statements: string, ...queries: readonly string[]): Promise<unknown> {

@@ -18,7 +18,8 @@ test("each published message is a row, and a restore drains its queue", async ()
   await channel.assertQueue("private", { exclusive: true });
   const store = opened(broker.restorable());
   const first = await store.read();
-  for (const properties of [{ messageId: "1" }, { messageId: "1" }, {}, {}]) channel.sendToQueue("mails", Buffer.from("hello"), properties);
+  for (const properties of [{ messageId: "1" }, { messageId: "1" }, {}, {}])
+    channel.sendToQueue("mails", Buffer.from("hello"), properties);
   await channel.waitForConfirms();
   const rows = ["1", null, null].map((id) => ({ routing_key: "mails", message_id: id, body: "hello" }));
   expect(rowsOf((await store.read()).tables.get("amqp:mails"))).toEqual(rows);

@@ -9,7 +9,11 @@ async function provider(declared: object) {
   const store = standIns.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
   const call = async (line: string, key?: string) => {
     const [method = "", path = "", form] = line.split(" ");
-    const request = { method, headers: key ? { "idempotency-key": key } : {}, body: form ? new URLSearchParams(form) : null };
+    const request = {
+      method,
+      headers: key ? { "idempotency-key": key } : {},
+      body: form ? new URLSearchParams(form) : null,
+    };
     return (await (await fetch(new URL(path, standIns.urlOf("bank")), request)).json()) as Record<string, unknown>;
   };
   const rows = async (route: string) => rowsOf((await store.read()).tables.get(`${route} at bank`));
@@ -44,14 +48,16 @@ test.each([
 
 test("a row has no provider key, and a repeated PUT adds no row", async () => {
   await using bank = await provider({ respond, key: { body: "/token" } });
-  for (const line of ["POST /pay token=k&a[b]=1", "PUT /plan a=1", "PUT /plan a=1", "PUT /plan a=2"]) await bank.call(line);
+  for (const line of ["POST /pay token=k&a[b]=1", "PUT /plan a=1", "PUT /plan a=1", "PUT /plan a=2"])
+    await bank.call(line);
   expect(await bank.rows("POST /pay")).toEqual([{ url: "/pay", body: '{"a.b":"1"}' }]);
   expect(await bank.rows("PUT /plan")).toHaveLength(2);
 });
 
 test("Stripe's objects and keys come back, backwards and forwards", async () => {
   await using bank = await provider({ preset: "stripe" });
-  const pay = () => bank.call("POST /v1/payment_intents amount=500&currency=usd&confirm=true&payment_method=pm_card_visa", "k");
+  const pay = () =>
+    bank.call("POST /v1/payment_intents amount=500&currency=usd&confirm=true&payment_method=pm_card_visa", "k");
   const empty = await bank.store.read();
   const { id } = await pay();
   const [paid, charges] = [await bank.store.read(), await bank.call("GET /v1/charges")];

@@ -33,7 +33,8 @@ test("a database that appears later is restored, and its tables get names of the
   await using two = sqliteSession(join(scratch, "two"));
   await two.run("pragma journal_mode = wal; create table orders as select 2 as n");
   const after = await stores.checkpoint();
-  const orders = async () => (await Promise.all([one, two].map((file) => file.run("", "select n from orders")))).flat(3);
+  const orders = async () =>
+    (await Promise.all([one, two].map((file) => file.run("", "select n from orders")))).flat(3);
   expect(after.names.sort()).toEqual(["orders", "scratch/two.orders"]);
   await before.restore();
   expect(await orders()).toEqual([1]);

@@ -11,7 +11,8 @@ const DATA = String.raw`mkdir data cache node_modules; echo started > shop.log; 
   echo '{"orders": [{"id": 1, "at": "${DAY}T10:00:00Z"}]}' > db.json; printf '\0\377' > data/photo-1.png`;
 const CHANGE = `echo '{"orders": []}' > new; mv new db.json; rm -r data; mkdir -p out/7; echo paid > out/7/receipt.txt
   echo sent >> mail.log; echo request >> shop.log; echo new > config.php; echo 1 > cache/page; echo 1 > node_modules/a`;
-const DUMP = "find . ! -name shop.log ! -path './node_modules/*' | sort | while read f; do echo $f; [ -d $f ] || cat $f; done";
+const DUMP =
+  "find . ! -name shop.log ! -path './node_modules/*' | sort | while read f; do echo $f; [ -d $f ] || cat $f; done";
 
 let folder: string;
 let store: RestorableFolder;
@@ -30,7 +31,9 @@ afterAll(async () => {
 testRestoring(() => ({
   store,
   change: () => run(CHANGE),
-  changed: ["db.json/orders", "data/photo-*.png", "out/*/receipt.txt", "mail.log", "config.php"].map((name) => `file:${name}`),
+  changed: ["db.json/orders", "data/photo-*.png", "out/*/receipt.txt", "mail.log", "config.php"].map(
+    (name) => `file:${name}`,
+  ),
   dump: () => run(DUMP),
 }));
 

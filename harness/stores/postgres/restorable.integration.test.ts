@@ -24,11 +24,15 @@ const SCHEMA = String.raw`
     (0.1, '\x00ff', '{"a,b",NULL,"it''s \\ é"}', '{"b": 1,  "a": 2}', '${DAY} 10:00:00.123456Z'), (2, null, '{}', 'null', null);
   insert into shop.items values (2, 'b'), (1, 'a'), (1, 'a');
   insert into parts select generate_series(1, 400), 0;
-  insert into pairs values ('a,b', 'c'), ('a', 'b,c')`;
+  insert into pairs values ('a,b', 'c'), ('a', 'b,c');
+  create materialized view totals as select sum(amount) from orders; create unique index on totals (sum)`;
 const CHANGE = `update orders set amount = amount + 0.2 where id = 1; delete from orders where id = 2;
   insert into orders default values; update parts set n = 1 where id = 1; delete from parts where id = 9; truncate pairs;
-  create table if not exists later (id serial); insert into later default values`;
-const DUMP = ["orders t", "shop.items t", "parts t order by id", "pairs t", "audit t"].map((from) => `array(select t::text from ${from})`);
+  create table if not exists later (id serial); insert into later default values;
+  refresh materialized view concurrently totals`;
+const DUMP = ["orders t", "shop.items t", "parts t order by id", "pairs t", "audit t", "totals t"].map(
+  (from) => `array(select t::text from ${from})`,
+);
 
 const { signal } = new AbortController();
 const reaper = new Reaper();

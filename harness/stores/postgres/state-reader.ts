@@ -14,8 +14,16 @@ interface KnownTable {
 /** Names one version of one row: an update gives it another. */
 const VERSION = "concat_ws(' ', ctid, tableoid, xmin)";
 
+/** A refresh changes the mark. */
+export type View = Readonly<Record<"stored" | "mark", string>>;
+
+const VIEWS = `select oid::regclass::text as stored, xmin::text as mark from pg_class
+  where relkind = 'm' and relispopulated order by oid`;
+
 export class StateReader {
   schema: Schema = { tables: [], sequences: [] };
+  /** The materialized views. They are also `hidden` in each state. */
+  views: readonly View[] = [];
   readonly #session: PostgresSession;
   readonly #known = new Map<string, KnownTable>();
   #tables: ReadonlyMap<string, TableState> = new Map();
@@ -34,6 +42,7 @@ export class StateReader {
     if (snapshot !== this.#snapshot) {
       await this.#readSchema();
       await this.#readTables();
+      this.views = (await this.#session.query<View>({ name: "views", text: VIEWS })).rows;
       this.#snapshot = snapshot;
     }
     const { sequences } = this.schema;
@@ -41,7 +50,7 @@ export class StateReader {
       "counters",
       sequences.map(({ stored, step }) => `select last_value::numeric + is_called::int * ${step} from ${stored}`),
     );
-    return { tables: this.#tables, counters: new Map(sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)])) };
+    return { tables: this.#tables, hidden: this.views, counters: new Map(sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)])) };
   }
 
   /** A condition for these rows of the last reading. */

@@ -42,7 +42,8 @@ testRestoring(() => ({
 
 test("a key expires when its row says so", async () => {
   const first = await store.read();
-  const expiringIn = (ms: number) => withCells(first, (text, column) => (column === "expires" ? new Date(Date.now() + ms).toISOString() : text));
+  const expiringIn = (ms: number) =>
+    withCells(first, (text, column) => (column === "expires" ? new Date(Date.now() + ms).toISOString() : text));
   await store.write(expiringIn(-1));
   expect(await run("exists lease:1")).toEqual([":0"]);
   await store.write(expiringIn(59_000));
