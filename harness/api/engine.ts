@@ -10,6 +10,7 @@ import { serversIn, urlOf } from "../environment/backend.ts";
 import type { RunningTarget } from "../environment/running-target.ts";
 import { watchWallClock } from "../environment/wall-clock.ts";
 import type { Judgement } from "../judge/judge.ts";
+import { reviewTrial } from "../judge/restored/assessment.ts";
 import type { Event, StageName } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import type { Scenario } from "../model/run/scenario.ts";
@@ -23,6 +24,7 @@ import { calibrate } from "../runner/calibration/calibrate.ts";
 import { endClients } from "../runner/claims/last-retries.ts";
 import { type End, endingOf, watchLosses } from "../runner/ending.ts";
 import { type Environments, openEnvironments, proxiesOf } from "../runner/environments.ts";
+import { TestFailure } from "../runner/journeys/record-test.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
 import { watchMachine } from "../runner/machine-watch.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
@@ -195,8 +197,10 @@ function stageMaker(target: Target, journal: Journal, secrets: readonly string[]
   const runId = newRunId();
   const began = performance.now();
   const now = (): number => Math.round((performance.now() - began) * 1000);
-  return ([name, { target: running }]: Environments["first"]): Stage =>
-    openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs });
+  return ([name, { target: running }]: Environments["first"]): Stage => ({
+    ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
+    reviewTrial,
+  });
 }
 
 /** Also after an error, the run reads the ground truth and judges what was recorded. */
@@ -206,7 +210,7 @@ async function runToTheEnd(stages: Stages, work: () => Promise<void>, { signal }
     return { ending: "done", message: null };
   } catch (error) {
     if (signal.aborted) return { ending: "interrupted", message: null };
-    if (error instanceof EmptiedAtStart) {
+    if (error instanceof EmptiedAtStart || error instanceof TestFailure) {
       await Promise.all(stages.map(({ background }) => background.end(true)));
       throw error;
     }

@@ -97,8 +97,9 @@ export class FailureWatch implements ScenarioWatch {
         return verdict && this.#suspectsIn(verdict, stage, stage.now()).some(isTwice) ? "twice" : "other";
       },
       fail: (group) => {
-        const verdict = this.#failed.has(id) ? undefined : this.#judgeGroup(id, group);
-        const worst = verdict && this.#suspectsIn(verdict, stage, stage.now()).find(isTwice);
+        const verdict = this.#failed.has(id) && !group.restored ? undefined : this.#judgeGroup(id, group);
+        const suspects = verdict ? this.#suspectsIn(verdict, stage, stage.now()) : [];
+        const worst = suspects.find((one) => isTwice(one) || group.restored);
         if (worst !== undefined) this.#tell(id, worst, stage);
       },
     };

@@ -104,7 +104,8 @@ function send(
   request: HttpRequest,
   socket: BarrierSocket,
 ): { readonly client: ClientRequest } | { readonly error: Error } {
-  const body = Buffer.from(request.body);
+  const { exact } = request;
+  const body = exact?.body ?? Buffer.from(request.body);
   try {
     const client = httpRequest({
       createConnection: () => socket,
@@ -114,11 +115,13 @@ function send(
       path: joinPath(base, request.path),
       // Idemproof closes the connection itself. A target that is told to close may respond to the headers alone and
       // close at once. The rest of the request is then unread, so the connection is reset and the response is lost.
-      headers: {
-        connection: "keep-alive",
-        ...request.headers,
-        ...(body.length > 0 ? { "content-length": body.length } : {}),
-      },
+      headers: exact
+        ? [...exact.headers, "Connection", "keep-alive"]
+        : {
+            connection: "keep-alive",
+            ...request.headers,
+            ...(body.length > 0 ? { "content-length": body.length } : {}),
+          },
     });
     return { client: client.end(body) };
   } catch (error) {

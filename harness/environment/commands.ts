@@ -69,6 +69,16 @@ export class Commands {
     return exchangeOf(settlement, limit, { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start });
   }
 
+  /** Starts the test of a journey. For it, `${port}` is that of the recorder, so that no request goes past. */
+  async startTest(command: string, recorder: URL, variables: Names): Promise<{ process: KeptProcess; log: string }> {
+    const { start, logs } = this.#options;
+    const [ofReplica = {}] = this.#names;
+    const names = { ...ofReplica, port: recorder.port, recorder: recorder.origin };
+    const options = { ...this.#options, start: { ...start, env: { ...start.env, ...variables } } };
+    const log = join(logs, `journey-${++this.#count}.log`);
+    return { process: await this.#reaper.start(targetCommand(options, command, names, log)), log };
+  }
+
   /** A run that takes no step for this long is not starting. It waits for something, such as the lock on a file. */
   patienceMs(command: string): number {
     return Math.max(PATIENCE.leastMs, PATIENCE.times * (this.#firstRunMs.get(command) ?? 0));

@@ -16,6 +16,7 @@ import {
 } from "../model/run/invariant.ts";
 import type { Route } from "../model/run/outbound.ts";
 import type { PlaceProof } from "../model/run/proof.ts";
+import { isRestored } from "../model/run/related.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
 import type { Limit } from "../model/target/harm.ts";
@@ -259,12 +260,13 @@ function skipped(history: History, reason: string): ScenarioVerdict {
 
 /**
  * After a fault, the retries that the budget prevented could have repaired anything but a second effect. `--bail` has
- * its failure, so it takes no such risk without a fault either.
+ * its failure, so it takes no such risk without a fault either. A trial on a checkpoint is recorded only when it has ended.
  */
 function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
   return (
     verdict.result === "fail" &&
-    ((history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
+    (history.related?.some(isRestored) ||
+      (history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
       verdict.violations.some(({ harm }) => harm === "twice"))
   );
 }

@@ -1,9 +1,17 @@
 /** The building blocks of trials, and the words for them. */
 import type { TrialKind } from "../model/run/related.ts";
-import type { HandlerFault, ObjectStep, TrialPlan } from "../model/run/trial-plan.ts";
+import type { HandlerFault, HandlerPoint, ObjectStep, TrialPlan } from "../model/run/trial-plan.ts";
 
 const LIST = new Intl.ListFormat("en");
 const ORDINALS = ["first", "second", "third", "fourth"];
+const POINTS = {
+  write: "write to",
+  read: "read of",
+  commit: "commit of",
+  call: "call to",
+  lookup: "call to",
+  response: "response to",
+};
 
 /** How many commits of one handler are held, each in a trial of its own. */
 export const COMMITS_MAX = ORDINALS.length;
@@ -63,6 +71,10 @@ function wordsOf(step: ObjectStep): string {
   if (step.do === "fail")
     return `${step.member} with ${step.hasDuplicate ? "its duplicate before " : ""}${faultInWords(step.fault)}`;
   const names = [...new Set(membersIn(step))];
+  if (step.do === "overtake") {
+    const other = step.members.length === 1 ? "the next run of its job" : (names[1] ?? "its duplicate");
+    return `${names[0]} with ${other} ${step.isAfter ? "right after" : "before"} the ${pointInWords(step.at)}`;
+  }
   if ("members" in step) {
     const { length } = step.members;
     if (length === 1) return names.join();
@@ -76,10 +88,14 @@ function wordsOf(step: ObjectStep): string {
 }
 
 export function faultInWords({ id, at, isAfter }: HandlerFault): string {
-  const { nth = 1 } = at;
-  const call = `${nth > 1 ? `${ORDINALS[nth - 1] ?? "later"} ` : ""}call to ${at.place}`;
-  if (id === "call-failed") return `a failed ${call}`;
-  if (at.kind === "call") return `a kill during its ${call}`;
-  const point = `${at.kind === "commit" ? "commit of" : "write to"} ${at.place}`;
+  const point = pointInWords(at);
+  if (id === "call-failed") return `a failed ${point}`;
+  if (id === "response-lost") return "a lost response";
+  if (id === "reply-lost") return `a lost reply to its ${point}`;
+  if (at.kind === "call" && isAfter === undefined) return `a kill during its ${point}`;
   return id === "kill" ? `a kill ${isAfter ? "after" : "before"} its ${point}` : `a refused ${point}`;
+}
+
+function pointInWords({ kind, place, nth = 1, isLate }: HandlerPoint): string {
+  return `${nth > 1 ? `${ORDINALS[nth - 1] ?? `${nth}th`} ` : ""}${isLate ? "background " : ""}${POINTS[kind]} ${place}`;
 }

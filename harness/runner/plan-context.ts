@@ -69,6 +69,10 @@ export function planContextOf(
   const { file, contract } = target;
   const barriers: [Barrier, ...Barrier[]] = ["last-body-byte", "last-header-byte"];
   if (running.http2Urls.length > 0) barriers.push("http2");
+  const endpoints: readonly Endpoint[] = Object.entries(file.operations).map(([name, operation]) => ({
+    ...withCalls(endpointOf(name, operation, target, running), running.dependencies?.plans.of(name)),
+    ...(size.withoutWrites?.includes(name) && { writesNothing: true }),
+  }));
   return {
     random: randomOf(size.seed).fork(scenario.id),
     rounds: size.rounds,
@@ -121,12 +125,8 @@ export function planContextOf(
         return count === 0 ? [] : [[name, count]];
       }),
     ),
-    endpoints: nonEmpty(
-      Object.entries(file.operations).map(([name, operation]) => ({
-        ...withCalls(endpointOf(name, operation, target, running), running.dependencies?.plans.of(name)),
-        ...(size.withoutWrites?.includes(name) && { writesNothing: true }),
-      })),
-    ),
+    // A journey has none before it is recorded, and its plan reads none.
+    endpoints: file.journeys ? (endpoints as [Endpoint]) : nonEmpty(endpoints),
     contract,
     ...(target.isRelated && { groups: groupOutlinesOf(file).map(({ kind }) => kind) }),
   };

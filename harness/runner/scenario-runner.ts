@@ -15,6 +15,7 @@ import { FaultRunner } from "./faults/fault-runner.ts";
 import { PlacedFaults } from "./faults/placed-faults.ts";
 import { replicaWatch } from "./faults/replica-watch.ts";
 import { runInterleavings } from "./interleavings/interleavings.ts";
+import { runJourneys } from "./journeys/run-journeys.ts";
 import { runGroups } from "./related/run-groups.ts";
 import { recordRulesAfter } from "./rules/record-rules.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./sending/attempt-builder.ts";
@@ -166,6 +167,7 @@ class Runner {
           sender: this.#sender,
           faults: this.#faults,
         };
+        if (step.kind === "journey") return runJourneys(step, tools);
         await runGroups(step, tools);
         return step.kind === "inOrder" ? runFlows(step, tools) : undefined;
       }

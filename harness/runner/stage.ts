@@ -2,8 +2,9 @@
 
 import { randomBytes } from "node:crypto";
 import { probeDirectory } from "../environment/running-target.ts";
-import type { RelatedGroup } from "../model/run/related.ts";
+import type { RelatedGroup, RestoredGroup, RestoredTrial } from "../model/run/related.ts";
 import type { Repeat } from "../model/run/repeat.ts";
+import type { TrialReview } from "../model/run/restored.ts";
 import type { Step } from "../model/run/scenario.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -33,6 +34,8 @@ export interface Stage extends StageParts {
   readonly skipsRecovery?: true;
   /** Left out if groups are judged only at their end. */
   readonly trialWatch?: TrialWatch;
+  /** Left out by commands that play no trial on a checkpoint. */
+  readonly reviewTrial?: (group: RestoredGroup, trial: RestoredTrial) => TrialReview;
 }
 
 /** Follows the trials of the groups of one scenario. */
@@ -42,7 +45,7 @@ export interface TrialWatch {
   tell(progress: string): void;
   /** What this record would be accused of. `other`: no second effect that is new, or the record was not judged. */
   harmIn(group: RelatedGroup): "none" | "twice" | "other";
-  /** The second effect in this record is certain. */
+  /** The second effect in this record is certain. On a checkpoint, so is any other failure. */
   fail(group: RelatedGroup): void;
   /** A quick run has left out the remaining trials of a group that failed. */
   endEarly(): void;

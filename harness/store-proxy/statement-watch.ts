@@ -31,6 +31,8 @@ export interface WatchHooks {
   readonly holdsBackground?: true;
   /** Resolves when the statement, or after it its response, may continue. Null: at once. */
   readonly decide: (passing: Passing, position: Position, result?: StepResult) => Promise<Decision> | null;
+  /** Called in place of the decision about a response that is an error. */
+  readonly failed?: (passing: Passing) => void;
 }
 
 interface Transaction {
@@ -80,7 +82,8 @@ export class StatementWatch {
     const result = await (decision === "go"
       ? session.release()
       : session.refuse(decision === "refuse" ? undefined : decision));
-    if (!result.hasFailed) {
+    if (result.hasFailed) this.#hooks.failed?.(passing);
+    else {
       // What was executed can no longer be refused.
       const after = (await this.#hooks.decide(passing, "after", result)) ?? "go";
       if (after !== "go") session.cut();

@@ -15,12 +15,23 @@ import { describe, type Responded } from "../../model/target/operation.ts";
 /** A recorded attempt that got a response. */
 export type RecordedResponse = Recorded & { readonly outcome: Responded };
 
+/** The routes of a journey are not known when its run begins. Their trials hold what each response meant. */
+const OF_A_JOURNEY: EndpointFacts = {
+  success: [200, 201, 202, 204, 301, 302, 303, 307, 308],
+  invalidStatus: [],
+  answer: null,
+  slowMs: null,
+  writes: [],
+  isDownstream: false,
+};
+
 export function hasResponse(recorded: Recorded): recorded is RecordedResponse {
   return recorded.outcome.kind === "responded";
 }
 
 export function endpointOf(history: History, recorded: Recorded): EndpointFacts {
-  const facts = history.run.endpoints[recorded.attempt.endpoint];
+  const { endpoints, groupKinds } = history.run;
+  const facts = endpoints[recorded.attempt.endpoint] ?? (groupKinds?.includes("journey") ? OF_A_JOURNEY : undefined);
   if (facts === undefined) throw new Error(`the history does not describe the endpoint ${recorded.attempt.endpoint}`);
   return facts;
 }

@@ -1,9 +1,11 @@
 /** Gives each group of related messages its tallies and roles, and says what its trials cannot show. */
 import { grouped } from "../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../model/run/footprint.ts";
-import { echoesSetup, isScheduledPair, type RelatedGroup } from "../../model/run/related.ts";
+import { echoesSetup, isRestored, isScheduledPair, type RelatedGroup } from "../../model/run/related.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { keyQuestion } from "../evidence/key-question.ts";
+import { routeFootprints, routeNotes, routeObstacles, routeQuestions } from "../restored/route-notes.ts";
+import { routeTallies } from "../restored/route-tallies.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
@@ -14,12 +16,18 @@ import { comparedIn, isJudged, sentIn, talliesOf } from "./related-tallies.ts";
 const NAMED_MAX = 8;
 
 export function relatedFootprints(groups: readonly RelatedGroup[]): Footprints {
-  const all = groups.map(evidenceOf);
-  const tallies = new Map(all.flat().flatMap((evidence) => [...talliesOf(evidence)]));
-  return { tallies, executions: null, isNamed: false, obstacles: all.flatMap(obstaclesOf) };
+  const all = groups.filter((group) => !isRestored(group)).map(evidenceOf);
+  const routes = groups.filter(isRestored);
+  const tallies = new Map([
+    ...all.flat().flatMap((evidence) => [...talliesOf(evidence)]),
+    ...routes.flatMap(routeTallies),
+  ]);
+  const obstacles = [...all.flatMap(obstaclesOf), ...new Set(routes.flatMap(routeObstacles))];
+  return { tallies, executions: null, isNamed: false, obstacles };
 }
 
-export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
+export function relatedTables(given: readonly RelatedGroup[]): WatchedTables {
+  const [routes, groups] = [given.filter(isRestored), given.filter((group) => !isRestored(group))];
   const all = groups.flatMap(evidenceOf);
   const footprints = all.flatMap((evidence) =>
     evidence.measures.flatMap((measure) => {
@@ -28,14 +36,25 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
       return { operation: evidence.group.name, name: evidence.siteOf(measure).name, role, seen };
     }),
   );
-  const tables = [...new Set(groups.flatMap((group) => group.tables))];
+  const tables = [...new Set(given.flatMap((group) => group.tables))];
   const undecided = all.flatMap(undecidedOf);
-  const omitted = [...new Set([...all.flatMap(omittedOf), ...undecided])];
+  const omitted = [
+    ...new Set([
+      ...all.flatMap(omittedOf),
+      ...undecided,
+      ...routes.flatMap((one) => [...one.omitted, ...routeNotes(one)]),
+    ]),
+  ];
   // The tables were watched, so the obstacles say why they showed nothing.
   const isEmpty = footprints.length === 0 && tables.length > 0;
   const blindSpots = [...undecided, ...(isEmpty ? groups.map(evidenceOf).flatMap(obstaclesOf) : [])];
-  const distinct = [...grouped(footprints, ({ operation, name }) => `${operation} ${name}`).values()];
-  const warnings = groups.flatMap(keyQuestions);
+  const distinct = [
+    ...grouped(
+      [...footprints, ...routes.flatMap(routeFootprints)],
+      ({ operation, name }) => `${operation} ${name}`,
+    ).values(),
+  ];
+  const warnings = [...groups.flatMap(keyQuestions), ...routes.flatMap(routeQuestions)];
   return { tables, footprints: distinct.map(([first]) => first), omitted, warnings, blindSpots };
 }
 

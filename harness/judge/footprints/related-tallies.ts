@@ -15,7 +15,13 @@ import { differenceOf } from "./related-rule.ts";
 const MEMBERS_NAMED_MAX = 3;
 const SLOW_JOB = "work.comesBackMs (how long a job may take to retry the stored event)";
 const LONG_CLAIM = "work.comesBackMs (after how long a run takes an item that an earlier run gave up)";
-const FAULTS = { "write-refused": "a refused write to", "call-failed": "a failed call to", kill: "a kill at" };
+const FAULTS = {
+  "write-refused": "a refused write to",
+  "call-failed": "a failed call to",
+  kill: "a kill at",
+  "reply-lost": "a lost reply of",
+  "response-lost": "a lost response to",
+};
 
 /** By the marker of each trial that is judged. */
 export function talliesOf(evidence: GroupEvidence): ReadonlyMap<string, readonly Tally[]> {

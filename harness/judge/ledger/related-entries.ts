@@ -1,10 +1,18 @@
 /** The ledger of related messages. All messages about one object together are one operation. */
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import { type RelatedGroup, type RelatedTrial, storyOf } from "../../model/run/related.ts";
+import {
+  isRestored,
+  type RelatedGroup,
+  type RelatedTrial,
+  type RestoredTrial,
+  storyOf,
+} from "../../model/run/related.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { type ReferenceUse, referenceUses } from "../evidence/reference-use.ts";
+import type { Assessment } from "../restored/assessment.ts";
+import { assessmentsOf } from "../restored/route-tallies.ts";
 import { type Account, harmsOf } from "./harm.ts";
 
 export interface RelatedEntry extends Account {
@@ -14,6 +22,8 @@ export interface RelatedEntry extends Account {
   readonly trial: RelatedTrial;
   /** After a fault, a job may still make an effect that is missing. */
   readonly awaited: "no-limit" | undefined;
+  /** Only for a trial on a checkpoint. */
+  readonly assessment: Assessment | undefined;
 }
 
 /** One execution is what the clean trials leave behind. */
@@ -25,10 +35,13 @@ export const relatedEntriesOf = oncePerHistory((history: History): readonly Rela
     group.trials.flatMap((trial) => {
       const [use, tallies] = [uses.get(trial.reference), history.footprints?.tallies.get(trial.reference)];
       if (use === undefined || tallies === undefined) return [];
+      const assessment = isRestored(group) ? assessmentsOf(group).get(trial as RestoredTrial) : undefined;
+      const told = assessment?.response?.level === "failure" ? assessment.response.told : "success";
+      const must = Number(told !== "refusal-after-failure");
       // Equal timestamps leave the order open, so no state is harm.
-      const account = { ...ONCE, ...(trial.kind === "equal-times" && { must: 0, may: Infinity }), tallies };
+      const account = { ...ONCE, told, must, ...(trial.kind === "equal-times" && { must: 0, may: Infinity }), tallies };
       const awaited = tallies.some(({ most }) => most === Infinity) ? "no-limit" : undefined;
-      return { ...account, use, group, trial, awaited, harms: harmsOf(account) };
+      return { ...account, use, group, trial, awaited, assessment, harms: harmsOf(account) };
     }),
   );
 });

@@ -1,9 +1,10 @@
 /** Turns the ledger of related messages into the verdict of an invariant. */
 import type { History } from "../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
-import { winnersOf } from "../../model/run/related.ts";
+import { isRestored, winnersOf } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { GroupKind } from "../../model/target/related.ts";
+import { routeProof } from "../restored/route-violation.ts";
 import { isLost, isTwice } from "./harm.ts";
 import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 
@@ -31,6 +32,10 @@ export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes 
 function accuse(entry: RelatedEntry): Violation | null {
   const { group, trial, tallies, use } = entry;
   const [harm] = entry.harms;
+  if (entry.assessment && trial.end && isRestored(group)) {
+    const proof = harm && routeProof(group, { ...trial, end: trial.end }, entry.assessment, harm);
+    return proof ? { ...violation(use.attempts, proof), key: null } : null;
+  }
   const isWrong = (tally: Tally): boolean => tally.isProof && (harm === "twice" ? isTwice : isLost)(tally, ONCE);
   // A state says more than a count, unless something was made twice. The user's own sources come first.
   const rankOf = ({ site, source }: Tally): number => {

@@ -21,6 +21,7 @@ const NOUNS = { call: "call", read: "item", table: "row", query: "row", total: "
 export function groupPlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
     related.flatMap((group) => {
+      if (group.restored) return [];
       const sites = evidenceOf(group).flatMap((evidence) => evidence.changed.map((measure) => ({ evidence, measure })));
       const places = sites.flatMap(({ evidence, measure }): Place | [] => {
         const unit = unitOf(evidence, measure);

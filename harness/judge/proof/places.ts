@@ -7,6 +7,7 @@ import { groupPlaces } from "./group-places.ts";
 import type { Place, PlaceFinder } from "./place.ts";
 import { queryPlaces } from "./query-places.ts";
 import { refundPlaces } from "./refund-places.ts";
+import { routePlaces } from "./route-places.ts";
 import { tablePlaces } from "./table-places.ts";
 
 export function placesOf(recorded: RunHistory, tallied: RunHistory, memory: Memory): readonly Place[] {
@@ -16,6 +17,7 @@ export function placesOf(recorded: RunHistory, tallied: RunHistory, memory: Memo
     refundPlaces,
     (history) => tablePlaces(history, memory),
     groupPlaces,
+    routePlaces,
   ];
   return finders.flatMap((find) => find(recorded, tallied));
 }

@@ -2,6 +2,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { RunFacts } from "../../model/run/event.ts";
+import { unreadWritesIn } from "../../model/run/unread-writes.ts";
 import { isListed } from "../../model/run/writes.ts";
 import {
   combinedViolations,
@@ -62,6 +63,7 @@ function ofSources({ streams, settings, tables, calls, parts: { clean } }: LoadW
   return [
     ...(failure === null ? [] : [gapOf(clean(`the change stream was lost: ${failure}. ${SWITCH_OFF}`))]),
     ...missing.map((reason) => gapOf(clean(`no table was watched, because ${reason}. ${SWITCH_OFF}`))),
+    ...unreadWritesIn(streams.found.omitted(), settings.tables.rules.ignore).map((text) => gapOf(clean(text))),
     ...streams.found
       .omitted()
       .flatMap((text) => (missing.some((one) => text.includes(one)) ? [] : omission(clean(text)))),

@@ -119,8 +119,8 @@ export type FaultStep = (
    */
   | { readonly fault: "write-refused"; readonly moment?: number; readonly isLastTried?: boolean }
   | { readonly fault: DatabaseFault }
-  /** Redis executes a write, and the connection closes before its reply. */
-  | { readonly fault: "reply-lost"; readonly statement: number }
+  /** A store executes a write, and the connection closes before its reply. Without `statement`, the caller closes it. */
+  | { readonly fault: "reply-lost" }
   /** The store of the keys, such as Redis, removes them early, or is killed and started again. */
   | { readonly fault: "store-evicts" }
   | { readonly fault: "store-restarts" }

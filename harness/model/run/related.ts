@@ -1,6 +1,7 @@
-/** What the trials of a group of related messages left behind. Each trial has an object of its own. */
+/** What the trials of a group of related messages left behind. Each trial has an object of its own, or restores a checkpoint. */
 import type { GroupKind } from "../target/related.ts";
 import type { Route } from "./outbound.ts";
+import type { RestoredRoute, TrialEnd } from "./restored.ts";
 import type { TableRules } from "./writes.ts";
 
 /** The scenario that runs the groups of each kind. */
@@ -87,6 +88,8 @@ export type TrialKind =
   /** An event of the setup comes last. */
   | "late-setup"
   | "equal-times"
+  /** The last request has a key that was used for another payload, route, or user. */
+  | "variation"
   /** A clean sequence with one fault. Afterwards the sender delivered again whatever was not acknowledged. */
   | "fault";
 
@@ -98,7 +101,7 @@ export interface RelatedTrial {
   readonly story?: string;
   /** For the kind `fault`: the handler of `member` got it once. `place` is the table or the route. */
   readonly fault?: {
-    readonly id: "write-refused" | "call-failed" | "kill";
+    readonly id: "write-refused" | "call-failed" | "kill" | "reply-lost" | "response-lost";
     readonly member: string;
     readonly place: string;
     /** The route of a call that came right before the fault, or would have come right after it. */
@@ -114,6 +117,8 @@ export interface RelatedTrial {
   readonly isUnfinished: boolean;
   /** By the name of the measure, with what the setup wrote. Ids are masked, and long texts are hashed. */
   readonly values: Readonly<Record<string, number | string>>;
+  /** Only if it began at a checkpoint. Then `values` is empty. */
+  readonly end?: TrialEnd;
 }
 
 export interface RelatedGroup {
@@ -154,6 +159,21 @@ export interface RelatedGroup {
   readonly hasBackgroundWork?: boolean;
   /** `fuzz` has run it. */
   readonly hasRandomTrials?: true;
+  /** Only if its trials began at a checkpoint. Then `measures` is empty, and one sequence must explain the whole state. */
+  readonly restored?: RestoredRoute;
+}
+
+export interface RestoredTrial extends RelatedTrial {
+  readonly end: TrialEnd;
+}
+
+export interface RestoredGroup extends RelatedGroup {
+  readonly restored: RestoredRoute;
+  readonly trials: readonly RestoredTrial[];
+}
+
+export function isRestored(group: RelatedGroup): group is RestoredGroup {
+  return group.restored !== undefined;
 }
 
 /** The longest clean trial of a story shows its declared order. */

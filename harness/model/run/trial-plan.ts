@@ -16,6 +16,10 @@ export interface TrialPlan {
   readonly story?: string;
   /** The event of the setup that is kept back, until a step delivers it. */
   readonly withheld?: string;
+  /** Only on a checkpoint, with a `story`: it begins `after` a later request of the journey, or after so many `repeats`. */
+  readonly start?: { readonly after: string } | { readonly repeats: number };
+  /** Only on a checkpoint: the clean sequences that it may equal. Default: those that explain its responses. */
+  readonly expects?: readonly (readonly string[])[];
 }
 
 /** A step leaves out a member that its object does not have. A trial whose hold or fault is not reached is not judged. */
@@ -24,6 +28,8 @@ export type ObjectStep =
   | { readonly do: "deliver"; readonly members: readonly string[]; readonly isOneReplica?: boolean }
   /** The others arrive one after another while the member's handler is held. Those that do not exist yet follow it. */
   | { readonly do: "hold"; readonly member: string; readonly at: HoldPoint; readonly meanwhile: readonly string[] }
+  /** Only on a checkpoint: the second member runs while the first waits at this point. Without one, the next poll runs. */
+  | { readonly do: "overtake"; readonly members: readonly string[]; readonly at: HandlerPoint; readonly isAfter?: true }
   /** The statements of two members run in this order. */
   | { readonly do: "interleave"; readonly members: readonly string[]; readonly moves: readonly string[] }
   /**
@@ -38,17 +44,19 @@ export type HoldPoint = "call" | { readonly commit: number; readonly tables?: re
 /** Something that a handler was seen to do. */
 export interface HandlerPoint {
   /** A `write` changes rows. A `commit` publishes them. A `call` has an effect at a dependency, and a `lookup` has none. */
-  readonly kind: "write" | "commit" | "call" | "lookup";
+  readonly kind: "write" | "commit" | "call" | "lookup" | "read" | "response";
   /** The table or the route. */
   readonly place: string;
   /** No proxy sees the statements of SQLite, so a write there is known by what it does to its table. */
   readonly verb?: SqliteWrite["verb"];
   /** Only from the store proxy. `nth` counts the statements of this name, from 1. */
   readonly statement?: { readonly name: string; readonly nth: number };
-  /** Only for a call: which one to this route, from 1. */
+  /** For a call, and for any point on a checkpoint: which one of its kind at this place, from 1. */
   readonly nth?: number;
   /** The commit of a write outside of a transaction. The handler cannot tell the two apart. */
   readonly isImplicit?: boolean;
+  /** Only on a checkpoint: it comes after the response. */
+  readonly isLate?: true;
 }
 
 export interface HandlerFault {
@@ -69,5 +77,5 @@ export interface GroupSearch {
 
 /** Two handlers are at work at once. */
 export function isOverlap(step: ObjectStep): boolean {
-  return step.do === "fail" ? step.hasDuplicate === true : step.do === "hold" || step.members.length > 1;
+  return step.do === "fail" ? step.hasDuplicate === true : step.do !== "deliver" || step.members.length > 1;
 }

@@ -60,6 +60,8 @@ export interface HttpRequest {
   readonly path: string;
   readonly headers: Headers;
   readonly body: string;
+  /** Only for a recorded request: what is sent in place of `headers` and `body`. Names and values take turns. */
+  readonly exact?: { readonly headers: readonly string[]; readonly body: Uint8Array };
 }
 
 /** In place of a query: the request uses a key on another resource. No real query contains `#`. */

@@ -27,7 +27,14 @@ const WORDS = { fails: "would fail", asks: "would ask", passes: "? would pass", 
 
 type Groups = readonly { readonly name: string; readonly kind?: keyof typeof SUBJECTS | undefined }[];
 
-const SUBJECTS = { same: "the group ", inOrder: "the group ", once: "", scheduled: "one run of ", race: "the race " };
+const SUBJECTS = {
+  same: "the group ",
+  inOrder: "the group ",
+  once: "",
+  scheduled: "one run of ",
+  journey: "",
+  race: "the race ",
+};
 
 /** Any other name than those of `groups` belongs to an operation. */
 export function proofBlocks(rows: readonly ProofRow[], groups: Groups = []): readonly ProofBlock[] {

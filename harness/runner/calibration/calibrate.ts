@@ -214,8 +214,9 @@ async function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefin
   if (run === undefined || "isShared" in run)
     throw new Failure("usage", `${name}: found only groups of related messages, which only \`idemproof run\` tests`);
   const found = { repeatsReference: true, notes: [], foreignColumns: {}, totals: {}, bestMs: {} };
-  const tables = await watchTables(stages[0], run.backends);
-  return { ...found, stages, [Symbol.asyncDispose]: async () => tables[Symbol.asyncDispose]() };
+  // A journey compares checkpoints, and needs no stream of changes.
+  const tables = stages[0].target.file.journeys ? null : await watchTables(stages[0], run.backends);
+  return { ...found, stages, [Symbol.asyncDispose]: async () => tables?.[Symbol.asyncDispose]() };
 }
 
 /** The statements come after the speed, because the time for which a request is held depends on the timeout. */

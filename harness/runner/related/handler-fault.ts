@@ -159,7 +159,7 @@ function watchStatements({ running }: Stage, decide: Decide): () => void {
 }
 
 /** Undefined: it has changed nothing, as a poll or a lock. */
-function placeWrittenBy({ step, name }: Passing, result: StepResult): string | undefined {
+export function placeWrittenBy({ step, name }: Passing, result: StepResult): string | undefined {
   const { kind, writes, calls = [], namesKeys, text } = step.statement;
   const isIdle = result.hasChangedNothing || result.hasOnlyLocked || rowsIn(result.result) === 0;
   if (kind !== "write" || step.isSplitCommit || isIdle) return undefined;

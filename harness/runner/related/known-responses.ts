@@ -86,7 +86,7 @@ export function isRedirect(status: number): boolean {
 }
 
 /** The path of a redirect, without its ids. Empty for any other response. */
-function pageOf({ status, headers }: Responded): string {
+export function pageOf({ status, headers }: Responded): string {
   const path = (headers["location"] ?? "").replace(/^\w+:\/\/[^/]*|[?#].*/g, "");
   return isRedirect(status) ? path.replace(/[^/]*[\dA-Z][^/]*/g, "*") : "";
 }

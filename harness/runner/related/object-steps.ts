@@ -58,7 +58,13 @@ export class ObjectSteps {
     else if (step.do === "fail") await this.#fail(trial, member, step);
     else if (step.do === "interleave")
       await interleaveAgain(this.#tools, { trial, pair: [member, other ?? member], step, number: this.#turn++ });
-    else await this.#send(trial, members, member.isOpening ? 0 : this.nextReplica(), step.isOneReplica);
+    else
+      await this.#send(
+        trial,
+        members,
+        member.isOpening ? 0 : this.nextReplica(),
+        step.do === "deliver" && step.isOneReplica,
+      );
     if (member.isOpening) await this.#afterOpening(trial, member);
     return !member.isOpening || step.do === "hold";
   }

@@ -15,6 +15,7 @@ import { expectCalls } from "./call-owners.ts";
 import { refusesToken } from "./caller-sessions.ts";
 import { Liveness } from "./liveness.ts";
 import { conditionAtStore, type Landed, MessageRecord } from "./message-record.ts";
+import { keepSecretsOfOutcome } from "./recorded-secrets.ts";
 import { renewingBurst, withNewTokens } from "./renewing-burst.ts";
 import { withIds } from "./request-identity.ts";
 import type { Tried } from "./retrying-client.ts";
@@ -110,6 +111,7 @@ export class Sender {
         over[index]?.();
         landings[index]?.(outcome);
         const attempt = built[index]?.attempt;
+        if (built[index]?.request.exact) keepSecretsOfOutcome(outcome);
         if (!messages[index]) {
           journal.record({
             type: "completed",

@@ -1,0 +1,81 @@
+/** The one rule for a trial on a checkpoint: its state and its responses are those of one clean sequence. */
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { TrialReview } from "../../model/run/restored.ts";
+import { differencesBetween, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { isOtherAmount } from "./cell-senses.ts";
+import { explainsResponses, playsFor, sequencesFor } from "./right-ends.ts";
+import { isListedIn, type Weight, weightOf } from "./weight.ts";
+import { type WrongResponse, wrongResponseIn } from "./wrong-responses.ts";
+
+export interface WeighedDifference extends Weight {
+  readonly difference: StateDifference;
+}
+
+export interface Assessment {
+  /** The nearest clean trial. */
+  readonly clean: RestoredTrial;
+  readonly differences: readonly WeighedDifference[];
+  readonly response: WrongResponse | null;
+}
+
+const LEVELS = ["failure", "question", "note"] as const;
+/** One failure is worse than any number of questions that a trial can have. */
+const COSTS = { failure: 1e8, question: 1e4, note: 1 };
+
+/** Undefined: none of its clean sequences was played. */
+export function assess(group: RestoredGroup, trial: RestoredTrial): Assessment | undefined {
+  const plays = playsFor(group, trial);
+  const fitting = plays.filter((clean) => explainsResponses(group, trial, clean));
+  const all = (fitting.length > 0 ? fitting : plays).map((clean) => {
+    const differences = differencesFrom(group, trial, clean);
+    const comparison = { group, trial, clean, differences };
+    const weighed = differences.map((difference) => ({ difference, ...weightOf(difference, comparison) }));
+    const isRight = weighed.every(({ level }) => level === "note");
+    return { clean, differences: weighed, response: wrongResponseIn(comparison, isRight, fitting.length > 0) };
+  });
+  return all.sort((one, other) => costOf(one) - costOf(other))[0];
+}
+
+export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialReview {
+  const sequences = sequencesFor(group, trial);
+  const found = assess(group, trial);
+  if (found === undefined) return { level: "failure", sites: [], hasSurplus: true, sequences, nearest: [] };
+  const level = levelOf(found);
+  const worst = found.differences.filter((one) => one.level === level).map(({ difference }) => difference);
+  const sites = worst.map((one) => `${isSurplus(one) ? "more" : "less"} ${siteOfDifference(one)}`);
+  return {
+    level,
+    sites: [...new Set([...sites, ...(found.response?.level === level ? [found.response.kind] : [])])].sort(),
+    hasSurplus: worst.some(isSurplus),
+    sequences,
+    nearest: found.clean.sent,
+  };
+}
+
+export function levelOf({ differences, response }: Assessment): TrialReview["level"] {
+  return LEVELS.find((level) => [...differences, response].some((one) => one?.level === level)) ?? "right";
+}
+
+/** A row or a call too many, or a number that has moved further than it should. */
+export function isSurplus(difference: StateDifference): boolean {
+  if (difference.side !== "other") return difference.side === "extra";
+  const was = Number(difference.change.was?.[difference.column] ?? 0);
+  return isOtherAmount(difference) && Math.abs(Number(difference.found) - was) > Math.abs(Number(difference.due) - was);
+}
+
+function differencesFrom(group: RestoredGroup, trial: RestoredTrial, clean: RestoredTrial): readonly StateDifference[] {
+  const { changes, isInJob, isSecondPlay } = trial.end;
+  const { beforeJobs } = clean.end;
+  const { varying } = group.restored;
+  const mayBeEarly = beforeJobs !== undefined && !isInJob && !isSecondPlay;
+  if (mayBeEarly && differencesBetween(changes, beforeJobs, varying).length === 0) return [];
+  return differencesBetween(changes, clean.end.changes, varying).filter((one) => !isListedIn(group.rules.ignore, one));
+}
+
+/** A row counts once, however many of its cells differ. Among equals, the shorter sequence explains better. */
+function costOf({ clean, differences, response }: Assessment): number {
+  const rowsAt = (level: Weight["level"]): number =>
+    new Set(differences.flatMap((one) => (one.level === level ? one.difference.change : []))).size;
+  const ofState = LEVELS.reduce((sum, level) => sum + COSTS[level] * rowsAt(level), 0);
+  return ofState + (response ? COSTS[response.level] : 0) + clean.sent.length / 10;
+}

@@ -1,0 +1,39 @@
+/** What the cells of a change seem to be, by their values and their usual names. */
+import { isNumeric, type StateChange, type StateDifference, type Varying } from "../../model/run/state-changes.ts";
+import { snakeCased } from "../../model/target/secret-names.ts";
+
+const OF_ATTEMPTS =
+  /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|locked|lease|leased|claim|claimed|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|run_at|run_after)s?($|_)/;
+const OF_ORDER = /(^|_)(position|sort|order|ordering|rank|priority|lft|rght)$/;
+const NO_AMOUNT = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|active|enabled)s?$|^(is|has)_/;
+const STATE = /status|state|outcome|result/;
+const FAILED = /^\w*(fail|declin|cancel|error|refus|reject|duplicate|ignor|skip|abandon|void|stale|expire)\w*$/i;
+
+/** It counts or describes tries, or sorts rows. */
+export function isBookkeeping(column: string): boolean {
+  return OF_ATTEMPTS.test(snakeCased(column)) || OF_ORDER.test(snakeCased(column));
+}
+
+export function isState(column: string): boolean {
+  return STATE.test(snakeCased(column));
+}
+
+/** The columns of a change with a number that is no id and no code. */
+export function amountsIn({ place, cells }: StateChange, varying: Varying): readonly string[] {
+  return Object.entries(cells).flatMap(([column, value]) =>
+    isAmount(column, value) && Number(value) !== 0 && !(`${place}.${column}` in varying) ? column : [],
+  );
+}
+
+export function isOtherAmount(difference: StateDifference): boolean {
+  return difference.side === "other" && isAmount(difference.column, difference.found) && isNumeric(difference.due);
+}
+
+/** The row says itself that it had no effect, as a payment with the status `failed` does. */
+export function recordsFailure({ cells }: StateChange): boolean {
+  return Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
+}
+
+function isAmount(column: string, value: string | null): boolean {
+  return isNumeric(value) && !NO_AMOUNT.test(snakeCased(column)) && !isBookkeeping(column);
+}

@@ -1,0 +1,81 @@
+/** What the history holds about a group whose trials begin at a checkpoint, such as one route of a journey. */
+import type { RouteAnswer } from "../target/journeys.ts";
+import type { StateChange, Varying } from "./state-changes.ts";
+
+/**
+ * Why a request must take effect once: it has a key in a `header` or in a `field`, it is an `event`, the `owner` says so,
+ * or its repeat sends the same key to a `provider`.
+ */
+export type OnceBy = "header" | "field" | "event" | "owner" | "provider";
+
+/** What the same request does when it comes a second time. */
+export type RepeatEffect = "same-response" | "changes-nothing" | "refused" | "runs-again";
+
+export interface RestoredRoute {
+  readonly journey: string;
+  /** Such as `POST /orders/:id/ship`. If the journey uses it in several ways, each is a group, such as `POST /orders #2`. */
+  readonly route: string;
+  /** By member. The member with the name of the group is the recorded request. */
+  readonly onceBy: Readonly<Record<string, OnceBy>>;
+  /** A scheduler seems to send it, and so sends it again even after a success. */
+  readonly isScheduled?: true;
+  /** What the target file says about the route. */
+  readonly answer?: RouteAnswer;
+  /** Left out if the route was not tested. */
+  readonly repeat?: { readonly effect: RepeatEffect; readonly status: number };
+  /** Why it was not tested, or not to the end. */
+  readonly notTested?: string;
+  readonly varying: Varying;
+  /** The tables that the journey writes, and that none of its statements reads. */
+  readonly unread: readonly string[];
+  /** The routes of dependencies without keys, and whether a fault may `repeat` or `lose` a call there. */
+  readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
+}
+
+/** `unknown`: a server error, a request to wait, a page that may say anything, or no response. */
+export type Reading = "success" | "refusal" | "unknown";
+
+export interface ReadResponse {
+  readonly member: string;
+  readonly reading: Reading;
+  /** With the meaning of an error inside a 200. 0: there was no response. */
+  readonly status: number;
+  /** Hashes of the ids that a success names, by their fields. */
+  readonly ids?: Readonly<Record<string, string>>;
+}
+
+export interface TrialEnd {
+  /** In the order of their arrival. */
+  readonly responses: readonly ReadResponse[];
+  readonly changes: readonly StateChange[];
+  /** Only for a clean trial: its changes before a poll found its job. The same state leads to the same job. */
+  readonly beforeJobs?: readonly StateChange[];
+  /** What was there when the client got its error, before any retry. */
+  readonly beforeRetry?: readonly StateChange[];
+  /** As in its plan. */
+  readonly expects?: readonly (readonly string[])[];
+  /** Its fault or its hold came in the work after the response. */
+  readonly isInJob?: true;
+  /** The times that it stored were made older by this much, so that leases and delays have run out. */
+  readonly agedMs?: number;
+  /** It repeats a trial that looked wrong, after a clean play and with real waits. Only such a trial is accused. */
+  readonly isSecondPlay?: true;
+  /** The later request of the journey after which the state was right. */
+  readonly healedBy?: string;
+  /** A poll that reads what the trial wrote, and that comes too seldom to wait for. */
+  readonly slowPoll?: string;
+  /** How often its race showed when the requests were only sent at once. */
+  readonly withoutHolding?: { readonly failed: number; readonly tries: number };
+}
+
+/** What the judge makes of a trial so far. The runner needs it to end its waits, and to know what to play again. */
+export interface TrialReview {
+  readonly level: "right" | "note" | "question" | "failure";
+  /** What is wrong at that level. Trials with one cause tend to have the same. */
+  readonly sites: readonly string[];
+  /** Something is there too often, so waiting is unlikely to cure it. */
+  readonly hasSurplus: boolean;
+  /** The clean sequences that it may equal, and the one that is nearest among those that were played. */
+  readonly sequences: readonly (readonly string[])[];
+  readonly nearest: readonly string[];
+}

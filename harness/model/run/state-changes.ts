@@ -1,0 +1,97 @@
+/** What a trial changed since its checkpoint, and how two trials on one checkpoint differ. */
+import { grouped } from "../../core/grouped.ts";
+import type { Row } from "./store-state.ts";
+
+export interface StateChange {
+  /** A table, or the route of a dependency. */
+  readonly place: string;
+  readonly kind: "insert" | "update" | "delete" | "call";
+  /** For an update or a delete: which row of the checkpoint. */
+  readonly row?: string;
+  /** The new values, such as `total` or `payload/amount`. New ids and times are masked, and long texts are hashed. */
+  readonly cells: Row;
+  /** For an update: the same cells in the checkpoint. */
+  readonly was?: Row;
+}
+
+/** By table or `table.column`: what equal clean plays disagree on. `value`: what they write. `write`: whether they do. */
+export type Varying = Readonly<Record<string, "value" | "write">>;
+
+export type StateDifference = { readonly change: StateChange } & (
+  | { readonly side: "extra" | "missing"; readonly column?: undefined }
+  | { readonly side: "other"; readonly column: string; readonly found: string | null; readonly due: string | null }
+);
+
+type Changes = readonly StateChange[];
+
+export function differencesBetween(found: Changes, due: Changes, varying: Varying): readonly StateDifference[] {
+  const byRow = (all: Changes) =>
+    grouped(
+      all.filter(({ place }) => varying[place] !== "write"),
+      ({ kind, place, row }) => `${kind} ${place} ${row}`,
+    );
+  const [ofFound, ofDue] = [byRow(found), byRow(due)];
+  return [...new Set([...ofFound.keys(), ...ofDue.keys()])].flatMap((row) =>
+    differencesAmong(ofFound.get(row) ?? [], ofDue.get(row) ?? [], varying),
+  );
+}
+
+/** `orders`, or `accounts.balance`. */
+export function siteOfDifference({ change: { place }, column }: StateDifference): string {
+  return column === undefined ? place : `${place}.${column}`;
+}
+
+export function differenceInWords(difference: StateDifference): string {
+  if (difference.side === "other")
+    return `${siteOfDifference(difference)} is ${valueInWords(difference.found)}, not ${valueInWords(difference.due)}`;
+  const { kind, place } = difference.change;
+  const thing = kind === "call" ? "call to" : kind === "delete" ? "delete from" : "row in";
+  return difference.side === "extra" ? `there is one more ${thing} ${place}` : `a ${thing} ${place} is missing`;
+}
+
+export function valueInWords(value: string | null): string {
+  return value === null ? "empty" : isNumeric(value) || /^[[<]/.test(value) ? value : `"${value}"`;
+}
+
+export function isNumeric(value: string | null | undefined): boolean {
+  return /^-?\d+(\.\d+)?$/.test(value ?? "");
+}
+
+/** New rows have no identity, so equal ones are paired first, and then the most similar ones. */
+function differencesAmong(found: Changes, due: Changes, varying: Varying): readonly StateDifference[] {
+  const [extra, missing] = [new Set(found), new Set(due)];
+  for (const one of found) {
+    const twin = due.find((other) => missing.has(other) && otherCells(one, other, varying).length === 0);
+    if (twin !== undefined && missing.delete(twin)) extra.delete(one);
+  }
+  const paired = [...extra]
+    .flatMap((one) => [...missing].map((other) => ({ one, other, cells: otherCells(one, other, varying) })))
+    .sort((first, second) => first.cells.length - second.cells.length)
+    .filter(({ one, other }) => extra.has(one) && missing.delete(other) && extra.delete(one));
+  return [
+    ...paired.flatMap(({ cells }) => cells),
+    ...[...extra].flatMap((change) => unpaired(change, "extra", varying)),
+    ...[...missing].flatMap((change) => unpaired(change, "missing", varying)),
+  ];
+}
+
+function otherCells(change: StateChange, other: StateChange, varying: Varying): readonly StateDifference[] {
+  const before = { ...change.was, ...other.was };
+  const [ofFound, ofDue] = [change, other].map(({ cells }) => ({ ...before, ...cells }));
+  return Object.keys({ ...ofFound, ...ofDue }).flatMap((column) => {
+    const [found, due] = [ofFound?.[column] ?? null, ofDue?.[column] ?? null];
+    const varies = varying[`${change.place}.${column}`];
+    const isEqual = found === due || varies === "write" || (varies === "value" && found !== null && due !== null);
+    return isEqual ? [] : { change, side: "other", column, found, due };
+  });
+}
+
+function unpaired(change: StateChange, side: "extra" | "missing", varying: Varying): readonly StateDifference[] {
+  if (change.kind !== "update") return [{ change, side }];
+  return Object.entries(change.cells).flatMap(([column, value]) => {
+    if (varying[`${change.place}.${column}`] === "write") return [];
+    const old = change.was?.[column] ?? null;
+    const [found, due] = side === "extra" ? [value, old] : [old, value];
+    return { change, side: "other", column, found, due };
+  });
+}

@@ -1,0 +1,124 @@
+/** The trials in which a request meets only itself, its jobs, and faults. */
+import type { RepeatEffect } from "../../model/run/restored.ts";
+import { differencesBetween, isNumeric } from "../../model/run/state-changes.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { sameBody } from "../../model/target/operation.ts";
+import {
+  burstTrials,
+  earlySuccessTrials,
+  errorTrials,
+  type Handler,
+  heldTrials,
+  jobRaces,
+  killTrials,
+  lostResponseTrial,
+  sequenceTrial,
+} from "../../plan/route-trials.ts";
+import type { CleanPlay, Start } from "./clean-plays.ts";
+import { isWrong } from "./play-end.ts";
+import type { RestoredRun } from "./restored-run.ts";
+
+export interface Extent {
+  readonly isQuick: boolean;
+  /** A quick run tests a job once, however many routes start it. */
+  readonly triedJobs: Set<string>;
+}
+
+/** Learns what a repeat does. */
+export async function learnRepeat(run: RestoredRun): Promise<void> {
+  const { plays, name } = run;
+  await plays.of([]);
+  const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
+  const effect = effectOf(run, twice);
+  run.facts.repeat = { effect, status: twice.trial.end.responses[1]?.status ?? 0 };
+  const callsOf = ({ points }: CleanPlay): number => points.filter(({ at }) => at.kind === "call").length;
+  const again = differencesBetween(twice.trial.end.changes, once.trial.end.changes, plays.target.varying);
+  const isReplayed = callsOf(twice) > callsOf(once) && !again.some(({ change }) => change.kind === "call");
+  const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
+  // Whatever was meant, an amount that is booked twice while the provider acts once is wrong.
+  if (effect === "runs-again" && isReplayed && hasAmount && !plays.main.onceBy && !run.facts.answer)
+    plays.requests.set(name, { ...plays.main, onceBy: "provider" });
+}
+
+export async function tryRepeat(run: RestoredRun): Promise<void> {
+  const { name, plays, facts } = run;
+  if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy) return;
+  await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
+}
+
+export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<void> {
+  const handler = await handlerOf(run, run.name);
+  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), handler, extent), handler, extent);
+  await tryAll(run, burstTrials(handler));
+  if (run.plays.target.polls.size > 0)
+    await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), handler, extent));
+}
+
+export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {
+  const handler = await handlerOf(run, run.name);
+  await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), handler, extent));
+  if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled && !run.hasFailed("interleaving"))
+    await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
+  if (run.plays.tools.stage.running.clientLinks.length > 0) await run.try(lostResponseTrial(run.name));
+  else run.omitted.add("no response was lost on its way, because Toxiproxy is not available");
+}
+
+export async function tryKills(run: RestoredRun, extent: Extent): Promise<void> {
+  const handler = await handlerOf(run, run.name);
+  const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
+  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, isOnce), handler, extent));
+}
+
+export async function handlerOf({ plays }: RestoredRun, member: string, start: Start = {}): Promise<Handler> {
+  return { member, points: (await plays.of([member], start)).points };
+}
+
+export async function tryAll(run: RestoredRun, plans: readonly TrialPlan[]): Promise<void> {
+  for (const plan of plans) await run.try(plan);
+}
+
+/** A request that waits for a lock does so until the commit, so a quick run leaves out the other holds before it. */
+export async function tryHolds(
+  run: RestoredRun,
+  plans: readonly TrialPlan[],
+  { points }: Handler,
+  { isQuick }: Extent,
+) {
+  let lockedUntil = -1;
+  for (const plan of plans) {
+    const [step] = plan.steps;
+    const index = step?.do === "overtake" && !step.isAfter ? points.findIndex(({ at }) => at === step.at) : Infinity;
+    if (index <= lockedUntil) continue;
+    const played = await run.try(plan);
+    if (isQuick && played?.play.wasBlocked)
+      lockedUntil = points.findIndex(({ at }, later) => later >= index && at.kind === "commit");
+  }
+}
+
+function effectOf(run: RestoredRun, { play, trial }: CleanPlay): RepeatEffect {
+  if (trial.end.responses[1]?.reading !== "success") return "refused";
+  const asOne = { ...trial, kind: "repeat", end: { ...trial.end, expects: [[run.name]] } } as const;
+  const review = run.plays.tools.stage.reviewTrial?.(run.record(), asOne);
+  const [first, second] = play.outcomes;
+  const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
+  // A login writes only records, and writes all of them again.
+  const once = run.plays.trials[0]?.end.changes ?? [];
+  const isDoubled = !run.plays.main.onceBy && trial.end.changes.length >= 2 * once.length;
+  if ((review && isWrong(review)) || isDoubled) return "runs-again";
+  return isSame && run.plays.main.key !== undefined ? "same-response" : "changes-nothing";
+}
+
+function withoutTriedJobs(plans: readonly TrialPlan[], { points }: Handler, extent: Extent): readonly TrialPlan[] {
+  const job = points.flatMap(({ at }) => (at.isLate ? at.statement?.name : []));
+  return plans.filter(({ steps: [step] }) => {
+    const { at, ...how } =
+      step?.do === "fail"
+        ? step.fault
+        : step?.do === "overtake"
+          ? { ...step, members: step.members.length }
+          : { at: null };
+    if (!extent.isQuick || !at?.isLate) return true;
+    const id = JSON.stringify([job, at.statement, how]);
+    return !extent.triedJobs.has(id) && extent.triedJobs.add(id);
+  });
+}

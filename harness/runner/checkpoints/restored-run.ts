@@ -1,0 +1,233 @@
+/** Runs the trials of one group on its checkpoints, and confirms each that looks wrong by a second play. */
+import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
+import type { RestoredRoute, TrialReview } from "../../model/run/restored.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../model/run/writes.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { membersIn, trialOf } from "../../plan/trial-steps.ts";
+import { shortName } from "../../store-proxy/statement-watch.ts";
+import { rulesOf } from "../tables/table-rules.ts";
+import type { CleanPlays } from "./clean-plays.ts";
+import { healerOf } from "./healing.ts";
+import type { FixedRequest, Play } from "./play.ts";
+import { isWrong, PATIENT_POLL_MS_MAX, playToTheEnd } from "./play-end.ts";
+import { takeSteps } from "./play-steps.ts";
+import type { RestoreOptions } from "./restorable-target.ts";
+
+/** A burst can miss its race. */
+const SECOND_PLAYS = { burst: 8, other: 2 };
+const UNHELD_TRIES = 5;
+/** One cause leaves many different states. So many are confirmed for each kind of trial. */
+const FAILURES_MAX = 3;
+const TOO_MANY_REQUESTS = 429;
+
+type Facts = Omit<RestoredRoute, "onceBy" | "varying">;
+
+export interface Played {
+  readonly play: Play;
+  readonly review: TrialReview;
+}
+
+/** A clean play no longer equals the recording, even after a restart. */
+export class ControlLost extends Error {}
+
+export class RestoredRun {
+  readonly plays: CleanPlays;
+  readonly facts: { -readonly [Key in keyof Facts]: Facts[Key] };
+  /** Without the clean ones. */
+  trials: RestoredTrial[] = [];
+  readonly omitted = new Set<string>();
+  /** The next writing requests of the journey, which may repair what a fault has left. */
+  later: readonly FixedRequest[] = [];
+  readonly #known: { readonly family: string; readonly review: TrialReview }[] = [];
+  /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
+  #refusesWith429 = false;
+
+  constructor(plays: CleanPlays, facts: Facts) {
+    this.plays = plays;
+    this.facts = { ...facts };
+  }
+
+  get name(): string {
+    return this.plays.main.name;
+  }
+
+  record(): RestoredGroup {
+    const { requests, target, tools } = this.plays;
+    const { file } = tools.stage.target;
+    const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
+    return {
+      name: this.name,
+      kind: "journey",
+      members: [...requests.keys()],
+      restored: { ...this.facts, onceBy: Object.fromEntries(onceBy), varying: target.varying },
+      measures: {},
+      trials: [...this.plays.trials, ...this.trials],
+      rules: rulesOf(file),
+      tables: [],
+      dependencies: Object.keys(file.dependencies ?? {}),
+      queries: [],
+      ignoredFields: null,
+      omitted: [...this.omitted].map((one) => redacted(one, tools.stage.secrets)),
+      obstacles: [],
+      isQuiet: true,
+      hasBackgroundWork: target.polls.size > 0,
+      ...(file.work?.comesBackMs !== undefined && { hasWaited: true }),
+    };
+  }
+
+  /** Keeps the trials on an earlier recording. Its ids are others, so they and their clean plays get a story of their own. */
+  takeOver(earlier: RestoredRun): void {
+    const suffix = ` in the recording of ${earlier.plays.trials[0]?.reference}`;
+    this.trials = earlier.record().trials.map((trial) => ({ ...trial, story: `${trial.story ?? ""}${suffix}` }));
+    this.#known.push(...earlier.#known);
+    for (const text of earlier.omitted) this.omitted.add(text);
+  }
+
+  hasFailed(...kinds: readonly TrialPlan["kind"][]): boolean {
+    return kinds.some((kind) => this.#failuresIn(JSON.stringify([kind, [this.name]])) > 0);
+  }
+
+  /** Throws `ControlLost`. Resolves to false if it needed a restart. */
+  async control(): Promise<boolean> {
+    if (await this.plays.control()) return true;
+    if (await this.plays.control({ restarts: true })) return false;
+    throw new ControlLost("a clean play no longer equals the recording, also after a restart");
+  }
+
+  /** Null: it was not reached, or its kind has failed often enough. */
+  async try(plan: TrialPlan): Promise<Played | null> {
+    const family = familyOf(plan);
+    if (this.#failuresIn(family) >= FAILURES_MAX) return null;
+    for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
+    const first = (await this.#play(plan, false)) ?? (await this.control().then(() => this.#play(plan, false)));
+    if (first === null) {
+      this.omitted.add(`not reached: ${plan.words}`);
+      return null;
+    }
+    const review = this.#isKnown(family, first.review) ? first.review : await this.#reviewInFull(first);
+    if (review.level === "note") this.#known.push({ family, review });
+    const second = isWrong(review) && !this.#isKnown(family, review) ? await this.confirm(plan) : null;
+    this.trials.push(first.play.record());
+    if (second !== null && second.review.level !== "right")
+      this.#known.push(
+        { family, review: second.review },
+        ...(isWrong(second.review) || second.play.end.healedBy ? [{ family: `like ${family}`, review }] : []),
+      );
+    if (second?.review.level === "failure") this.plays.tools.stage.trialWatch?.fail(this.record());
+    return second ?? { ...first, review };
+  }
+
+  /** A play that can be accused: after a control, and with all waits. */
+  async confirm(plan: TrialPlan): Promise<Played | null> {
+    await this.control();
+    let second: Played | null = null;
+    for (let left = SECOND_PLAYS[plan.kind === "at-once" ? "burst" : "other"]; left > 0; left -= 1) {
+      second = await this.#play(plan, true);
+      if (second !== null && (isWrong(second.review) || plan.kind === "fault")) break;
+    }
+    if (second === null) return null;
+    const { play } = second;
+    if (isWrong(second.review)) await this.#explain(plan, second);
+    this.trials.push(play.record());
+    return { play, review: this.#review(play) };
+  }
+
+  /** Call it right after the play, while the stores have its end. */
+  async #explain(plan: TrialPlan, second: Played): Promise<void> {
+    const { play } = second;
+    const { target, tools } = this.plays;
+    const ended = await target.checkpoint();
+    const mayRecover = plan.kind === "fault" && !second.review.hasSurplus && !tools.stage.target.file.work?.comesBackMs;
+    const slowPoll =
+      mayRecover &&
+      target.polls.overdueAt(
+        play.end.changes.map(({ place }) => baseNameOf(place)),
+        PATIENT_POLL_MS_MAX,
+      );
+    if (slowPoll) play.end.slowPoll = redacted(shortName(slowPoll), tools.stage.secrets);
+    // The trial may have ended a session that only the memory of the service held.
+    await this.control();
+    const review = await this.#reviewInFull(second);
+    if (!isWrong(review)) return;
+    const healedBy =
+      plan.story === undefined && !plan.expects && (await healerOf(this.plays, this.later, { play, ended, review }));
+    if (healedBy) play.end.healedBy = healedBy;
+    const [step] = plan.steps;
+    if (healedBy || step?.do !== "overtake" || step.members.length < 2 || plan.expects || this.plays.restoring.restarts)
+      return;
+    let failed = 0;
+    for (let round = 0; round < UNHELD_TRIES; round += 1) {
+      const burst = await this.#play(
+        { ...plan, ...trialOf("at-once", [{ do: "deliver", members: step.members }]) },
+        false,
+      );
+      if (burst && isWrong(await this.#reviewInFull(burst))) failed += 1;
+    }
+    play.end.withoutHolding = { failed, tries: UNHELD_TRIES };
+  }
+
+  async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
+    const play = await this.plays.begin(plan, options);
+    if (isSecond) play.end.isSecondPlay = true;
+    if (!(await takeSteps(play, 0))) return null;
+    const { onceBy } = this.plays.requestOf(this.name);
+    const isRepeated = this.facts.isScheduled && this.facts.repeat?.effect !== "runs-again";
+    const review = await playToTheEnd(play, {
+      review: () => this.#review(play),
+      isKnown: (one) => this.#isKnown(familyOf(plan), one),
+      // An odd record of the key matters if one more duplicate then does harm.
+      comesAgain: (level) => ((level === "note" ? onceBy : level !== "right" && isRepeated) ? this.name : undefined),
+    });
+    const isLimited = play.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);
+    if (!isLimited || this.#refusesWith429 || this.facts.repeat?.status === TOO_MANY_REQUESTS) return { play, review };
+    if (!options.restarts) return this.#play(plan, isSecond, { restarts: true });
+    this.#refusesWith429 = play.open.length === 0;
+    return this.#refusesWith429 ? { play, review } : null;
+  }
+
+  /** Plays the further clean sequences that may explain the trial, the cheap ones first. */
+  async #reviewInFull({ play, review: { sequences } }: Played): Promise<TrialReview> {
+    const { plays } = this;
+    const { plan } = play.trial;
+    const isOpen = (): boolean => isWrong(this.#review(play));
+    for (const sequence of sequences) if (this.#review(play).level !== "right") await plays.of(sequence, plan);
+    const { nearest } = this.#review(play);
+    if (isOpen()) {
+      const [one, twin] = [await plays.of(nearest, plan), await plays.of(nearest, plan, { skipsIds: true })];
+      plays.learnVarying(one.trial.end.changes, twin.trial.end.changes);
+    }
+    const hasJobs = plays.target.polls.size > 0;
+    for (const sequence of sequences)
+      if (hasJobs && sequence.length > 1 && isOpen()) await plays.of(sequence, plan, { isPatient: true });
+    const { agedMs } = play.end;
+    if (agedMs !== undefined && isOpen()) await plays.of(this.#review(play).nearest, plan, { agedMs });
+    return this.#review(play);
+  }
+
+  #review(play: Play): TrialReview {
+    const { reviewTrial } = this.plays.tools.stage;
+    if (reviewTrial === undefined) throw new Error("a trial on a checkpoint needs the review of the judge");
+    return reviewTrial(this.record(), play.record());
+  }
+
+  #isKnown(family: string, { level, sites }: TrialReview): boolean {
+    return this.#known.some(
+      (one) =>
+        one.family.endsWith(family) &&
+        one.review.level === level &&
+        sites.length > 0 &&
+        sites.every((site) => one.review.sites.includes(site)),
+    );
+  }
+
+  #failuresIn(family: string): number {
+    return this.#known.filter((one) => one.family === family && one.review.level === "failure").length;
+  }
+}
+
+/** Trials of one family tend to fail for one cause. */
+function familyOf({ kind, steps }: TrialPlan): string {
+  const members = kind === "variation" ? [] : [...new Set(steps.flatMap(membersIn))].sort();
+  return JSON.stringify([kind === "at-once" ? "interleaving" : kind, members]);
+}

@@ -1,0 +1,36 @@
+/** Plays the trials of a recipe. Its requests are found by their names, because each recording has other ids. */
+import { Failure } from "../../core/fail.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { membersIn } from "../../plan/trial-steps.ts";
+import { type JourneyRoute, join } from "./journey-route.ts";
+import { startAfterRepeats } from "./limit-trials.ts";
+import { aimedAt, asOtherUsers, withNewKey, withOtherFields, withUsedKeys } from "./variants.ts";
+
+export async function playChosen(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
+  const { request, run, all } = route;
+  const known = [
+    ...all,
+    ...all.flatMap((other) => aimedAt(request, other) ?? []),
+    ...(request.key
+      ? [
+          withNewKey(request, 1),
+          ...withOtherFields(request),
+          ...asOtherUsers(request, all),
+          ...withUsedKeys(request, all),
+        ]
+      : []),
+  ];
+  const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
+    const found = some.find((one) => one.name === name);
+    if (found === undefined) throw new Failure("usage", `the journey no longer sends ${name}: run all of it again`);
+    return found;
+  };
+  for (const plan of plans) {
+    const { start, story, steps, expects = [] } = plan;
+    if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
+    else if (start && !run.plays.checkpoints.has(story)) await startAfterRepeats(route, start.repeats);
+    for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));
+    for (const sequence of expects) await run.plays.of(sequence, plan);
+    if ((await run.confirm(plan)) === null) run.omitted.add(`not reached: ${plan.words}`);
+  }
+}
