@@ -33,5 +33,11 @@ test("a very deep request is refused, and a very deep response gives its other f
   const deep = `{"id":1,"tree":${"[".repeat(20_000)}1${"]".repeat(20_000)}}`;
   expect(() => given(deep)).toThrow("more than 56 levels");
   expect(saved(deep).problem).toContain("more than 56 levels");
+  const input = {
+    name: "shop",
+    urls: ["http://localhost:1"],
+    operations: { a: { request: { path: "/", body: deep } } },
+  };
+  expect(() => parseTarget(input, ".", (all) => new Failure("usage", JSON.stringify(all)))).toThrow("1000 levels");
   expect(leavesIn(deep)).toEqual([{ pointer: "/id", value: 1 }]);
 });

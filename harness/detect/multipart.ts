@@ -1,4 +1,5 @@
 /** A target file has no key for a multipart form, so its body is text and its fields are patterns. */
+import type { KeyPlace } from "./key-place.ts";
 
 const BOUNDARY = "idemproof-boundary";
 export const MULTIPART_TYPE = `multipart/form-data; boundary=${BOUNDARY}`;
@@ -20,4 +21,11 @@ export function multipartFields(body: string): readonly { name: string; value: s
     value,
     pattern: String.raw`name="${name}"\r\n\r\n(.*?)\r\n`,
   }));
+}
+
+/** The fields that hold neither the key nor a placeholder. A pattern finds only the first field of a name. */
+export function freeParts(body: string, key: KeyPlace): ReturnType<typeof multipartFields> {
+  return multipartFields(body)
+    .filter(({ name }, index, all) => all.findIndex((one) => one.name === name) === index)
+    .filter(({ pattern, value }) => !value.includes("${") && !("body" in key && key.body === pattern));
 }

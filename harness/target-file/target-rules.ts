@@ -13,6 +13,7 @@ import { callerFormRules, formRules } from "./forms.ts";
 import { groundTruthRules } from "./ground-truth-rules.ts";
 import { keylessRules } from "./keyless-rules.ts";
 import type { Mistake } from "./mistake.ts";
+import { deepBodies } from "./nesting.ts";
 import { operationNames, operationRules } from "./operation-rules.ts";
 import { ownerRuleRules } from "./owner-rule-rules.ts";
 import { unknownInHeaders } from "./placeholder-rules.ts";
@@ -25,6 +26,9 @@ import { workRules } from "./work-rules.ts";
 
 export function brokenRules(file: unknown): readonly Mistake[] {
   if (!isMap(file)) return [];
+  // The other rules edit bodies.
+  const deep = deepBodies(file);
+  if (deep.length > 0) return deep;
   const operations = Object.entries(mapIn(file, ["operations"]));
   return [
     ...startRules(file),

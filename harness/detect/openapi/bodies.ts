@@ -1,8 +1,11 @@
 /** Sample bodies of an operation: its example, then one with the required fields, then one with all fields. */
+
 import { parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { listOf, literal } from "../../environment/openapi/document.ts";
 import { exampleOf, type Field, fieldsOf, keyword, sampleOf } from "../../environment/openapi/schema.ts";
+import { isDeeperThan } from "../../target-file/nesting.ts";
+import { BODY_DEPTH_MAX, isTooDeep } from "../body-depth.ts";
 import { type Leaf, leavesIn, nameAt } from "../sample.ts";
 import type { Write } from "./operations.ts";
 
@@ -21,14 +24,21 @@ const MATCHED_CHARACTERS_MAX = 16;
 export function bodiesOf({ type, media }: Write): readonly string[] {
   if (type === null) return [""];
   const example = exampleOf(media);
-  const given = example === undefined ? [] : [typeof example === "string" ? example : JSON.stringify(example)];
+  const given = example === undefined ? [] : [typeof example === "string" ? example : jsonOf(example)];
   if (!/json|urlencoded|\*/.test(type)) return [literal(given[0] ?? "")];
   const fields = fieldsOf(media["schema"]);
   const made = (["required", "all"] as const)
-    .map((which) => JSON.stringify(sampleOf(media["schema"], which) ?? {}))
+    .map((which) => jsonOf(sampleOf(media["schema"], which) ?? {}))
     .flatMap((body) => [0, 1].map((turn) => withLikelyValues(body, fields, turn)));
-  const bodies = [...new Set([...given.filter((text) => parseJson(text) !== undefined), ...made])].map(literal);
+  const bodies = [
+    ...new Set([...given.filter((text) => parseJson(text) !== undefined && !isTooDeep(text)), ...made]),
+  ].map(literal);
   return [...bodies.filter((body) => body !== "{}"), ...bodies.filter((body) => body === "{}")];
+}
+
+/** An example that no target file can hold counts as empty. */
+function jsonOf(example: unknown): string {
+  return isDeeperThan(example, BODY_DEPTH_MAX) ? "{}" : JSON.stringify(example);
 }
 
 /** `turn` chooses among the likely values of a field. */

@@ -1,9 +1,11 @@
 /** Which fields of a body change the outcome, and which value the service refuses. */
+import { withField } from "../../core/field.ts";
 import { parseJson, pointerTo, stepsOf, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { otherValueOf } from "../../model/target/payload-value.ts";
 import type { Exchange } from "../client.ts";
 import type { WatchedDatabase } from "../ground-truth/watched-database.ts";
+import { freeParts } from "../multipart.ts";
 import { type Candidate, isMap, type Leaf, leavesIn, ranked, type Sample, type Written } from "../sample.ts";
 import type { Draft } from "./draft.ts";
 import type { Line } from "./proposal.ts";
@@ -16,8 +18,9 @@ export const REQUESTS_PER_FIELD = 3;
 const DECISIVE = /amount|price|total|quantity|currency/i;
 
 /** Each field with another value that is probably valid. */
-export function otherValues({ body }: Sample, { choices = {} }: Candidate): readonly Leaf[] {
-  const others = plainFields(body).map(({ pointer, value }) => ({
+export function otherValues({ body }: Sample, { key, choices = {} }: Candidate): readonly Leaf[] {
+  const parts = freeParts(body, key).map(({ pattern, value }) => ({ pointer: pattern, value }));
+  const others = [...plainFields(body), ...parts.slice(0, FIELDS_MAX)].map(({ pointer, value }) => ({
     pointer,
     value: pointer in choices ? choices[pointer]?.find((one) => one !== value) : otherValueOf(pointer, value),
   }));
@@ -50,7 +53,7 @@ export async function outcomeOf(
   let body = sample.body;
   for (const { pointer, value: other } of otherValues(sample, candidate)) {
     // A run also changes all fields at once, so each is tried together with those before it.
-    const changed = withValue(body, pointer, other);
+    const changed = withField(body, pointer, other);
     const { sent, lacks } = await writes.send(draft.clientFor({ ...sample, body: changed }));
     if (lacks !== undefined) {
       left.push(`${pointer} (${JSON.stringify(other)} wrote nothing to ${lacks})`);

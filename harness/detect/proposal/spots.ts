@@ -2,7 +2,7 @@
 import { withField } from "../../core/field.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { multipartFields } from "../multipart.ts";
+import { freeParts } from "../multipart.ts";
 import { type Candidate, isMap, leavesIn, nameAt, operationName, ranked, type Sample } from "../sample.ts";
 
 export interface Spot {
@@ -60,14 +60,12 @@ function spotsOf(sample: Sample, { key, choices = {}, spareTexts = [] }: Candida
     isAdded: false,
     isLookup: looksUp(name, whole),
   }));
-  const inParts = multipartFields(body)
-    .filter(({ pattern, value }) => !value.includes("${") && !("body" in key && key.body === pattern))
-    .map(({ name, value, pattern }) => ({
-      name,
-      mark: (text: string) => withField(text, pattern, OPERATION),
-      isAdded: false,
-      isLookup: looksUp(name, value),
-    }));
+  const inParts = freeParts(body, key).map(({ name, value, pattern }) => ({
+    name,
+    mark: (text: string) => withField(text, pattern, OPERATION),
+    isAdded: false,
+    isLookup: looksUp(name, value),
+  }));
   const kindOf = (name: string): number =>
     [...FREE_TEXTS, /^(?!.*(currency|country|amount))/i, /^/].findIndex((pattern) => pattern.test(name));
   return ranked([...inJson, ...inXml, ...inParts], ({ name, isAdded, isLookup }) =>
