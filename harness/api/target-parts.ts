@@ -27,9 +27,9 @@ export async function partsAt(path: string | undefined, options: DirectOptions =
   return [{ target, source: sourceOf(target, path, options) }, ...otherParts(target, file)];
 }
 
-/** Relative paths in the object start at the current folder. */
-export function partsOfObject(description: unknown): TargetParts {
-  const target = parseTarget(description, process.cwd(), notATarget);
+/** Relative paths in the object start at `directory`. */
+export function partsOfObject(description: unknown, directory = process.cwd()): TargetParts {
+  const target = parseTarget(description, directory, notATarget);
   warnAbout(target);
   return [{ target, source: null }, ...otherParts(target, null)];
 }

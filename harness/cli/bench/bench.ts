@@ -4,23 +4,24 @@ import { randomInt } from "node:crypto";
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { backendsOf } from "../../api/backends.ts";
-import { chosenTarget } from "../../api/chosen-target.ts";
 import { checkHosts } from "../../api/hosts.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { version } from "../../api/package.ts";
 import { checkHasKeys } from "../../api/part-scenarios.ts";
 import { SEED_MAX } from "../../api/run-size.ts";
 import { saveThenShow } from "../../api/save-then-show.ts";
+import { partsAt } from "../../api/target-parts.ts";
 import { bench } from "../../bench/bench.ts";
 import { thresholdOf } from "../../bench/threshold.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { invariants } from "../../judge/invariants/list.ts";
-import type { Target } from "../../model/target/target.ts";
+import type { DescribedTarget, Target } from "../../model/target/target.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
 import { benchWithoutPass } from "../../report/without-pass.ts";
+import { withOperations } from "../derived-operations.ts";
 import { interruption } from "../interruption.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
 import { progressOn } from "../output/progress.ts";
@@ -39,7 +40,11 @@ export function benchCommand(): Command {
 
 async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
   const thresholds = (options.threshold ?? []).map(thresholdOf);
-  const targets = await Promise.all((paths.length > 0 ? paths : [undefined]).map((path) => chosenTarget(path)));
+  const targets: DescribedTarget[] = [];
+  for (const path of paths.length > 0 ? paths : [undefined]) {
+    const [{ target }] = await withOperations(await partsAt(path), path, options);
+    targets.push(target);
+  }
   for (const target of targets) checkHasKeys(target, "bench");
   for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
   if (options.expired !== undefined) checkFill(targets);

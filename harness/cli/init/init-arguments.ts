@@ -54,7 +54,7 @@ export async function argumentsOf(all: readonly string[], options: InitOptions):
   };
 }
 
-/** It may stand before or after a document. Without one, `init` goes on with a draft that the user has edited. */
+/** It may stand before or after a document. Without one, `init` goes on with an edited draft, or adds to the journeys. */
 async function partialIn(
   words: readonly string[],
   options: InitOptions,
@@ -66,5 +66,6 @@ async function partialIn(
   }
   const path = options.output ?? "target.yaml";
   const text = await readFile(path, "utf8").catch(() => "");
-  return { partial: isDraft(text) && !isUneditedDraft(text) ? await partialAt(path) : null, words };
+  const isOwn = isDraft(text) ? !isUneditedDraft(text) : options.record && /^journeys:/m.test(text);
+  return { partial: isOwn ? await partialAt(path) : null, words };
 }

@@ -20,7 +20,8 @@ export function givenTraffic(
   partial: PartialFile | null,
   options: InitOptions,
 ): GivenTraffic | null {
-  const source = paths[0] ?? (options.record ? "--record" : undefined);
+  const hasJourneys = options.operations && others.length === 0 && partial?.value["journeys"] !== undefined;
+  const source = paths[0] ?? (options.record ? "--record" : hasJourneys ? "journeys" : undefined);
   if (paths.length === 0 && options.recordedHost !== undefined)
     throw new Failure(
       "usage",

@@ -19,6 +19,7 @@ import type { Output } from "./init-output.ts";
 import type { Service } from "./init-project.ts";
 import { secretLeads } from "./init-secrets.ts";
 import { callLeads } from "./init-unanswered.ts";
+import { variableLeads } from "./journeys/journey-variables.ts";
 
 /** Each is a start of the service. */
 const TRIES_MAX = 16;
@@ -49,6 +50,7 @@ export async function withObservation<Result>(
       ...evidentLeads(failure, given, service),
       ...secretLeads(failure, given, service.project, recorded()),
       ...[leadOf(failure, given, service, recorded()) ?? []].flat(),
+      ...variableLeads(failure, given, service),
       ...lastLeads(failure, given, service),
     ];
     const isSolved = !leads.some(({ subject }) => subject === tried?.subject) && !tried?.isUnsolved?.(failure);

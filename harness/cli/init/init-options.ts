@@ -24,6 +24,8 @@ export interface InitOptions {
   readonly record?: boolean;
   readonly recordCommand?: string;
   readonly recordPort?: string;
+  readonly recordVariable?: string;
+  readonly operations?: boolean;
   readonly recordedHost?: string;
   readonly ci?: boolean;
   readonly ready?: string;
@@ -53,12 +55,17 @@ export function addInitOptions(command: Command): Command {
     .addOption(
       new Option(
         "--record-command <command>",
-        "record what this command sends to $IDEMPROOF_URL, and end with it",
+        "your test, which sends its requests to $IDEMPROOF_URL. It becomes a journey",
       ).implies({ record: true }),
     )
     .addOption(
-      new Option("--record-port <port>", "the port of that proxy (default: a free one)").implies({ record: true }),
+      new Option(
+        "--record-port <port>",
+        "the port to record at, if your test or front end has a fixed one (default: a free one)",
+      ).implies({ record: true }),
     )
+    .option("--record-variable <name>", "the variable from which your test reads the URL, such as BASE_URL")
+    .option("--operations", "write operations instead of a journey, such as for load and bench")
     .option("--recorded-host <host>", "the host of your service in a file with traffic (default: the likeliest)")
     .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set (default: from the project)")
     .option("--compose <file>", "start the service and its stores from this compose file (repeatable)", collect)
@@ -107,6 +114,16 @@ export function checkInitOptions(options: InitOptions): void {
   const { recordPort = "0" } = options;
   if (!/^\d{1,5}$/.test(recordPort) || Number(recordPort) > 65_535)
     throw new Failure("usage", `--record-port: found ${recordPort}, expected a port such as 3000`);
+  const { recordCommand, recordVariable } = options;
+  if (recordCommand?.trim() === "")
+    throw new Failure("usage", "--record-command: found nothing, expected a command such as 'npm run test:api'");
+  if (recordVariable !== undefined && recordCommand === undefined)
+    throw new Failure("usage", "found --record-variable without --record-command, expected --record-command too");
+  if (recordVariable !== undefined && !/^[A-Za-z_]\w*$/.test(recordVariable))
+    throw new Failure(
+      "usage",
+      `--record-variable: found ${recordVariable || "nothing"}, expected a name such as BASE_URL`,
+    );
   if (options.keyHeader !== undefined && options.keyField !== undefined)
     throw new Failure("usage", "found both --key-header and --key-field, expected one of them");
 }

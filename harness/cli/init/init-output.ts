@@ -6,7 +6,7 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { leftOutOf, problemsOf } from "../../detect/proposal/left-out.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
-import { draftText, isUneditedDraft, type Operation } from "../../detect/proposal/target-text.ts";
+import { draftText, isDraft, isUneditedDraft, type Operation } from "../../detect/proposal/target-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { InitSource } from "./init-choices.ts";
 import type { PartialFile } from "./init-partial.ts";
@@ -108,6 +108,9 @@ export class Output {
     source: Pick<InitSource, "candidates" | "notes" | "leftOut" | "webhooks">,
   ): Promise<Failure> {
     const message = withoutEnvironment(await withInitBlocks(error, given));
+    // A test that fails today must not turn a file that has worked into a draft.
+    if (given.journeys && this.#isPartial && !isDraft(this.ownText ?? ""))
+      return new Failure(error.code, `${message}\n  ${this.path} was not changed`, { cause: error });
     const [first = ""] = message.split("\n");
     // Without the last lines of the service, which may hold anything.
     const cause = first.replace(/; its last lines:$/, ". The terminal shows its last lines");

@@ -20,7 +20,7 @@ export interface PartialFile {
 
 const OF_A_DOCUMENT = /(^|[{,]\s*)["']?(openapi|swagger)["']?\s*:\s*["']?\d/m;
 const TARGET_KEYS = Object.keys(targetSchema.shape);
-const MAPS = ["start", "callers", "operations", "contract"];
+const MAPS = ["start", "callers", "operations", "journeys", "contract"];
 
 /** Null: the word names something else, such as an OpenAPI document. */
 export async function partialAt(word: string): Promise<PartialFile | null> {

@@ -33,6 +33,8 @@ export interface Service extends ProjectStart {
   readonly title?: string;
   /** The form of `DATABASE_URL` that its driver needs. */
   readonly databaseUrl?: string | undefined;
+  /** Guesses that a file with journeys gets only if the service fails without them. */
+  readonly withheld?: readonly Variable[];
   readonly workers: readonly string[];
   readonly notes: readonly string[];
 }

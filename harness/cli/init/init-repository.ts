@@ -5,6 +5,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { stringify } from "yaml";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Dialog } from "./init-dialog.ts";
+import { unsetVariables } from "./init-summary.ts";
 
 const IGNORED = [".idemproof/", "reports/"];
 const TOOLS = { uv: "pipx install", poetry: "pipx install", pipenv: "pipx install", pnpm: "npm install --global" };
@@ -49,7 +50,7 @@ function installCommand(): string {
 
 /** GitHub's runners have Python with pipx, Go, Java, Yarn, and Docker. */
 export function workflowText(folder: string, file: string, target: string): string {
-  const variables = [...new Set(target.match(/(?<=\$\{env:)\w+/g))];
+  const variables = unsetVariables(target, {});
   const programs = [
     ...(target.includes("${redis") ? ["redis-server"] : []),
     ...(target.includes("${mysql") ? ["mariadb-server"] : []),
@@ -66,10 +67,11 @@ export function workflowText(folder: string, file: string, target: string): stri
     ...tools.map(([name, installer]) => ({ run: `${installer} ${name}` })),
     ...(programs.length === 0 ? [] : [{ run: `sudo apt-get update && sudo apt-get install -y ${programs.join(" ")}` }]),
     { name: "Install the packages, with idemproof among them", run: installCommand() },
+    ...(/\bplaywright\b/.test(commands) ? [{ run: "npx --no-install playwright install --with-deps" }] : []),
     ...(/^ {2}compose:/m.test(target) ? [{ run: "npm install --no-save testcontainers@11.14" }] : []),
     {
       // Without the option, npx would download any package of this name.
-      run: `npx --no-install idemproof run ${shellWord(file)}`,
+      run: `npx --no-install idemproof run ${shellWord(file)} --quick`,
       ...(variables.length > 0 && {
         env: Object.fromEntries(variables.map((name) => [name, `\${{ secrets.${name} }}`])),
       }),

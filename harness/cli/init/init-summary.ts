@@ -14,6 +14,7 @@ export interface Summary {
   readonly file: string | null;
   readonly requests: number;
   readonly operations: readonly string[];
+  readonly journeys?: readonly string[];
   /** Defects that were seen. `notes` has them too. */
   readonly findings: readonly string[];
   readonly notes: readonly string[];
@@ -39,7 +40,7 @@ export function unsetVariables(text: string, env: NodeJS.ProcessEnv): readonly s
 }
 
 export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
-  const { file, requests, operations, questions, additions } = summary;
+  const { file, requests, operations, journeys, questions, additions } = summary;
   const reported = summary.notes.filter((note) => note.startsWith("FOUND") && REPORTED.test(note));
   const notes = [
     ...reported.map((note) => note.replace(REPORTED, "")),
@@ -53,7 +54,7 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
       "\n",
     );
   }
-  if (operations.length === 0)
+  if ((journeys ?? operations).length === 0)
     return [...notes, `wrote only a draft to ${file}: there is no operation to test`].join("\n");
   if (summary.refusal !== undefined) return [...notes, `wrote ${file}, which does not run yet`].join("\n");
   const environment =
@@ -68,7 +69,7 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
     ...notes,
     ...questions.map(questionText),
     ...(questions.length === 0 ? [] : ["a run exits with 3 until the file has one line of each question"]),
-    `wrote ${file} with ${counted(operations.length, "operation")} after ${counted(requests, "request")}`,
+    `wrote ${file} with ${journeys ? counted(journeys.length, "journey") : counted(operations.length, "operation")} after ${counted(requests, "request")}`,
     `next: ${(summary.variables ?? []).map((name) => `${name}=… `).join("")}${ownCommand()} ${words.map(shellWord).join(" ")}`,
     ...(additions.length === 0 ? [] : ["these additions to the file let a run check more:"]),
     ...additions.map((addition, index) => `  ${index + 1}. ${addition}`),

@@ -6,7 +6,7 @@ import { USUAL_PLACE } from "../../detect/key-place.ts";
 import type { ProjectFiles } from "../../detect/project/project-files.ts";
 import { routesIn } from "../../detect/project/routes.ts";
 import { hasLimits } from "../../detect/project/seed.ts";
-import { ANY_REQUEST, draftTarget } from "../../detect/proposal/draft.ts";
+import { ANY_REQUEST, draftTarget, journeyTarget } from "../../detect/proposal/draft.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Candidate } from "../../detect/sample.ts";
 import { type Learned, learnTraffic } from "../../detect/traffic/learn.ts";
@@ -27,11 +27,12 @@ import { servedDocument } from "./init-download.ts";
 import type { GivenTraffic } from "./init-given-traffic.ts";
 import { databaseOf, type InitOptions } from "./init-options.ts";
 import { rateLimitOf } from "./init-rate-limit.ts";
-import { record } from "./init-record.ts";
+import { record, recordTests } from "./init-record.ts";
 import { servedRequests } from "./init-recorded-host.ts";
 import { NONE_WORKED } from "./init-second-source.ts";
 import { withStart } from "./init-trial.ts";
 import { withAnsweredCalls } from "./init-unanswered.ts";
+import { journeysOf } from "./journeys/wanted-journeys.ts";
 
 /** The terminal names this many of the requests that were left out. */
 const NAMED_MAX = 5;
@@ -52,10 +53,12 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
   const alone = withStart({ ...given, caller: { headers: choices.headers } }, { replicas: 1, ready: ready ?? "GET /" });
   const targetOf = (one: Given): Target => draftTarget(one, ANY_REQUEST, { placement: USUAL_PLACE });
   const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
-  if (options.record)
-    traffic.live ??= await firstLook(targetOf(alone), environment, ({ urls: [url] }, signal, progress) => {
+  const journeys = options.operations || options.recordCommand ? journeysOf(given, options) : {};
+  const tests = Object.keys(journeys).length > 0 ? journeyTarget({ ...alone, journeys }).file.journeys : undefined;
+  if (options.record || tests)
+    traffic.live ??= await firstLook(targetOf(alone), environment, (running, signal, progress) => {
       progress.end();
-      return record(url as URL, options, signal);
+      return tests ? recordTests(tests, running, signal) : record(running.urls[0] as URL, options, signal);
     });
   const { saved, live = [] } = traffic;
   const all = [...saved.requests, ...live];
@@ -66,7 +69,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
       "usage",
       "found only requests that read, expected one that writes, such as POST /orders: record one",
     );
-  const target = targetOf(options.record ? withStart(alone, { install: undefined }) : alone);
+  const target = targetOf(traffic.live ? withStart(alone, { install: undefined }) : alone);
   const learned = await firstLook(target, environment, async ({ urls, dependencies }, signal, progress) => {
     const sent = trafficTo(urls, signal, rateLimitOf(files));
     const own = options.recordedHost === undefined ? await servedRequests(sent, all, isKnown) : likely;

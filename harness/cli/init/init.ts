@@ -9,7 +9,7 @@ import { looksScheduled } from "../../detect/keyless/route-words.ts";
 import { handlersIn } from "../../detect/project/handlers.ts";
 import { keyHeadersOf } from "../../detect/project/own-key.ts";
 import { ProjectFiles } from "../../detect/project/project-files.ts";
-import { keyNamesIn, webhookPaths } from "../../detect/project/routes.ts";
+import { keyNamesIn, readyPathsIn, webhookPaths } from "../../detect/project/routes.ts";
 import { hasLimits } from "../../detect/project/seed.ts";
 import { sqlKindOf } from "../../detect/project/stack.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
@@ -23,6 +23,7 @@ import { type DatabaseCheck, databaseCheck } from "./init-database-check.ts";
 import { initDeliveries, initFoundWebhooks } from "./init-deliveries.ts";
 import { Dialog } from "./init-dialog.ts";
 import { withWebhooksApart } from "./init-found-webhooks.ts";
+import { withObservation } from "./init-observation.ts";
 import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
 import { checkOrigin, isVacant, withOtherProgram } from "./init-origin.ts";
@@ -38,6 +39,9 @@ import { withSecondSource } from "./init-second-source.ts";
 import { foundSource, initSource, webhookRoute } from "./init-source.ts";
 import { NOTHING_SEEN, type Summary, summaryText, unsetVariables } from "./init-summary.ts";
 import { withStart } from "./init-trial.ts";
+import { initJourneys } from "./journeys/init-journeys.ts";
+import { forJourneys } from "./journeys/journey-variables.ts";
+import { hasForeignStore, journeysOf, wantsJourneys } from "./journeys/wanted-journeys.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
 const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
@@ -54,24 +58,70 @@ export function initCommand(): Command {
     checkInitOptions(options);
     // For its trial, init sets variables to the credentials that it was given.
     const env = { ...process.env };
-    const given = await argumentsOf(words, options);
-    const output = await Output.at(options.output, given.partial, given.traffic?.words);
     using dialog = new Dialog(options.yes ?? false);
-    // Without a terminal and without --yes, a request alone still gives a file that was not tried.
-    const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
-    const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
-    const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
-    const found = await init(given, service, { options, output, dialog });
-    const isDone = found.file !== null && found.operations.length > 0;
+    const { summary: found, output, isStarted } = await initWith(words, options, dialog);
+    const isDone = found.file !== null && (found.journeys ?? found.operations).length > 0;
     const written = isDone ? await readFile(output.path, "utf8") : "";
     const offers = isDone ? await repositoryNotes(output.path, written, options.ci ?? false, dialog) : [];
     const variables = unsetVariables(written, env);
     const summary = { ...found, notes: [...found.notes, ...offers], ...(variables.length > 0 && { variables }) };
-    const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, service !== null);
+    const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, isStarted);
     process.stdout.write(`${withoutEnvironment(text)}\n`);
     if (found.refusal !== undefined)
       throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${adviceFor(found.refusal)}`));
   });
+}
+
+/** Writes the file, and prints no summary. */
+export async function initFile(words: readonly string[], options: InitOptions): Promise<{ readonly summary: Summary }> {
+  using dialog = new Dialog(true);
+  return await initWith(words, options, dialog);
+}
+
+async function initWith(words: readonly string[], options: InitOptions, dialog: Dialog) {
+  const given = await argumentsOf(words, options);
+  const output = await Output.at(options.output, given.partial, given.traffic?.words);
+  // Without a terminal and without --yes, a request alone still gives a file that was not tried.
+  const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
+  const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
+  const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
+  const session = { options, output, dialog };
+  const journeys = service && wantsJourneys(given, options) ? await withJourneys(given, service, session) : null;
+  return { summary: journeys ?? (await init(given, service, session)), output, isStarted: service !== null };
+}
+
+/** Null: journeys cannot test this service. */
+async function withJourneys({ partial }: Arguments, found: Service, session: Session): Promise<Summary | null> {
+  const { options, output, dialog } = session;
+  const service = forJourneys(found, options);
+  const { isPostgresAssumed = false, problem, ...place } = placeOf(options, partial, service, null, output.path) ?? {};
+  const plain = { ...basicsOf(partial, output), ...place };
+  if (partial?.value["journeys"] === undefined && hasForeignStore(plain, options)) {
+    process.stderr.write(
+      "a run cannot restore every store of this service, so init writes operations, and no journey\n",
+    );
+    return null;
+  }
+  const given = { ...plain, journeys: journeysOf(plain, options) };
+  const drafted = { ...NO_SOURCE, notes: service.notes };
+  if (problem !== undefined) throw await output.failure(new Failure("usage", problem), given, drafted);
+  await confirmStart(given, service, drafted, { ...session, partial });
+  const { files, stack } = service.project;
+  const isSqlUnlikely = isPostgresAssumed && sqlKindOf(stack?.libraries ?? "") === null;
+  const check = databaseCheck(given, { options, dialog, directory: files.directory, isSqlUnlikely });
+  const attempt = (one: Given) =>
+    initJourneys(one, [...service.notes, ...(one.notes ?? [])], { options, output, files, check, isPostgresAssumed });
+  return withObservation(given, service, output, attempt, () => []);
+}
+
+function basicsOf(partial: Arguments["partial"], { path }: Output): Given {
+  return {
+    name: String(partial?.value["name"] ?? nameOf(path)),
+    place: { urls: [EXAMPLE_URL] },
+    caller: NO_SOURCE.caller,
+    directory: dirname(resolve(path)),
+    ...(partial && { own: partial.value }),
+  };
 }
 
 interface Session {
@@ -98,14 +148,7 @@ async function init(words: Arguments, service: Service | null, session: Session)
     throw new Failure("usage", traffic ? NO_PROJECT.replace(" or --url <url>", "") : NO_PROJECT);
   if (!isTried && options.database !== undefined)
     throw new Failure("usage", "found --database without --url or --start, expected one of them too");
-  const given: Given = {
-    name: String(partial?.value["name"] ?? nameOf(output.path)),
-    place: { urls: [EXAMPLE_URL] },
-    ...place,
-    caller: asked.caller,
-    directory: dirname(resolve(output.path)),
-    ...(partial && { own: partial.value }),
-  };
+  const given: Given = { ...basicsOf(partial, output), ...place, caller: asked.caller };
   const notes = service?.notes ?? [];
   const drafted = { ...asked, notes: [...notes, ...asked.notes] };
   const obstacle = asked.problem ?? problem;
@@ -171,10 +214,7 @@ async function initRequests(given: Given, started: Started, { options, output, d
       if (!isAsked || !(error instanceof Failure) || error.code !== "usage") throw error;
       return initRequests(given, { ...started, isPlain: true }, { options, output, dialog });
     });
-  const readyPaths = [
-    ...(source.readyPaths ?? []),
-    ...(files.find(/["'`](\/[\w/-]*(?:health|ready|ping)\w*\/?)["'`]/)?.match.slice(1) ?? []),
-  ];
+  const readyPaths = [...(source.readyPaths ?? []), ...readyPathsIn(files)];
   if (source.problem !== undefined || first === undefined) {
     if (!words.namesRequest && words.traffic === null && commandNamesIn(given.own).length > 0)
       return initCommands(known, notes, { options, output, check, readyPaths });

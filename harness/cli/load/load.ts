@@ -9,6 +9,7 @@ import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
 import { CONNECTIONS_MAX } from "../../load/load-plan.ts";
 import { PACES } from "../../report/bench-report.ts";
 import { loadMarkdown } from "../../report/reporters/load-markdown.ts";
+import { withOperations } from "../derived-operations.ts";
 import { interruption } from "../interruption.ts";
 import { durationMs } from "../options/duration.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
@@ -99,7 +100,7 @@ async function load(path: string | undefined, options: Options): Promise<number>
     ...(timeout && { timeoutMs: timeout }),
     ...(lateness && { latenessMs: lateness }),
   };
-  const parts = await partsAt(path);
+  const parts = await withOperations(await partsAt(path), path, options);
   const progress = progressOn(process.stderr, PROGRESS_MS);
   const signal = interruption();
   const report = await loadTarget(parts, path === undefined ? [] : [path], choices, {

@@ -156,3 +156,8 @@ export function postWith(example: Written, type = JSON_TYPE): Written {
   const content = { [type]: { example, ...(key && { schema: { properties: { [key]: {} } } }) } };
   return { post: { requestBody: { content } } };
 }
+
+/** A path in the code that looks like a health check. */
+export function readyPathsIn(files: ProjectFiles): readonly string[] {
+  return files.find(/["'`](\/[\w/-]*(?:health|ready|ping)\w*\/?)["'`]/)?.match.slice(1) ?? [];
+}

@@ -41,19 +41,29 @@ const USED_KEYS = ["processor", "dependencies", "http2", "redact"];
 
 /** Throws a `usage` failure if no target file could describe this. */
 export function draftTarget(given: Given, sample: Sample, key: KeyForm, more: Written = {}): DescribedTarget {
-  const { name, place, own = {}, directory = process.cwd() } = given;
-  const contract = mapIn(own, ["contract"]);
+  const contract = mapIn(given.own, ["contract"]);
   // The requests of `init` choose for themselves whether they have a key.
   const { once: _, scheduled: __, caller: ___, ...keys } = more;
   const operation = { ...keys, request: writtenRequest(sample), ...(sample.ownSetup && { setup: sample.ownSetup }) };
+  return targetOf(given, {
+    callers: callersOf(given, sample.setup),
+    operations: { request: operation },
+    contract: { extends: "neutral", ...contract, key: { ...mapIn(contract, ["key"]), ...key } },
+  });
+}
+
+export function journeyTarget(given: Given): DescribedTarget {
+  return targetOf(given, { journeys: given.journeys });
+}
+
+function targetOf(given: Given, requests: Written): DescribedTarget {
+  const { name, place, own = {}, directory = process.cwd() } = given;
   const written = {
     ...Object.fromEntries(Object.entries(own).filter(([one]) => USED_KEYS.includes(one))),
     name,
     ...place,
     ...(given.isInstalled && { start: { ...mapIn(place, ["start"]), install: undefined } }),
-    callers: callersOf(given, sample.setup),
-    operations: { request: operation },
-    contract: { extends: "neutral", ...contract, key: { ...mapIn(contract, ["key"]), ...key } },
+    ...requests,
   };
   return parseTarget(written, directory, (mistakes) => {
     const lines = mistakes.map(({ message }) => `  ${message}`);

@@ -5,10 +5,10 @@ import { valueIn } from "../../target-file/file-value.ts";
 
 /** Maps that `init` adds keys to. Every other value comes entirely from the user or entirely from `init`. */
 const SHARED =
-  /^(start(\/(env|files))?|callers(\/[^/]+(\/(setup|headers))?)?|operations(\/[^/]+)?|dependencies(\/stripe)?|deliveries|tables|contract(\/(key|scope|replay|inFlight|stored))?)$/;
+  /^(start(\/(env|files))?|callers(\/[^/]+(\/(setup|headers))?)?|(operations|journeys)(\/[^/]+)?|dependencies(\/stripe)?|deliveries|tables|contract(\/(key|scope|replay|inFlight|stored))?)$/;
 /** `init` starts from the user's value here, and may have to change it: it places `${operation}`, for example. */
 const CHANGED =
-  /^(start\/(directory|ready|migrate|prepare|command|env\/[^/]+)|operations\/[^/]+\/request|tables\/(count|ignore)|untested)$/;
+  /^(start\/(directory|ready|migrate|prepare|command|env\/[^/]+)|operations\/[^/]+\/request|tables\/(count|ignore)|untested|journeys\/[^/]+\/(port|urlVariable))$/;
 
 /** `proposed`: a whole target file. */
 export function completedText(own: string, proposed: string): string {

@@ -110,6 +110,8 @@ export interface Given {
   readonly notes?: readonly string[];
   /** Instead of `caller`: users that `init` has signed up. */
   readonly callers?: Written;
+  /** As the file has them. */
+  readonly journeys?: Written;
   /** The user's partial target file. */
   readonly own?: Written;
   /** The folder of the target file. Default: the working directory. */

@@ -1,6 +1,7 @@
 /** Writes a proposal as a target file, with a comment for each line that was seen and not given. */
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { parse } from "yaml";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { KeyPlace } from "../key-place.ts";
 import { UNSEEN } from "../promises/observation.ts";
@@ -58,7 +59,7 @@ export function draftText(
 ): string {
   const contract =
     key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
-  const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations, true), ...contract])}${footText(leftOutLines(leftOut))}`;
+  const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations, !given.journeys), ...contract])}${footText(leftOutLines(leftOut))}`;
   // A file with lines of the user must never be mistaken for an unedited draft.
   return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
 }
@@ -84,6 +85,15 @@ export function deliveriesText(
 /** A file whose operations are the commands in `own`. */
 export function commandsText(given: Given, notes: readonly string[], own = ""): string {
   return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, [...requestLines(given, []), ...tableLines(given, {})])}`;
+}
+
+/** `on`: the database to watch, if a run cannot find it. A complete file of the user stays as it is. */
+export function journeysText(given: Given, notes: readonly string[], on: string | undefined, own = ""): string {
+  const isWhole = own !== "" && !isDraft(own) && valueIn(given.own, ["start", "ready"]) !== undefined;
+  const body = [...requestLines(given, []), ...(isWhole ? [] : tableLines(given, on === undefined ? {} : { on }))];
+  if (!isWhole) return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}`;
+  const text = completedText(own, lined(body));
+  return isDeepStrictEqual(parse(text, { merge: true }), parse(own, { merge: true })) ? own : text;
 }
 
 export function isDraft(text: string): boolean {
@@ -135,6 +145,7 @@ function requestLines(given: Given, operations: readonly Operation[], keepsCalle
   return [
     ...entries({ name: given.name }),
     ...placeLines(given),
+    ...(Object.keys(given.journeys ?? {}).length > 0 ? below("journeys", entries(given.journeys ?? {})) : []),
     // A draft keeps the line, because credentials are its usual fix.
     ...(keepsCaller || !isDeepStrictEqual(callers, { caller: {} }) ? below("callers", entries(callers)) : []),
     ...(all.length === 0

@@ -16,6 +16,7 @@ export class RecordingProxy implements AsyncDisposable {
   readonly #service: URL;
   /** In the order in which they began. Null: it has not ended. */
   readonly #all: (Recorded | null)[] = [];
+  #lastMs = performance.now();
 
   private constructor(service: URL) {
     this.#service = service;
@@ -36,6 +37,11 @@ export class RecordingProxy implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
+  /** Since the last request began. */
+  get silentMs(): number {
+    return performance.now() - this.#lastMs;
+  }
+
   get requests(): readonly Recorded[] {
     return this.#all.filter((one) => one !== null);
   }
@@ -53,6 +59,7 @@ export class RecordingProxy implements AsyncDisposable {
       response.writeHead(421).end(`this proxy serves only the service, at ${this.url}\n`);
       return;
     }
+    this.#lastMs = performance.now();
     const index = this.#all.length < REQUESTS_MAX ? this.#all.push(null) - 1 : null;
     // A cached or a compressed response would not show its values.
     const { "accept-encoding": _, "if-none-match": __, "if-modified-since": ___, ...headers } = incoming.headers;

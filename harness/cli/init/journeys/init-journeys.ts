@@ -1,0 +1,94 @@
+/** Writes a target file with journeys, after each of their tests has passed once. It judges nothing: a run does. */
+import { Failure } from "../../../core/fail.ts";
+import type { ProjectFiles } from "../../../detect/project/project-files.ts";
+import { readyPathsIn } from "../../../detect/project/routes.ts";
+import { journeyTarget } from "../../../detect/proposal/draft.ts";
+import type { Given } from "../../../detect/proposal/proposal.ts";
+import { readyRequest } from "../../../detect/proposal/ready.ts";
+import { journeysText } from "../../../detect/proposal/target-text.ts";
+import type { Recorded } from "../../../detect/traffic/recorded.ts";
+import { trafficTo } from "../../../detect/traffic.ts";
+import type { RunningTarget } from "../../../environment/running-target.ts";
+import { mapIn, valueIn } from "../../../target-file/file-value.ts";
+import { firstLook } from "../../first-look.ts";
+import { sendsCallKeys, withKeysAt } from "../init-call-keys.ts";
+import { hasTables, lookedDatabase } from "../init-database.ts";
+import type { DatabaseCheck } from "../init-database-check.ts";
+import { databaseOf, type InitOptions } from "../init-options.ts";
+import type { Output } from "../init-output.ts";
+import { NOTHING_SEEN, type Summary } from "../init-summary.ts";
+import { withStart } from "../init-trial.ts";
+import { withAnsweredCalls } from "../init-unanswered.ts";
+import { runTest } from "./test-run.ts";
+
+export interface JourneySession {
+  readonly options: InitOptions;
+  readonly output: Output;
+  readonly files: ProjectFiles;
+  readonly check: DatabaseCheck;
+  /** `init` added `DATABASE_URL` on its own. */
+  readonly isPostgresAssumed: boolean;
+}
+
+interface Proof {
+  readonly given: Given;
+  readonly requests: readonly Recorded[];
+  readonly notes: readonly string[];
+  /** The SQLite file of the service. */
+  readonly on?: string;
+}
+
+export async function initJourneys(first: Given, known: readonly string[], session: JourneySession): Promise<Summary> {
+  const { output } = session;
+  const journeys = Object.keys(first.journeys ?? {});
+  const notes = [...known];
+  let proof: Proof = { given: first, requests: [], notes: [] };
+  let requests = 0;
+  // Each test expects a fresh database.
+  for (const name of journeys) {
+    proof = await proved(proof.given, name, session).catch(async (error: unknown) => {
+      throw error instanceof Failure ? await output.failure(error, first, { candidates: [], notes: known }) : error;
+    });
+    requests += proof.requests.length;
+    notes.push(...proof.notes);
+  }
+  await output.save(journeysText(proof.given, known, proof.on, output.ownText));
+  return { ...NOTHING_SEEN, file: output.path, journeys, requests, notes };
+}
+
+async function proved(given: Given, name: string, session: JourneySession): Promise<Proof> {
+  const { options, files, check } = session;
+  const ready = valueIn(given.place, ["start", "ready"]);
+  const target = journeyTarget(withStart(given, { replicas: 1, ready: ready ?? "GET /" }));
+  const journey = target.file.journeys?.[name];
+  if (journey === undefined) throw new Error(`there is no journey ${name}`);
+  const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
+  const sinceMs = Date.now();
+  return firstLook(target, environment, async (running, signal, progress) => {
+    progress.step(`running the journey ${name}`);
+    const found = ready ? {} : await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(files));
+    const calls = running.dependencies?.log.calls ?? [];
+    const requests = await withAnsweredCalls(given, calls, runTest(name, journey, running, signal), () => true);
+    // The call of a job may come after the end of the test.
+    const hasKeys = (one: string): boolean =>
+      calls.some(({ dependency, undeclaredKey }) => dependency === one && undeclaredKey !== undefined) ||
+      (valueIn(given.place, ["dependencies", one, "respond"]) !== undefined && sendsCallKeys(files));
+    const keyed = withKeysAt(withStart({ ...given, isInstalled: true }, { ...found }), hasKeys);
+    return { ...keyed, requests, ...(await withDatabase(keyed.given, { running, sinceMs, signal }, session)) };
+  });
+}
+
+/** Names the SQLite file of the service, and takes back a PostgreSQL that it did not use. */
+async function withDatabase(
+  given: Given,
+  started: { readonly running: RunningTarget; readonly sinceMs: number; readonly signal: AbortSignal },
+  { options, isPostgresAssumed }: JourneySession,
+): Promise<Pick<Proof, "given" | "on">> {
+  const looked = await lookedDatabase(options, { given, ...started });
+  if (looked === null) return { given };
+  await using _ = looked.database;
+  const isFile = looked.on.startsWith("sqlite");
+  const { DATABASE_URL: __, ...env } = mapIn(given.place, ["start", "env"]);
+  const isUnused = isPostgresAssumed && (isFile || !(await hasTables(looked)));
+  return { given: isUnused ? withStart(given, { env }) : given, ...(isFile && { on: looked.on }) };
+}
