@@ -9,7 +9,7 @@ import { decodedText } from "./text-encoding.ts";
 /** Far more than any description of a target. */
 const FILE_BYTES_MAX = 1_048_576;
 
-export type FileKind = "target" | "client";
+export type FileKind = "target" | "client" | "journey";
 
 /** The path of the file itself. For a folder, that of the target.yaml or client.yaml in it. */
 export async function fileAt(path: string, kind: FileKind = "target"): Promise<string> {

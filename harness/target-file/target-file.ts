@@ -21,6 +21,7 @@ import { isMap } from "./file-value.ts";
 import { otherKindOf } from "./foreign-text.ts";
 import { type Form, formOf } from "./form.ts";
 import { withForms } from "./forms.ts";
+import { journeyRules, withPlayers } from "./journeys.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
 import { foldedRules } from "./owner-rule-rules.ts";
 import { PARTS, type Part, partOf } from "./parts.ts";
@@ -101,10 +102,11 @@ function check(
   const mistakes = [
     ...(parsed.success ? [] : schemaMistakes(parsed.error.issues, targetForm(), value)),
     ...brokenRules(value),
+    ...journeyRules(value, directory),
   ];
   if (!parsed.success || mistakes.length > 0) return { mistakes: withoutRepetitions(mistakes) };
   const { file, setsUpAsClient, ...ofPart } = partOf(
-    withoutTestedRoutes(withCommandsAsRequests(withPendingStatuses(parsed.data))),
+    withoutTestedRoutes(withCommandsAsRequests(withPendingStatuses(withPlayers(parsed.data, directory)))),
     value,
     part,
   );

@@ -51,7 +51,10 @@ export function addInitOptions(command: Command): Command {
     .option("--key-header <name>", "the header that carries the key (default: Idempotency-Key)")
     .option("--key-field <pointer>", "the field of the body that carries the key, such as /request_id")
     .option("--webhook <file>", "the saved JSON payload of a webhook; --request names its route (repeatable)", collect)
-    .option("--record", "start the service behind a proxy, and learn from the requests that you send until Enter")
+    .option(
+      "--record",
+      "start the service behind a proxy, and save the requests that you send until Enter as a journey",
+    )
     .addOption(
       new Option(
         "--record-command <command>",

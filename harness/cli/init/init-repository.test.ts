@@ -11,3 +11,8 @@ test("the workflow installs what the target needs and a runner lacks, and uses n
     { run: expect.stringMatching(/-y rabbitmq-server$/) },
   ]);
 });
+
+test("the workflow runs quickly, and asks for no secret that only a comment names", () => {
+  const { steps } = parse(workflowText("", "target.yaml", "start: {} # or ${env:NAME}")).jobs.idemproof;
+  expect(steps.at(-2)).toEqual({ run: "npx --no-install idemproof run target.yaml --quick" });
+});

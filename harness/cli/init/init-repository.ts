@@ -32,7 +32,12 @@ export async function repositoryNotes(
     return [...notes, "init with --ci also writes a workflow for GitHub Actions"];
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, workflowText(relative(root, "."), file, target), { flag: "wx" });
-  return [...notes, `wrote ${path}`];
+  const isListed = (await readFile("package.json", "utf8").catch(() => "")).includes('"idemproof"');
+  return [
+    ...notes,
+    `wrote ${path}`,
+    ...(isListed ? [] : ["the workflow takes idemproof from package.json: add it there"]),
+  ];
 }
 
 /** Outside a repository: the working directory. */
@@ -67,7 +72,7 @@ export function workflowText(folder: string, file: string, target: string): stri
     ...tools.map(([name, installer]) => ({ run: `${installer} ${name}` })),
     ...(programs.length === 0 ? [] : [{ run: `sudo apt-get update && sudo apt-get install -y ${programs.join(" ")}` }]),
     { name: "Install the packages, with idemproof among them", run: installCommand() },
-    ...(/\bplaywright\b/.test(commands) ? [{ run: "npx --no-install playwright install --with-deps" }] : []),
+    ...(/\bplaywright test\b/.test(commands) ? [{ run: "npx --no-install playwright install --with-deps" }] : []),
     ...(/^ {2}compose:/m.test(target) ? [{ run: "npm install --no-save testcontainers@11.14" }] : []),
     {
       // Without the option, npx would download any package of this name.

@@ -97,7 +97,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
 }
 
 /** Routes are often put together from parts, so the last word of the path is enough. */
-function isInCode(path: string, files: ProjectFiles): boolean {
+export function isInCode(path: string, files: ProjectFiles): boolean {
   const word = path.split("/").findLast((one) => /^[a-z][a-z_-]{2,}$/i.test(one));
   return word !== undefined && files.find(new RegExp(`["'\`](/?[\\w:{}<>/-]*/)?${word}/?["'\`]`)) !== undefined;
 }

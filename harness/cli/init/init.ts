@@ -4,6 +4,7 @@ import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { Command } from "commander";
 import { Failure } from "../../core/fail.ts";
+import { oneLine } from "../../detect/client.ts";
 import { withKeyless } from "../../detect/keyless/candidates.ts";
 import { looksScheduled } from "../../detect/keyless/route-words.ts";
 import { handlersIn } from "../../detect/project/handlers.ts";
@@ -23,7 +24,6 @@ import { type DatabaseCheck, databaseCheck } from "./init-database-check.ts";
 import { initDeliveries, initFoundWebhooks } from "./init-deliveries.ts";
 import { Dialog } from "./init-dialog.ts";
 import { withWebhooksApart } from "./init-found-webhooks.ts";
-import { withObservation } from "./init-observation.ts";
 import { initOperations } from "./init-operations.ts";
 import { addInitOptions, checkInitOptions, type InitOptions } from "./init-options.ts";
 import { checkOrigin, isVacant, withOtherProgram } from "./init-origin.ts";
@@ -39,9 +39,8 @@ import { withSecondSource } from "./init-second-source.ts";
 import { foundSource, initSource, webhookRoute } from "./init-source.ts";
 import { NOTHING_SEEN, type Summary, summaryText, unsetVariables } from "./init-summary.ts";
 import { withStart } from "./init-trial.ts";
-import { initJourneys } from "./journeys/init-journeys.ts";
-import { forJourneys } from "./journeys/journey-variables.ts";
-import { hasForeignStore, journeysOf, wantsJourneys } from "./journeys/wanted-journeys.ts";
+import { withJourneys } from "./journeys/journey-start.ts";
+import { wantsJourneys } from "./journeys/wanted-journeys.ts";
 
 const EXAMPLE_URL = "http://localhost:3000";
 const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
@@ -86,32 +85,12 @@ async function initWith(words: readonly string[], options: InitOptions, dialog: 
   const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
   const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
   const session = { options, output, dialog };
-  const journeys = service && wantsJourneys(given, options) ? await withJourneys(given, service, session) : null;
-  return { summary: journeys ?? (await init(given, service, session)), output, isStarted: service !== null };
-}
-
-/** Null: journeys cannot test this service. */
-async function withJourneys({ partial }: Arguments, found: Service, session: Session): Promise<Summary | null> {
-  const { options, output, dialog } = session;
-  const service = forJourneys(found, options);
-  const { isPostgresAssumed = false, problem, ...place } = placeOf(options, partial, service, null, output.path) ?? {};
-  const plain = { ...basicsOf(partial, output), ...place };
-  if (partial?.value["journeys"] === undefined && hasForeignStore(plain, options)) {
-    process.stderr.write(
-      "a run cannot restore every store of this service, so init writes operations, and no journey\n",
-    );
-    return null;
-  }
-  const given = { ...plain, journeys: journeysOf(plain, options) };
-  const drafted = { ...NO_SOURCE, notes: service.notes };
-  if (problem !== undefined) throw await output.failure(new Failure("usage", problem), given, drafted);
-  await confirmStart(given, service, drafted, { ...session, partial });
-  const { files, stack } = service.project;
-  const isSqlUnlikely = isPostgresAssumed && sqlKindOf(stack?.libraries ?? "") === null;
-  const check = databaseCheck(given, { options, dialog, directory: files.directory, isSqlUnlikely });
-  const attempt = (one: Given) =>
-    initJourneys(one, [...service.notes, ...(one.notes ?? [])], { options, output, files, check, isPostgresAssumed });
-  return withObservation(given, service, output, attempt, () => []);
+  const isWanted = service !== null && wantsJourneys(given, options);
+  const journeys = isWanted ? await withJourneys(basicsOf(given.partial, output), given, service, session) : null;
+  if (typeof journeys === "string")
+    process.stderr.write(`${withoutEnvironment(oneLine(`init writes operations, and no journey. ${journeys}`))}\n`);
+  const summary = journeys === null || typeof journeys === "string" ? await init(given, service, session) : journeys;
+  return { summary, output, isStarted: service !== null };
 }
 
 function basicsOf(partial: Arguments["partial"], { path }: Output): Given {

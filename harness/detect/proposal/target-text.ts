@@ -88,9 +88,19 @@ export function commandsText(given: Given, notes: readonly string[], own = ""): 
 }
 
 /** `on`: the database to watch, if a run cannot find it. A complete file of the user stays as it is. */
-export function journeysText(given: Given, notes: readonly string[], on: string | undefined, own = ""): string {
+export function journeysText(
+  given: Given,
+  notes: readonly string[],
+  { on, untested }: { readonly on: string | undefined; readonly untested: readonly string[] },
+  own = "",
+): string {
   const isWhole = own !== "" && !isDraft(own) && valueIn(given.own, ["start", "ready"]) !== undefined;
-  const body = [...requestLines(given, []), ...(isWhole ? [] : tableLines(given, on === undefined ? {} : { on }))];
+  const routes = new Set([valueIn(given.own, ["untested"]) ?? [], untested].flat().map(String));
+  const body = [
+    ...requestLines(given, []),
+    ...untestedLines([...routes]),
+    ...(isWhole ? [] : tableLines(given, on === undefined ? {} : { on })),
+  ];
   if (!isWhole) return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}`;
   const text = completedText(own, lined(body));
   return isDeepStrictEqual(parse(text, { merge: true }), parse(own, { merge: true })) ? own : text;

@@ -39,6 +39,8 @@ export interface Known {
 
 /** One way to send a request. */
 export interface Way {
+  /** It is sent once to each fresh database, by a client that keeps cookies. So its recorded keys stay. */
+  readonly isJourney?: boolean;
   /** Instead of the recorded credential. */
   readonly token?: Link;
   /** Beside a token. A request without one always has the cookies. */
@@ -82,7 +84,7 @@ export class Linking implements Linked {
       way.token && slot.kind === "header" && slot.name === carrier ? this.#use(way.token) : this.#ofSlot(slot),
     );
     const hasToken = /\$\{(?!env:)/.test(request.headers[carrier] ?? "");
-    const cookie = hasToken && !way.hasCookies ? "" : this.#cookies();
+    const cookie = way.isJourney || (hasToken && !way.hasCookies) ? "" : this.#cookies();
     const body = way.hasTextIds ? this.#withTextIds(request.body) : request.body;
     const whole = { ...request, body, headers: { ...request.headers, ...(cookie !== "" && { cookie }) } };
     this.request = way.isMultipart ? multipart(whole) : whole;
@@ -103,8 +105,11 @@ export class Linking implements Linked {
   #ofSlot(slot: Slot): string | undefined {
     const isKey = slot.kind === "header" ? isKeyHeader(slot.name) : isKeyField(slot.name);
     const issued =
-      isKey && ["header", "field"].includes(slot.kind) && this.#way.hasIssuedKey ? this.#issuedKey(slot) : undefined;
+      isKey && ["header", "field"].includes(slot.kind) && (this.#way.hasIssuedKey || this.#way.isJourney)
+        ? this.#issuedKey(slot)
+        : undefined;
     if (issued !== undefined) return issued;
+    if (isKey && this.#way.isJourney && slot.value.match(VARIABLE) === null) return this.#ofValue(slot);
     if (isKey || (slot.kind === "header" && isRequestId(slot.name)) || slot.value === "${key}")
       return slot.value.startsWith('"') ? '"${key}"' : "${key}";
     if (slot.value.match(VARIABLE) === null) return this.#ofValue(slot);

@@ -4,6 +4,7 @@ import { unescape as percentDecoded } from "node:querystring";
 import { parseJson } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";
 import { literal } from "../../environment/openapi/document.ts";
+import type { Upload } from "../../model/target/journeys.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { formJson } from "../../model/target/payload-form.ts";
 import { type Cookies, cookiesSentIn } from "../../runner/sending/cookies.ts";
@@ -31,6 +32,8 @@ export interface Recorded {
   readonly cookies: Cookies;
   /** Its form was sent as multipart/form-data. */
   readonly isMultipart: boolean;
+  /** The files of that form, if their bytes are known. */
+  readonly uploads?: readonly Upload[] | undefined;
   readonly reply?: Reply | undefined;
   /** The variables that a script takes from the response. */
   readonly captures?: Readonly<Record<string, Source>> | undefined;
@@ -52,7 +55,7 @@ export interface Recording {
 
 export type Pairs = readonly (readonly [name: string, value: string])[];
 
-export interface RawRequest extends Pick<Recorded, "reply" | "captures" | "problem"> {
+export interface RawRequest extends Pick<Recorded, "reply" | "captures" | "problem" | "uploads"> {
   readonly method: string;
   readonly url: string;
   readonly headers: Pairs;

@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { headersOf, type Pairs, type Recorded, recorded } from "./recorded.ts";
+import { uploadsIn } from "./uploads.ts";
 
 const REQUESTS_MAX = 5_000;
 /** A larger body passes through, and is not kept. */
@@ -69,14 +70,15 @@ export class RecordingProxy implements AsyncDisposable {
       const status = answer.statusCode ?? 0;
       const body = bodyOf(answer);
       answer.on("end", () => {
-        const reply = { status, headers: headersOf(pairsOf(answer)), body: body() ?? "" };
+        const reply = { status, headers: headersOf(pairsOf(answer)), body: String(body() ?? "") };
         const problem = sent() === null ? `its body has more than ${BODY_BYTES_MAX} bytes` : undefined;
         if (index !== null)
           this.#all[index] = recorded({
             method,
             url: path,
             headers: pairsOf(incoming),
-            body: sent() ?? "",
+            body: String(sent() ?? ""),
+            uploads: problem ? undefined : uploadsIn(sent() ?? Buffer.of(), headers["content-type"]),
             reply,
             problem,
           });
@@ -93,14 +95,14 @@ export class RecordingProxy implements AsyncDisposable {
 }
 
 /** What has arrived so far. Null: it is too large. */
-function bodyOf(message: IncomingMessage): () => string | null {
+function bodyOf(message: IncomingMessage): () => Buffer | null {
   const chunks: Buffer[] = [];
   let bytes = 0;
   message.on("data", (chunk: Buffer) => {
     bytes += chunk.length;
     if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
   });
-  return () => (bytes > BODY_BYTES_MAX ? null : Buffer.concat(chunks).toString());
+  return () => (bytes > BODY_BYTES_MAX ? null : Buffer.concat(chunks));
 }
 
 function pairsOf({ rawHeaders }: IncomingMessage): Pairs {

@@ -1,6 +1,7 @@
 /** `journeys` in a target file: the team's own tests, which each run records. */
 import { z } from "zod";
-import { text } from "./schema-text.ts";
+import { field, text } from "./schema-text.ts";
+import { setupRequest } from "./setup.ts";
 
 export const ROUTE_ANSWERS = ["once", "allowed", "untested"] as const;
 export type RouteAnswer = (typeof ROUTE_ANSWERS)[number];
@@ -9,8 +10,16 @@ export const journey = z.strictObject({
   command: z
     .string()
     .min(1)
+    .default("")
     .describe(
       "A test that sends HTTP requests to `$IDEMPROOF_URL`. It runs in the folder and the sandbox of the service, with its variables",
+    ),
+  file: z
+    .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
+    .meta({ title: "a path, or a list of paths" })
+    .optional()
+    .describe(
+      "Instead of `command`: a journey that `init` has saved, a HAR file, an `.http` file, or a Postman collection with its environment. Paths start at the target file",
     ),
   urlVariable: text(/^[A-Za-z_]\w*$/, "the name of a variable, such as BASE_URL")
     .optional()
@@ -30,3 +39,27 @@ export const journey = z.strictObject({
 });
 
 export type JourneyFile = z.output<typeof journey>;
+
+const source = z.strictObject({ value: field.optional(), header: z.string().min(1).optional() });
+const upload = z.strictObject({ field: z.string(), name: z.string(), type: z.string(), base64: z.base64() });
+
+const savedStep = z.strictObject({
+  request: setupRequest,
+  /** With these, even with none, the form is sent as multipart/form-data. */
+  uploads: z.array(upload).optional(),
+  /** Each client has its own cookies. Default: 1. */
+  client: z.int().min(1).optional(),
+  /** Default: any success. */
+  status: z.int().min(200).max(599).optional(),
+  /** The path to which the response redirects, with `{id}` for each id. */
+  redirect: z.string().min(1).optional(),
+  /** The values of the response that later requests use as `${name}`. */
+  take: z.record(z.string(), source).optional(),
+});
+
+/** A `.journey.yaml` file: recorded requests whose ids and tokens come from earlier responses. */
+export const savedJourney = z.strictObject({ steps: z.array(savedStep).min(1) });
+export const SAVED_JOURNEY = /\.ya?ml$/i;
+
+export type SavedStep = z.output<typeof savedStep>;
+export type Upload = z.output<typeof upload>;

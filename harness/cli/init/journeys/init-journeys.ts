@@ -38,7 +38,13 @@ interface Proof {
   readonly on?: string;
 }
 
-export async function initJourneys(first: Given, known: readonly string[], session: JourneySession): Promise<Summary> {
+/** `untested`: recorded routes that no journey has. */
+export async function initJourneys(
+  first: Given,
+  known: readonly string[],
+  session: JourneySession,
+  untested: readonly string[] = [],
+): Promise<Summary> {
   const { output } = session;
   const journeys = Object.keys(first.journeys ?? {});
   const notes = [...known];
@@ -52,7 +58,7 @@ export async function initJourneys(first: Given, known: readonly string[], sessi
     requests += proof.requests.length;
     notes.push(...proof.notes);
   }
-  await output.save(journeysText(proof.given, known, proof.on, output.ownText));
+  await output.save(journeysText(proof.given, known, { on: proof.on, untested }, output.ownText));
   return { ...NOTHING_SEEN, file: output.path, journeys, requests, notes };
 }
 

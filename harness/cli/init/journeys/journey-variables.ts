@@ -26,7 +26,11 @@ export function forJourneys(service: Service, options: InitOptions): Service {
   );
   const isCopied = ({ why }: Variable): boolean => why?.startsWith("from ") === true && options.envFile === undefined;
   const variables = all.filter((one) => !(isCopied(one) && one.name in process.env));
-  const withheld = variables.filter((one) => (isCopied(one) ? SWITCH_VALUE.test(one.value) : isNeedless(one, reads)));
+  // A saved journey sends the made-up secrets instead of the recorded ones.
+  const isTest = options.recordCommand !== undefined;
+  const withheld = variables.filter((one) =>
+    isCopied(one) ? SWITCH_VALUE.test(one.value) : isTest && isNeedless(one, reads),
+  );
   return { ...service, variables: variables.filter((one) => !withheld.includes(one)), withheld };
 }
 

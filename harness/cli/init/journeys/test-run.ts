@@ -1,12 +1,13 @@
 /** Runs the test of a journey once through a recording proxy, with the folder, variables, and sandbox of the service. */
-import { Failure } from "../../../core/fail.ts";
+
 import { setTimeout as sleep } from "node:timers/promises";
-import { exitInWords } from "../../../environment/exit-in-words.ts";
-import { endOfLog } from "../../../environment/likely-fix.ts";
+import { Failure } from "../../../core/fail.ts";
 import { shownResponse } from "../../../detect/client.ts";
 import type { Recorded } from "../../../detect/traffic/recorded.ts";
 import { RecordingProxy } from "../../../detect/traffic/recording-proxy.ts";
 import { lineOf } from "../../../detect/traffic/routes.ts";
+import { exitInWords } from "../../../environment/exit-in-words.ts";
+import { endOfLog } from "../../../environment/likely-fix.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 

@@ -4,6 +4,7 @@ import { shellWord } from "../../../core/shell-word.ts";
 import { MONGO } from "../../../detect/project/mongo-server.ts";
 import type { Given } from "../../../detect/proposal/proposal.ts";
 import type { Written } from "../../../detect/sample.ts";
+import { isWrite, lineOf } from "../../../detect/traffic/routes.ts";
 import { mapIn, valueIn } from "../../../target-file/file-value.ts";
 import type { Arguments } from "../init-arguments.ts";
 import { type InitOptions, SQLITE } from "../init-options.ts";
@@ -16,8 +17,12 @@ const ALLOWED_STORE = /:(543\d|330[6-9]|63(79|80)|27017)$|\.(db|sqlite3?)$/;
 export function wantsJourneys({ traffic, partial, words, payloads }: Arguments, options: InitOptions): boolean {
   const { operations, request, header, keyHeader, keyField } = options;
   if (operations || (request ?? header ?? keyHeader ?? keyField) !== undefined) return false;
-  if (traffic !== null) return options.recordCommand !== undefined && traffic.saved.requests.length === 0;
-  return words.length + payloads.length === 0 && partial?.value["journeys"] !== undefined;
+  const has = (key: string): boolean => partial?.value[key] !== undefined;
+  if (traffic === null) return words.length + payloads.length === 0 && has("journeys");
+  if (options.record || has("journeys")) return true;
+  // One request is no journey, and as an operation it gets every scenario.
+  const routes = new Set(traffic.saved.requests.flatMap(({ request }) => (isWrite(request) ? lineOf(request) : [])));
+  return routes.size > 1 && !has("operations") && !has("callers");
 }
 
 /** A journey restores the stores before each trial, and must never do that to a store of the user. */
@@ -40,7 +45,8 @@ export function journeysOf(given: Given, { recordCommand, recordVariable, record
   const command = back === "" ? recordCommand : `cd ${shellWord(back)} && ${recordCommand}`;
   const script = recordCommand.split(/[\s"']+/).findLast((word) => /\w\.[a-z]{1,4}$/.test(word));
   const name =
-    Object.keys(own).find((one) => valueIn(own, [one, "command"]) === command) ?? freeName(script ?? "test", own);
+    Object.keys(own).find((one) => valueIn(own, [one, "command"]) === command) ??
+    freeName(script ?? "test", (one) => Object.hasOwn(own, one));
   const port = Number(recordPort ?? 0);
   const more = { command, ...(recordVariable && { urlVariable: recordVariable }), ...(port > 0 && { port }) };
   return { ...own, [name]: { ...mapIn(own, [name]), ...more } };
@@ -51,9 +57,14 @@ function serviceFolder({ directory = ".", place }: Given): string {
 }
 
 /** `smoke` for `test/smoke.spec.ts`, or `smoke-2` if that is taken. */
-export function freeName(path: string, taken: Written): string {
+export function freeName(path: string, isTaken: (name: string) => boolean): string {
   const stem = /[a-z][\w-]*/i.exec(parse(path).name)?.[0] ?? "test";
   let name = stem;
-  for (let number = 2; Object.hasOwn(taken, name); number += 1) name = `${stem}-${number}`;
+  for (let number = 2; isTaken(name); number += 1) name = `${stem}-${number}`;
   return name;
+}
+
+/** A person sends the requests. */
+export function isByHand({ record = false, recordCommand }: InitOptions): boolean {
+  return record && recordCommand === undefined;
 }

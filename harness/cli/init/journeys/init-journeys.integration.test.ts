@@ -1,0 +1,57 @@
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { idemproof } from "../../../dev/testing/command.ts";
+import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+
+const PROJECT = {
+  "package.json": '{ "scripts": { "start": "node server.js" } }',
+  ".env.example": "FAST_PATH=1\n",
+  "server.js": `
+const secret = process.env.WEBHOOK_SECRET ?? "in-the-code";
+require("node:http").createServer(async (request, response) => {
+  if (request.method === "GET") return response.end(process.env.FAST_PATH);
+  if (request.headers.signature !== secret) return response.writeHead(401).end();
+  await fetch(process.env.PROVIDER_URL + "/mails", { method: "POST", headers: { "idempotency-key": "k" } });
+  response.end("{}");
+}).listen(process.env.PORT);`,
+  "client.mjs": `
+const { ok } = await fetch(process.env.IDEMPROOF_URL + "/hooks", { method: "POST", headers: { signature: "in-the-code" } });
+process.exit(ok ? 0 : 1);`,
+};
+const INIT = ["init", "--yes", "--skip-database-check"];
+
+test("a test becomes a journey without guessed switches, and a second init changes nothing", {
+  timeout: 120_000,
+}, async () => {
+  const directory = await temporaryFiles(PROJECT);
+  const path = join(directory, "target.yaml");
+  const init = async () => {
+    const { code, stderr } = await idemproof([...INIT, "--record-command", "node client.mjs"], { directory });
+    expect(code, stderr).toBe(0);
+    return readFile(path, "utf8");
+  };
+  const text = await init();
+  const { start, journeys, dependencies } = parse(text);
+  expect(journeys).toEqual({ client: { command: "node client.mjs" } });
+  expect(start.env).toEqual({ PORT: "${port}", PROVIDER_URL: "${dependency.provider}" });
+  expect(dependencies.provider.key).toEqual({ header: "Idempotency-Key" });
+  expect(text.split("\n").length).toBeLessThanOrEqual(25);
+  await writeFile(path, `${text}#   my note\n`);
+  expect(await init()).toBe(`${text}#   my note\n`);
+});
+
+test.each([
+  ["fails", "curl -s $IDEMPROOF_URL; exit 7", "ended with exit code 7, expected 0"],
+  ["hangs", "sleep 100", "hangs"],
+  ["sends nothing", "true", "sent no requests"],
+])("a test that %s ends init with its output, and the file stays", async (_, end, message) => {
+  const text = `name: shop
+start: { command: node server.js, env: { PORT: "\${port}", DATABASE_URL: "" }, ready: GET / }
+journeys: { smoke: { command: "echo $((6 * 7)) apples; ${end}", timeoutMs: ${message === "hangs" ? 1500 : 60000} } }`;
+  const directory = await temporaryFiles({ ...PROJECT, "target.yaml": text });
+  const { code, stderr } = await idemproof([...INIT, "target.yaml"], { directory });
+  expect([code, await readFile(join(directory, "target.yaml"), "utf8")], stderr).toEqual([2, text]);
+  expect(stderr).toMatch(new RegExp(`${message}.*42 apples`, "s"));
+});

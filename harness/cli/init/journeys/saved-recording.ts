@@ -1,0 +1,101 @@
+/** Saves what a person has clicked, or a file with traffic, as a journey without secrets. */
+import { existsSync } from "node:fs";
+import { mkdir, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { Failure } from "../../../core/fail.ts";
+import { USUAL_PLACE } from "../../../detect/key-place.ts";
+import { ANY_REQUEST, draftTarget } from "../../../detect/proposal/draft.ts";
+import type { Given } from "../../../detect/proposal/proposal.ts";
+import { comment, entries } from "../../../detect/proposal/yaml-lines.ts";
+import { type LinkedJourney, linkJourney } from "../../../detect/traffic/journeys/link-journey.ts";
+import { ownRequests } from "../../../detect/traffic/own-requests.ts";
+import type { SavedStep } from "../../../model/target/journeys.ts";
+import { mapIn, valueIn } from "../../../target-file/file-value.ts";
+import { firstLook } from "../../first-look.ts";
+import type { GivenTraffic } from "../init-given-traffic.ts";
+import { causesOf, changed } from "../init-lead.ts";
+import { databaseOf } from "../init-options.ts";
+import { record } from "../init-record.ts";
+import type { Summary } from "../init-summary.ts";
+import { isInCode } from "../init-traffic.ts";
+import { withStart } from "../init-trial.ts";
+import { withAnsweredCalls } from "../init-unanswered.ts";
+import { initJourneys, type JourneySession } from "./init-journeys.ts";
+import { FailedTest } from "./test-run.ts";
+import { freeName, isByHand } from "./wanted-journeys.ts";
+
+const HEAD = "Saved by `idemproof init`. Each run plays these requests. Read the file before you commit it.";
+
+/**
+ * A text says why the traffic is no journey. A file must play whole. What a person has clicked is kept as far as it
+ * plays, because it exists nowhere else.
+ */
+export async function initRecording(
+  first: Given,
+  traffic: GivenTraffic,
+  known: readonly string[],
+  session: JourneySession,
+): Promise<Summary | string> {
+  const { options, output } = session;
+  const { steps, failed, variables } = await linked(first, traffic, session).catch(async (error: unknown) => {
+    throw error instanceof Failure ? await output.failure(error, first, { candidates: [], notes: known }) : error;
+  });
+  const problems = failed.map(({ line, why }) => `${line}: ${why}`);
+  if (steps.every(({ request }) => request.method === "GET") || (failed.length > 0 && !isByHand(options)))
+    return problems[0] ?? "No request writes";
+  const pathOf = (one: string): string => join(dirname(output.path), `${one}.journey.yaml`);
+  const isTaken = (one: string): boolean => Object.hasOwn(first.journeys ?? {}, one) || existsSync(pathOf(one));
+  const name = freeName(traffic.words?.[0] ?? "recorded", isTaken);
+  await mkdir(dirname(output.path), { recursive: true });
+  await writeFile(pathOf(name), journeyText(steps), { flag: "wx" });
+  const start = mapIn(first.place, ["start"]);
+  const env = {
+    ...mapIn(start, ["env"]),
+    ...Object.fromEntries(variables.map((one) => [one.name, `\${env:${one.name}}`])),
+  };
+  const given = {
+    ...changed(first, "", { ...start, env }, `for the journey ${name}`).given,
+    isInstalled: true,
+    journeys: { ...first.journeys, [name]: { file: `${name}.journey.yaml` } },
+  };
+  const notes = [
+    ...known,
+    ...problems.map((problem) => `left out ${problem}`),
+    ...variables.map((one) => `the files hold no credentials: set ${one.name} to ${one.place} before a run`),
+  ];
+  try {
+    const summary = await initJourneys(given, notes, session, [...new Set(failed.map(({ line }) => line))]);
+    return { ...summary, notes: [...summary.notes, `wrote ${pathOf(name)}: read it before you commit it`] };
+  } catch (error) {
+    if (isByHand(options) || !causesOf(error).some((one) => one instanceof FailedTest)) throw error;
+    await rm(pathOf(name));
+    return "The traffic worked only once, and failed after a fresh start";
+  }
+}
+
+/** Linking has a start of its own, because it needs a fresh database. */
+async function linked(given: Given, traffic: GivenTraffic, session: JourneySession): Promise<LinkedJourney> {
+  const { options, files, check } = session;
+  const ready = valueIn(given.place, ["start", "ready"]);
+  const alone = withStart(given, { replicas: 1, ready: ready ?? "GET /" });
+  const targetOf = (one: Given) => draftTarget(one, ANY_REQUEST, { placement: USUAL_PLACE });
+  const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
+  if (isByHand(options))
+    traffic.live ??= await firstLook(targetOf(alone), environment, ({ urls: [url] }, signal, progress) => {
+      progress.end();
+      return record(url as URL, options, signal);
+    });
+  const recording = { ...traffic.saved, requests: [...traffic.saved.requests, ...(traffic.live ?? [])] };
+  const { requests } = ownRequests(recording.requests, (path) => isInCode(path, files), options.recordedHost);
+  const target = targetOf(isByHand(options) ? { ...alone, isInstalled: true } : alone);
+  return firstLook(target, environment, ({ urls: [url], dependencies }, signal, progress) => {
+    progress.step("replaying the recorded requests");
+    const linking = linkJourney(requests, recording, url as URL, signal);
+    return withAnsweredCalls(given, dependencies?.log.calls ?? [], linking, ({ failed }) => failed.length === 0);
+  });
+}
+
+function journeyText(steps: readonly SavedStep[]): string {
+  const lines = steps.flatMap((step) => entries(step).map((line, index) => `  ${index === 0 ? "-" : " "} ${line}`));
+  return `${[comment(HEAD), "steps:", ...lines].join("\n")}\n`;
+}

@@ -1,0 +1,42 @@
+/** Reads a `.journey.yaml` file, and names every mistake in it as for a target file. */
+import { suggestion } from "../core/nearest-name.ts";
+import { namesIn } from "../core/placeholder.ts";
+import { type SavedStep, savedJourney } from "../model/target/journeys.ts";
+import { asMeant } from "./as-meant.ts";
+import { withEnvironment } from "./environment-values.ts";
+import { textIn } from "./file-text.ts";
+import { formOf } from "./form.ts";
+import { lineOf, type Mistake } from "./mistake.ts";
+import { schemaMistakes } from "./schema-mistakes.ts";
+import { failureOf } from "./target-file.ts";
+import { YamlSource } from "./yaml-source.ts";
+
+/** Throws a `usage` failure that lists every mistake. `${env:NAME}` is checked, and stays in the steps. */
+export async function readSavedJourney(path: string): Promise<readonly SavedStep[]> {
+  const source = new YamlSource(await textIn(path, "journey"));
+  if (source.value === undefined) throw failureOf(path, source.problems, "journey");
+  const form = formOf(savedJourney);
+  const value = savedJourney.safeParse(source.value).success ? source.value : asMeant(source.value, form);
+  const parsed = savedJourney.safeParse(value);
+  const mistakes = [
+    ...withEnvironment(value, process.env).mistakes,
+    ...(parsed.success ? unknownNames(parsed.data.steps) : schemaMistakes(parsed.error.issues, form, value)),
+  ].map((mistake) => ({ ...source.positionOf(mistake.path, mistake.isName), problem: lineOf(mistake) }));
+  const problems = [...source.problems, ...mistakes];
+  if (!parsed.success || problems.length > 0) throw failureOf(path, problems, "journey");
+  return parsed.data.steps;
+}
+
+function unknownNames(steps: readonly SavedStep[]): readonly Mistake[] {
+  const known = ["key"];
+  return steps.flatMap(({ request, take = {} }, index) => {
+    const mistakes = namesIn(JSON.stringify(request))
+      .filter((name) => !known.includes(name))
+      .map((name) => ({
+        path: ["steps", index, "request"],
+        problem: `found \${${name}}, expected a name from the \`take\` of an earlier step${suggestion(name, known)}`,
+      }));
+    known.push(...Object.keys(take));
+    return mistakes;
+  });
+}
