@@ -8,3 +8,8 @@ const COPY = new RegExp(`(?:/[\\w.@+-]+){0,30}/${COPY_PREFIX}\\w{6}(?=/)`, "g");
 export function withUserPaths(text: string): string {
   return text.includes(COPY_PREFIX) ? text.replace(COPY, "") : text;
 }
+
+/** The temporary folder of the copy that this path lies in. Empty: it lies in none. */
+export function copyBaseOf(path: string): string {
+  return new RegExp(`^.*/${COPY_PREFIX}\\w{6}(?=/)`).exec(path)?.[0] ?? "";
+}

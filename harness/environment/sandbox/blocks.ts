@@ -1,9 +1,11 @@
 /** What the sandbox has blocked for each target, in words. All environments of a run meet the same blocks. */
+
 import { relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import type { Target } from "../../model/target/target.ts";
-import { addressText, type Block, isLoopback, withoutLinks } from "./policy.ts";
+import { withoutLinks } from "./paths.ts";
+import { addressText, type Block, isLoopback } from "./policy.ts";
 import { type Holder, holderOf } from "./project-search.ts";
 
 interface Noted {

@@ -1,10 +1,11 @@
 /** Which folders are the project of a service. Their files are copied, and everything around them is linked. */
+
 import { existsSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { Target } from "../../model/target/target.ts";
-import { allowedPaths, isWithin, pathFrom, withoutLinks } from "./policy.ts";
+import { foldersAround, isCommonFolder, isWithin, pathFrom, withoutLinks } from "./paths.ts";
+import { allowedPaths } from "./policy.ts";
 import { textOf } from "./project-search.ts";
 
 /** All paths are the user's, without symbolic links. */
@@ -27,7 +28,6 @@ const NAMING_FILES = ["package.json", "pyproject.toml", "requirements.txt", "Mak
 const UPWARD_PATH = /(?<![\w./])(?:\.\/)?(?:\.\.\/)+\.?[\p{L}\d_@][\p{L}\d_.@+-]*/gu;
 /** This file runs from `dist/harness/environment/sandbox`. */
 const OWN_TARGETS = resolve(import.meta.dirname, "../../../../targets");
-export const TEMPORARY_FOLDERS = [tmpdir(), "/tmp", "/var/tmp"].map(withoutLinks);
 
 export function serviceDirectory({ directory, file }: Target): string {
   return withoutLinks(resolve(directory, file.start?.directory ?? "."));
@@ -62,16 +62,6 @@ export function extentOf(target: Target): Extent {
     ],
     linked: [...linked, ...allowedPaths(allow, directory)],
   };
-}
-
-/** Many programs keep files there, so it is no project. */
-export function isCommonFolder(folder: string): boolean {
-  return [withoutLinks(homedir()), ...TEMPORARY_FOLDERS].some((path) => isWithin(path, [folder]));
-}
-
-/** The folder itself, and then its parents below the first common folder. */
-export function foldersAround(folder: string): readonly string[] {
-  return [folder, ...(isCommonFolder(dirname(folder)) ? [] : foldersAround(dirname(folder)))];
 }
 
 function rootOf(directory: string, targetDirectory: string): string {

@@ -2,12 +2,13 @@
  * Lists what the copy of a project consists of. A folder of dependencies becomes a real folder with one link for each
  * package. So the links of a workspace lead into the copy, and a cache beside the packages belongs to the run.
  */
+
 import { type Dirent, existsSync, lstatSync, readdirSync, readlinkSync, type Stats } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
-import { type Extent, isCommonFolder, TEMPORARY_FOLDERS } from "./copy-extent.ts";
-import { isWithin, withoutLinks } from "./policy.ts";
+import type { Extent } from "./copy-extent.ts";
+import { isCommonFolder, isWithin, TEMPORARY_FOLDERS, withoutLinks } from "./paths.ts";
 
 /** `path` is the original's. A `script` is a file whose absolute paths into the project must lead into the copy. */
 export type Entry = { readonly path: string } & (

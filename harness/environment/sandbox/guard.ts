@@ -13,7 +13,8 @@ import { orElse } from "../../core/or-else.ts";
 import { pathsOf, peerOf } from "./call-arguments.ts";
 import { isDatabaseFile, mainFileOf } from "./database-file.ts";
 import { isThisMachine, socketsOfRun, tcpListeners, unixListeners } from "./listeners.ts";
-import { type Block, type Endpoint, isWithin, type Policy, type UserFiles, withoutLinks } from "./policy.ts";
+import { isWithin, withoutLinks } from "./paths.ts";
+import type { Block, Endpoint, Policy, UserFiles } from "./policy.ts";
 import { type Notification, protocolOf } from "./seccomp.ts";
 import { isInProject, isKeptOutside } from "./user-files.ts";
 

@@ -1,11 +1,13 @@
 /** Which sockets on this machine listen at an address, and whether a process of this run holds them. From `/proc`. */
+
 import { readFileSync, readlinkSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { basename } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { childrenByParent, idsIn } from "../process/process-group.ts";
 import { endpointAt } from "./call-arguments.ts";
-import { type Endpoint, isLoopback, withoutLinks } from "./policy.ts";
+import { withoutLinks } from "./paths.ts";
+import { type Endpoint, isLoopback } from "./policy.ts";
 
 const TCP_LISTEN = / ([\dA-F]+):([\dA-F]{4}) 0+:0000 0A (?:\S+ +){5}(\d+)/g;
 const UNIX_SOCKET = /^\S+ \S+ \S+ (\S+) (\S+) \S+ +(\d+) (.+)$/gm;

@@ -2,14 +2,15 @@
  * What a service could write to if no sandbox stops it: the servers and files that its project names, and that
  * exist. No code is understood here, so a place counts even if a variable of the run replaces it.
  */
+
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { accepts } from "../port.ts";
-import { foldersAround } from "./copy-extent.ts";
 import { isDatabaseFile } from "./database-file.ts";
-import { isLoopback, isWithin, withoutLinks } from "./policy.ts";
+import { foldersAround, isWithin, withoutLinks } from "./paths.ts";
+import { isLoopback } from "./policy.ts";
 import { filesIn, textOf } from "./project-search.ts";
 
 /** `place`: such as `knexfile.js:2`. */

@@ -1,10 +1,7 @@
 /** What a process of the target may use, and what the sandbox has kept it from. */
 
-import { readlinkSync, realpathSync } from "node:fs";
-import { homedir } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
-import { orElse } from "../../core/or-else.ts";
 import { allowedBy } from "../../model/target/target-sandbox.ts";
+import { pathFrom } from "./paths.ts";
 
 export interface Endpoint {
   readonly host: string;
@@ -78,30 +75,6 @@ export function policyOf(names: Readonly<Record<string, string>>, allow: readonl
 
 export function allowedPaths(allow: readonly string[], directory: string): readonly string[] {
   return allow.map(allowedBy).flatMap((one) => (one?.kind === "path" ? pathFrom(directory, one.path) : []));
-}
-
-/** An abstract socket, whose name begins with `@`, is no file. */
-export function pathFrom(directory: string, path: string): string {
-  return path.startsWith("@") ? path : withoutLinks(resolve(directory, path.replace(/^~(?=\/)/, homedir())));
-}
-
-/** Also for a path whose last parts do not exist yet, and for a link to such a path. */
-export function withoutLinks(path: string): string {
-  try {
-    return realpathSync.native(path);
-  } catch (error) {
-    if (dirname(path) === path) return path;
-    const folder = withoutLinks(dirname(path));
-    const text = (error as NodeJS.ErrnoException).code === "ENOENT" ? orElse(() => readlinkSync(path), null) : null;
-    // Not `resolve`: it would drop `missing/..`, and so could close a cycle.
-    return text === null
-      ? join(folder, basename(path))
-      : withoutLinks(text.startsWith("/") ? text : `${folder}/${text}`);
-  }
-}
-
-export function isWithin(path: string, folders: Iterable<string>): boolean {
-  return [...folders].some((folder) => path === folder || path.startsWith(folder.replace(/\/?$/, "/")));
 }
 
 /** A connection to the address of all zeros also leads to loopback. */

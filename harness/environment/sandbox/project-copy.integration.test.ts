@@ -5,9 +5,11 @@ import { expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { pathOf } from "../../stores/sqlite/access.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { Environment } from "../environment.ts";
 import { Preparation } from "../preparation.ts";
+import { probeDirectory } from "../running-target.ts";
 import { extentOf } from "./copy-extent.ts";
 import { planOf } from "./copy-plan.ts";
 
@@ -66,6 +68,9 @@ test("each environment has its own copy of a workspace, with the result of one m
       expect([textIn(one, "../db/store.json"), textIn(one, "../store.json")]).toEqual(["reset", "reset"]);
       expect(() => textIn(one, "uploads/photo")).toThrow("ENOENT");
     }
+    const probe = { directory: probeDirectory(folder, second.target), names: {} };
+    for (const path of ["pid", join(folder, "pid")])
+      expect(pathOf(`sqlite://${path}`, probe)).toBe(`${second.target.folder?.path}/pid`);
     expect(textIn(second, "pid")).toBe(textIn(first, "pid"));
   }
   expect([...roots].map(existsSync)).toEqual([false, false]);

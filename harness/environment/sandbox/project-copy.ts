@@ -1,4 +1,5 @@
 /** The copy of the project in which the commands of one environment run. The reaper removes it. */
+
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { Worker } from "node:worker_threads";
@@ -10,7 +11,7 @@ import type { Reaper } from "../process/reaper.ts";
 import type { ServerOptions } from "../server-options.ts";
 import { type Extent, extentOf } from "./copy-extent.ts";
 import type { Copied, CopyNews, CopyOrder } from "./copy-thread.ts";
-import { isWithin, withoutLinks } from "./policy.ts";
+import { isWithin, withoutLinks } from "./paths.ts";
 import { activeVenv } from "./python-environments.ts";
 import { sayOnce } from "./say-once.ts";
 

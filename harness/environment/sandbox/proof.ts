@@ -1,4 +1,5 @@
 /** Proves a sandbox: a process inside it must fail to reach a listener, a Unix socket, and a file of Idemproof. */
+
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer, type Server } from "node:net";
@@ -7,7 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { lastLines, type Reaper } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
-import { type Policy, policyOf, withoutLinks } from "./policy.ts";
+import { withoutLinks } from "./paths.ts";
+import { type Policy, policyOf } from "./policy.ts";
 
 /** Returns the command that runs inside the sandbox. */
 export type Confine = (command: StartCommand, policy: Policy) => StartCommand;

@@ -1,9 +1,10 @@
 /** A virtual environment outside the project still names it by an absolute path, if the project is installed as editable. */
+
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { withoutLinks } from "./policy.ts";
+import { withoutLinks } from "./paths.ts";
 
 /** They find an environment by a hash of the project's path, so they would not find it from the copy. */
 const MANAGERS = { poetry: ["env", "info", "--path"], pipenv: ["--venv"] };

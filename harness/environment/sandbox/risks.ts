@@ -1,4 +1,5 @@
 /** A migration, or the start of a service, can already write. Where no sandbox stops that, nothing is started. */
+
 import { relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -6,7 +7,8 @@ import { type Allowed, allowedBy } from "../../model/target/target-sandbox.ts";
 import { extentOf } from "./copy-extent.ts";
 import { planOf } from "./copy-plan.ts";
 import { type LiveStore, liveStores } from "./live-stores.ts";
-import { isLoopback, isWithin, pathFrom } from "./policy.ts";
+import { isWithin, pathFrom } from "./paths.ts";
+import { isLoopback } from "./policy.ts";
 
 /** More would hide the ways on. */
 const SHOWN_MAX = 5;

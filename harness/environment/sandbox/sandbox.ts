@@ -1,12 +1,14 @@
 /** The sandbox of one environment. It keeps the target from the developer's data and from real providers. */
+
 import type { Target } from "../../model/target/target.ts";
 import type { Reaper } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
 import type { ServerOptions } from "../server-options.ts";
 import { problemOf, provedSandbox } from "./availability.ts";
 import { noteBlock } from "./blocks.ts";
-import { isShipped, serviceDirectory, TEMPORARY_FOLDERS } from "./copy-extent.ts";
-import { allowedPaths, isWithin, policyOf } from "./policy.ts";
+import { isShipped, serviceDirectory } from "./copy-extent.ts";
+import { isWithin, TEMPORARY_FOLDERS } from "./paths.ts";
+import { allowedPaths, policyOf } from "./policy.ts";
 import { copyProject, type ProjectCopy, variablesInCopy } from "./project-copy.ts";
 import type { Confine } from "./proof.ts";
 import { checkRisks } from "./risks.ts";
@@ -29,6 +31,8 @@ const LIST = new Intl.ListFormat("en", { type: "disjunction" });
 /** They run on this machine, also beside a compose stack. */
 const STEPS = ["install", "migrate", "prepare", "seed"] as const;
 const AT_RISK = "so the service can reach your own databases and real providers";
+/** The search reads the whole project, so the environments of a run share it. */
+const riskChecks = new WeakMap<Target, Promise<void>>();
 
 export class Sandbox {
   /** Null: this machine has no sandbox, and only the copy protects. */
@@ -100,8 +104,11 @@ async function confinementOf(
 ): Promise<Confine | null> {
   const proof = await provedSandbox(reaper, serviceDirectory(target));
   const problem = problemOf(proof);
-  if (problem !== null && !options.skipAddressCheck && !isShipped(target))
-    await checkRisks(target, allow, `this machine has no sandbox (${problem})`);
+  if (problem !== null && !options.skipAddressCheck && !isShipped(target)) {
+    const check = riskChecks.get(target) ?? checkRisks(target, allow, `this machine has no sandbox (${problem})`);
+    riskChecks.set(target, check);
+    await check;
+  }
   if (typeof proof === "string") return sayOnce(`this machine has no sandbox, ${AT_RISK}: ${proof}`);
   reaper.onBlock = (block) => noteBlock(target, block);
   const gaps = [

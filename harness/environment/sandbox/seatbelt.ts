@@ -6,7 +6,8 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { isDatabaseFile } from "./database-file.ts";
-import { isLoopback, isWithin, type Policy, type UserFiles, withoutLinks } from "./policy.ts";
+import { isWithin, withoutLinks } from "./paths.ts";
+import { isLoopback, type Policy, type UserFiles } from "./policy.ts";
 import { filesIn } from "./project-search.ts";
 import { PACKAGE_CACHES } from "./user-files.ts";
 

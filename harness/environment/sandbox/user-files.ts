@@ -1,8 +1,9 @@
 /** Which files are the user's, if the service runs in a copy. Absolute paths and links still lead to them. */
+
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { foldersAround, TEMPORARY_FOLDERS } from "./copy-extent.ts";
-import { isWithin, type UserFiles, withoutLinks } from "./policy.ts";
+import { foldersAround, isWithin, TEMPORARY_FOLDERS, withoutLinks } from "./paths.ts";
+import type { UserFiles } from "./policy.ts";
 import type { ProjectCopy } from "./project-copy.ts";
 
 /** A linked package finds these from its own path. Without them it fails, or starts slowly each time. */

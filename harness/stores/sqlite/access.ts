@@ -1,7 +1,9 @@
 /** SQLite has no server and no wire protocol, so it is not in the list of stores. Its file can hold the ground truth. */
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { stepsOf } from "../../core/json.ts";
 import { filledIn } from "../../core/placeholder.ts";
+import { copyBaseOf } from "../../core/user-paths.ts";
 import type { SqlAccess } from "../store.ts";
 import { sqlText } from "../written-row.ts";
 
@@ -31,7 +33,10 @@ const syntax: SqlAccess["syntax"] = {
 };
 
 export function pathOf(url: string, { directory, names }: FileContext): string {
-  return resolve(directory, filledIn(url.slice(SQLITE_PREFIX.length), names));
+  const path = resolve(directory, filledIn(url.slice(SQLITE_PREFIX.length), names));
+  // An absolute path may name the original of the file that the service writes.
+  const copied = `${copyBaseOf(directory)}${path}`;
+  return url.startsWith(`${SQLITE_PREFIX}/`) && existsSync(copied) ? copied : path;
 }
 
 export function sqliteAccess(context: FileContext = { directory: ".", names: {} }): SqlAccess {
