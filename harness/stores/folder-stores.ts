@@ -1,5 +1,5 @@
 /** Decides which folders of an environment are restored, with their SQLite files, and which are only watched. */
-import { dirname, join, sep } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { RestorableStore } from "../model/run/store-state.ts";
 import { FILE_TABLE, isListed } from "../model/run/writes.ts";
@@ -38,7 +38,8 @@ export function folderStores({ folder, names, otherServers }: Places, options: O
   const { copy } = folder;
   const [original, logs] = [copy?.original ?? realOf(folder.path), realOf(folder.logs)];
   const reports = `${original}${sep}`.startsWith(`${dirname(logs)}${sep}`) ? logs : dirname(logs);
-  const skipped = [reports, realOf("/dev/stdout"), realOf("/dev/stderr"), scratch ?? ""];
+  const copiedReports = join(folder.path, relative(original, reports));
+  const skipped = [reports, copiedReports, realOf("/dev/stdout"), realOf("/dev/stderr"), scratch ?? ""];
   return [
     ...inScratch,
     ...(copy ? ownFolder("project", new DataFiles(copy.root, skipped, folder.path), scratch, options) : []),
