@@ -39,6 +39,6 @@ for (let round = 0; round < ROUNDS; round += 1) {
 }
 assert.deepEqual(await store.read(), checkpoint);
 for (const [name, all] of times)
-  console.log(
-    `${name}: median ${all.sort((a, b) => a - b)[ROUNDS >> 1]?.toFixed(1)} ms, least ${all[0]?.toFixed(1)} ms`,
+  process.stdout.write(
+    `${name}: median ${all.sort((a, b) => a - b)[ROUNDS >> 1]?.toFixed(1)} ms, least ${all[0]?.toFixed(1)} ms\n`,
   );
