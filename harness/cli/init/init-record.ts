@@ -31,7 +31,7 @@ export async function recordTests(
 ): Promise<readonly Recorded[]> {
   const all: Recorded[] = [];
   for (const [name, test] of Object.entries(tests)) {
-    const requests = await runTest(name, test, running, signal).catch((error: unknown) => {
+    const requests = await runTest(name, test, running, signal, RecordingProxy.open).catch((error: unknown) => {
       if (!(error instanceof FailedTest) || error.requests.length === 0) throw error;
       process.stderr.write(`${withoutEnvironment(error.message)}\ninit goes on with what it recorded\n`);
       return error.requests;

@@ -8,23 +8,10 @@ import { parse } from "yaml";
 import { RecordingProxy } from "../../detect/traffic/recording-proxy.ts";
 import { idemproof, PROJECT } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { walletsInPostgres } from "../../dev/testing/wallet-service.ts";
+import { walletClient, walletsInPostgres } from "../../dev/testing/wallet-service.ts";
 
 const PASSWORD = "hunter2-Secret";
 const COOKIE = "c00k1e-0f-the-browser";
-
-const CLIENT = `
-let token;
-const post = async (path, body, headers) => (await fetch(process.env.IDEMPROOF_URL + path, {
-  method: "POST", redirect: "manual", body: JSON.stringify(body),
-  headers: { "content-type": "application/json", ...(token && { authorization: "Bearer " + token }), ...headers },
-})).json();
-const user = { email: "mia@shop.example", password: "${PASSWORD}" };
-await post("/register", user);
-token = (await post("/login", user)).data.accessToken;
-const [from, to] = [await post("/wallets", {}), await post("/wallets", {})];
-await post("/wallets/" + from.id + "/deposits", { amount: 100 });
-await post("/transfers", { from: from.id, to: to.id, amount: 60, note: "rent" }, { "idempotency-key": "k1" });`;
 
 /** It counts the requests that reach it. */
 async function otherHost(): Promise<{ readonly url: string; readonly paths: readonly string[] }> {
@@ -54,7 +41,7 @@ test("a HAR file and a recording give a file without their secrets, and no other
   const directory = await temporaryFiles({
     "package.json": "{}",
     "server.js": walletsInPostgres(join(PROJECT, "node_modules", "pg")),
-    "test/client.mjs": CLIENT,
+    "test/client.mjs": walletClient(PASSWORD),
     "shop.har": JSON.stringify({ log: { entries } }),
   });
   const command = ["--record-command", `"${process.execPath}" test/client.mjs`];

@@ -53,7 +53,7 @@ export async function trafficSource(given: Given, traffic: GivenTraffic, session
   const alone = withStart({ ...given, caller: { headers: choices.headers } }, { replicas: 1, ready: ready ?? "GET /" });
   const targetOf = (one: Given): Target => draftTarget(one, ANY_REQUEST, { placement: USUAL_PLACE });
   const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
-  const journeys = options.operations || options.recordCommand ? journeysOf(given, options) : {};
+  const journeys = (options.operations && !options.record) || options.recordCommand ? journeysOf(given, options) : {};
   const tests = Object.keys(journeys).length > 0 ? journeyTarget({ ...alone, journeys }).file.journeys : undefined;
   if (options.record || tests)
     traffic.live ??= await firstLook(targetOf(alone), environment, (running, signal, progress) => {

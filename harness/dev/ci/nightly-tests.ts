@@ -55,7 +55,14 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
  * draws one that runs: its tests must be stable, and cost about the same.
  */
 export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly string[])[]>> = {
-  "harness/cli/init/journeys/recording.long": ["Playwright script becomes", "pytest file becomes"],
+  "harness/cli/init/journeys/init-journeys.integration": [
+    ["that fails ends init", "that hangs ends init", "that sends nothing ends init"],
+  ],
+  "harness/cli/init/journeys/recording.long": [
+    "Playwright script becomes",
+    "pytest file becomes",
+    "load learns its operations",
+  ],
   "harness/api/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
   "harness/api/load/deadline.integration": [

@@ -127,3 +127,19 @@ const ready = pool.query(\`select pg_advisory_xact_lock(1);
   create table if not exists entries (id serial primary key, wallet int, amount int, note text);
   create table if not exists idempotency_keys (id serial primary key, key text unique, body text, response text)\`);`);
 }
+
+/** A script that signs up and makes one transfer at `$IDEMPROOF_URL`. */
+export function walletClient(password: string): string {
+  return `
+let token;
+const post = async (path, body, headers) => (await fetch(process.env.IDEMPROOF_URL + path, {
+  method: "POST", redirect: "manual", body: JSON.stringify(body),
+  headers: { "content-type": "application/json", ...(token && { authorization: "Bearer " + token }), ...headers },
+})).json();
+const user = { email: "mia@shop.example", password: "${password}" };
+await post("/register", user);
+token = (await post("/login", user)).data.accessToken;
+const [from, to] = [await post("/wallets", {}), await post("/wallets", {})];
+await post("/wallets/" + from.id + "/deposits", { amount: 100 });
+await post("/transfers", { from: from.id, to: to.id, amount: 60, note: "rent" }, { "idempotency-key": "k1" });`;
+}

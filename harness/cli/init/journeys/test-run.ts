@@ -4,12 +4,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
 import { shownResponse } from "../../../detect/client.ts";
 import type { Recorded } from "../../../detect/traffic/recorded.ts";
-import { RecordingProxy } from "../../../detect/traffic/recording-proxy.ts";
 import { lineOf } from "../../../detect/traffic/routes.ts";
 import { exitInWords } from "../../../environment/exit-in-words.ts";
 import { endOfLog } from "../../../environment/likely-fix.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
+import { withoutEnvironment } from "../../../model/target/secrets.ts";
+import { openRecorder } from "./test-proxy.ts";
 
 const SILENCE_MS = 60_000;
 /** For a test that sends requests without end. */
@@ -28,7 +29,8 @@ export class FailedTest extends Failure {
     const refused = requests.findLast(({ reply }) => (reply?.status ?? 0) >= 400);
     const { status = 0, body = "" } = refused?.reply ?? {};
     const lines = [
-      refused ? `${problem}. Before that, ${lineOf(refused.request)} got ${shownResponse(status, body)}` : problem,
+      refused ? `${problem}. Before that, ${lineOf(refused.request)} got ${status}` : problem,
+      ...(refused ? [`that response: ${shownResponse(status, withoutEnvironment(body))}`] : []),
       ...(output === "" ? ["the test wrote nothing"] : ["its output:", ...output.split("\n").map((one) => `  ${one}`)]),
     ];
     super("not-ready", lines.join("\n  "));
@@ -43,9 +45,10 @@ export async function runTest(
   { command, urlVariable, port = 0, timeoutMs = SILENCE_MS }: JourneyFile,
   { urls: [url], commands }: RunningTarget,
   signal: AbortSignal,
+  openProxy = openRecorder,
 ): Promise<readonly Recorded[]> {
   if (url === undefined || commands === undefined) throw new Error("a journey needs a service that was started");
-  await using proxy = await RecordingProxy.open(url, port);
+  await using proxy = await openProxy(url, port);
   const variables = { IDEMPROOF_URL: proxy.url, ...(urlVariable && { [urlVariable]: proxy.url }) };
   const { process, log } = await commands.startTest(command, new URL(proxy.url), variables);
   const untilMs = performance.now() + WHOLE_MS;
