@@ -17,7 +17,7 @@ test("--help and --version need only a few of our files and commander", async ()
   onTestFinished(() => rm(directory, { recursive: true }));
   const names = [
     ..."cli/main cli/program cli/commands core/exit api/package core/bug core/escaped core/fail".split(" "),
-    ..."cli/interruption cli/interruption-rules cli/watchdog runner/wind-down".split(" "),
+    ..."cli/interruption cli/interruption-rules cli/watchdog runner/wind-down core/user-paths".split(" "),
   ];
   const files = names.map((name) => `dist/harness/${name}.js`);
   for (const file of ["package.json", ...files]) await cp(join(PROJECT, file), join(directory, file));
