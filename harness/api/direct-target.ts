@@ -1,6 +1,8 @@
 /** A target that is described by options alone, for a first look: `--url … --request 'POST /orders' --body @order.json`. */
+
 import { readFile } from "node:fs/promises";
 import { Failure, messageOf } from "../core/fail.ts";
+import { grouped } from "../core/grouped.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { foundSecret } from "../target-file/mistake.ts";
 import { parseTarget } from "../target-file/target-file.ts";
@@ -27,7 +29,7 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
   const input = {
     name: nameOf(options.url ?? []),
     urls: options.url,
-    callers: { caller: { headers: Object.fromEntries((options.header ?? []).map(headerOf)) } },
+    callers: { caller: { headers: headersIn(options.header ?? []) } },
     operations: {
       request: {
         request: { method, path, ...body },
@@ -60,6 +62,14 @@ export async function fileText(file: string, place = ""): Promise<string> {
   } catch (error) {
     throw new Failure("usage", `${place}${file} cannot be read (${messageOf(error)})`, { cause: error });
   }
+}
+
+/** The values of a repeated header are joined, as HTTP does. */
+export function headersIn(lines: readonly string[]): Record<string, string> {
+  const byName = [...grouped(lines.map(headerOf), ([name]) => name.toLowerCase())];
+  return Object.fromEntries(
+    byName.map(([name, same]) => [same[0][0], same.map(([, value]) => value).join(name === "cookie" ? "; " : ", ")]),
+  );
 }
 
 export function headerOf(line: string): [string, string] {

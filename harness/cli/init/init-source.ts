@@ -1,6 +1,6 @@
 /** The requests from which `init` starts: options, a URL, a curl command, or the operations of an OpenAPI document. */
 
-import { bodyText, headerOf } from "../../api/direct-target.ts";
+import { bodyText, headersIn } from "../../api/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
 import { withoutCredentials } from "../../detect/curl/credentials.ts";
 import { isCurl } from "../../detect/curl/words.ts";
@@ -179,7 +179,7 @@ async function initChoicesOf({
   return {
     requests,
     body: body === undefined ? null : await bodyText(body),
-    headers: Object.fromEntries(header.map(headerOf).map(([name, value]) => [name.toLowerCase(), value])),
+    headers: Object.fromEntries(Object.entries(headersIn(header)).map(([name, value]) => [name.toLowerCase(), value])),
     key: keyHeader === undefined ? inBody : { header: keyHeader },
   };
 }

@@ -18,6 +18,8 @@ export interface Assessment {
   readonly response: WrongResponse | null;
 }
 
+/** The fields of one document count as one site. */
+const IN_DOCUMENT = /(\.\w+)\/\S*$/;
 const LEVELS = ["failure", "question", "note"] as const;
 /** One failure is worse than any number of questions that a trial can have. */
 const COSTS = { failure: 1e8, question: 1e4, note: 1 };
@@ -39,14 +41,22 @@ export function assess(group: RestoredGroup, trial: RestoredTrial): Assessment |
 export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialReview {
   const sequences = sequencesFor(group, trial);
   const found = assess(group, trial);
-  if (found === undefined) return { level: "failure", sites: [], hasSurplus: true, sequences, nearest: [] };
+  if (found === undefined)
+    return { level: "failure", sites: [], hasSurplus: true, isFinal: false, sequences, nearest: [] };
   const level = levelOf(found);
   const worst = found.differences.filter((one) => one.level === level).map(({ difference }) => difference);
-  const sites = worst.map((one) => `${isSurplus(one) ? "more" : "less"} ${siteOfDifference(one)}`);
+  const sites = worst.map(
+    (one) => `${isSurplus(one) ? "more" : "less"} ${siteOfDifference(one).replace(IN_DOCUMENT, "$1")}`,
+  );
   return {
     level,
     sites: [...new Set([...sites, ...(found.response?.level === level ? [found.response.kind] : [])])].sort(),
     hasSurplus: worst.some(isSurplus),
+    isFinal:
+      level === "failure" &&
+      !found.response &&
+      found.clean.sent.length > 0 &&
+      worst.every(({ change, side }) => change.kind === "call" && side === "extra"),
     sequences,
     nearest: found.clean.sent,
   };

@@ -3,7 +3,7 @@ import { isNumeric, type StateChange, type StateDifference, type Varying } from 
 import { snakeCased } from "../../model/target/secret-names.ts";
 
 const OF_ATTEMPTS =
-  /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|locked|lease|leased|claim|claimed|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|run_at|run_after)s?($|_)/;
+  /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|locked|lease|leased|claim|claimed|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|last_(login|used|active|activity|access|accessed|sign_in)|run_at|run_after)s?($|_)/;
 const OF_ORDER = /(^|_)(position|sort|order|ordering|rank|priority|lft|rght)$/;
 const NO_AMOUNT = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|active|enabled)s?$|^(is|has)_/;
 const STATE = /status|state|outcome|result/;

@@ -124,7 +124,10 @@ function reversed({ change }: StateDifference, comparison: Comparison): Weight |
   if (!cancelsOut) return null;
   if (change.kind !== "call") return note("the try that failed was booked and reversed");
   if (group.name in group.restored.onceBy) return null;
-  return (group.restored.answer === "allowed" ? note : question)("its booking was reversed, but the call was made");
+  // A route that runs again has its own question.
+  return (group.restored.repeat?.effect === "runs-again" ? note : question)(
+    "its booking was reversed, but the call was made",
+  );
 }
 
 /** A call without a key cannot commit with a write. After a fault it comes at least once, or at most once. */

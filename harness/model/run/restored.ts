@@ -75,6 +75,8 @@ export interface TrialReview {
   readonly sites: readonly string[];
   /** Something is there too often, so waiting is unlikely to cure it. */
   readonly hasSurplus: boolean;
+  /** Only calls are there too often. No wait can take them back. */
+  readonly isFinal: boolean;
   /** The clean sequences that it may equal, and the one that is nearest among those that were played. */
   readonly sequences: readonly (readonly string[])[];
   readonly nearest: readonly string[];

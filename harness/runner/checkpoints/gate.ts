@@ -60,7 +60,9 @@ export class Gate implements Disposable {
   readonly #stop: () => void;
   readonly #flights = new Map<HeldSession | SeenCall, Flight>();
   /** The last table that each open transaction has changed, and all of them. */
-  readonly #changed = new Map<HeldSession, { readonly place: string; readonly tables: readonly string[] }>();
+  readonly #changed = new WeakMap<HeldSession, { readonly place: string; readonly tables: readonly string[] }>();
+  /** The open transactions that have changed or locked something. */
+  readonly #locking = new Set<HeldSession>();
   readonly #counts = new Map<string, number>();
   #trap: Trap | undefined;
   #held: HeldSession | SeenCall | undefined;
@@ -85,7 +87,7 @@ export class Gate implements Disposable {
       failed: ({ step }) => {
         if (this.#flights.get(step.session)?.statement) this.touch();
         this.#flights.delete(step.session);
-        this.#changed.delete(step.session);
+        if (!step.session.isInTransaction) this.#changed.delete(step.session);
       },
     }).begin();
     if (dependencies) dependencies.faults.decide = (call, position) => this.#atCall(call, position);
@@ -106,10 +108,9 @@ export class Gate implements Disposable {
 
   /** What a trap holds does not count. */
   isQuiet(quietMs: number): boolean {
-    for (const session of this.#changed.keys())
-      if (session.isEnded || !session.isInTransaction) this.#changed.delete(session);
+    for (const session of this.#locking) if (session.isEnded || !session.isInTransaction) this.#locking.delete(session);
     for (const session of this.sessionsAtWork) if (session.isEnded) this.#flights.delete(session);
-    const open = [...this.#flights.keys(), ...(this.#held ? [] : this.#changed.keys())];
+    const open = [...this.#flights.keys(), ...(this.#held ? [] : this.#locking)];
     const leastMs = open.some((one) => one !== this.#held) ? STUCK_MS : this.worker === undefined ? 0 : JOB_QUIET_MS;
     return this.silentMs >= Math.max(quietMs, leastMs);
   }
@@ -168,7 +169,7 @@ export class Gate implements Disposable {
     const { session, statement } = passing.step;
     if (statement.waitsInStore) return "go";
     const isPoll = this.#polls.has(pollNameOf(passing));
-    const mayWait = !this.#changed.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
+    const mayWait = !this.#locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
     // Two processes that take one job by chance would make a duplicate look normal. A trial arranges that race.
     const turnEnd = performance.now() + TURN_MS;
     while (mayWait) {
@@ -204,6 +205,7 @@ export class Gate implements Disposable {
       const isDurable = changed !== undefined && !session.isInTransaction && statement.kind !== "rollback";
       if (changed && session.isInTransaction) this.#changed.set(session, changed);
       else this.#changed.delete(session);
+      if (statement.locks && session.isInTransaction) this.#locking.add(session);
       if (written && !this.isUnasked) this.#polls.disturb();
       if (isDurable) this.#polls.wrote(changed.tables);
       const kind = written ? "write" : isDurable ? "commit" : "read";
@@ -212,6 +214,7 @@ export class Gate implements Disposable {
       if (isDurable || (statement.kind !== "commit" && statement.kind !== "rollback"))
         this.#hear(flight, { kind, place, ...(isSplitCommit && { isImplicit: true }) }, tables, isDurable);
     }
+    if (!session.isInTransaction) this.#locking.delete(session);
     if (!written) for (const table of tablesOf(statement)) this.readTables.add(table);
     return this.#pass(session, flight, true);
   }
@@ -257,7 +260,9 @@ export class Gate implements Disposable {
   #hear({ statement }: Flight, point: HandlerPoint, tables: readonly string[], isDurable: boolean): void {
     if (statement === undefined) return;
     const isLate = this.#requests === 0 || this.worker !== undefined;
-    const nth = this.heard.filter(({ at }) => at.kind === point.kind && at.place === point.place).length + 1;
+    const nth =
+      this.heard.filter(({ at }) => at.kind === point.kind && at.place === point.place && Boolean(at.isLate) === isLate)
+        .length + 1;
     this.heard.push({ at: { ...point, statement, nth, ...(isLate && { isLate }) }, tables, isDurable });
   }
 }

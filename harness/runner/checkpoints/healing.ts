@@ -20,7 +20,7 @@ export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[]
   const sequence = review.nearest.length === 0 ? [main.name] : review.nearest;
   const before = differencesBetween(play.end.changes, (await plays.of(sequence)).trial.end.changes, target.varying);
   const sites = before.map(siteOfDifference);
-  const named = sites.filter((site) => review.sites.some((one) => one.endsWith(` ${site}`)));
+  const named = sites.filter((site) => review.sites.some((one) => site.startsWith(one.replace(/^\S+ /, ""))));
   const wrong = named.length > 0 ? named : sites;
   // Nothing takes a call back.
   if (wrong.length === 0 || before.some(({ change, side }) => change.kind === "call" && side === "extra"))

@@ -48,10 +48,11 @@ export async function tryRepeat(run: RestoredRun): Promise<void> {
 
 export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
-  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), handler, extent), handler, extent);
-  await tryAll(run, burstTrials(handler));
+  // A job that races with itself would also do so while a duplicate arrives.
   if (run.plays.target.polls.size > 0)
     await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), handler, extent));
+  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), handler, extent), handler, extent);
+  if (!run.hasFailed("interleaving")) await tryAll(run, burstTrials(handler));
 }
 
 export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {

@@ -10,7 +10,7 @@ import { until } from "./until.ts";
 /** A usual lease runs out first. A claim may last for ten minutes, and a job may wait for hours. */
 export const AGES_MS = { lease: 65_000, claim: 600_000, job: 4 * 3_600_000 };
 /** A second play also waits in real time, for timers in the memory of the service, and for slower polls. */
-const REAL_WAIT_MS = { lack: 2_500, surplus: 300 };
+const REAL_WAIT_MS = { afterFault: 2_500, afterRace: 400 };
 export const PATIENT_POLL_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 15;
 
@@ -63,17 +63,22 @@ export async function playToTheEnd(play: Play, ending: Ending): Promise<TrialRev
     await retry(play.open);
   }
   let review = await again(await look());
+  if (review.isFinal) return review;
   if (isSecondPlay && isWrong(review)) {
-    const realMs = review.hasSurplus && kind !== "fault" ? REAL_WAIT_MS.surplus : REAL_WAIT_MS.lack;
+    const realMs = REAL_WAIT_MS[kind === "fault" || kind === "early" || kind === "order" ? "afterFault" : "afterRace"];
     review = await again(await look(Math.max(realMs, work?.comesBackMs ?? 0)));
   }
   // Without a fault, age could only hide a duplicate that expires.
   if (kind !== "fault" && (review.hasSurplus || !isWrong(review) || kind === "variation")) return review;
+  // Only a poll or a retry can notice an age. No proxy hears the polls of SQLite, so they get real time.
+  const unheardMs = isSecondPlay && kind === "fault" && tools.stage.running.controls.sqlite ? POLL_MS_MAX : 0;
+  if (target.polls.size === 0 && unheardMs === 0 && play.open.length === 0 && !ending.comesAgain("failure"))
+    return review;
   for (const ms of [Math.min(AGES_MS.lease, patienceMs), play.open.length > 0 ? patienceMs : AGES_MS.job]) {
     if (review.level === "right" || (!isSecondPlay && ending.isKnown(review))) break;
     await target.age(play.base, ms - (play.end.agedMs ?? 0));
     play.end.agedMs = ms;
-    review = await look();
+    review = await look(unheardMs);
     // By now a key may have expired, so a client that has its answer must not come again.
     if (isWrong(review)) review = await again(review);
     if (!isWrong(review)) break;

@@ -156,6 +156,7 @@ export class RestoredRun {
     const [step] = plan.steps;
     if (healedBy || step?.do !== "overtake" || step.members.length < 2 || plan.expects || this.plays.restoring.restarts)
       return;
+    if (step.at.isLate || this.#failuresIn(familyOf(plan)) > 0) return;
     let failed = 0;
     for (let round = 0; round < UNHELD_TRIES; round += 1) {
       const burst = await this.#play(

@@ -34,7 +34,7 @@ export function withShiftedTimes(state: StoreState, shift: TimeShift): StoreStat
 }
 
 function shiftedTable(table: TableState, old: TableState | undefined, shift: TimeShift): TableState {
-  if (table === old || table.dependency !== undefined || table.key.length === 0) return table;
+  if (table === old || table.dependency !== undefined) return table;
   const changed = [...table.rows].flatMap(([id, row]): (readonly [string, Row])[] => {
     const cells = Object.entries(row).flatMap(([column, value]) => {
       if (value === null || value === old?.rows.get(id)?.[column] || table.key.includes(column)) return [];
