@@ -27,7 +27,11 @@ export function sessionOf(replay: RecordedViolation): Session {
   const failure = [`Expected: ${expected}`, `Found in the run: ${actual}`];
   const expires = target.file.operations[endpoint]?.sign === undefined ? [] : [SIGNED];
   if (recipe !== undefined) {
-    const ofGroup = ofRecipe && groupSession(ofRecipe.scenario, violation.action !== undefined);
+    const ofGroup =
+      ofRecipe &&
+      (violation.route
+        ? journeySession(ofRecipe.scenario)
+        : groupSession(ofRecipe.scenario, violation.action !== undefined));
     const session = ofGroup ?? (isQueued ? queuedSession(recipe) : recipeSession(recipe, expires));
     const before = [`Recipe: ${recipe.words.join(", ")}`, ...failure, ...session.before];
     return { ...session, before, recipe: recipe.steps as readonly Step[] };
@@ -60,6 +64,11 @@ function recipeSession(recipe: ReportedRecipe, expires: readonly string[]): Sess
   ];
   const before = isPlayed ? ["Idemproof has played the steps that curl cannot, such as a fault:"] : [];
   return { scenario: { ...recipeScenario(recipe), plan: () => played }, isPlayed, manual, before, words };
+}
+
+function journeySession(scenario: Scenario): Session {
+  const before = ["Idemproof has recorded the journey, and played this trial:"];
+  return { scenario, isPlayed: true, manual: [], before, words: ["The stores are as the trial has left them."] };
 }
 
 function groupSession(scenario: Scenario, isKeyless: boolean): Session {

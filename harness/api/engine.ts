@@ -34,6 +34,7 @@ import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { stoppedBesideReports, unlessOverdue } from "../runner/wind-down.ts";
 import { comesBackInMs } from "../runner/work/settle.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
+import { withoutQueries } from "./journey-queries.ts";
 import { judgedFile } from "./judged-file.ts";
 import { minimise } from "./minimise/minimise.ts";
 import { withOverheardTraces } from "./overheard-traces.ts";
@@ -45,6 +46,8 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly command: string;
   readonly shard?: ShardStart | undefined;
   readonly explores?: true;
+  /** For the history and the report. */
+  readonly notes?: readonly string[];
   /** Runs instead of the scenarios, which then only say what to start. */
   readonly play?: typeof runAll;
   readonly onEvent?: (event: Event) => void;
@@ -61,11 +64,13 @@ export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
 
 /** Throws a `Failure` when the run could not even begin, or a restart emptied the tables. All else is in the judgement. */
 export function run(
-  target: Target,
+  described: Target,
   scenarios: readonly Scenario[],
   invariants: readonly Invariant[],
-  options: RunOptions,
+  given: RunOptions,
 ): Promise<Judgement> {
+  const { target, notes } = withoutQueries(described);
+  const options = { ...given, notes: [...notes, ...(given.notes ?? [])] };
   // `init` has promised a number of requests.
   const used = options.isPlain ? {} : { ...proxiesOf(target, scenarios), showsChanges: true };
   return withSecondTry(target, { ...options, used }, (check) => runOnce(target, scenarios, invariants, options, check));
@@ -123,7 +128,8 @@ async function record(
   // What the first requests have left must not count for a scenario.
   await Promise.all(stages.map(({ state, signal }) => state.rules?.look(signal)));
   const options = fitRun(given, found.fit);
-  const run = runFactsOf(first, { ...options, seed: options.size.seed, found });
+  const notes = [...(given.notes ?? []), ...found.notes];
+  const run = runFactsOf(first, { ...options, seed: options.size.seed, found: { ...found, notes } });
   journal.record({ type: "run", format: 1, at: first.now(), run });
   if (!repeatsReference) {
     options.progress.step("the service refuses the same body under a second key, so no scenario sends that");
@@ -143,6 +149,8 @@ async function record(
     const judgement = await judgedFile(path, invariants, options.progress);
     const next = repeats.after(judgement);
     if (next === null) {
+      // The failed trial of a journey has its plan and its trace already.
+      if (target.file.journeys) return judgement;
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
       const minimising = { ...options, stages, until: size.scenariosUntil };

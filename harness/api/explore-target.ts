@@ -20,7 +20,7 @@ import { ExploreBudget } from "./explore-budget.ts";
 import { type FinishedRun, finish, type PartObserver } from "./finished-run.ts";
 import { searchGroups } from "./group-search.ts";
 import { forInterleavings, runInterleavingAgain } from "./interleaving-again.ts";
-import { withoutGroups } from "./part-scenarios.ts";
+import { withoutGroups, withoutJourneys } from "./part-scenarios.ts";
 import { withRepeatCalls } from "./repeat-calls.ts";
 import { type Observer, runParts } from "./run-parts.ts";
 import { sizeOf } from "./run-size.ts";
@@ -48,7 +48,12 @@ export interface ExploreChoices extends EnvironmentChoices, Omit<ShardChoices, "
 }
 
 /** Explores the first part, and the groups. They share a given budget. */
-export async function exploreTarget(all: TargetParts, choices: ExploreChoices, observer: Observer): Promise<WholeRun> {
+export async function exploreTarget(
+  whole: TargetParts,
+  choices: ExploreChoices,
+  observer: Observer,
+): Promise<WholeRun> {
+  const all = withoutJourneys(whole, "explore");
   const [first, ...others] = choices.shard === undefined ? all : withoutGroups(all, "explore --shard");
   const parts = [first, ...others.filter(({ target }) => target.isRelated)];
   const notes = others.some(({ target }) => !target.isRelated) ? [DELIVERIES_LEFT_OUT] : [];

@@ -15,8 +15,10 @@ import type { Violation } from "../model/run/invariant.ts";
 import type { RelatedGroup } from "../model/run/related.ts";
 import { excerpt, type Micros } from "../model/target/operation.ts";
 import { redacted } from "../model/target/secrets.ts";
-import { isCertainlyNew } from "../report/known.ts";
+import { isCertainlyNew, isNewOnRoute } from "../report/known.ts";
 import type { KnownFile } from "../report/known-file.ts";
+import { routeHeadline } from "../report/reported-route.ts";
+import { failedTrialOf } from "../report/routes/failed-trial.ts";
 import { readInterim } from "../runner/interim-reading.ts";
 import type { Progress } from "../runner/progress.ts";
 import type { ScenarioWatch } from "../runner/running-order.ts";
@@ -97,12 +99,29 @@ export class FailureWatch implements ScenarioWatch {
         return verdict && this.#suspectsIn(verdict, stage, stage.now()).some(isTwice) ? "twice" : "other";
       },
       fail: (group) => {
-        const verdict = this.#failed.has(id) && !group.restored ? undefined : this.#judgeGroup(id, group);
+        if (group.restored) return this.#failRoute(id, group);
+        const verdict = this.#failed.has(id) ? undefined : this.#judgeGroup(id, group);
         const suspects = verdict ? this.#suspectsIn(verdict, stage, stage.now()) : [];
-        const worst = suspects.find((one) => isTwice(one) || group.restored);
+        const worst = suspects.find(isTwice);
         if (worst !== undefined) this.#tell(id, worst, stage);
       },
     };
+  }
+
+  /** A second play has confirmed the failure, so it is certain. Each route is named once. */
+  #failRoute(id: string, group: RelatedGroup): void {
+    const { known = [], bail } = this.#choices;
+    for (const finding of this.#judgeGroup(id, group)?.findings ?? []) {
+      const { invariant, verdict, history } = finding;
+      for (const violation of verdict.result === "fail" && weight(finding) === "fail" ? verdict.violations : []) {
+        const { route } = failedTrialOf(history, violation) ?? {};
+        if (!route || this.#failed.has(route.name)) continue;
+        if (!isNewOnRoute({ invariant: invariant.id, scenario: id, route, harm: violation.harm }, known)) continue;
+        this.#failed.add(route.name);
+        this.#progress.failure?.(routeHeadline(route));
+        if (bail) this.#bail.abort();
+      }
+    }
   }
 
   #judgeGroup(id: string, group: RelatedGroup): ScenarioVerdict | undefined {

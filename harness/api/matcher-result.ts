@@ -14,7 +14,7 @@ export function matcherResult(
   isNot: boolean,
 ): { readonly pass: boolean; readonly message: () => string } {
   const report = printable(whole);
-  const parts = [report, ...[report.deliveries, report.related].flatMap((part) => part ?? [])];
+  const parts = [report, ...[report.deliveries, report.related, report.journeys].flatMap((part) => part ?? [])];
   const told = (pass: boolean, but: string, lines: readonly string[]) => ({
     pass,
     message: () =>

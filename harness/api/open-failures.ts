@@ -63,9 +63,17 @@ async function keep(report: Report, reports: string, stories: readonly Story[]):
     FILES.map((name) => copyFile(join(reports, name), join(directory, run, name), constants.COPYFILE_FICLONE)),
   );
   const found = causes.map((cause) => {
-    const { id, invariant, message, advice, trigger } = cause.lead;
+    const { id, invariant, message, advice, trigger, route } = cause.lead;
+    const ofRoute = route && `${route.name} ${route.disturbance} ${route.places[0]} ${advice?.id}`;
     const headline = headlineOf(shownFailure(cause), stories.find(({ violation }) => violation === id) ?? null);
-    return { violation: id, invariant, message, headline, cause: advice?.id ?? `${invariant} ${trigger}`, run };
+    return {
+      violation: id,
+      invariant,
+      message,
+      headline,
+      cause: ofRoute ?? advice?.id ?? `${invariant} ${trigger}`,
+      run,
+    };
   });
   await using _ = await lock(directory);
   const before = await listIn(directory);

@@ -46,6 +46,17 @@ export function withoutGroups<Part extends { readonly target: Target }>(
   return [first, ...others];
 }
 
+/** For a command that searches. The trials of a journey are enumerated, and `run` has all of them. */
+export function withoutJourneys<Part extends { readonly target: Target }>(
+  parts: Parts<Part>,
+  command: string,
+): Parts<Part> {
+  const [first, ...others] = parts.filter(({ target }) => !target.file.journeys);
+  if (first === undefined) throw onlyGroups(parts[0].target, command);
+  if (others.length + 1 < parts.length) warn(`\`${command}\` does not cover journeys: \`idemproof run\` does`);
+  return [first, ...others];
+}
+
 /** For a command that is about keys. */
 export function checkHasKeys(target: Target, command: string): void {
   if (target.isRelated && groupOutlinesOf(target.file).every(({ kind }) => isKeyless(kind)))

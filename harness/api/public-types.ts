@@ -39,6 +39,8 @@ export interface Report extends SavedReport {
   deliveries?: Report;
   /** The run of the groups of `related`, if the target has other parts before it. */
   related?: Report;
+  /** The run of the `journeys`, if the target has other parts before it. */
+  journeys?: Report;
 }
 
 /** The messages are for people, and may change between releases. */
@@ -87,6 +89,8 @@ export interface RunOptions extends ExploreOptions {
   readonly concurrency?: number | undefined;
   /** Runs only the scenarios with these ids. */
   readonly only?: readonly string[] | undefined;
+  /** Tests only these routes, such as `"POST /orders/:id/ship"` or `"/ship"`. */
+  readonly route?: string | readonly string[] | undefined;
   /** Leaves out the scenarios with these ids. */
   readonly except?: readonly string[] | undefined;
   /** How long a request waits for its response. Default: 10 s. */

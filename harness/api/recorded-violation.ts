@@ -13,6 +13,7 @@ import type { Report, ReportedViolation } from "../report/report.ts";
 import { splitId } from "../report/report-parts.ts";
 import { version } from "./package.ts";
 import { readReport, violationIn } from "./report-file.ts";
+import { withRouteChoice } from "./route-selection.ts";
 import { loadScenarios } from "./scenarios.ts";
 import { type GivenAgain, targetAgain } from "./target-source.ts";
 
@@ -65,7 +66,9 @@ export async function recordedViolation(given: string, named: string, again: Giv
   // An interleaving of a group cannot be judged without its clean trials.
   const { order: _, ...whole } = violation;
   const ofRecipe = groupRecipeOf(report, id, scenario);
-  return { report, recipe, violation: whole, scenario, target, notes, ...(ofRecipe && { ofRecipe }) };
+  const { route } = violation;
+  const narrowed = route ? withRouteChoice(scenario, { routes: [route.name, ...route.partners] }) : scenario;
+  return { report, recipe, violation: whole, scenario: narrowed, target, notes, ...(ofRecipe && { ofRecipe }) };
 }
 
 function groupRecipeOf({ causes }: Report, id: string, scenario: Scenario): GroupRecipe | undefined {

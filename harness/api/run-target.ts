@@ -23,6 +23,7 @@ import { knownFiles, withKnown } from "./known-reports.ts";
 import { minimisesByDefault } from "./minimise/minimise.ts";
 import { partsWithScenarios, scenariosOfPart } from "./part-scenarios.ts";
 import { runCall, withRepeatCalls } from "./repeat-calls.ts";
+import { partsWithRoutes, routeTexts, textsForJourneys, withRouteChoice } from "./route-selection.ts";
 import { type Observer, runParts } from "./run-parts.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
@@ -37,6 +38,7 @@ const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure 
 export interface RunChoices extends EngineChoices, ShardChoices {
   readonly only?: readonly string[];
   readonly except?: readonly string[];
+  readonly route?: string | readonly string[] | undefined;
   /** Counts from the start of the process. Each command, and each call of the API, has its own. */
   readonly budgetMs?: number | undefined;
   readonly bail?: boolean;
@@ -66,8 +68,9 @@ interface BegunWork extends Work {
   readonly shard: ShardStart | undefined;
 }
 
-export async function runTarget(all: TargetParts, given: RunChoices, observer: RunObserver): Promise<WholeRun> {
+export async function runTarget(whole: TargetParts, given: RunChoices, observer: RunObserver): Promise<WholeRun> {
   const choices = withSharedSeed(given);
+  const all = partsWithRoutes(whole, routeTexts(given.route));
   const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known) };
   const parts = partsWithScenarios(all, work.scenarios);
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
@@ -96,6 +99,7 @@ async function beginRunShard(
     "--quick": quick,
     "--only": listSetting(choices.only),
     "--except": listSetting(choices.except),
+    "--route": listSetting(routeTexts(choices.route)),
     "--rounds": rounds,
     "--concurrency": concurrency,
     "--timeout": timeoutMs,
@@ -117,9 +121,10 @@ function endOfPart({ budgetMs }: RunChoices, partsLeft: number): number | undefi
 
 /** What a run would send to each part. */
 export async function outlinesOf(
-  parts: TargetParts,
+  whole: TargetParts,
   choices: RunChoices,
 ): Promise<readonly ReturnType<typeof outlineOf>[]> {
+  const parts = partsWithRoutes(whole, routeTexts(choices.route));
   const work = await workOf(parts, withSharedSeed(choices));
   return partsWithScenarios(parts, work.scenarios).map((part) =>
     outlineOf(part.target, scenariosOfPart(part.target, work.scenarios), work.size, ownIn(part, work, choices)),
@@ -135,7 +140,9 @@ function ownIn(part: TargetPart, { divisions }: Work, { shard }: RunChoices): (s
 /** Finds wrong choices before a folder is made. */
 async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
   for (const { target } of parts) checkHosts(target.file, choices.allowHost ?? []);
-  const scenarios = await loadScenarios(choices.only, choices.except);
+  const texts = routeTexts(choices.route);
+  const chosen = { routes: texts && textsForJourneys(parts, texts), shard: choices.shard };
+  const scenarios = (await loadScenarios(choices.only, choices.except)).map((one) => withRouteChoice(one, chosen));
   const size = sizeOf(choices, choices.only === undefined);
   const { shard } = choices;
   const divisions =
@@ -182,7 +189,7 @@ async function runOnce(
   const watch = new FailureWatch({ bail, failOnLimits, known }, progress);
   const conclude = async (judgement: Judgement): Promise<FinishedRun | null> => {
     const found = withKnown(reportOf(judgement), known);
-    const called = part.source === null ? withRepeatCalls(found, (id) => runCall(choices, size.seed, id)) : found;
+    const called = part.source === null ? withRepeatCalls(found, (one) => runCall(choices, size.seed, one)) : found;
     const { report, result } = concluded(called, failOnLimits);
     if (watch.bail?.aborted && result !== "fail" && report.ending === "done" && !signal.aborted) return null;
     const notes = [...report.notes, ...(bail && result === "fail" && !watch.bail?.aborted ? [CERTAIN_AT_THE_END] : [])];
@@ -192,6 +199,10 @@ async function runOnce(
   const judgement = await run(part.target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
+    notes:
+      choices.route?.length && !part.target.isRelated
+        ? [`--route left out all operations but ${Object.keys(part.target.file.operations).join(", ")}`]
+        : [],
     knowsFailures: Boolean(choices.known?.length),
     minimises: (judged) =>
       (choices.minimise ?? minimisesByDefault()) &&

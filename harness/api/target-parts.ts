@@ -42,8 +42,16 @@ function otherParts(target: DescribedTarget, file: string | null): readonly Targ
   }));
 }
 
-export function laterPartsOf({ alsoHas, hasGroups }: DescribedTarget): readonly ("deliveries" | "related")[] {
-  return [...(alsoHas ? [alsoHas] : []), ...(hasGroups ? (["related"] as const) : [])];
+export function laterPartsOf({
+  alsoHas,
+  hasGroups,
+  hasJourneys,
+}: DescribedTarget): readonly ("deliveries" | "related" | "journeys")[] {
+  return [
+    ...(alsoHas ? [alsoHas] : []),
+    ...(hasGroups ? (["related"] as const) : []),
+    ...(hasJourneys ? (["journeys"] as const) : []),
+  ];
 }
 
 function notATarget(mistakes: readonly { readonly message: string }[]): Failure {

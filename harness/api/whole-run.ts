@@ -42,6 +42,7 @@ export function wholeOf(places: readonly PartPlace[], finished: WholeRun["parts"
 }
 
 function nameOf({ watched }: Report): PartName {
+  if (watched?.groupKinds?.includes("journey")) return "journeys";
   if (watched?.groups) return "related";
   return watched?.isReceiver ? "deliveries" : "operations";
 }

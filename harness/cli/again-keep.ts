@@ -13,6 +13,8 @@ import { invariants } from "../judge/invariants/list.ts";
 import { keylessKindOf } from "../model/run/related.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { removedAtEnd } from "../recording/removed-at-end.ts";
+import type { KeptStage } from "../runner/journeys/chosen-trials.ts";
+import { TestFailure } from "../runner/journeys/record-test.ts";
 import { runRecipe } from "../runner/run-recipe.ts";
 import { runAll } from "../runner/running-order.ts";
 import type { Stage } from "../runner/stage.ts";
@@ -32,22 +34,36 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
   await run(replay.target, [session.scenario], invariants, {
     ...runOptionsOf(replay, { options, directory, signal, progress: untilStop }),
     play: async ([first, ...others], ...rest) => {
-      const stage = { ...first, skipsRecovery: true } as const;
       const played: string[] = [];
+      const keep = async (playAgain?: () => Promise<void>): Promise<void> => {
+        progress.end();
+        if (signal.aborted) return;
+        if (replay.violation.route && replay.ofRecipe && !playAgain)
+          throw new TestFailure(
+            "usage",
+            `the journey no longer has a clean play of ${replay.violation.route.name}: run all of it again`,
+          );
+        await handOver(stage, { ...session, before: [...session.before, ...played] }, directory, playAgain);
+      };
+      const stage: KeptStage = { ...first, skipsRecovery: true, keep };
       if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session);
       if (session.isPlayed) await runAll([stage, ...others], ...rest);
-      progress.end();
-      if (!signal.aborted) await handOver(stage, { ...session, before: [...session.before, ...played] }, directory);
+      await keep();
       // A run would take the scenario up again and retry its open keys.
       stage.state.played.clear();
     },
   }).finally(() => progress.end());
 }
 
-async function handOver(stage: Stage, session: Session, directory: string): Promise<void> {
+async function handOver(
+  stage: Stage,
+  session: Session,
+  directory: string,
+  onCheckpoint?: () => Promise<void>,
+): Promise<void> {
   const print = (text: string): void => void process.stdout.write(`${redacted(text, stage.secrets)}\n`);
   const { lines, secrets } = await scriptOf(stage, session.scenario.id, session.manual);
-  const playAgain = playerOf(stage, session, print);
+  const playAgain = playerOf(stage, session, print, onCheckpoint);
   // Only this user can read the folder.
   const folder = await mkdtemp(join(tmpdir(), "idemproof-keep-"));
   using _ = removedAtEnd(folder);
@@ -63,14 +79,21 @@ async function handOver(stage: Stage, session: Session, directory: string): Prom
   if (script.length > 0) process.stdout.write(`${script.join("\n")}\n\n`);
   const all = session.recipe === undefined ? "the scenario" : "the whole recipe";
   const fresh = keylessKindOf(session.scenario.id) ? "objects" : "keys";
-  print(`To let Idemproof play ${all} with new ${fresh}, run: kill -USR2 ${process.pid}`);
+  print(
+    `To let Idemproof play ${all} ${onCheckpoint ? "from its checkpoint" : `with new ${fresh}`}, run: kill -USR2 ${process.pid}`,
+  );
   print(`To stop it, press Ctrl-C or run: kill ${process.pid}`);
   showNews(stage, print, session);
   await untilStopped(stage.signal);
 }
 
 /** A person can attach a debugger first. The terminal's input would not do, because the command may run in the background. */
-function playerOf(stage: Stage, { recipe, scenario }: Session, print: (text: string) => void): () => void {
+function playerOf(
+  stage: Stage,
+  { recipe, scenario }: Session,
+  print: (text: string) => void,
+  onCheckpoint?: () => Promise<void>,
+): () => void {
   const planned = stage.state.plans.get(scenario.id);
   const steps = recipe ?? planned?.steps ?? [];
   let [count, last] = [0, Promise.resolve()];
@@ -78,7 +101,9 @@ function playerOf(stage: Stage, { recipe, scenario }: Session, print: (text: str
     last = last.then(async () => {
       count += 1;
       print("playing");
-      await runRecipe({ ...stage, running: planned?.running ?? stage.running }, `again-${count}`, steps).then(
+      await (
+        onCheckpoint?.() ?? runRecipe({ ...stage, running: planned?.running ?? stage.running }, `again-${count}`, steps)
+      ).then(
         () => print("played"),
         (error: unknown) => stage.signal.aborted || print(escaped(`it could not be played: ${messageOf(error)}`)),
       );

@@ -30,6 +30,8 @@ const TIMES_MAX = 1_000;
 
 interface Options extends EnvironmentChoices, Pick<GivenAgain, "header"> {
   readonly times: number;
+  /** The user has chosen `times`. */
+  readonly hasTimes: boolean;
   /** The id of a violation. True: the first open failure. */
   readonly keep?: string | true;
   readonly allowHost?: readonly string[];
@@ -61,7 +63,8 @@ export function againCommand(): Command {
     )
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--header <line>", "for runs with --url: their headers again, 'name: value' (repeatable)", collect)
-    .action(async (target: string | undefined, options: Options) => {
+    .action(async (target: string | undefined, given: Options) => {
+      const options = { ...given, hasTimes: command.getOptionValueSource("times") !== "default" };
       process.exitCode = await (options.keep === undefined ? replayOpen : keepOpen)(target, options);
     });
 }
@@ -136,15 +139,19 @@ async function outcomeOf(
   signal: AbortSignal,
 ): Promise<Outcome | null> {
   try {
-    const { header, times } = options;
+    const { header, hasTimes } = options;
     const replay = await recordedViolation(path, violation, header === undefined ? {} : { header });
     if (!isOfTarget(replay.report.target, target)) return null;
+    // A journey places its holds and faults exactly. Only a burst depends on chance.
+    const isExact = replay.violation.route && replay.ofRecipe?.trial.kind !== "at-once";
+    const times = isExact && !hasTimes ? 1 : options.times;
     const reportDir = join(".idemproof", "again");
     await using _ = await ReportDirectory.claim(reportDir);
     const repeats = await repeatsOf(replay, { ...options, times, reportDir, endsAtFailure: true }, signal);
     const evidence = `${replay.report.target}, ${violation}: failed again in ${countOf(repeats, "failed")} of ${repeats.length}`;
     const result = resultOf(repeats);
     const doubt = result === "inconclusive" ? repeats.find((one) => one.result === "inconclusive") : undefined;
+    if (replay.violation.route && doubt) return { result, because: `${evidence}: ${doubt.because}` };
     const isSearched = replay.violation.searchedBy !== undefined && !replay.ofRecipe && doubt !== undefined;
     const remedy = `If that passes, remove ${dirname(dirname(path))} to close the failures of this target`;
     return { result, because: isSearched ? `${evidence}. ${doubt.because}. ${remedy}` : evidence };

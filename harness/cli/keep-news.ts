@@ -22,7 +22,12 @@ export function showNews(stage: Stage, print: Print, { recipe, scenario }: Pick<
   const isKeyless = keylessKindOf(scenario.id) !== undefined;
   const inFlight = new Map<string, Attempt>();
   if (recipe !== undefined) stops.set(stage.state, showResponses(stage, print, inFlight, isShown, isKeyless));
-  showCalls(stage, isKeyless, (line) => ([...inFlight.values()].every(isShown) ? print(line) : undefined));
+  // The recording of a journey makes calls too.
+  const isDue = (): boolean =>
+    trial && stage.target.file.journeys
+      ? [...stage.state.trialPlans.values()].at(-1) === trial
+      : [...inFlight.values()].every(isShown);
+  showCalls(stage, isKeyless, (line) => (isDue() ? print(line) : undefined));
 }
 
 function showCalls({ running }: Stage, isKeyless: boolean, print: Print): void {

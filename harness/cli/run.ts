@@ -37,6 +37,7 @@ export function runCommand(): Command {
     "a target file, a folder with a target.yaml, or a name from `idemproof list targets` (default: reference)",
   );
   return addShardOptions(addEnvironmentOptions(addSizeOptions(command)), "the scenarios")
+    .option("--route <text>", "test only this route, such as 'POST /orders/:id/ship' or /ship (repeatable)", collect)
     .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)

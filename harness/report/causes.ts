@@ -13,6 +13,7 @@ import { recipeFor } from "./make-recipe.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
 import { orderOf } from "./reported-interleaving.ts";
 import { reportedViolation } from "./reported-violation.ts";
+import { routeFailuresOf } from "./routes/route-causes.ts";
 
 type ReportedLimit = NonNullable<Report["limits"]>[number];
 type ReportedCause = NonNullable<Report["causes"]>[number];
@@ -28,6 +29,7 @@ interface Failures {
 }
 
 export function failuresOf(judgement: Judgement): Failures {
+  if (judgement.history.run?.groupKinds?.includes("journey")) return routeFailuresOf(judgement);
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   const findings = findingsOf(judgement, histories);
   const causes = causesOf(findings);

@@ -8,6 +8,7 @@ import type { Report, ReportedViolation } from "./report.ts";
 import { idIn, type JoinedReport, textsFromParts } from "./report-parts.ts";
 import { resultOf } from "./reporters/known-text.ts";
 import type { Warning } from "./reporters/questions.ts";
+import { joinedRoutes } from "./routes/route-table.ts";
 import { isIdleShard } from "./shard-report.ts";
 import { sourcesOf } from "./sources.ts";
 import { omittedIn } from "./uncalled.ts";
@@ -56,6 +57,7 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     verdict: resultBy(({ verdict }) => verdict),
     reasons: [...textsFromParts(base, ({ reasons }) => reasons), ...notTested],
     summary: joinedSummary(summaries),
+    routes: joinedRoutes(reports.flatMap(({ routes = [] }) => routes)),
     ending: reports.find(({ ending }) => ending !== "done")?.ending ?? "done",
     durationMs: sum(({ durationMs }) => durationMs),
     attempts: sum(({ attempts }) => attempts),

@@ -10,6 +10,8 @@ export const knownFileSchema = z.strictObject({
       invariant: z.string(),
       /** Left out: every operation. */
       operation: z.string().optional(),
+      /** For a route of a journey: the table or the call that ends wrong. Left out: any. */
+      place: z.string().optional(),
       harm: z.string().optional(),
       cause: z.string().optional(),
       scenarios: names,

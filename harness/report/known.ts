@@ -6,7 +6,7 @@
 import { grouped } from "../core/grouped.ts";
 import { reasonIdentity } from "../model/run/older-files.ts";
 import type { KnownFile } from "./known-file.ts";
-import { type Report, VIOLATIONS_LISTED_MAX } from "./report.ts";
+import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "./report.ts";
 
 type Known = NonNullable<Report["known"]>;
 type Defect = Known["new"][number];
@@ -21,11 +21,7 @@ interface Seen extends Defect {
 
 export function comparedWith(report: Report, files: readonly (Report | KnownFile)[]): Known {
   const earlier = files.map(shortFormOf);
-  const known = earlier
-    .flatMap(({ failures }) => failures)
-    .flatMap(({ scenarios, note: _note, ...rest }) =>
-      scenarios.map((scenario): Seen => ({ ...rest, scenario, causes: [] })),
-    );
+  const known = seenIn(earlier);
   const now = shortFormOf(report);
   const found = defectsIn(report);
   const matched = found.filter((one) => known.some((other) => isSame(one, other)));
@@ -39,7 +35,9 @@ export function comparedWith(report: Report, files: readonly (Report | KnownFile
   return {
     result: resultOf(report, earlier, fresh),
     new: fresh,
-    fixed: withoutRepetitions(known.filter((one) => isChecked(now, one) && !found.some((two) => isSameDeed(one, two)))),
+    fixed: withoutRepetitions(
+      known.filter((one) => isChecked(now, one) && isTested(report, one) && !found.some((two) => isSameDeed(one, two))),
+    ),
   };
 }
 
@@ -52,6 +50,41 @@ export function isCertainlyNew(defect: Defect, earlier: readonly KnownFile[]): b
   return !isListed && (failures.length === 0 || earlier.some((then) => isChecked(then, defect)));
 }
 
+/** A failure of a journey is new if it harms a place that no known failure of its route and its kind of trial does. */
+export function isNewOnRoute(violation: RouteViolation, earlier: readonly KnownFile[]): boolean {
+  return defectsOnRoute(violation).some((one) => !seenIn(earlier).some((other) => isSame(one, other)));
+}
+
+type RouteViolation = Pick<ReportedViolation, "invariant" | "scenario" | "route" | "harm">;
+
+function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolation): readonly Seen[] {
+  return (route?.places ?? []).map((place) => ({
+    invariant,
+    scenario,
+    operation: route?.name,
+    place,
+    harm,
+    cause: route?.disturbance,
+    causes: [],
+  }));
+}
+
+function seenIn(files: readonly KnownFile[]): readonly Seen[] {
+  return files
+    .flatMap(({ failures }) => failures)
+    .flatMap(({ scenarios, note: _note, ...rest }) =>
+      scenarios.map((scenario): Seen => ({ ...rest, scenario, causes: [] })),
+    );
+}
+
+/** `--route` and `--shard` leave routes out. */
+function isTested({ routes }: Report, { operation }: Defect): boolean {
+  if (routes === undefined || operation === undefined) return true;
+  return routes.some(
+    (one) => [one.route, ...one.operations].includes(operation) && one.result !== "skip" && !one.obstacles,
+  );
+}
+
 /** One short file for all of them. It is sorted, so that a new version differs only where the failures do. */
 export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
   const all = files.map(shortFormOf);
@@ -59,7 +92,7 @@ export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
     sorted(all.flatMap((one) => namesOf(one) ?? []));
   const alike = grouped(
     all.flatMap(({ failures }) => failures),
-    ({ invariant, operation, harm, cause }) => JSON.stringify([invariant, operation, harm, cause]),
+    ({ invariant, operation, harm, cause, place }) => JSON.stringify([invariant, operation, harm, cause, place]),
   );
   return {
     format: 1,
@@ -104,6 +137,7 @@ function shortFormOf(file: Report | KnownFile): KnownFile {
 function defectsIn({ causes = [], invariants, scenarios }: Report): readonly Seen[] {
   const broken = invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");
   return broken.flatMap(({ id: invariant, violations }) => {
+    if (violations.some(({ route }) => route)) return violations.flatMap(defectsOnRoute);
     const listed = violations.slice(0, VIOLATIONS_LISTED_MAX).map(({ id, scenario, operation, harm }): Seen => {
       const place = causes.findIndex(({ violation, consequences }) => violation === id || consequences.includes(id));
       // The leading violation of a cause differs from run to run. If the cause has no harm, only its invariant can name
@@ -128,12 +162,17 @@ function defectsIn({ causes = [], invariants, scenarios }: Report): readonly See
 
 /** Releases group violations differently, so another cause counts only if the violation itself does another harm. */
 function isSame(now: Seen, then: Seen): boolean {
+  if (now.place !== undefined) return isSameDeed(now, then) && isAlike(now.harm, then.harm);
   return isSameDeed(now, then) && (now.harm === undefined || now.harm === then.harm || isAlike(now.cause, then.cause));
 }
 
 function isSameDeed(one: Defect, other: Defect): boolean {
   return (
-    one.invariant === other.invariant && one.scenario === other.scenario && isAlike(one.operation, other.operation)
+    one.invariant === other.invariant &&
+    one.scenario === other.scenario &&
+    isAlike(one.operation, other.operation) &&
+    isAlike(one.place, other.place) &&
+    ((one.place ?? other.place) === undefined || isAlike(one.cause, other.cause))
   );
 }
 
@@ -157,6 +196,7 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
   const knownReasons = earlier.flatMap(({ inconclusive }) => inconclusive?.reasons ?? []).map(reasonIdentity);
   const isOpen =
     report.attempts === 0 ||
+    report.routes?.some(({ obstacles }) => obstacles) ||
     report.reasons.some((reason) => !knownReasons.includes(reasonIdentity(reason))) ||
     report.scenarios.some(({ id, verdict }) => verdict === "inconclusive" && !wasOpen(id)) ||
     report.scenarios.some(({ skipKind }) => skipKind === "bail");

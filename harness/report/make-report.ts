@@ -19,6 +19,7 @@ import { raceOf } from "./race.ts";
 import type { Report } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
 import { fewNames } from "./reporters/few-names.ts";
+import { routesIn } from "./routes/route-table.ts";
 import { shardNote } from "./shard-report.ts";
 import { withTraces } from "./trace/with-traces.ts";
 
@@ -28,7 +29,7 @@ export function reportOf(judgement: Judgement): Report {
   const endingClaims = endingClaimsText(judgement.history.scenarios);
   const blindSpot = judgement.history.watchedTables?.blindSpots[0];
   const { weakEvidence, watched } = report;
-  return {
+  const summed = {
     ...report,
     ...(weakEvidence && { weakEvidence: withFewQuestions(weakEvidence, watched) }),
     summary: summaryOf(report, {
@@ -42,6 +43,7 @@ export function reportOf(judgement: Judgement): Report {
       proof: judgement.proof,
     }),
   };
+  return { ...summed, ...routesIn(judgement, summed) };
 }
 
 function withoutSummary(judgement: Judgement): Report {

@@ -32,7 +32,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
         run.isRelated ? groups.some(({ queries }) => queries.includes(name)) : run.books[name],
       ),
       ...(run.rules && { rules: [...run.rules] }),
-      omitted: [...omitted, ...calls.omitted, ...untestedTexts(run)],
+      omitted: [...omitted, ...calls.omitted, ...(run.groupKinds?.includes("journey") ? [] : untestedTexts(run))],
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),
       ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),

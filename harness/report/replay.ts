@@ -5,9 +5,13 @@
 
 import type { Judgement } from "../judge/judge.ts";
 import { differsAt, relatedEntriesOf } from "../judge/ledger/related-entries.ts";
-import type { Result } from "../model/run/invariant.ts";
+import { isWrong } from "../judge/restored/route-tallies.ts";
+import type { History } from "../model/run/history.ts";
+import type { Result, Violation } from "../model/run/invariant.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { ReportedViolation } from "./report.ts";
+import { type FailedRoute, routeHeadline } from "./reported-route.ts";
+import { failedTrialOf } from "./routes/failed-trial.ts";
 
 /** What one of these runs says about the violation. */
 export type Repeat =
@@ -17,10 +21,12 @@ export type Repeat =
 
 export function repeatIn(
   judgement: Judgement,
-  { invariant, scenario, rule }: Pick<ReportedViolation, "invariant" | "scenario" | "rule">,
+  { invariant, scenario, rule, route }: Pick<ReportedViolation, "invariant" | "scenario" | "rule" | "route">,
 ): Repeat {
   const ran = judgement.scenarios.find(({ history }) => history.scenario.id === scenario);
   const verdict = ran?.findings.find((finding) => finding.invariant.id === invariant)?.verdict;
+  if (route && ran && verdict?.result === "fail" && judgement.result === "fail")
+    return repeatOnRoute(route, ran.history, verdict.violations);
   // If events are missing from the history, a violation may not be a real one.
   const same = verdict?.result === "fail" ? verdict.violations.find((one) => one.rule?.name === rule?.name) : undefined;
   if (same !== undefined && !judgement.history.hasGaps) return { result: "failed", because: same.message };
@@ -40,6 +46,19 @@ export function repeatIn(
   }
 }
 
+/** A route may have several defects. But a failed repeat or race ends some of its other trials, and so may hide this one. */
+function repeatOnRoute(route: FailedRoute, history: History, violations: readonly Violation[]): Repeat {
+  const all = violations.flatMap((one) => failedTrialOf(history, one)?.route ?? []);
+  const alike = all.filter(({ disturbance }) => disturbance === route.disturbance);
+  const same = alike.find(
+    ({ name, places }) => name === route.name && places.some((one) => route.places.includes(one)),
+  );
+  if (same) return { result: "failed", because: routeHeadline(same) };
+  const other = alike[0] ?? all.find(({ disturbance }) => disturbance === "repeat" || disturbance === "race");
+  const because = other ? `it fails in another way: ${routeHeadline(other)}` : history.footprints?.obstacles?.[0];
+  return because === undefined ? { result: "held" } : { result: "inconclusive", because };
+}
+
 /** The scenario of a group lacks the trials of `fuzz` and `explore`. So its pass says nothing about what they found. */
 export function repeatWithoutRecipe(judgement: Judgement, violation: ReportedViolation): Repeat {
   const { searchedBy, scenario } = violation;
@@ -54,7 +73,9 @@ export function repeatWithoutRecipe(judgement: Judgement, violation: ReportedVio
 /** Has a trial of a group reached its situation, and ended as its clean sequence where the violation did not? */
 export function hasTrialHeld({ history }: Judgement, { words }: TrialPlan, violation: ReportedViolation): boolean {
   const own = history.scenarios.flatMap(relatedEntriesOf).filter(({ trial }) => trial.words === words);
-  return own.length > 0 && !own.some((entry) => differsAt(entry, violation));
+  return (
+    own.length > 0 && !own.some((entry) => (entry.assessment ? isWrong(entry.assessment) : differsAt(entry, violation)))
+  );
 }
 
 export function countOf(repeats: readonly Repeat[], result: Repeat["result"]): number {

@@ -30,6 +30,10 @@ export function isKeylessRun(report: Report): boolean {
   return reportsIn(report).every(({ watched }) => watched?.groupKinds?.every(isKeyless));
 }
 
+export function isJourneyRun(report: Report): boolean {
+  return reportsIn(report).every(({ watched }) => watched?.groupKinds?.includes("journey"));
+}
+
 /** Lists equal items once. An item that only some parts have gets their names as a prefix, such as `[deliveries] `. */
 export function fromParts<Item>(
   report: Report,

@@ -12,6 +12,7 @@ import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { reportedAction } from "./keyless.ts";
 import { proofSchema } from "./proof.ts";
 import { reportedRecipe } from "./reported-recipe.ts";
+import { failedRoute, reportedRoute } from "./reported-route.ts";
 import { reportedTrace } from "./reported-trace.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { mergedShards } from "./shard-report.ts";
@@ -85,6 +86,8 @@ const violation = z.strictObject({
   rule: z.strictObject({ name: z.string(), otherScenarios: z.array(z.string()).optional() }).optional(),
   /** Only for `once`, `scheduled`, and `race`: which of them, and what the failed trial shows. */
   action: reportedAction.optional(),
+  /** Only for a journey. */
+  route: failedRoute.optional(),
   /** Only for a group: this command ran trials that its scenario alone does not. */
   searchedBy: z.enum(["fuzz", "explore"]).optional(),
   /** For a kind about time: how long the client waited, or how long the lock was held. */
@@ -186,6 +189,8 @@ const defect = z.strictObject({
   operation: z.string().optional(),
   /** The harm of its cause, or the invariant that shows the cause best. */
   cause: z.string().optional(),
+  /** Only for a journey: the table or the call that ends wrong. `operation` is then its route, and `cause` the kind of its trial. */
+  place: z.string().optional(),
 });
 
 /** Reports of earlier releases must still be read. So a field that is added here must be optional. */
@@ -195,6 +200,8 @@ export const reportSchema = z.strictObject({
   reasons: z.array(z.string()),
   /** The result for each harm, and for the promises. Left out by older releases, and for clients. */
   summary: summarySchema.optional(),
+  /** One entry for each route. Left out by older releases, under load, and for clients. */
+  routes: z.array(reportedRoute).optional(),
   /** How the run ended. `cut`: its history ends before it does. Left out by older releases, and for clients. */
   ending: z.enum(["done", "interrupted", "target-lost", "failed", "cut"]).optional(),
   target: z.string(),

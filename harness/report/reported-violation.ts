@@ -103,7 +103,7 @@ function spacesIn(key: string | null): string {
     : `, key ${JSON.stringify(key)}: spaces around a header's value are not part of it (RFC 9110 section 5.5)`;
 }
 
-function witnessOf(recorded: Recorded, history: History): ReportedViolation["witnesses"][number] {
+export function witnessOf(recorded: Recorded, history: History): ReportedViolation["witnesses"][number] {
   const { attempt, invokedAt, completedAt, outcome } = recorded;
   return {
     id: attempt.id,

@@ -1,7 +1,7 @@
 /** The result of a target file with several parts. Each part has its own history and its own report.json. */
 import { z } from "zod";
 
-export const PART_NAMES = ["operations", "deliveries", "related"] as const;
+export const PART_NAMES = ["operations", "deliveries", "related", "journeys"] as const;
 
 export type PartName = (typeof PART_NAMES)[number];
 

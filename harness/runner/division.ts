@@ -29,6 +29,8 @@ interface Weighed {
 const SKIPPED_MS = 1;
 
 export function divideScenarios(target: Target, all: readonly Scenario[], size: RunSize, count: number): Division {
+  // Only a recording shows the routes. Each shard makes its own, and tests a share of them.
+  if (target.file.journeys) return Array.from({ length: count }, () => all.map(({ id }) => ({ scenario: id })));
   const weighed = all.map((scenario): Weighed => {
     const context = expectedContext(target, sizeFor(all, size), scenario);
     const plan = planOf(scenario, context);

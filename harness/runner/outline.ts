@@ -10,6 +10,8 @@ export interface Outline {
   readonly requests: Readonly<Record<string, number>>;
   readonly faults: Readonly<Record<string, number>>;
   readonly scenarios: readonly string[];
+  /** Their requests and faults are known only after a recording. */
+  readonly journeys?: readonly string[];
   readonly skipped: readonly { readonly id: string; readonly reason: string }[];
 }
 
@@ -43,6 +45,7 @@ export function outlineOf(
     requests: Object.fromEntries(requests),
     faults: Object.fromEntries(faults),
     scenarios: finished,
+    ...(target.file.journeys && { journeys: Object.keys(target.file.journeys) }),
     skipped,
   };
 }

@@ -48,6 +48,10 @@ const run: Record<keyof RunOptions, Rule> = {
   concurrency: wholeNumber(2, CONCURRENCY_MAX),
   only: arrayOf("scenario ids"),
   except: arrayOf("scenario ids"),
+  route: {
+    expected: 'a route such as "POST /orders", or an array of them',
+    accepts: (value) => [value].flat().every(isText),
+  },
   timeoutMs: wholeNumber(1, TIMEOUT_MS_MAX),
   known: arrayOf("paths of report.json files"),
   failOnLimits: BOOLEAN,

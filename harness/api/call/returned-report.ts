@@ -10,7 +10,7 @@ type Part = Omit<FinishedRun, "judgement">;
 export function returnedReport(parts: readonly Part[], joined: WholeRun["report"]): Report {
   const [first, ...others] = parts.map(reportOfPart);
   if (first === undefined) throw new Error("a call has at least one run");
-  const { whole, summary } = joined;
+  const { whole, summary, routes } = joined;
   if (whole === undefined) return first;
   const untested = whole.parts.slice(parts.length).map(() => "inconclusive" as const);
   const result = worstOf([...parts.map((part) => part.result), ...untested]);
@@ -24,6 +24,7 @@ export function returnedReport(parts: readonly Part[], joined: WholeRun["report"
     verdict: worstOf([first.verdict, ...others.map(({ verdict }) => verdict), ...untested]),
     reasons: [...first.reasons, ...verdicts, ...notTested],
     summary,
+    routes,
     whole,
     ...(first.known && { known: { ...first.known, result } }),
     passed: result === "pass",

@@ -8,7 +8,7 @@ import { reportOf } from "../../report/make-report.ts";
 import { type EngineChoices, engineOptionsOf } from "../engine-options.ts";
 import { type FinishedRun, finish, type PartObserver } from "../finished-run.ts";
 import { checkHosts } from "../hosts.ts";
-import { withoutGroups } from "../part-scenarios.ts";
+import { withoutGroups, withoutJourneys } from "../part-scenarios.ts";
 import { withRepeatCalls } from "../repeat-calls.ts";
 import { type Observer, runParts } from "../run-parts.ts";
 import { sizeOf } from "../run-size.ts";
@@ -30,7 +30,8 @@ export interface FuzzChoices extends EngineChoices, ShardChoices {
 }
 
 /** The parts share a given budget. */
-export async function fuzzTarget(all: TargetParts, given: FuzzChoices, observer: Observer): Promise<WholeRun> {
+export async function fuzzTarget(whole: TargetParts, given: FuzzChoices, observer: Observer): Promise<WholeRun> {
+  const all = withoutJourneys(whole, "fuzz");
   const parts = given.shard === undefined ? all : withoutGroups(all, "fuzz --shard");
   const choices = withSharedSeed(given);
   if ((choices.budgetMs ?? 0) > BUDGET_MS_MAX) {

@@ -45,7 +45,12 @@ export async function judgedStart(
     const reason = saved === null ? "it ended before its first scenario" : "its history.ndjson is missing or damaged";
     return { ...start, isComplete: isIdle, reasons: isIdle ? [] : [reason] };
   }
-  const { ending, damage } = judgement.history;
+  const { ending, damage, run } = judgement.history;
+  if (
+    run?.groupKinds?.includes("journey") &&
+    judgement.scenarios.some(({ history }) => history.scenario.skipped !== null)
+  )
+    return { ...start, isComplete: false, reasons: ["it did not finish its routes"] };
   return { ...start, isComplete: ending === "done" && damage.length === 0, reasons: reasonsOfShard(judgement) };
 }
 

@@ -5,6 +5,7 @@ import type { ShardStart } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { reportOf } from "../../report/make-report.ts";
+import { isJourneyRun } from "../../report/report-parts.ts";
 import { isIdleShard } from "../../report/shard-report.ts";
 import { type FinishedRun, finish, type PartObserver } from "../finished-run.ts";
 import { version } from "../package.ts";
@@ -27,6 +28,8 @@ export function finishIdle({ target, shard, seed, directory }: Idle, observer: P
 /** For a shard that ran. If all its scenarios were skipped, only `merge` can tell whether the run checked anything. */
 export function asShard(finished: FinishedRun): FinishedRun {
   const { history, scenarios } = finished.judgement;
+  // Each shard has routes of its own, so no other one makes up for them.
+  if (isJourneyRun(finished.report)) return finished;
   const isSkipped = history.ending === "done" && scenarios.every(({ result }) => result === "skip");
   const { known: _, ...found } = finished.report;
   const report = { ...found, verdict: "skip" as const, reasons: [] };

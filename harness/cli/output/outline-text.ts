@@ -6,6 +6,10 @@ import type { Outline } from "../../runner/outline.ts";
 export function outlineText(outline: Outline, asJson: boolean): string {
   if (asJson) return `${JSON.stringify(outline, null, 2)}\n`;
   const { target, requests, faults, scenarios, skipped } = outline;
+  if (outline.journeys && scenarios.length > 0)
+    return `${target}: a run records ${outline.journeys.join(", ")}, and only then knows its routes. Nothing was sent
+requests   each recorded request that writes: repeated, duplicated, and raced with others
+faults     an error at each statement and call, a lost response, kills\n`;
   const total = Object.values(requests).reduce((sum, count) => sum + count, 0);
   const lines = [
     `${target}: ${scenarios.length} of ${scenarios.length + skipped.length} scenarios, about ${total} requests. Nothing was sent`,

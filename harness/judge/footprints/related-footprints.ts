@@ -4,7 +4,7 @@ import type { Footprints, Question, WatchedTables } from "../../model/run/footpr
 import { echoesSetup, isRestored, isScheduledPair, type RelatedGroup } from "../../model/run/related.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { keyQuestion } from "../evidence/key-question.ts";
-import { routeFootprints, routeNotes, routeObstacles, routeQuestions } from "../restored/route-notes.ts";
+import { routeFootprints, routeObstacles, routeQuestions } from "../restored/route-notes.ts";
 import { routeTallies } from "../restored/route-tallies.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
@@ -38,13 +38,7 @@ export function relatedTables(given: readonly RelatedGroup[]): WatchedTables {
   );
   const tables = [...new Set(given.flatMap((group) => group.tables))];
   const undecided = all.flatMap(undecidedOf);
-  const omitted = [
-    ...new Set([
-      ...all.flatMap(omittedOf),
-      ...undecided,
-      ...routes.flatMap((one) => [...one.omitted, ...routeNotes(one)]),
-    ]),
-  ];
+  const omitted = [...new Set([...all.flatMap(omittedOf), ...undecided, ...routes.flatMap((one) => one.omitted)])];
   // The tables were watched, so the obstacles say why they showed nothing.
   const isEmpty = footprints.length === 0 && tables.length > 0;
   const blindSpots = [...undecided, ...(isEmpty ? groups.map(evidenceOf).flatMap(obstaclesOf) : [])];

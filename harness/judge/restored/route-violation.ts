@@ -9,7 +9,8 @@ import { amountsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
 
-export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: Assessment, harm: Harm): Proof {
+/** `wrong`: the differences that fail it, the most telling one first. `kept`: where a try that did no work has written. */
+export function factsOfFailure(trial: RestoredTrial, found: Assessment, harm: Harm) {
   const { clean, differences } = found;
   const response = found.response?.level === "failure" ? found.response : null;
   const [worst, ...others] = differences
@@ -21,13 +22,23 @@ export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: As
   const [last] = Object.values(trial.refused);
   const kept =
     response && !worst && clean.sent.length === 0 ? differences.map((one) => one.difference.change.place) : [];
-  const sentences = [
-    `after ${trial.words}, ${[response?.found, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ")}`,
-    state && `After ${clean.words} it is ${state.expected}`,
+  const details = [
     also.size > 0 && `Also wrong: ${[...also].slice(0, OTHERS_NAMED_MAX).join(", ")}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
     `Responses: ${responses.map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
     withoutHolding && `Without holding, it happened in ${withoutHolding.failed} of ${withoutHolding.tries} tries`,
+  ].flatMap((text) => text || []);
+  const got = [response?.found, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
+  return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
+}
+
+export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: Assessment, harm: Harm): Proof {
+  const { wrong, response, state, got, details } = factsOfFailure(trial, found, harm);
+  const [worst] = wrong;
+  const sentences = [
+    `after ${trial.words}, ${got}`,
+    state && `After ${found.clean.words} it is ${state.expected}`,
+    ...details,
   ];
   const kind = harm === "twice" ? "extra-effect" : worst?.side === "other" ? "wrong-final-state" : "missing-effect";
   const mayRecover = trial.fault !== undefined && harm !== "twice" && !group.hasWaited && group.hasBackgroundWork;

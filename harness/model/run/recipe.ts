@@ -5,7 +5,9 @@
 import type { RunHistory } from "./history.ts";
 import type { Violation } from "./invariant.ts";
 import type { Minimised } from "./minimised.ts";
+import type { RestoredTrial } from "./related.ts";
 import type { AttemptPlan, Step } from "./scenario.ts";
+import type { Trace } from "./trace.ts";
 import { isOverlap, type TrialPlan } from "./trial-plan.ts";
 
 /**
@@ -53,6 +55,14 @@ export interface Recipe extends Tried {
   readonly trial: string;
   /** The failure in that trial, and then one violation of each other kind there. */
   readonly violations: readonly [BrokenInvariant, ...BrokenInvariant[]];
+}
+
+/** The second play of a trial on a checkpoint. It has one disturbance, so it is its own recipe. */
+export interface ConfirmedTrial extends RestoredTrial {
+  readonly plan?: TrialPlan;
+  readonly trace?: Trace;
+  /** One transaction can hold all that the service writes to tables. */
+  readonly hasOneDatabase?: boolean;
 }
 
 /** A recipe, or why there is none. */

@@ -16,6 +16,7 @@ import type { InterleavingLimits, InterleavingStart } from "./interleaving.ts";
 import type { InvariantId } from "./invariant.ts";
 import type { LoadLimits } from "./load.ts";
 import type { CallPoint, CallSite } from "./outbound.ts";
+import type { RouteChoice } from "./route-choice.ts";
 import type { Batch } from "./sequence.ts";
 import type { Skip } from "./skip-kind.ts";
 import type { StatementPlace } from "./statement-fault.ts";
@@ -262,6 +263,8 @@ export type Step =
       /** Only this group runs, with its clean trials and these. */
       readonly only?: { readonly group: string; readonly trials: readonly TrialPlan[] };
       readonly search?: GroupSearch;
+      /** Only for journeys. Default: all routes. */
+      readonly chosen?: RouteChoice;
     }
   /** Clients that retry until they have a final response and obey Retry-After, all at the same time. */
   | { readonly do: "persist"; readonly attempts: readonly AttemptPlan[]; readonly only?: "begun" | "unanswered" }

@@ -2,6 +2,7 @@
 
 import { recipeLines } from "../recipe-lines.ts";
 import type { ReportedViolation } from "../report.ts";
+import type { FailedRoute } from "../reported-route.ts";
 import { sequenceLines } from "../sequence-report.ts";
 import { triggerText } from "../trigger.ts";
 import { interleavingTitle } from "./interleaving-text.ts";
@@ -12,6 +13,15 @@ export const NO_DIAGNOSIS = "The history shows what happened, but does not prove
 
 export function triggerLines(cause: ToldCause): readonly Line[] {
   const { trigger, faults = [], sequence, order, trace, action } = cause.lead;
+  const { route } = cause.lead;
+  if (route) {
+    const others = (cause.operations ?? []).filter((name) => name !== route.name);
+    const plays = cause.recipe ? ` (${cause.recipe.failed} of ${cause.recipe.tries} plays)` : "";
+    return [
+      ["trigger", `${route.trial}${plays}`],
+      ...(others.length > 0 ? [["also in", others.join(", ")] as const] : []),
+    ];
+  }
   if (cause.recipe !== undefined) return recipeLines(cause);
   return [
     ...recipeLines(cause),
@@ -19,6 +29,16 @@ export function triggerLines(cause: ToldCause): readonly Line[] {
     ...(trigger === undefined ? [] : [["trigger", triggerText(trigger, action?.kind)] as const]),
     ...(order === undefined ? [] : [["order", interleavingTitle(order, action !== undefined)] as const]),
     ...(trace === undefined ? faults : []).map((fault): Line => ["fault", fault]),
+  ];
+}
+
+/** For a failure of a journey. They have all that its message says. */
+export function routeFailureLines(cause: ToldCause, { got, expected, details }: FailedRoute): readonly Line[] {
+  return [
+    ...triggerLines(cause),
+    ["actual", got],
+    ["expected", expected],
+    ...details.map((text): Line => ["detail", text]),
   ];
 }
 

@@ -18,6 +18,7 @@ import { proofLines } from "./proof-terminal.ts";
 import { questionLines, questionsOf } from "./questions.ts";
 import { countsLabel, countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
+import { routeRows } from "./route-rows.ts";
 import { commandLines, type Line, shownFailure } from "./shown-failure.ts";
 import { summaryRows } from "./summary-rows.ts";
 import { type ToldCause, toldCauses } from "./told-causes.ts";
@@ -73,7 +74,27 @@ export function junitReport(given: Report): string {
   }
   const cases = summaryCases(report).map((one) => ({ ...one, className: `${report.target}.summary` }));
   const summary = report.summary === undefined ? [] : [{ name: "summary", cases }];
-  return junitXml(`idemproof ${report.target}`, [scenarios, invariants, ...summary]);
+  return junitXml(`idemproof ${report.target}`, [...routeSuites(report, causes), scenarios, invariants, ...summary]);
+}
+
+function routeSuites(report: Report, causes: readonly ToldCause[]): readonly Suite[] {
+  const violations = report.invariants.flatMap((invariant) => invariant.violations);
+  const cases = routeRows(report).map(({ route, state, text, notes }) => {
+    const failures = textOf(
+      violations.filter((one) => one.route?.name === route),
+      causes,
+    );
+    return {
+      className: `${report.target}.routes`,
+      name: route,
+      verdict: verdictIn(report, state),
+      message: text,
+      reasons: [text],
+      text: [text, ...notes.map((note) => `note: ${note}`), failures].join("\n").trimEnd(),
+      seconds: 0,
+    };
+  });
+  return cases.length === 0 ? [] : [{ name: "routes", cases }];
 }
 
 /** A case says no more than the run does. A violation in an unreliable run is no failure. */

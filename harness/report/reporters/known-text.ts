@@ -52,6 +52,7 @@ function isKnownElsewhere(known: Known, scenarios: Report["scenarios"]): boolean
   });
 }
 
-function named({ invariant, scenario, operation }: Known["new"][number]): string {
+function named({ invariant, scenario, operation, place, cause }: Known["new"][number]): string {
+  if (place !== undefined) return `${operation}, at ${place}${cause === undefined ? "" : ` (${cause})`}`;
   return `${invariant} in ${scenario}${operation === undefined ? "" : `, ${operation}`}`;
 }

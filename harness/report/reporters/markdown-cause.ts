@@ -1,5 +1,5 @@
 /** One cause of a failure in Markdown. */
-import { adviceLines, triggerLines } from "./advice-lines.ts";
+import { adviceLines, routeFailureLines, triggerLines } from "./advice-lines.ts";
 import { storyLines } from "./failure-text.ts";
 import { cell } from "./markdown-cell.ts";
 import { commandLines, type Line, requirementText, shownFailure } from "./shown-failure.ts";
@@ -9,13 +9,15 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
   const { lead, target } = cause;
   const shown = shownFailure(cause);
   const facts: readonly Line[] = [
-    ["expected", shown.expected],
-    ["actual", shown.actual],
-    ...triggerLines(cause),
+    ...(shown.route
+      ? routeFailureLines(cause, shown.route)
+      : ([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)] as const)),
     ...adviceLines(shown),
   ];
   return [
-    `- \`${lead.id}\` **${cell(shown.message)}** (in \`${lead.scenario}\`${cell(requirementText(cause))})`,
+    shown.route
+      ? `- \`${lead.id}\``
+      : `- \`${lead.id}\` **${cell(shown.message)}** (in \`${lead.scenario}\`${cell(requirementText(cause))})`,
     ...facts.map(([label, text]) => `  - ${label}: ${cell(text)}`),
     `  - page: \`report.html#${lead.id}\``,
     "",

@@ -17,6 +17,7 @@ import { proofOfRun } from "./proof-table.ts";
 import { questionsOf } from "./questions.ts";
 import { countsLabel, countsText, knownText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
+import { notesOfRoutes, routeRows } from "./route-rows.ts";
 import { shownFailure } from "./shown-failure.ts";
 import { skipCountLines } from "./skip-counts.ts";
 import { summaryRows } from "./summary-rows.ts";
@@ -32,6 +33,7 @@ export function markdownReport(given: Report): string {
     "",
     `${isKeylessRun(report) ? "" : `Contract ${contractText(report.contract)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
+    ...routes(report),
     ...summary(report),
     ...proofMarkdown(proofOfRun(report)),
     `**${cell(sentence(watchedText(report)))}.**`,
@@ -44,7 +46,7 @@ export function markdownReport(given: Report): string {
     ...remarksOf(report)
       .map(remarkText)
       .map((line) => `- ${cell(line)}`),
-    ...report.notes.map((note) => `- note: ${cell(note)}`),
+    ...[...report.notes, ...notesOfRoutes(report)].map((note) => `- note: ${cell(note)}`),
     "",
     ...textsFromParts(report, (part) => race(part.race)).flatMap((line) => [cell(line), ""]),
     ...keys(report),
@@ -73,6 +75,11 @@ function titleOf(report: Report): string {
   return result === "pass" && report.shard
     ? `# ${target}: shard ${shardFinding(report.shard, report)}; ${MERGE_DECIDES}`
     : `# ${MARKS[result]} ${target}: ${result}`;
+}
+
+function routes(report: Report): string[] {
+  const rows = routeRows(report).map(({ mark, route, text }) => `| ${MARKS[mark]} ${cell(route)} | ${cell(text)} |`);
+  return rows.length === 0 ? [] : ["| Route | A repeat |", "| --- | --- |", ...rows, ""];
 }
 
 function summary(report: Report): string[] {
@@ -156,7 +163,7 @@ function failures(report: Report): string[] {
     const { title, others, isAdvice, isKnown } = cause;
     const permit = permitText(shownFailure(cause));
     return [
-      `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${title}`,
+      `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${cause.lead.route ? cell(title) : title}`,
       "",
       ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
       ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),

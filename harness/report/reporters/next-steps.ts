@@ -1,7 +1,7 @@
 /** The few steps that would add most to a run without a failure, ranked by what the run saw the service do. */
 
 import type { Report } from "../report.ts";
-import { fromParts, isKeylessRun } from "../report-parts.ts";
+import { fromParts, isJourneyRun, isKeylessRun } from "../report-parts.ts";
 import { RANKS } from "./gap-topics.ts";
 import { type Gap, gapIn, gapsOf, gapText } from "./gaps.ts";
 import { questionsOf } from "./questions.ts";
@@ -64,7 +64,7 @@ function leaseSteps({ scenarios, invariants }: Report): readonly Gap[] {
 function keylessSteps(report: Report): readonly Gap[] {
   const { groupKinds = [], tables = [], rules } = report.watched ?? {};
   // What an interrupted run lacks is its own end.
-  if (!isKeylessRun(report) || report.ending === "interrupted") return [];
+  if (!isKeylessRun(report) || isJourneyRun(report) || report.ending === "interrupted") return [];
   const hasOnce = groupKinds.includes("once");
   return [
     ...(rules === undefined && tables.length > 0 ? [RULES] : []),

@@ -1,15 +1,18 @@
 /** The default report for the terminal. A failure starts with its headline, and a pass fits on one screen. */
 import pc from "picocolors";
 import type { Report } from "../report.ts";
+import { isJourneyRun } from "../report-parts.ts";
 import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf } from "./known-text.ts";
 import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
 import { briefProofLines } from "./proof-terminal.ts";
 import { type Remark, remarksOf, remarkText } from "./remarks.ts";
+import { notesOfRoutes, routeCounts } from "./route-rows.ts";
 import { skipCountLines } from "./skip-counts.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
+import { journeyLines, obstacleLines, routeLines } from "./terminal-routes.ts";
 import type { Colors } from "./terminal-style.ts";
 import {
   harmLines,
@@ -23,7 +26,7 @@ import {
 import { toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
-/** A pass then fits on one screen. Only its proof, open questions, and unwatched stores make it longer. */
+/** A pass then fits on one screen. Only its routes, proof, open questions, and unwatched stores make it longer. */
 const LINES_MAX = 22;
 /** Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;
@@ -34,6 +37,13 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const result = options.result ?? resultOf(report);
+  const routes = routeLines(report, colors);
+  const top = [...failureLines(report, options, colors), titleLine(report, colors), ...routes];
+  const end = [
+    ...(options.page === undefined ? [] : [`report: ${options.page}`]),
+    ...summaryLines(report, result, options, colors),
+  ];
+  if (isJourneyRun(report)) return `${[...top, ...journeyLines(report, colors), ...end].join("\n")}\n`;
   const gaps = gapsOf(report);
   const remarks = (kind: Remark["kind"]): string[] =>
     remarksOf(report)
@@ -41,8 +51,8 @@ export function briefReport(given: Report, options: TerminalOptions): string {
       .map(remarkText);
   const proof = briefProofLines(proofOfRun(report), colors);
   const head = [
-    ...failureLines(report, options, colors),
-    titleLine(report, colors),
+    ...top,
+    ...(routes.length > 0 ? [routeCounts(report)] : []),
     ...harmLines(report, colors),
     watchedText(report),
     ...remarks("unwatched"),
@@ -55,8 +65,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const tail = [
     ...(result === "fail" ? [] : skipCountLines(report).map((line) => colors.dim(`${line} (--verbose names them)`))),
     ...(result === "fail" ? [] : nextStepLines(report, options, colors)),
-    ...(options.page === undefined ? [] : [`report: ${options.page}`]),
-    ...summaryLines(report, result, options, colors),
+    ...end,
   ];
   const tolerated = toldCauses(report).filter(({ isAdvice, isKnown }) => isAdvice || isKnown);
   // The summary prints the first reason itself.
@@ -66,13 +75,16 @@ export function briefReport(given: Report, options: TerminalOptions): string {
       lines: [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors)],
       share: 2,
     },
-    { lines: knownLines(report), share: 1 },
+    { lines: [...knownLines(report), ...obstacleLines(report)], share: 1 },
     { lines: inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`), share: 1 },
     { lines: remarks("warning").map(colors.yellow), share: 4 },
     { lines: [...remarks("partial"), ...remarks("coverage")], share: 2 },
-    { lines: report.notes.map((note) => `${colors.yellow("note:")} ${note}`), share: 1 },
+    { lines: [...report.notes, ...notesOfRoutes(report)].map((note) => `${colors.yellow("note:")} ${note}`), share: 1 },
   ];
-  const room = result === "pass" ? LINES_MAX + proof.length - head.length - tail.length : Infinity;
+  const room =
+    result === "pass"
+      ? LINES_MAX + proof.length + (routes.length && routes.length + 1) - head.length - tail.length
+      : Infinity;
   return `${[...head, ...fitted(lists, room, colors), ...tail].join("\n")}\n`;
 }
 

@@ -3,7 +3,7 @@ import { escaped } from "../../core/escaped.ts";
 import { variableOf } from "../curl.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import type { Story } from "../story.ts";
-import { adviceLines, triggerLines } from "./advice-lines.ts";
+import { adviceLines, routeFailureLines, triggerLines } from "./advice-lines.ts";
 import { counted } from "./counted.ts";
 import { storyLines } from "./failure-text.ts";
 import { headlineOf } from "./html/headline.ts";
@@ -33,6 +33,18 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
   const shown = shownFailure(cause);
   const labelled = (lines: readonly Line[]): string[] => lines.map(([label, text]) => `    ${label.padEnd(9)} ${text}`);
   const story = storyLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
+  if (shown.route)
+    return [
+      `${markOf(cause, colors)} ${colors.bold(partPrefix(cause) + title)}${standingText(cause)}`,
+      ...labelled(routeFailureLines(cause, shown.route)),
+      "",
+      ...story.map((line) => `  ${line}`.trimEnd()),
+      "",
+      ...labelled(shown.advice ? adviceLines(shown) : []),
+      ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
+      ...labelled(commandLines(lead, target)),
+      "",
+    ];
   return [
     colors.bold(partPrefix(cause) + headline(cause, options)),
     `${markOf(cause, colors)} ${shown.invariant}  ${title}${standingText(cause)}`,

@@ -12,7 +12,9 @@ import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
 import { proofLines } from "./proof-terminal.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
+import { notesOfRoutes } from "./route-rows.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
+import { obstacleLines, routeLines } from "./terminal-routes.ts";
 import { type Colors, mark } from "./terminal-style.ts";
 import { harmLines, keyLines, nextStepLines, openQuestionLines, summaryLines, titleLine } from "./terminal-summary.ts";
 import { toldCauses } from "./told-causes.ts";
@@ -50,8 +52,13 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
 }
 
 function head(report: Report, colors: Colors): string[] {
-  const { notes } = report;
-  const lines = [titleLine(report, colors), watchedText(report)];
+  const notes = [...report.notes, ...notesOfRoutes(report)];
+  const lines = [
+    titleLine(report, colors),
+    ...routeLines(report, colors),
+    ...obstacleLines(report),
+    watchedText(report),
+  ];
   lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));
   lines.push(...remarksOf(report).map(remarkText));
   for (const note of notes) lines.push(colors.yellow(`note: ${note}`));

@@ -4,6 +4,7 @@ import { blockedText } from "../../core/span-text.ts";
 import { HARMS, type Harm } from "../../model/target/harm.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { isJoined } from "../report-parts.ts";
+import { routeHeadline } from "../reported-route.ts";
 import { keylessWords } from "./keyless-words.ts";
 
 type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
@@ -48,6 +49,7 @@ function causesOf(report: Report): ToldCause[] {
     return [
       {
         title:
+          (lead.route && routeHeadline(lead.route)) ??
           keylessWords(minimising.recipe?.failure ?? lead)?.title ??
           (harm === undefined ? invariant.statement : sentence(harmText(harm, lead))),
         ...minimising,
@@ -71,7 +73,12 @@ function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation
   return harm === "stuck" && isMessage ? "a message is not acknowledged in time" : HARMS[harm];
 }
 
-function isKnown({ known }: Report, { invariant, scenario }: ReportedViolation): boolean {
+function isKnown({ known }: Report, { invariant, scenario, route }: ReportedViolation): boolean {
+  if (route && known)
+    return !known.new.some(
+      ({ operation, cause, place = "" }) =>
+        operation === route.name && cause === route.disturbance && route.places.includes(place),
+    );
   return known?.new.every((one) => one.invariant !== invariant || one.scenario !== scenario) ?? false;
 }
 

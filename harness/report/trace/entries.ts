@@ -77,7 +77,11 @@ export function entriesOf(found: Case, shown: readonly Recorded[], missing: read
     found.deeds
       .filter((deed) => found.own.includes(deed) || !isHousekeeping(deed, found))
       .filter((deed) => deed.makers.length === 0 || firsts.has(deed))
-      .filter((deed) => isShown(deed, shown, deed.step.worker === undefined ? until : Math.max(until, othersAt)))
+      .filter(
+        (deed) =>
+          (found.violation.route && deed.makers.length === 0) ||
+          isShown(deed, shown, deed.step.worker === undefined ? until : Math.max(until, othersAt)),
+      )
       .map(unitOf),
   );
   const deeds = found.deeds.filter((deed) => units.has(unitOf(deed)));

@@ -12,6 +12,7 @@ import { changedCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
 import {
   type Deed,
+  isAt,
   isCall,
   isLasting,
   isLock,
@@ -46,7 +47,8 @@ export function keylessRemarks(found: Case, { symptom }: ReportedAction): readon
 }
 
 /** The lasting steps at the place that the violation counts, and at the others that it names. */
-function wrongSteps({ own, violation: { message } }: Case): readonly Deed[] {
+export function wrongSteps({ own, violation: { message, route } }: Case): readonly Deed[] {
+  if (route) return own.filter((deed) => isLasting(deed) && isAt(deed, route.places));
   // The words before the figure name the place of the fault.
   const places = message.slice(Math.max(0, message.search(/, (?:the (?:number|change) of |\S+ is )/)));
   const words = places.split(/[^\w$]+/);
@@ -78,15 +80,15 @@ function repeatedSteps(found: Case): readonly Remark[] {
   });
 }
 
-function isSameStep(one: Deed, other: Deed): boolean {
+export function isSameStep(one: Deed, other: Deed): boolean {
   return isStatement(one) && isStatement(other) ? one.step.text === other.step.text : placeOf(one) === placeOf(other);
 }
 
-function hasSameValues({ step: one }: Deed, { step: other }: Deed): boolean {
+export function hasSameValues({ step: one }: Deed, { step: other }: Deed): boolean {
   return "digest" in one && "digest" in other && one.digest === other.digest;
 }
 
-function repeatedCall(first: TracedCall, second: TracedCall): readonly Remark[] {
+export function repeatedCall(first: TracedCall, second: TracedCall): readonly Remark[] {
   const noun = second.noun ?? "call";
   const what = first.digest === second.digest ? `the same ${noun} again` : `another ${noun}`;
   const again = mark(second, (stepOf) => `${what}: ${stepOf(first)} has taken effect`);
@@ -125,7 +127,7 @@ function lastResponse({ victims, violation: { action } }: Case): readonly Remark
 }
 
 /** The next try finds what the failed one has committed. */
-function leftByFailure({ history, own, victims: [first], labelOf }: Case): readonly Remark[] {
+export function leftByFailure({ history, own, victims: [first], labelOf }: Case): readonly Remark[] {
   if (first === undefined || hasSucceeded(history, first)) return [];
   const last = own.filter(isStatement).findLast((deed) => isLasting(deed) && isOnlyBy(deed, first));
   return last === undefined
@@ -177,7 +179,7 @@ function wayPastCheck(found: Case, { about }: Remark): readonly Remark[] {
 }
 
 /** An update changes the result of a read only if the read has one of its columns. */
-function canSee(read: TracedStatement, { writes, text }: TracedStatement): boolean {
+export function canSee(read: TracedStatement, { writes, text }: TracedStatement): boolean {
   if (!writes.some((table) => read.reads.includes(table))) return false;
   const [, changes = ""] = /^update .*? set (.*?)(?: where |$)/.exec(text) ?? [];
   const columns = changes.match(/\w+(?=["`]? ?=)/g) ?? [];

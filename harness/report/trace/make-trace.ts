@@ -76,6 +76,8 @@ function caseOf(history: History, violation: ReportedViolation, experiment: Expe
   const ofRequests = [...since.filter((deed) => belongsTo(deed, cast.requests)), ...(clean ?? [])];
   const isOfKey = violation.action ? () => false : keyLayerIn(ofRequests);
   const found = { ...cast, history, violation, deeds, own, clean, isOfKey, isTrial: experiment !== undefined };
+  // A trial on a checkpoint runs alone.
+  if (violation.route) return { ...found, own: since, isTrial: true };
   // A job may have only a serial number. If the trial has one operation, the writes that were counted for it are its own.
   const isAlone = history.trace?.isAlone === true && history.attempts.every((one) => cast.victims.includes(one));
   const isOfJob = (deed: Deed): boolean => isAlone && isUnnamed(deed) && isStatement(deed) && isEffect(found, deed);

@@ -13,12 +13,14 @@ import {
   turningPoint,
   wrongResponse,
 } from "./response-marks.ts";
+import { routeRemarks } from "./route-remarks.ts";
 import type { Deed, Remark } from "./timeline.ts";
 import { outsideWrites } from "./transaction-notes.ts";
 import { lastWrite, lostWrites, secondFunction, secondWrites } from "./write-marks.ts";
 
 export function remarksOn(found: Case): { readonly remarks: readonly Remark[]; readonly missing: readonly Deed[] } {
-  const { harm, call, kind = "", action } = found.violation;
+  const { harm, call, kind = "", action, route } = found.violation;
+  if (route) return { remarks: routeRemarks(found, route), missing: [] };
   if (action) return { remarks: [...earlyResponses(found), ...keylessRemarks(found, action)], missing: [] };
   const losses = harm === "lost" ? lostWrites(found) : { remarks: [], missing: [] };
   const isAboutCalls = harm !== "lost" && (call !== undefined || /charge|call|provider/.test(kind));

@@ -59,7 +59,7 @@ function requestWords(
     attempt.key === null ? "no key" : twin ? `the key of ${labelOf(twin)}` : `key ${JSON.stringify(cut(attempt.key))}`;
   const member = memberOf(request);
   const facts = [
-    ...(member === null ? [] : [member]),
+    ...(member === null || member === `${attempt.request.method} ${attempt.request.path}` ? [] : [member]),
     ...(action || history.run.endpoints[attempt.endpoint]?.keylessContract ? [] : [key]),
     ...((member === null || action) && varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
     ...(varies((one) => one.attempt.credential) && attempt.credential !== undefined ? ["with another credential"] : []),

@@ -1,6 +1,7 @@
 /** A trace while it is being made: requests, steps, and faults on one time line. */
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import type { TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
+import { baseNameOf } from "../../model/run/writes.ts";
 
 /** A step of the service, with what the record proves about it. */
 export interface Deed<Step extends TracedStep = TracedStep> {
@@ -130,4 +131,10 @@ export function placeOf({ step }: Deed): string {
 export function belongsTo({ makers, names }: Deed, requests: readonly Recorded[]): boolean {
   if (makers.length > 0) return makers.every((maker) => requests.includes(maker));
   return requests.some(({ attempt }) => names.includes(attempt.id));
+}
+
+/** It writes one of these tables, or calls one of these routes. */
+export function isAt(deed: Deed, places: readonly string[]): boolean {
+  if (!isStatement(deed)) return places.includes(placeOf(deed));
+  return deed.step.writes.some((table) => places.map(baseNameOf).includes(baseNameOf(table)));
 }

@@ -13,6 +13,7 @@ export function withTraces(report: Report, run: RunHistory): Report {
   if (report.causes === undefined) return report;
   const told = report.causes.slice(0, TRACES_MAX);
   const traced = (violation: ReportedViolation, letters?: Letters): ReportedViolation => {
+    if (violation.route) return violation;
     const history = historyNamed(run, violation.scenario);
     const trace = history && traceOf(history, violation, letters && { letters, trials: trialsOf(run) });
     return trace ? { ...violation, trace } : violation;

@@ -1,43 +1,62 @@
 /** Records each journey of the target file, and makes a group of each of its requests that writes. */
+import type { RestoredGroup } from "../../model/run/related.ts";
 import { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import type { RelatedStep } from "../related/group-run.ts";
 import type { TrialTools } from "../related/trial.ts";
-import { playChosen } from "./chosen-trials.ts";
+import { TrialTraces } from "../trace/trial-traces.ts";
+import { ChosenRoutes } from "./chosen-routes.ts";
+import { playRecipe } from "./chosen-trials.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { TestFailure } from "./record-test.ts";
 
-export async function runJourneys({ only, isQuick }: RelatedStep, tools: TrialTools): Promise<void> {
+export async function runJourneys({ only, isQuick, chosen }: RelatedStep, tools: TrialTools): Promise<void> {
   const { stage, scenario } = tools;
   await using target = await RestorableTarget.open(stage);
+  using traces = new TrialTraces(stage, only?.trials);
   const restless = await target.listen();
+  traces.endIdleTime();
   const start = await target.checkpoint();
   const extent = { isQuick: isQuick ?? false, triedJobs: new Set<string>() };
-  for (const [index, [name, file]] of Object.entries(stage.target.file.journeys ?? {}).entries()) {
-    if (index > 0) await target.restore(start, { restarts: true });
+  const choice = new ChosenRoutes(chosen);
+  const groups: RestoredGroup[] = [];
+  const journeys = Object.entries(stage.target.file.journeys ?? {});
+  let isUsed = false;
+  const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
+    if (isUsed) await target.restore(start, { restarts: true });
+    isUsed = true;
     const journey = new JourneyRun(tools, target, name, file);
+    if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
     try {
-      if (only === undefined) await journey.run(extent, () => true);
-      else {
-        await journey.withRestarts(await journey.record((request) => request.name === only.group));
-        for (const route of journey.routes.values())
-          if (!route.run.facts.notTested) await playChosen(route, only.trials);
-      }
+      await (only ? playRecipe(journey, only, stage) : journey.run(extent, isWanted));
     } finally {
-      for (const route of journey.routes.values())
-        stage.journal.record({ type: "related", at: stage.now(), scenario, group: journey.recordOf(route, !only) });
+      for (const route of journey.routes.values()) {
+        const group = traces.addedTo(journey.recordOf(route, !only));
+        groups.push(group);
+        stage.journal.record({ type: "related", at: stage.now(), scenario, group });
+      }
     }
-    if (only === undefined && journey.routes.size === 0) {
-      const fix =
-        target.unrestored[0] ??
-        "give the service a store of the run, such as ${postgres} in start.env, and let the test create something";
-      throw new TestFailure(
-        "not-ready",
-        `journeys.${name}: no request of the test wrote to a store or called a dependency: ${fix}`,
-      );
-    }
-  }
-  // A recipe records the test again in this environment.
+    if (!only && !chosen?.routes && journey.routes.size === 0 && !choice.spares.has(name)) throw noWriter(name, target);
+  };
+  for (const one of journeys)
+    if (!only || groups.length === 0) await runOne(one, (request) => choice.wants(one[0], request));
+  choice.check(groups.map(({ restored }) => restored.route));
+  // A history without a trial proves nothing, so a shard that got no route tests one of another shard.
+  for (const one of journeys.filter(([name]) => choice.spares.has(name)))
+    if (groups.every(({ restored }) => restored.answer === "untested"))
+      await runOne(one, ({ route }) => route === choice.spares.get(one[0]));
+  // An inconclusive scenario may run again in this environment.
   await target.restore(start);
+}
+
+function noWriter(journey: string, { unrestored }: RestorableTarget): TestFailure {
+  const fix =
+    unrestored[0] ??
+    "give the service a store of the run, such as ${postgres} in start.env, and let the test create something";
+  return new TestFailure(
+    "not-ready",
+    `journeys.${journey}: no request of the test wrote to a store or called a dependency: ${fix}`,
+  );
 }

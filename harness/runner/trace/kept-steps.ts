@@ -14,7 +14,7 @@ export interface TracedScenario {
 }
 
 /** A large application sends some hundred statements for one request. */
-const STEPS_MAX = 900;
+export const STEPS_MAX = 900;
 /** How far the steps of one job lie apart, in their order and in time. */
 const NEIGHBOURS = 3;
 const JOB_MICROS = 200_000;
@@ -70,7 +70,7 @@ function isOfJob(step: TracedStep): boolean {
   );
 }
 
-function hasFound(step: TracedStep): boolean {
+export function hasFound(step: TracedStep): boolean {
   return step.type === "statement" && (rowsIn(step.result) ?? 0) > 0;
 }
 
@@ -85,7 +85,7 @@ function idsByMarker({ bodies }: HeardSteps, requests: readonly (readonly [strin
   return grouped(own, ({ reference }) => reference);
 }
 
-function namedSteps(heard: HeardSteps, scenarios: readonly TracedScenario[]): readonly TracedStep[] {
+export function namedSteps(heard: HeardSteps, scenarios: readonly TracedScenario[]): readonly TracedStep[] {
   const requests = scenarios.flatMap(({ senders }) => [...senders]);
   const given = idsByMarker(heard, requests);
   const names = requests.map(([id, sender]) => {

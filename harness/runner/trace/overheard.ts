@@ -21,9 +21,9 @@ interface Overheard {
 /** By environment, and then by scenario. */
 const overheard = new WeakMap<Stage["state"], Map<string, Overheard>>();
 
-/** Listens until the result is disposed. A group runs alone in its environment. */
+/** Listens until the result is disposed. A group runs alone in its environment. A journey has `TrialTraces`. */
 export function overhear(stage: Stage, id: string, plan: readonly Step[]): Disposable | undefined {
-  if (!plan.some((step) => step.do === "related")) return undefined;
+  if (!plan.some((step) => step.do === "related" && step.kind !== "journey")) return undefined;
   const own = { heard: new HeardSteps(), scenario: { id, from: stage.now(), senders: new Map() } };
   overheard.set(stage.state, (overheard.get(stage.state) ?? new Map()).set(id, own));
   return { [Symbol.dispose]: listen(stage, own.heard, [own.scenario]) };

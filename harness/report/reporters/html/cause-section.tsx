@@ -97,14 +97,14 @@ function Recipe({ cause, Heading }: { cause: ToldCause; Heading: Heading }): VNo
 
 function Commands({ cause, Heading }: { cause: ToldCause; Heading: Heading }): VNode {
   const commands = commandLines(cause.lead, cause.target).filter(
-    ([label]) => label !== "rerun" || cause.lead.replay === "",
+    ([label]) => label !== "rerun" || cause.lead.replay === "" || cause.lead.route,
   );
   return (
     <>
       {commands.map(([label, command]) => (
         <div key={label}>
           <Heading>
-            {`${COMMANDS[label]} `}
+            {`${label === "rerun" && cause.lead.route ? "Test only this route" : COMMANDS[label]} `}
             <button type="button" data-copy={`${cause.lead.id}-${label}`} hidden>
               Copy
             </button>

@@ -12,7 +12,7 @@ import { promisedFound } from "./promised-found.ts";
 const MARKS_MAX = 5;
 
 export function Counts({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
-  const effects = story === null || violation.action ? [] : countedIn(violation, story);
+  const effects = story === null || violation.action || violation.route ? [] : countedIn(violation, story);
   if (story === null || violation.harm !== "twice" || effects.length < 2)
     return <Words violation={violation} story={story} />;
   const { route } = story;

@@ -2,6 +2,7 @@
 
 import { blockedText } from "../../../core/span-text.ts";
 import type { ReportedViolation } from "../../report.ts";
+import { routeHeadline } from "../../reported-route.ts";
 import { changedFields } from "../../request-difference.ts";
 import type { InvariantId, Story } from "../../story.ts";
 import { wrongPlaceOf } from "../../wrong-place.ts";
@@ -85,6 +86,7 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
 };
 
 export function headlineOf(violation: ReportedViolation, story: Story | null): string {
+  if (violation.route) return routeHeadline(violation.route);
   if (violation.rule !== undefined) return `The rule ${violation.rule.name} was broken`;
   const headline =
     HEADLINES[violation.invariant as InvariantId] ?? keylessWords(violation)?.headline ?? violation.message;

@@ -6,6 +6,7 @@ import { narrativeOf } from "./narrative.tsx";
 import { capitalized } from "./words.ts";
 
 export function Lead({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
+  if (violation.route) return <p>{`${violation.route.details.join(". ")}.`}</p>;
   if (story === null || story.requests.length === 0) return <p>{violation.message}</p>;
   const { message, faults = [] } = violation;
   return (

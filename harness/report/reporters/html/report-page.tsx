@@ -10,6 +10,7 @@ import { Footer } from "./footer.tsx";
 import { headlineOf } from "./headline.ts";
 import { Limits } from "./limits.tsx";
 import { readable } from "./readable.ts";
+import { Routes } from "./routes.tsx";
 import { Top } from "./top.tsx";
 import { VerdictSection } from "./verdict-section.tsx";
 
@@ -45,7 +46,7 @@ function pageOf({ report, stories }: PageProps): string {
     <>
       <Top report={report} />
       <main>
-        {causes.length === 0 && <VerdictSection report={report} />}
+        {causes.length === 0 ? <VerdictSection report={report} /> : <Routes report={report} />}
         {causes.map(({ cause, story }, index) => {
           const following = causes[index + 1];
           const next = following && {

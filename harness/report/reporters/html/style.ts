@@ -133,6 +133,12 @@ table.small { width: auto; }
 caption { text-align: start; color: var(--soft); font-size: 12px; padding-top: 12px; }
 td.n, th.n { text-align: end; }
 .nowrap { white-space: nowrap; }
+#routes { margin-top: 12px; }
+#routes th, #routes td { padding-block: 4px; overflow-wrap: anywhere; }
+#routes th:first-child { width: 36%; }
+#routes b { color: var(--fault); }
+#routes .pass b { color: var(--held); }
+#routes .fail, #routes .fail b { color: var(--harm); }
 #proof { margin-bottom: 24px; }
 #proof th, #proof td { padding-block: 5px; }
 #proof th { overflow-wrap: anywhere; }

@@ -2,17 +2,19 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { isKeylessRun, textsFromParts } from "../../report-parts.ts";
+import { isJourneyRun, isKeylessRun, textsFromParts } from "../../report-parts.ts";
 import { shardFinding } from "../../shard-report.ts";
 import { counted } from "../counted.ts";
 import { scenariosRunText } from "../interleaving-text.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { questionsOf } from "../questions.ts";
 import { isProved } from "../reconciled-keys.ts";
+import { routeCounts } from "../route-rows.ts";
 import { sentence } from "../told-causes.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Facts, Remarks } from "./coverage.tsx";
 import { Proof } from "./proof.tsx";
+import { Routes } from "./routes.tsx";
 import { Questions, Summary } from "./summary.tsx";
 
 export function VerdictSection({ report }: { report: Report }): VNode {
@@ -23,6 +25,7 @@ export function VerdictSection({ report }: { report: Report }): VNode {
     <section class="first" aria-labelledby="says">
       <h1 id="says">{headlineOf(report)}</h1>
       <p class="lead">{leadOf(report)}</p>
+      <Routes report={report} />
       {reasons.length > 0 && (
         <ul class="reasons">
           {reasons.map((reason) => (
@@ -58,6 +61,7 @@ function headlineOf(report: Report): string {
   if (report.shard) return `Shard ${shardFinding(report.shard, report)}. Only the merge gives the verdict`;
   if (questionsOf(report).length > 0) return "No violation was found, but a question is open";
   if (limits.length > 0) return "The only harm that was found is a documented limit";
+  if (isJourneyRun(report)) return routeCounts(report);
   const isCounted = summary?.twice.state === "held" && summary.lost.state === "held" && reason === null;
   if (!isCounted || !isProved(report) || counts["exactly-once"] === 0) return "Every promise that was checked is kept";
   if (isKeylessRun(report)) return `${counted(counts["exactly-once"], "trial")} ended correctly`;

@@ -1,0 +1,36 @@
+/** Which routes a run tests, after `--route` and `--shard`. */
+import type { Shard } from "./shard.ts";
+
+export interface RouteChoice {
+  /** The texts of `--route`. */
+  readonly routes?: readonly string[] | undefined;
+  readonly shard?: Shard | undefined;
+}
+
+/** A method with a path names one route, a path names the end of a route, and any other text names a part of it. */
+export function namesRoute(text: string, route: string): boolean {
+  const [wanted, found] = [comparable(text), comparable(route)];
+  // The name of a GraphQL operation follows its path.
+  if (/^[a-z]+ \//.test(wanted)) return `${found} `.startsWith(`${wanted} `);
+  return `${found} `.includes(wanted.startsWith("/") ? `${wanted} ` : wanted);
+}
+
+/** By the name alone: each shard makes its own recording, and parallel tests send their requests in any order. */
+export function isInShard(route: string, { index, count }: Shard): boolean {
+  const hash = [...route].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % 1_000_003, 0);
+  return hash % count === index - 1;
+}
+
+export function noSuchRoute(text: string, routes: Iterable<string>): string {
+  return `--route: no route that writes matches ${JSON.stringify(text)}. Expected one of: ${[...new Set(routes)].sort().join(", ")}`;
+}
+
+function comparable(route: string): string {
+  return route
+    .trim()
+    .replace(/\s+/g, " ")
+    .replace(/\?\S*| #\d+$/g, "")
+    .replace(/(?<=\/)(:\w+|[^/ ]*\{[^}]+\}[^/ ]*|<[\w:]+>|\*|\d+)(?=[/ ]|$)/g, ":id")
+    .replace(/(?<=\w)\/$/, "")
+    .toLowerCase();
+}

@@ -1,0 +1,38 @@
+/** The table of routes in a report, and what a violation says about its route. */
+import { z } from "zod";
+
+export const reportedRoute = z.strictObject({
+  route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
+  result: z.enum(["pass", "fail", "inconclusive", "skip"]).describe("`skip`: the target file leaves it untested"),
+  repeat: z
+    .enum(["same-response", "changes-nothing", "other-response", "refused", "runs-again"])
+    .optional()
+    .describe("What the same request does when it comes again. Left out if the run did not see that"),
+  status: z.int().optional().describe("The status of that repeat"),
+  reason: z.string().optional().describe("Why it does not pass, or what limits its pass"),
+  operations: z.array(z.string()).describe("Its operations in the target file, or its requests in the journeys"),
+  notes: z.array(z.string()).optional().describe("Differences that fail nothing"),
+  obstacles: z.array(z.string()).optional().describe("What keeps a run from passing, even if its failures are known"),
+});
+
+export type ReportedRoute = z.output<typeof reportedRoute>;
+
+export const failedRoute = z.strictObject({
+  name: z.string().describe("As in `routes`"),
+  partners: z.array(z.string()).describe("The other routes of its trial"),
+  disturbance: z.enum(["repeat", "race", "order", "fault", "other-request"]).describe("The kind of its trial"),
+  places: z
+    .array(z.string())
+    .describe("The tables and calls that end wrong, the most telling one first, or `response`"),
+  problem: z.string().describe("The headline, without the route"),
+  trial: z.string(),
+  got: z.string(),
+  expected: z.string(),
+  details: z.array(z.string()),
+});
+
+export type FailedRoute = z.output<typeof failedRoute>;
+
+export function routeHeadline({ name, problem }: FailedRoute): string {
+  return `${name}: ${problem}`;
+}

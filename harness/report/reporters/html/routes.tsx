@@ -1,0 +1,41 @@
+/** The table of routes, with their notes. A route that failed links to its cause. */
+import type { VNode } from "preact";
+import type { Report } from "../../report.ts";
+import { routeRows } from "../route-rows.ts";
+import { MARKS } from "../terminal-style.ts";
+import { toldCauses } from "../told-causes.ts";
+
+export function Routes({ report }: { report: Report }): VNode | null {
+  const rows = routeRows(report);
+  if (rows.length === 0) return null;
+  const causes = toldCauses(report);
+  return (
+    <table id="routes">
+      <thead>
+        <tr>
+          <th>Route</th>
+          <th>A repeat</th>
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(({ route, mark, text, notes }) => {
+          const cause = causes.find(({ lead, others }) => [lead, ...others].some((one) => one.route?.name === route));
+          return (
+            <tr key={route} class={mark}>
+              <th scope="row" class="mono">
+                <b>{MARKS[mark]}</b>
+                {` ${route}`}
+              </th>
+              <td>
+                {cause ? <a href={`#${cause.lead.id}`}>{text}</a> : text}
+                {notes.map((note) => (
+                  <p key={note} class="soft">{`Note: ${note}`}</p>
+                ))}
+              </td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}

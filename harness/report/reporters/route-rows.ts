@@ -1,0 +1,61 @@
+/** The table of routes in words. Every format prints these rows. */
+import { counted } from "../../core/counted.ts";
+import type { Report } from "../report.ts";
+import type { ReportedRoute } from "../reported-route.ts";
+
+export interface RouteRow {
+  readonly route: string;
+  readonly method: string;
+  readonly path: string;
+  readonly state: Report["verdict"] | "known";
+  /** A route that runs again gets no tick, although it passes. */
+  readonly mark: RouteRow["state"];
+  readonly text: string;
+  readonly notes: readonly string[];
+}
+
+const REPEATS = {
+  "same-response": "same response",
+  "changes-nothing": "changes nothing",
+  "other-response": "another response",
+  refused: "refused",
+  "runs-again": "runs again",
+};
+
+export function routeRows(report: Report): readonly RouteRow[] {
+  return (report.routes ?? []).map((one) => {
+    const { route, result, repeat, status, reason, notes = [] } = one;
+    const [method = "", ...path] = route.split(" ");
+    const state = result === "fail" && isKnown(report, one) ? "known" : result;
+    const ofRepeat = repeat && `${REPEATS[repeat]}${repeat === "refused" ? ` (${status || "no response"})` : ""}`;
+    const text = [ofRepeat, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
+    const mark = state === "pass" && repeat === "runs-again" ? "skip" : state;
+    return { route, method, path: path.join(" "), state, mark, text, notes };
+  });
+}
+
+export function notesOfRoutes({ routes = [] }: Report): readonly string[] {
+  return routes.flatMap(({ notes = [] }) => notes);
+}
+
+/** Such as `14 routes: 1 failed, 13 passed`. */
+export function routeCounts(report: Report): string {
+  const rows = routeRows(report);
+  const words = {
+    fail: "failed",
+    known: "known to fail",
+    inconclusive: "undecided",
+    pass: "passed",
+    skip: "not tested",
+  };
+  const counts = Object.entries(words).flatMap(([state, word]) => {
+    const { length } = rows.filter((one) => one.state === state);
+    return length === 0 ? [] : `${length} ${word}`;
+  });
+  return rows.length === 0 ? "no route was tested" : `${counted(rows.length, "route")}: ${counts.join(", ")}`;
+}
+
+/** A defect of an operation names only the first of its requests, so any new one may be of this route too. */
+function isKnown({ known }: Report, { route }: ReportedRoute): boolean {
+  return known?.new.every(({ operation, place }) => place !== undefined && operation !== route) ?? false;
+}

@@ -1,0 +1,108 @@
+/** Reads from the record of a journey what a failed trial did, and what went wrong. */
+import { extended } from "../../judge/extended.ts";
+import { factsOfFailure } from "../../judge/restored/route-violation.ts";
+import type { History } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import { isRestored, type RestoredGroup, type TrialKind } from "../../model/run/related.ts";
+import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import type { ViolationKind } from "../../model/run/violation-kind.ts";
+import { entryOf } from "../keyless-symptom.ts";
+import type { FailedRoute } from "../reported-route.ts";
+import type { Trigger } from "../trigger.ts";
+
+export interface FailedTrial {
+  readonly group: RestoredGroup;
+  readonly trial: ConfirmedTrial;
+  readonly violation: Violation;
+  /** The most telling one first. */
+  readonly wrong: readonly StateDifference[];
+  readonly route: FailedRoute;
+  readonly trigger: Trigger;
+  /** With only the requests, the faults, and the trace of this trial. */
+  readonly history: History;
+}
+
+const DISTURBANCES: Partial<Record<TrialKind, FailedRoute["disturbance"]>> = {
+  repeat: "repeat",
+  order: "order",
+  early: "order",
+  fault: "fault",
+  variation: "other-request",
+};
+
+const FAULTS = {
+  "write-refused": "a database error",
+  "call-failed": "a failed call",
+  kill: "a crash",
+  "reply-lost": "a lost reply",
+  "response-lost": "a lost response",
+};
+
+const OF_RESPONSES: Partial<Record<ViolationKind, string>> = {
+  "not-refused": "a success without an effect",
+  "refused-despite-effect": "no retry learns that the work is done",
+  "valid-request-refused": "every retry is refused",
+  "refused-after-partial-effect": "the work stays half done",
+  "several-results": "two results for one key",
+  "server-error": "a server error",
+};
+
+/** Undefined: the violation is not that of a journey. */
+export function failedTrialOf(history: History, violation: Violation): FailedTrial | undefined {
+  const entry = history.related?.some(isRestored) ? entryOf(history, violation) : undefined;
+  if (!entry?.assessment || !isRestored(entry.group) || violation.harm === undefined) return undefined;
+  const { group, assessment, use } = entry;
+  const trial = entry.trial as ConfirmedTrial;
+  const { wrong, kept, state, got, details } = factsOfFailure(trial, assessment, violation.harm);
+  const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept])];
+  const name = group.restored.route;
+  const partners = [...new Set(trial.sent.map(routeOfMember))].filter((other) => other !== name);
+  const route: FailedRoute = {
+    name,
+    partners,
+    disturbance: DISTURBANCES[trial.kind] ?? "race",
+    places: places.length > 0 ? places : ["response"],
+    problem: `${OF_RESPONSES[violation.kind] ?? symptomOf(wrong[0])} ${occasionOf(trial, partners[0])}`,
+    trial: trial.words,
+    got,
+    expected: state ? `${state.expected}, as after ${assessment.clean.words}` : violation.expected,
+    details,
+  };
+  const from = use.attempts[0]?.invokedAt ?? 0;
+  const lastAt = use.attempts.at(-1)?.invokedAt ?? 0;
+  const until = history.attempts.find(({ invokedAt }) => invokedAt > lastAt)?.invokedAt ?? Infinity;
+  const faults = trial.fault ? history.faults.filter((one) => one.until >= from && one.from < until).slice(0, 1) : [];
+  const own = extended(history, { attempts: use.attempts, faults, trace: trial.trace });
+  return { group, trial, violation, wrong, route, trigger: triggerOf(trial, route), history: own };
+}
+
+/** A member is named like `admin: POST /orders #2 with a new key`. */
+function routeOfMember(member: string): string {
+  return member.replace(/^.*?(?=\b[A-Z]+ \/)/, "").replace(/ (#\d|with |as the user |for the same ).*/, "");
+}
+
+function triggerOf({ fault, kind }: ConfirmedTrial, { disturbance }: FailedRoute): Trigger {
+  if (fault) return fault.id === "kill" ? "crash" : "error";
+  if (disturbance === "race" || kind === "early") return "concurrent";
+  return disturbance === "repeat" ? "plain" : "other-request";
+}
+
+function symptomOf(worst: StateDifference | undefined): string {
+  if (worst === undefined) return "wrong responses";
+  if (worst.side === "other") return `${siteOfDifference(worst)} is wrong`;
+  const { kind, place } = worst.change;
+  const thing = kind === "call" ? "call to" : kind === "delete" ? "delete from" : "row in";
+  return `${worst.side === "extra" ? "an extra" : "a missing"} ${thing} ${place}`;
+}
+
+function occasionOf({ kind, fault, end, sent, plan }: ConfirmedTrial, partner: string | undefined): string {
+  if (fault) return `after ${FAULTS[fault.id]}${end.isInJob ? " in its job" : ""}`;
+  if (kind === "repeat") return plan?.start ? "after a late repeat" : "after a repeat";
+  if (kind === "variation") return "when another request uses the key";
+  if (kind === "early") return `when ${partner ?? "its event"} comes early`;
+  if (kind === "order") return `when it comes after ${partner ?? "a later event"}`;
+  if (partner) return `in a race with ${partner}`;
+  if (end.isInJob || sent.length === 1) return "in a race of its job";
+  return new Set(sent).size > 1 ? "when two requests race" : "in a race with its duplicate";
+}

@@ -1,0 +1,159 @@
+/** The violations of a run of journeys, and their causes. All are listed, because `--known` tells them apart. */
+import { shellWord } from "../../core/shell-word.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { assessmentsOf, isWrong } from "../../judge/restored/route-tallies.ts";
+import { ingredientsOf } from "../../model/run/recipe.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import type { Report, ReportedRecipe, ReportedViolation } from "../report.ts";
+import { witnessOf } from "../reported-violation.ts";
+import { traceOf } from "../trace/make-trace.ts";
+import { TRIGGERS } from "../trigger.ts";
+import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
+import { routeAdvice } from "./route-advice.ts";
+
+type Cause = NonNullable<Report["causes"]>[number];
+
+interface Listed extends FailedTrial {
+  readonly reported: ReportedViolation;
+}
+
+export function routeFailuresOf({ invariants, history }: Judgement): {
+  violations: readonly ReportedViolation[];
+  causes: Cause[];
+} {
+  const writers = history.scenarios.flatMap(({ related = [] }) =>
+    related.flatMap(({ restored }) => restored?.route ?? []),
+  );
+  const all = invariants.flatMap(({ invariant: { id }, violations }) =>
+    violations.flatMap(({ scenario, violation }, index): Listed | [] => {
+      const own = history.scenarios.find((one) => one.scenario.id === scenario);
+      const failed = own && failedTrialOf(own, violation);
+      return failed ? { ...failed, reported: reportedOf(failed, id, index + 1, writers) } : [];
+    }),
+  );
+  const clusters: [Listed, ...Listed[]][] = [];
+  for (const one of all.toSorted((first, second) => rankOf(first) - rankOf(second))) {
+    const cluster = clusters.find(([lead]) => haveOneCause(lead, one));
+    if (cluster) cluster.push(one);
+    else clusters.push([one]);
+  }
+  const causes = clusters.map(causeOf);
+  const shown = new Map(causes.map(({ violation, recipe }) => [violation, recipe]));
+  // A history that lacks the plan of a trial gives no recipe, so the violation itself has the trace.
+  const violations = all.map((one) =>
+    shown.has(one.reported.id) && !shown.get(one.reported.id) ? traced(one) : one.reported,
+  );
+  return { violations, causes };
+}
+
+function reportedOf(
+  failed: FailedTrial,
+  invariant: string,
+  number: number,
+  writers: readonly string[],
+): ReportedViolation {
+  const { violation, history, route, trigger } = failed;
+  const { kind, message, expected, actual, harm, permit } = violation;
+  const { run, scenario } = history;
+  const id = `${invariant}.${number}`;
+  const advice = routeAdvice(failed);
+  const partners = route.partners.filter((one) => writers.includes(one));
+  const flags = [route.name, ...partners].map((one) => `--route ${shellWord(one)}`);
+  return {
+    id,
+    invariant,
+    kind,
+    route: { ...route, partners },
+    message,
+    scenario: scenario.id,
+    operation: route.name,
+    requirement: scenario.requirement,
+    expected,
+    actual,
+    key: null,
+    harm,
+    trigger,
+    ...(permit && { permit }),
+    ...(advice && { advice }),
+    attempts: [...violation.attempts],
+    witnesses: history.attempts.map((one) => witnessOf(one, history)),
+    repeat: [run.command, ...flags].join(" "),
+    replay: run.recipe ? `${run.recipe.command} ${id}` : "",
+  };
+}
+
+/** A trial with a repair leads, then the most common trigger, then the one with the fewest requests at once. */
+function rankOf({ reported, trigger, trial }: Listed): number {
+  const [step] = trial.plan?.steps ?? [];
+  const atOnce =
+    trial.kind === "at-once"
+      ? 3
+      : step?.do === "overtake"
+        ? step.members.length
+        : step?.do === "fail" && step.hasDuplicate
+          ? 2
+          : 1;
+  return (reported.advice ? 0 : 100) + 10 * TRIGGERS.indexOf(trigger) + atOnce;
+}
+
+/** One kind of trial has harmed one place, and no repair tells the two apart. */
+function haveOneCause(lead: Listed, other: Listed): boolean {
+  const [ours, theirs] = [lead.route, other.route];
+  const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
+  if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
+  const [place = ""] = theirs.places;
+  if (ours.name === theirs.name || (ours.partners.includes(theirs.name) && theirs.partners.includes(ours.name)))
+    return (
+      ours.places.includes(place) || (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
+    );
+  const hasOtherStatement = otherRepair !== undefined && repair?.facts.join() !== otherRepair.facts.join();
+  return (
+    ours.places[0] === place &&
+    place !== "response" &&
+    lead.violation.harm === other.violation.harm &&
+    !hasOtherStatement
+  );
+}
+
+function causeOf(members: readonly [Listed, ...Listed[]]): Cause {
+  const [lead, ...others] = members;
+  const { id, harm, advice } = lead.reported;
+  const operations = [...new Set(members.map(({ route }) => route.name))];
+  const recipe = recipeOf(lead);
+  return {
+    harm,
+    ...(advice && { repair: advice.id }),
+    violation: id,
+    consequences: others.map(({ reported }) => reported.id),
+    scenarios: [...new Set(members.map(({ reported }) => reported.scenario))],
+    ...(operations.length > 1 && { operations }),
+    ...(recipe && { recipe }),
+  };
+}
+
+/** The trial is its own recipe, so this needs no further play. */
+function recipeOf(lead: Listed): ReportedRecipe | undefined {
+  const { group, trial } = lead;
+  if (trial.plan === undefined) return undefined;
+  const only = { group: group.name, trials: [trial.plan] };
+  const steps: Step[] = [{ do: "related", kind: "journey", rounds: 1, withoutInterleavings: null, only }];
+  const plays = [...assessmentsOf(group)].filter(
+    ([{ words, story }]) => words === trial.words && story === trial.story,
+  );
+  return {
+    words: [trial.words],
+    failed: plays.filter(([, found]) => isWrong(found)).length,
+    tries: plays.length,
+    controls: [],
+    ingredients: [...ingredientsOf(steps)],
+    labels: {},
+    steps,
+    isFaulty: true,
+    failure: traced(lead),
+  };
+}
+
+function traced({ history, reported }: Listed): ReportedViolation {
+  const trace = traceOf(history, reported);
+  return trace ? { ...reported, trace } : reported;
+}

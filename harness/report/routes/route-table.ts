@@ -1,0 +1,87 @@
+/** Makes the table of routes. Every view shows it, and decides nothing itself. */
+import { grouped } from "../../core/grouped.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { levelOf } from "../../judge/restored/assessment.ts";
+import { routeNotes, routeObstacles, routeQuestions } from "../../judge/restored/route-notes.ts";
+import { assessmentsOf } from "../../judge/restored/route-tallies.ts";
+import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
+import { isUnderLoad } from "../../model/run/shed-load.ts";
+import { routesBeside } from "../../model/target/untested.ts";
+import type { Report } from "../report.ts";
+import type { ReportedRoute } from "../reported-route.ts";
+import { operationRows } from "./operation-rows.ts";
+
+const WORST_FIRST = ["fail", "inconclusive", "pass", "skip"];
+
+export function routesIn(judgement: Judgement, report: Report): Pick<Report, "routes"> {
+  const { run, scenarios } = judgement.history;
+  if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return {};
+  const groups = scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
+  const rows = run?.groupKinds?.includes("journey")
+    ? groups.map((one) => rowOf(one, report))
+    : operationRows(judgement, report);
+  const reason = "not tested: it is in `untested` of the target file";
+  const untested = (run?.untested ?? []).map(
+    (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
+  );
+  const routes = joinedRoutes([...rows, ...untested]);
+  return routes.length === 0 ? {} : { routes };
+}
+
+/** The rows of one route become one, with the worst result. */
+export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
+  const withBraces = (route: string): string => route.replace(/\/:(\w+)/g, "/{$1}");
+  const reached = rows.flatMap(({ route, operations }) => (operations.length > 0 ? withBraces(route) : []));
+  const isListed = ({ route, operations }: ReportedRoute): boolean =>
+    operations.length > 0 || routesBeside(reached, [withBraces(route)]).length > 0;
+  const rankOf = ({ result, repeat }: ReportedRoute): number =>
+    2 * WORST_FIRST.indexOf(result) + Number(repeat !== "runs-again");
+  return [...grouped(rows.filter(isListed), ({ route }) => route).values()].map((same) => {
+    const union = (field: "operations" | "notes" | "obstacles") => [
+      ...new Set(same.flatMap((one) => one[field] ?? [])),
+    ];
+    const {
+      notes: _,
+      obstacles: __,
+      ...worst
+    } = same.reduce((first, one) => (rankOf(one) < rankOf(first) ? one : first));
+    const [notes, obstacles] = [union("notes"), union("obstacles")];
+    return {
+      ...worst,
+      operations: union("operations"),
+      ...(notes.length > 0 && { notes }),
+      ...(obstacles.length > 0 && { obstacles }),
+    };
+  });
+}
+
+function rowOf(group: RestoredGroup, report: Report): ReportedRoute {
+  const { route, repeat } = group.restored;
+  return {
+    route,
+    ...resultOf(group, report),
+    ...(repeat && { repeat: repeat.effect, status: repeat.status }),
+    operations: [group.name],
+    notes: [...routeNotes(group)],
+    obstacles: [...routeObstacles(group)],
+  };
+}
+
+function resultOf(group: RestoredGroup, { invariants, verdict }: Report): Pick<ReportedRoute, "result" | "reason"> {
+  const { route, answer, notTested, repeat } = group.restored;
+  const failures = invariants.flatMap(({ violations }) => violations.flatMap((one) => one.route ?? []));
+  const failure = failures.find(({ name }) => name === route);
+  const open = (reason: string) => ({ result: "inconclusive", reason }) as const;
+  if (failure)
+    return verdict === "fail" ? { result: "fail", reason: failure.problem } : open("it failed in an unreliable run");
+  if (answer === "untested") return { result: "skip", reason: "not tested: the target file leaves it out" };
+  if (notTested !== undefined) return open(`not tested${repeat ? " to the end" : ""}: ${notTested}`);
+  const levels = [...assessmentsOf(group)].flatMap(([{ end }, found]) =>
+    end.isSecondPlay && !end.slowPoll ? levelOf(found) : [],
+  );
+  if (routeQuestions(group).length > 0 || levels.includes("question")) return open("a question is open");
+  if (routeObstacles(group).length > 0 || levels.includes("failure")) return open("not decided");
+  const rival = failures.find(({ partners }) => partners.includes(route));
+  if (rival) return open(`it has a part in the failure of ${rival.name}`);
+  return { result: "pass", ...(answer === "allowed" && { reason: "allowed" }) };
+}

@@ -1,0 +1,74 @@
+/** What the trace of a journey's trial points out. */
+import type { TracedStatement } from "../../model/run/trace.ts";
+import type { FailedRoute } from "../reported-route.ts";
+import type { Case } from "./case.ts";
+import { hasSameValues, isSameStep, leftByFailure, repeatedCall, wrongSteps } from "./keyless-remarks.ts";
+import { staleReads } from "./stale-reads.ts";
+import {
+  type Deed,
+  isAt,
+  isCall,
+  isLasting,
+  isSameActor,
+  isStatement,
+  mark,
+  note,
+  placeOf,
+  type Remark,
+} from "./timeline.ts";
+
+/** Of many reads, the record does not show which one is the check. */
+const STALE_READS_MAX = 2;
+
+export function routeRemarks(found: Case, route: FailedRoute): readonly Remark[] {
+  const stale = route.disturbance === "race" || route.disturbance === "order" ? staleReads(found.own) : [];
+  return [
+    ...marksOf(found, route),
+    ...(route.disturbance === "fault" ? leftByFailure(found) : []),
+    ...stale
+      .slice(0, STALE_READS_MAX)
+      .map(({ read, missed }) =>
+        note(
+          read.step,
+          (stepOf) => `this reads without a lock, before the write of ${stepOf(missed.step)} is committed`,
+        ),
+      ),
+  ];
+}
+
+function marksOf(found: Case, { places }: FailedRoute): readonly Remark[] {
+  const { kind, actual } = found.violation;
+  const isOfRows = actual.startsWith("the number of new rows");
+  const steps = wrongSteps(found).filter(
+    (one) => isAt(one, places.slice(0, 1)) && (!isOfRows || placeOf(one).startsWith("insert")),
+  );
+  const redone = kind === "extra-effect" ? redoneAfterError(found.own, places.slice(0, 1)) : undefined;
+  if (redone) return [mark(redone.step, () => "the request has committed this transaction before its error too")];
+  const [last, response] = [steps.at(-1), found.victims.at(-1)];
+  if (kind === "missing-effect") return [];
+  if (kind !== "extra-effect" && kind !== "wrong-final-state")
+    return response ? [mark(response, () => "the last response that the client gets")] : [];
+  if (last === undefined) return [];
+  const first = steps.find((one) => one !== last && isSameStep(one, last) && (isCall(one) || hasSameValues(one, last)));
+  if (first === undefined || kind !== "extra-effect")
+    return [
+      mark(
+        last.step,
+        () => `the last ${isCall(last) ? "call to" : isOfRows ? "insert into" : "write to"} ${places[0]}`,
+      ),
+    ];
+  if (isCall(first) && isCall(last)) return repeatedCall(first.step, last.step);
+  return [mark(last.step, (stepOf) => `written a second time: ${stepOf(first.step)} has the same values`)];
+}
+
+/** The write at one of these places, in a transaction that one request commits both before and after an error. */
+export function redoneAfterError(deeds: readonly Deed[], places: readonly string[]): Deed<TracedStatement> | undefined {
+  const statements = deeds.filter(isStatement);
+  const error = statements.find(({ step, makers }) => step.hasFailed && makers.length === 1);
+  if (error === undefined) return undefined;
+  const writes = statements.filter((one) => isLasting(one) && isSameActor(one, error));
+  const textsOf = (write: Deed<TracedStatement>): string =>
+    writes.flatMap(({ step }) => (step.transaction === write.step.transaction ? step.text : [])).join();
+  const before = writes.filter(({ step }) => step.at < error.step.at).map(textsOf);
+  return writes.find((one) => one.step.at > error.step.at && isAt(one, places) && before.includes(textsOf(one)));
+}

@@ -1,0 +1,146 @@
+/**
+ * The traces of trials on checkpoints. One trial runs at a time, so all steps until the next one are its own, also those
+ * of its jobs. Only a second play can fail, so the steps of other plays are dropped, and a long run needs no more memory.
+ */
+import { grouped } from "../../core/grouped.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import type { RestoredGroup } from "../../model/run/related.ts";
+import type { Trace, TracedStep } from "../../model/run/trace.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { Stage } from "../stage.ts";
+import { type Heard, HeardSteps } from "./heard.ts";
+import { hasFound, namedSteps, STEPS_MAX, type TracedScenario } from "./kept-steps.ts";
+import { listen, storesOf } from "./recorder.ts";
+
+/** A service sends these when it starts again after a kill. */
+const MIGRATION = /^(create|alter|drop|do) /;
+/** A poll may find the same rows again and again. Two show a job that was taken twice. */
+const EQUAL_POLLS_MAX = 3;
+
+interface HeardPlay {
+  /** Among the plays of its environment. */
+  readonly number: number;
+  readonly heard: HeardSteps;
+  readonly scenario: TracedScenario;
+  readonly flights: Map<string, { readonly replica: number; readonly from: Micros; until: Micros }>;
+}
+
+export class TrialTraces implements Disposable {
+  readonly #stage: Stage;
+  readonly #stops: readonly (() => void)[];
+  /** The words of the trials so far. */
+  readonly #played: Set<string>;
+  /** By marker. */
+  readonly #plays = new Map<string, HeardPlay>();
+  readonly #polls = new Set<string>();
+  #isIdle = true;
+  #marker = "";
+
+  /** `confirmed`: trials whose first play was in an earlier run. */
+  constructor(stage: Stage, confirmed: readonly TrialPlan[] = []) {
+    this.#stage = stage;
+    this.#played = new Set(confirmed.map(({ words }) => words));
+    const sink = new HeardSteps();
+    sink.add = (heard) => {
+      sink.bodies.clear();
+      this.#add(heard);
+    };
+    this.#stops = [listen(stage, sink, []), stage.journal.listen((event) => this.#note(event))];
+  }
+
+  /** Call it before the first request. All statements so far are polls. */
+  endIdleTime(): void {
+    this.#isIdle = false;
+  }
+
+  /** Gives each second play its plan and its trace. */
+  addedTo(group: RestoredGroup): RestoredGroup {
+    const { state, secrets, running } = this.#stage;
+    const trials = group.trials.map((trial): ConfirmedTrial => {
+      const [given, play] = [state.trialPlans.get(trial.reference), this.#plays.get(trial.reference)];
+      if (!trial.end.isSecondPlay || given === undefined) return trial;
+      const text = JSON.stringify(given, (field, value) => (field === "name" ? redacted(value, secrets) : value));
+      const hasOneDatabase = Object.keys(running.databases).length === 1 && !storesOf(this.#stage).unseen;
+      return {
+        ...trial,
+        plan: JSON.parse(text) as TrialPlan,
+        hasOneDatabase,
+        ...(play && { trace: this.#traceOf(play) }),
+      };
+    });
+    return { ...group, trials };
+  }
+
+  [Symbol.dispose](): void {
+    for (const stop of this.#stops) stop();
+  }
+
+  #add(heard: Heard): void {
+    const { step } = heard;
+    if (this.#isIdle && step.type === "statement" && usesData(step)) this.#polls.add(step.text);
+    const play = this.#plays.get(this.#marker);
+    if (play?.number === this.#stage.state.trialPlans.size) play.heard.add(heard);
+  }
+
+  #note(event: Event): void {
+    if (event.type === "completed") {
+      const flight = this.#plays.get(this.#marker)?.flights.get(event.attemptId);
+      if (flight) flight.until = event.at;
+    }
+    if (event.type !== "invoked") return;
+    const { attempt, at } = event;
+    if (attempt.reference !== this.#marker) this.#begin(attempt.reference, at);
+    const play = this.#plays.get(this.#marker);
+    play?.scenario.senders.set(attempt.id, attempt);
+    play?.flights.set(attempt.id, { replica: attempt.replica, from: at, until: Infinity });
+  }
+
+  #begin(marker: string, from: Micros): void {
+    const { trialPlans } = this.#stage.state;
+    const plan = trialPlans.get(marker);
+    this.#marker = marker;
+    if (plan === undefined || plan.kind === "clean") return;
+    const scenario = { id: marker, from, senders: new Map() };
+    if (this.#played.has(plan.words))
+      this.#plays.set(marker, { number: trialPlans.size, heard: new HeardSteps(), scenario, flights: new Map() });
+    this.#played.add(plan.words);
+  }
+
+  #traceOf({ heard, scenario, flights }: HeardPlay): Trace {
+    const isInFlight = ({ at, replica, worker }: TracedStep): boolean =>
+      worker === undefined &&
+      [...flights.values()].some(
+        (one) => one.replica === (replica ?? one.replica) && one.from <= at && at <= one.until,
+      );
+    const isPoll = (step: TracedStep): boolean => step.type === "statement" && this.#polls.has(step.text);
+    const all = namedSteps(heard, [scenario]).filter((step) => !MIGRATION.test(textOf(step)));
+    const counts = new Map<string, number>();
+    const isTelling = (unit: readonly [TracedStep, ...TracedStep[]]): boolean => {
+      if (unit.some((step) => step.type !== "statement" || step.hasFailed)) return true;
+      if (isInFlight(unit[0]) && !unit.some(isPoll)) return true;
+      const name = unit.map(textOf).join();
+      if (!unit.some((step) => usesData(step) && (!isPoll(step) || hasFound(step)))) return false;
+      counts.set(name, (counts.get(name) ?? 0) + 1);
+      const hasWritten = unit.some((step) => step.type === "statement" && step.writes.length > 0 && hasFound(step));
+      return hasWritten || (counts.get(name) ?? 0) <= EQUAL_POLLS_MAX;
+    };
+    const units = [...grouped(all, (step) => (step.type === "call" ? step : step.transaction)).values()];
+    const kept = new Set(units.filter(isTelling).flat());
+    const steps = all
+      .filter((step) => kept.has(step))
+      .map((step) => (isPoll(step) ? { ...step, isBackground: true as const } : step));
+    const isCut = heard.isCut || steps.length > STEPS_MAX;
+    return { steps: steps.slice(0, STEPS_MAX), isCut, isAlone: true, ...storesOf(this.#stage), logs: [] };
+  }
+}
+
+function usesData(step: TracedStep): boolean {
+  return step.type === "statement" && step.reads.length + step.writes.length > 0;
+}
+
+function textOf(step: TracedStep): string {
+  return step.type === "statement" ? step.text : "";
+}
