@@ -55,9 +55,7 @@ function head(report: Report, colors: Colors): string[] {
   const notes = [...report.notes, ...notesOfRoutes(report)];
   const lines = [
     titleLine(report, colors),
-    ...routeLines(report, colors),
-    ...obstacleLines(report),
-    watchedText(report),
+    watchedText(report), ...routeLines(report, colors), ...obstacleLines(report),
   ];
   lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));
   lines.push(...remarksOf(report).map(remarkText));

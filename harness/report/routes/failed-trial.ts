@@ -54,16 +54,21 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   if (!entry?.assessment || !isRestored(entry.group) || violation.harm === undefined) return undefined;
   const { group, assessment, use } = entry;
   const trial = entry.trial as ConfirmedTrial;
-  const { wrong, kept, state, got, details } = factsOfFailure(trial, assessment, violation.harm);
+  const { wrong, kept, state, got, details, response } = factsOfFailure(trial, assessment, violation.harm);
   const places = [...new Set([...wrong.map(({ change }) => change.place), ...kept])];
   const name = group.restored.route;
   const partners = [...new Set(trial.sent.map(routeOfMember))].filter((other) => other !== name);
+  const hasTwoWinners =
+    response?.kind === "extra-effect" &&
+    !trial.fault &&
+    trial.end.responses.every(({ reading }) => reading === "success");
+  const symptom = hasTwoWinners ? "both requests succeed" : (OF_RESPONSES[violation.kind] ?? symptomOf(wrong[0]));
   const route: FailedRoute = {
     name,
     partners,
     disturbance: DISTURBANCES[trial.kind] ?? "race",
     places: places.length > 0 ? places : ["response"],
-    problem: `${OF_RESPONSES[violation.kind] ?? symptomOf(wrong[0])} ${occasionOf(trial, partners[0])}`,
+    problem: `${symptom} ${occasionOf(trial, partners[0])}`,
     trial: trial.words,
     got,
     expected: state ? `${state.expected}, as after ${assessment.clean.words}` : violation.expected,

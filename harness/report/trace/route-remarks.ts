@@ -24,7 +24,7 @@ export function routeRemarks(found: Case, route: FailedRoute): readonly Remark[]
   const stale = route.disturbance === "race" || route.disturbance === "order" ? staleReads(found.own) : [];
   return [
     ...marksOf(found, route),
-    ...(route.disturbance === "fault" ? leftByFailure(found) : []),
+    ...(route.disturbance === "fault" && found.violation.harm !== "twice" ? leftByFailure(found) : []),
     ...stale
       .slice(0, STALE_READS_MAX)
       .map(({ read, missed }) =>
@@ -36,7 +36,7 @@ export function routeRemarks(found: Case, route: FailedRoute): readonly Remark[]
   ];
 }
 
-function marksOf(found: Case, { places }: FailedRoute): readonly Remark[] {
+function marksOf(found: Case, { places, disturbance }: FailedRoute): readonly Remark[] {
   const { kind, actual } = found.violation;
   const isOfRows = actual.startsWith("the number of new rows");
   const steps = wrongSteps(found).filter(
@@ -49,7 +49,10 @@ function marksOf(found: Case, { places }: FailedRoute): readonly Remark[] {
   if (kind !== "extra-effect" && kind !== "wrong-final-state")
     return response ? [mark(response, () => "the last response that the client gets")] : [];
   if (last === undefined) return [];
-  const first = steps.find((one) => one !== last && isSameStep(one, last) && (isCall(one) || hasSameValues(one, last)));
+  const first = steps.find(
+    (one) =>
+      one !== last && isSameStep(one, last) && ((isCall(one) && disturbance !== "race") || hasSameValues(one, last)),
+  );
   if (first === undefined || kind !== "extra-effect")
     return [
       mark(

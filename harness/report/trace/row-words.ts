@@ -45,14 +45,17 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
 
 function requestWords(
   request: Recorded,
-  { history, labelOf, violation: { action } }: Case,
+  { history, labelOf, violation: { action, route } }: Case,
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { attempt } = request;
   if (isCommand(attempt.request))
     return { text: `run ${attempt.request.path}`, result: `with the addresses of replica ${attempt.replica}` };
   const before = shown.slice(0, shown.indexOf(request));
-  const twins = before.filter((one) => one.attempt.key === attempt.key);
+  // Two routes without keys have nothing in common.
+  const isOtherRoute = (one: Recorded) =>
+    route && attempt.key === null && one.attempt.request.path !== attempt.request.path;
+  const twins = before.filter((one) => one.attempt.key === attempt.key && !isOtherRoute(one));
   const twin = twins.find((one) => one.attempt.request.body === attempt.request.body) ?? twins[0];
   const varies = (of: (one: Recorded) => unknown): boolean => new Set(shown.map(of)).size > 1;
   const key =

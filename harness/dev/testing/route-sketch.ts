@@ -1,0 +1,114 @@
+/** Builds the report of a journey for tests. A clean request of each route inserts one row into its table. */
+import { invariants } from "../../judge/invariants/list.ts";
+import { judge } from "../../judge/judge.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import type { RestoredGroup } from "../../model/run/related.ts";
+import type { RestoredRoute } from "../../model/run/restored.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import type { TracedStatement } from "../../model/run/trace.ts";
+import { historyOf } from "../../recording/history-builder.ts";
+import { reportOf } from "../../report/make-report.ts";
+import type { Report } from "../../report/report.ts";
+import { groupOf } from "./group-sketch.ts";
+import { answer, HistorySketch, SCENARIO } from "./history-builder.ts";
+
+/** By the first request or the second one. Each statement commits by itself. */
+export type StatementSketch = readonly [request: 0 | 1, text: string, more?: Partial<TracedStatement>];
+
+export interface RouteSketch extends Partial<RestoredRoute> {
+  readonly route: string;
+  readonly table?: string;
+  /** What its one trial leaves, and what its two requests get. */
+  readonly rows?: number;
+  readonly statuses?: readonly [number, number];
+  readonly trial?: Partial<ConfirmedTrial>;
+  readonly statements?: readonly StatementSketch[];
+}
+
+export function reportOfRoutes(routes: readonly RouteSketch[], untested: readonly string[] = []): Report {
+  const sketch = new HistorySketch().withoutGroundTruth();
+  for (const [index, { statuses = [201, 201] }] of routes.entries())
+    for (const [replica, status] of statuses.entries())
+      sketch.attempt({ operation: `trial-${index}`, key: null, replica }, 0, 20, answer(status));
+  const groups = routes.map(
+    (one, index): Event => ({ type: "related", at: 30_000, scenario: SCENARIO, group: groupOfRoute(one, index) }),
+  );
+  const events = sketch
+    .events()
+    .map(
+      (event): Event =>
+        event.type === "run"
+          ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"], untested } }
+          : event,
+    );
+  return reportOf(judge(historyOf(events.toSpliced(-2, 0, ...groups)), invariants));
+}
+
+function groupOfRoute(sketch: RouteSketch, index: number): RestoredGroup {
+  const { table = "orders", rows = 1, statuses = [201, 201], trial, statements = [], ...facts } = sketch;
+  const name = `${facts.route} #${index + 1}`;
+  const played = (count: number, got: readonly number[]): ConfirmedTrial => ({
+    reference: `clean-${index}-${got.length}`,
+    kind: "clean",
+    sent: got.map(() => name),
+    words: name,
+    values: {},
+    refused: {},
+    isUnfinished: false,
+    end: {
+      changes: Array.from(
+        { length: count },
+        (): StateChange => ({ place: table, kind: "insert", cells: { amount: "5" } }),
+      ),
+      responses: got.map((status) => ({
+        member: name,
+        status,
+        reading: status < 400 ? "success" : status < 500 ? "refusal" : "unknown",
+      })),
+    },
+  });
+  const own = played(rows, statuses);
+  const tried: ConfirmedTrial = {
+    ...own,
+    reference: `trial-${index}`,
+    kind: "repeat",
+    words: "two requests",
+    hasOneDatabase: true,
+    end: { ...own.end, isSecondPlay: true },
+    trace: { steps: statements.map(statementOf), isCut: false, hasStatements: true, logs: [] },
+    ...trial,
+  };
+  return {
+    ...groupOf({ name, kind: "journey", measures: {}, members: [name] }, []),
+    restored: {
+      journey: "smoke",
+      onceBy: { [name]: "header" },
+      repeat: { effect: "same-response", status: 201 },
+      varying: {},
+      unread: [],
+      faultMay: {},
+      ...facts,
+    },
+    trials: [played(0, []), played(1, [201]), tried],
+  };
+}
+
+function statementOf([replica, text, more]: StatementSketch, index: number): TracedStatement {
+  const tables = /(?:from|into|update) (\w+)/.exec(text)?.slice(1) ?? [];
+  const at = 1_000 * (index + 1);
+  return {
+    type: "statement",
+    at,
+    endedAt: at + 100,
+    replica,
+    names: [],
+    connection: replica,
+    transaction: index,
+    text,
+    ...(text.startsWith("select")
+      ? { kind: "read", reads: tables, writes: [], result: "SELECT 1" }
+      : { kind: "write", reads: [], writes: tables, result: "INSERT 0 1" }),
+    ...more,
+  };
+}
