@@ -43,6 +43,11 @@ export async function loadTarget(
   { signal, progress, onConcluded, endsWithinMs }: LoadObserver,
 ): Promise<LoadReport> {
   const [{ target }, ...others] = parts;
+  if (target.file.journeys !== undefined)
+    throw new Failure(
+      "usage",
+      "found only journeys, expected `operations` for a load: `idemproof init target.yaml --operations` adds them",
+    );
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);

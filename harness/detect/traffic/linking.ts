@@ -109,7 +109,8 @@ export class Linking implements Linked {
         ? this.#issuedKey(slot)
         : undefined;
     if (issued !== undefined) return issued;
-    if (isKey && this.#way.isJourney && slot.value.match(VARIABLE) === null) return this.#ofValue(slot);
+    if (isKey && this.#way.isJourney && slot.value.match(VARIABLE) === null)
+      return this.#known.secrets.hidden(slot) === undefined ? undefined : "${key}";
     if (isKey || (slot.kind === "header" && isRequestId(slot.name)) || slot.value === "${key}")
       return slot.value.startsWith('"') ? '"${key}"' : "${key}";
     if (slot.value.match(VARIABLE) === null) return this.#ofValue(slot);

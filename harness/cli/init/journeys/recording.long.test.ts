@@ -89,12 +89,12 @@ test("load learns its operations from a file that has only a journey", async () 
   const directory = await temporaryFiles({
     "server.js": walletsInPostgres(join(PROJECT, "node_modules", "pg")),
     "target.yaml": `name: wallets
-start: { command: node server.js, env: { PORT: "\${port}", DATABASE_URL: "\${postgres}" }, ready: GET /health, replicas: 1 }
+start: { command: node server.js, env: { PORT: "\${port}", DATABASE_URL: "\${postgres}" }, ready: GET /, readyStatus: 404, replicas: 1 }
 journeys: { transfer: { command: node client.mjs } }`,
     "client.mjs": walletClient(PASSWORD),
   });
   const { stdout, stderr } = await idemproof(["load", "target.yaml", "--rate", "5", "--duration", "1s"], { directory });
-  expect(stderr).toContain("learned these operations: transfers");
+  expect(stderr).toContain("learned these operations: POST /transfers");
   expect(stdout).toMatch(/\d+ operations checked/);
   expect((await readdir(directory)).filter((name) => name.endsWith(".yaml"))).toEqual(["target.yaml"]);
 });

@@ -37,7 +37,7 @@ export async function initRecording(
   session: JourneySession,
 ): Promise<Summary | string> {
   const { options, output } = session;
-  const { steps, failed, variables } = await linked(first, traffic, session).catch(async (error: unknown) => {
+  const { steps, failed, refused, variables } = await linked(first, traffic, session).catch(async (error: unknown) => {
     throw error instanceof Failure ? await output.failure(error, first, { candidates: [], notes: known }) : error;
   });
   const problems = failed.map(({ line, why }) => `${line}: ${why}`);
@@ -60,11 +60,12 @@ export async function initRecording(
   };
   const notes = [
     ...known,
+    ...refused.map((line) => `left out ${line}: the service refused it in the recording`),
     ...problems.map((problem) => `left out ${problem}`),
     ...variables.map((one) => `the files hold no credentials: set ${one.name} to ${one.place} before a run`),
   ];
   try {
-    const summary = await initJourneys(given, notes, session, [...new Set(failed.map(({ line }) => line))]);
+    const summary = await initJourneys(given, notes, session, [...refused, ...failed.map(({ line }) => line)]);
     return { ...summary, notes: [...summary.notes, `wrote ${pathOf(name)}: read it before you commit it`] };
   } catch (error) {
     if (isByHand(options) || !causesOf(error).some((one) => one instanceof FailedTest)) throw error;

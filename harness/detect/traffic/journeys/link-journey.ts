@@ -25,6 +25,8 @@ export interface LinkedJourney {
   readonly steps: readonly SavedStep[];
   /** The writing requests that are no steps. */
   readonly failed: readonly { readonly line: string; readonly why: string }[];
+  /** The routes that got only refusals in the recording itself. */
+  readonly refused: readonly string[];
   /** The secrets for which the service accepts no other value. */
   readonly variables: ReturnType<Secrets["movedIn"]>;
 }
@@ -49,7 +51,14 @@ export async function linkJourney(
     if (why !== null && isWrite(recorded.request)) failed.push({ line: lineOf(recorded.request), why });
   }
   const steps = linker.savedSteps();
-  return { steps, failed, variables: linker.secrets.movedIn(steps) };
+  const linesOf = (some: readonly Recorded[]) => new Set(some.map(({ request }) => lineOf(request)));
+  const accepted = linesOf(requests.filter((one) => !wasRefused(one)));
+  return {
+    steps,
+    failed,
+    refused: [...linesOf(requests)].filter((line) => !accepted.has(line)),
+    variables: linker.secrets.movedIn(steps),
+  };
 }
 
 /** Such as a mistyped password. A logout redirects to the login page too. */
