@@ -149,7 +149,8 @@ async function startTarget(
   const names = {
     ...namesOf(servers),
     ...options.ports,
-    ...(usedNames(start).has("scratch") && { scratch: await reaper.makeDirectory(SCRATCH_PREFIX) }),
+    // A restore of an SQLite file pauses the replicas through that folder.
+    ...((usedNames(start).has("scratch") || file.journeys) && { scratch: await reaper.makeDirectory(SCRATCH_PREFIX) }),
   };
   const linked = await replicaRoutes(servers, start.replicas);
   const { storeProxies, routes } =

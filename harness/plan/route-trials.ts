@@ -56,7 +56,8 @@ export function jobRaces({ member, points }: Handler, isQuick: boolean): readonl
 
 export function errorTrials({ member, points }: Handler, isQuick: boolean): readonly TrialPlan[] {
   const faults = sampled(points, isQuick).flatMap(({ at, isDurable }): readonly HandlerFault[] => [
-    ...(at.isImplicit ? [] : [errorAt(at)]),
+    // The scripts of a queue are not the code of the service.
+    ...(at.isImplicit || (at.isLate && at.statement?.name === "eval") ? [] : [errorAt(at)]),
     ...(isDurable && at.statement && (at.kind === "call" || !isQuick) ? [{ id: "reply-lost", at } as const] : []),
   ]);
   return faults.map((fault) => faultTrial(member, fault));
@@ -87,6 +88,10 @@ export function killTrials({ member, points }: Handler, isQuick: boolean, isOnce
   const after = effects.slice(-1).filter(({ at }) => !isQuick || at.kind === "call" || (isOnce && before.length === 0));
   return [
     ...before.map(({ at }) => faultTrial(member, { id: "kill", at, isAfter: false })),
+    // The retry of a job may exist only in the memory of its process.
+    ...effects.flatMap(({ at }) =>
+      at.isLate && at.kind === "call" ? faultTrial(member, { id: "call-failed", at, thenKills: true }) : [],
+    ),
     ...after.map(({ at }) => faultTrial(member, { id: "kill", at, isAfter: true })),
   ];
 }

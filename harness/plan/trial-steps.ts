@@ -87,9 +87,9 @@ function wordsOf(step: ObjectStep): string {
   return `${step.member} with ${others} before ${point}`;
 }
 
-export function faultInWords({ id, at, isAfter }: HandlerFault): string {
+export function faultInWords({ id, at, isAfter, thenKills }: HandlerFault): string {
   const point = pointInWords(at);
-  if (id === "call-failed") return `a failed ${point}`;
+  if (id === "call-failed") return `a failed ${point}${thenKills ? " and a kill before the retry" : ""}`;
   if (id === "response-lost") return "a lost response";
   if (id === "reply-lost") return `a lost reply to its ${point}`;
   if (at.kind === "call" && isAfter === undefined) return `a kill during its ${point}`;

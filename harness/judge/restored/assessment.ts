@@ -21,8 +21,6 @@ export interface Assessment {
 /** The fields of one document count as one site. */
 const IN_DOCUMENT = /(\.\w+)\/\S*$/;
 const LEVELS = ["failure", "question", "note"] as const;
-/** One failure is worse than any number of questions that a trial can have. */
-const COSTS = { failure: 1e8, question: 1e4, note: 1 };
 
 /** Undefined: none of its clean sequences was played. */
 export function assess(group: RestoredGroup, trial: RestoredTrial): Assessment | undefined {
@@ -35,7 +33,7 @@ export function assess(group: RestoredGroup, trial: RestoredTrial): Assessment |
     const isRight = weighed.every(({ level }) => level === "note");
     return { clean, differences: weighed, response: wrongResponseIn(comparison, isRight, fitting.length > 0) };
   });
-  return all.sort((one, other) => costOf(one) - costOf(other))[0];
+  return all.sort(byDistance)[0];
 }
 
 export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialReview {
@@ -82,10 +80,14 @@ function differencesFrom(group: RestoredGroup, trial: RestoredTrial, clean: Rest
   return differencesBetween(changes, clean.end.changes, varying).filter((one) => !isListedIn(group.rules.ignore, one));
 }
 
-/** A row counts once, however many of its cells differ. Among equals, the shorter sequence explains better. */
-function costOf({ clean, differences, response }: Assessment): number {
-  const rowsAt = (level: Weight["level"]): number =>
-    new Set(differences.flatMap((one) => (one.level === level ? one.difference.change : []))).size;
-  const ofState = LEVELS.reduce((sum, level) => sum + COSTS[level] * rowsAt(level), 0);
-  return ofState + (response ? COSTS[response.level] : 0) + clean.sent.length / 10;
+/** The worst level decides first. Among equals, the shorter sequence explains better. */
+function byDistance(one: Assessment, other: Assessment): number {
+  const gaps = LEVELS.map((level) => countAt(one, level) - countAt(other, level));
+  return gaps.find((gap) => gap !== 0) ?? one.clean.sent.length - other.clean.sent.length;
+}
+
+/** A row counts once, however many of its cells differ. */
+function countAt({ differences, response }: Assessment, level: Weight["level"]): number {
+  const rows = new Set(differences.flatMap((one) => (one.level === level ? one.difference.change : [])));
+  return rows.size + Number(response?.level === level);
 }

@@ -29,6 +29,12 @@ export function isOtherAmount(difference: StateDifference): boolean {
   return difference.side === "other" && isAmount(difference.column, difference.found) && isNumeric(difference.due);
 }
 
+/** It differs by one, and is named as a count or a serial number. */
+export function isCountOfRequests(difference: StateDifference): boolean {
+  const isByOne = difference.side === "other" && Math.abs(Number(difference.found) - Number(difference.due)) === 1;
+  return isByOne && /(^|_)(count|counter|views|seq|sequence|number)$/.test(snakeCased(difference.column ?? ""));
+}
+
 /** The row says itself that it had no effect, as a payment with the status `failed` does. */
 export function recordsFailure({ cells }: StateChange): boolean {
   return Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));

@@ -2,10 +2,9 @@
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
 import type { Reading } from "../../model/run/restored.ts";
 
-type Sequence = readonly string[];
+import { RUNS_MAX } from "../../model/run/tolerances.ts";
 
-/** A trial has one fault or one duplicate, so no request can rightly run more often. */
-const RUNS_MAX = 2;
+type Sequence = readonly string[];
 
 export function sequencesFor(group: RestoredGroup, trial: RestoredTrial): readonly Sequence[] {
   if (trial.end.expects) return trial.end.expects;

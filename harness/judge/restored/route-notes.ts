@@ -4,7 +4,7 @@ import type { Question, WatchedTables } from "../../model/run/footprint.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
 import { differenceInWords, differencesBetween, siteOfDifference } from "../../model/run/state-changes.ts";
 import { reviewTrial } from "./assessment.ts";
-import { isOtherAmount } from "./cell-senses.ts";
+import { isCountOfRequests, isOtherAmount } from "./cell-senses.ts";
 import { cleanOf } from "./right-ends.ts";
 import { assessmentsOf, isWrong, routeLineOf } from "./route-tallies.ts";
 import { isListedIn, isRecordBesideEffect } from "./weight.ts";
@@ -41,7 +41,9 @@ export function routeQuestions(group: RestoredGroup): readonly Question[] {
     return [];
   const again = differencesBetween(twice.end.changes, once.end.changes, restored.varying)
     .filter((one) => !isListedIn(rules.ignore, one) && !isRecordBesideEffect(group, one))
-    .find((one) => one.change.kind === "call" || isOtherAmount(one) || restored.isScheduled);
+    .find(
+      (one) => one.change.kind === "call" || (isOtherAmount(one) && !isCountOfRequests(one)) || restored.isScheduled,
+    );
   if (again === undefined) return [];
   const choices = [
     { when: "if a retry must not do that", line: routeLineOf(group, "once") },

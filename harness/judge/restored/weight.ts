@@ -4,6 +4,7 @@
  */
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
 import { differencesBetween, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isListed } from "../../model/run/writes.ts";
 import { senseOfColumn, senseOfTable } from "../footprints/usual-names.ts";
 import { amountsIn, isBookkeeping, isOtherAmount, isState, recordsFailure } from "./cell-senses.ts";
@@ -82,14 +83,22 @@ function record(difference: StateDifference, { group, trial, clean }: Comparison
   const { change, side, column } = difference;
   if (column !== undefined && isBookkeeping(column)) return note("it looks like a count of tries or a sort order");
   if (isRecordBesideEffect(group, difference)) return note("it looks like a log or a record of keys");
+  if (side !== "extra" && group.restored.isScheduled && isOfEachTry(group, change.place))
+    return note("each run writes it");
   if (side !== "extra" || change.kind !== "insert") return null;
   const usual = clean.end.changes.filter(({ place }) => place === change.place);
   if (recordsFailure(change) && !usual.some(recordsFailure)) return note("the row records a try that failed");
-  if (amountsIn(change, group.restored.varying).some((one) => !one.includes("/"))) return null;
+  // The log of a scheduled run counts what the run did.
+  if (
+    amountsIn(change, group.restored.varying).some((one) => !one.includes("/")) &&
+    !(group.restored.isScheduled && isOfEachTry(group, change.place))
+  )
+    return null;
   if (trial.fault && usual.length === 0) return note("only a fault writes it, and it has no amount");
   if (!isOfEachTry(group, change.place)) return null;
   if (group.restored.repeat?.effect === "refused") return note("a refused request writes it too");
-  return senseOfTable(change.place) === "maybe-log" ? question("each try writes it") : null;
+  if (senseOfTable(change.place) !== "maybe-log") return null;
+  return (group.name in group.restored.onceBy ? question : note)("each try writes it");
 }
 
 /** A repeat adds a row there, although it leaves out other writes of the first request. */
@@ -118,7 +127,7 @@ function reversed({ change }: StateDifference, comparison: Comparison): Weight |
     ) === 0;
   const cancelsOut = rows.some((row) =>
     amountsIn(row, group.restored.varying).some(
-      (one) => Math.abs(sumOf(row.place, one)) < 1e-9 && !isUsual(row.place, one),
+      (one) => Math.abs(sumOf(row.place, one)) < SUM_TOLERANCE && !isUsual(row.place, one),
     ),
   );
   if (!cancelsOut) return null;

@@ -237,6 +237,11 @@ export const ITEMS_MIN = 2;
 /** A larger number in a column may be a time: the seconds from 1970 to 2001. */
 export const EPOCH_SECONDS_MIN = 1e9;
 
+// Journeys
+
+/** A trial on a checkpoint has one fault or one duplicate, so no request can rightly run more often. */
+export const RUNS_MAX = 2;
+
 // Planted defects
 
 /** A planted wrong amount is this many times the right one. It is no whole number, so it cannot look like a second write. */

@@ -64,6 +64,8 @@ export interface HandlerFault {
   readonly at: HandlerPoint;
   /** Only for a kill. Default: it comes before the point. */
   readonly isAfter?: boolean;
+  /** Only on a checkpoint: its process is killed when it has handled the fault, and before its own retry. */
+  readonly thenKills?: true;
   /** The route of a call from which no commit parts the fault. */
   readonly besideCall?: string;
 }

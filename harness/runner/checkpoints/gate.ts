@@ -55,6 +55,8 @@ export class Gate implements Disposable {
   worker: Process | undefined;
   /** No request has come yet. */
   isUnasked = false;
+  /** A worker waits in a store for its jobs. Its queue retries them by timers that no stored time shows. */
+  hasQueue = false;
   readonly readTables = new Set<string>();
   readonly #polls: Polls;
   readonly #stop: () => void;
@@ -167,6 +169,7 @@ export class Gate implements Disposable {
 
   async #beforeStatement(passing: Passing, process: Process): Promise<Action> {
     const { session, statement } = passing.step;
+    this.hasQueue ||= statement.waitsInStore === true;
     if (statement.waitsInStore) return "go";
     const isPoll = this.#polls.has(pollNameOf(passing));
     const mayWait = !this.#locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";

@@ -61,12 +61,14 @@ async function fail(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">)
   const rival = new Rival(play, member);
   let trap: SetTrap | undefined;
   let isReached = false;
+  let hit: Process = 0;
   const arm: Arm = (strike) => {
     const spring: Trap["spring"] = async (process) => {
+      hit = process;
       if (hasDuplicate) await rival.run(1);
       if (id === "kill") await until(() => play.outcomes.length > 0, BEFORE_KILL_MS);
       const words = id === "kill" ? `${isAfter ? "after" : "before"} ${at.place}` : at.place;
-      await (typeof process === "number" ? strike(process, words) : strike(null, words, process));
+      await strikeAt(process, words, strike);
       return id === "kill" || id === "reply-lost" ? "cut" : "fail";
     };
     trap = new SetTrap(play, { at, isAfter, spring });
@@ -79,9 +81,22 @@ async function fail(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">)
   };
   // What a process sends when it starts again is no poll.
   await target.gate.asking(() => tools.faults.around(step, names, work, arm));
+  if (isReached && fault.thenKills) {
+    await target.settle(BEFORE_KILL_MS);
+    let killed: Promise<unknown> = Promise.resolve();
+    const kill: Arm = (strike) => {
+      killed = strikeAt(hit, `after ${at.place} had failed`, strike);
+      return () => undefined;
+    };
+    await target.gate.asking(() => tools.faults.around({ fault: "kill-worker" }, names, () => killed, kill));
+  }
   // A job that was cut short is due again.
   if (at.isLate) target.polls.wrote([ANY_TABLE]);
   return isReached;
+}
+
+function strikeAt(process: Process, words: string, strike: Parameters<Arm>[0]): Promise<unknown> {
+  return typeof process === "number" ? strike(process, words) : strike(null, words, process);
 }
 
 function faultStepOf({ id, at }: HandlerFault, operation: string): FaultStep {

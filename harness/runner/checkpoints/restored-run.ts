@@ -146,6 +146,7 @@ export class RestoredRun {
         PATIENT_POLL_MS_MAX,
       );
     if (slowPoll) play.end.slowPoll = redacted(shortName(slowPoll), tools.stage.secrets);
+    else if (mayRecover && play.end.isInJob && target.gate.hasQueue) play.end.slowPoll = "the retry of the queue";
     // The trial may have ended a session that only the memory of the service held.
     await this.control();
     const review = await this.#reviewInFull(second);

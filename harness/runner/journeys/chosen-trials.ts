@@ -8,7 +8,8 @@ import type { Stage } from "../stage.ts";
 import { type JourneyRoute, join } from "./journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { startAfterRepeats } from "./limit-trials.ts";
-import { aimedAt, asOtherUsers, withNewKey, withOtherFields, withUsedKeys } from "./variants.ts";
+import { siblingsOf } from "./siblings.ts";
+import { aimedAt, asOtherUsers, withOtherFields, withUsedKeys } from "./variants.ts";
 
 /** For `again --keep`. */
 export interface KeptStage extends Stage {
@@ -42,14 +43,9 @@ async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promis
   const known = [
     ...all,
     ...all.flatMap((other) => aimedAt(request, other) ?? []),
-    ...(request.key
-      ? [
-          withNewKey(request, 1),
-          ...withOtherFields(request),
-          ...asOtherUsers(request, all),
-          ...withUsedKeys(request, all),
-        ]
-      : []),
+    (await siblingsOf(route))?.(1) ?? request,
+    ...asOtherUsers(request, all),
+    ...(request.key ? [...withOtherFields(request), ...withUsedKeys(request, all)] : []),
   ];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
     const found = some.find((one) => one.name === name);

@@ -6,6 +6,9 @@ import type { HttpRequest } from "../../model/target/operation.ts";
 /** The history keeps this much of a body, for each of its many attempts. */
 const SHOWN_BYTES_MAX = 8 * 1024;
 
+/** A part of a multipart form: its name, and the name of its file or its value. */
+const PART = /; name="([^"]+)"(?:; filename="([^"]*)"|\r\n\r\n(.*)\r\n)/g;
+
 type Pairs = readonly (readonly [name: string, value: string])[];
 
 export function pairsOf(rawHeaders: readonly string[]): Pairs {
@@ -33,11 +36,11 @@ export function wholeBodyOf({ exact, body }: HttpRequest, encoding: BufferEncodi
 /** Those of its query and its body, by their JSON pointers. */
 export function fieldsOf(request: HttpRequest): ReadonlyMap<string, string> {
   const [body, type = ""] = [wholeBodyOf(request), request.headers["content-type"]];
-  const parts = type.includes("multipart") ? [...body.matchAll(/; name="([^"]+)"\r\n\r\n(.*)\r\n/g)] : [];
+  const parts = type.includes("multipart") ? [...body.matchAll(PART)] : [];
   const fields = new Map([...formFields(request.path.split("?")[1] ?? ""), ...bodyFields(body, type)]);
   return new Map([
     ...[...fields.keys()].flatMap((pointer) => (pointer ? [[pointer, fieldText(fields, pointer) ?? ""] as const] : [])),
-    ...parts.map(([, name, value = ""]) => [`/${name}`, value] as const),
+    ...parts.map(([, name, file, value = ""]) => [`/${name}`, file ?? value] as const),
   ]);
 }
 
@@ -60,8 +63,10 @@ export function headersOf({ exact }: HttpRequest): Pairs {
 
 /** With another text wherever this one is a whole value. */
 export function withReplaced(request: HttpRequest, from: string, to: string): HttpRequest {
-  const pattern = new RegExp(`(?<![\\w.-])${from.replace(/\W/g, "\\$&")}(?![\\w.-])`, "g");
-  const replaced = (text: string): string => text.replace(pattern, () => to);
+  const patternOf = (value: string) => new RegExp(`(?<![\\w.-])${value.replace(/\W/g, "\\$&")}(?![\\w.-])`, "g");
+  const inForm = (value: string): string => String(new URLSearchParams({ "": value })).slice(1);
+  const replaced = (text: string): string =>
+    text.replace(patternOf(from), () => to).replace(patternOf(inForm(from)), () => inForm(to));
   return changed(request, {
     path: replaced(request.path),
     headers: headersOf(request).map(([name, value]) => [

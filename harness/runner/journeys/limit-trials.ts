@@ -4,22 +4,22 @@ import { burstTrials, heldTrials, sequenceTrial } from "../../plan/route-trials.
 import { handlerOf, tryHolds } from "../checkpoints/own-trials.ts";
 import { POLL_MS_MAX } from "../checkpoints/restorable-target.ts";
 import { type JourneyRoute, join, type Phase } from "./journey-route.ts";
-import { withNewKey } from "./variants.ts";
+import { siblingsOf } from "./siblings.ts";
 
 /** A limit that lies further away is not looked for. */
 const REPEATS_MAX = { quick: 12, whole: 50 };
 const TOO_MANY_REQUESTS = 429;
 
 export const tryLastAllowed: Phase = async (route, extent) => {
-  const { request, run } = route;
+  const { run } = route;
   const { plays } = run;
-  const isRepeatable = request.key === undefined ? run.facts.repeat?.effect === "runs-again" : !request.isSigned;
-  if (!isRepeatable || run.hasFailed("interleaving")) return;
+
+  if (run.hasFailed("interleaving") || (await siblingsOf(route)) === null) return;
   const repeats = (await acceptedOf(route, REPEATS_MAX[extent.isQuick ? "quick" : "whole"])) - 1;
   // With one place, the earlier races were for it.
   if (repeats < 1 || repeats === Infinity) return;
   const start = await startAfterRepeats(route, repeats);
-  const [one, other] = [nthOf(route, repeats + 1), nthOf(route, repeats + 2)];
+  const [one, other] = [await nthOf(route, repeats + 1), await nthOf(route, repeats + 2)];
   if ((await plays.of([one], start)).play.open.length > 0) return;
   await plays.of([one, other], start);
   const handler = await handlerOf(run, one, start);
@@ -40,17 +40,19 @@ export async function startAfterRepeats(route: JourneyRoute, repeats: number) {
   await acceptedOf(route, repeats);
   await plays.target.settle(plays.quietMs, POLL_MS_MAX);
   plays.checkpoints.set(story, await plays.target.checkpoint());
-  for (const number of [repeats + 1, repeats + 2]) nthOf(route, number);
+  for (const number of [repeats + 1, repeats + 2]) await nthOf(route, number);
   return { story, start: { repeats } };
 }
 
 /** Infinity: none was refused. */
 async function acceptedOf(route: JourneyRoute, most: number): Promise<number> {
   const { plays } = route.run;
+  // Its clean play must not come in the middle of this one.
+  await siblingsOf(route);
   const play = await plays.begin(sequenceTrial("clean", []));
   for (let count = 0; count < most; count += 1) {
     const before = play.end.changes;
-    const [response] = await play.send([nthOf(route, count + 1)], 0);
+    const [response] = await play.send([await nthOf(route, count + 1)], 0);
     if (response?.status === TOO_MANY_REQUESTS) break;
     // A page refuses with the status of a success.
     const isIgnored = count > 0 && before.length > 0 && plays.target.isEqual(await play.look(), before);
@@ -61,6 +63,6 @@ async function acceptedOf(route: JourneyRoute, most: number): Promise<number> {
   return Infinity;
 }
 
-function nthOf(route: JourneyRoute, number: number): string {
-  return join(route, withNewKey(route.request, number));
+async function nthOf(route: JourneyRoute, number: number): Promise<string> {
+  return join(route, (await siblingsOf(route))?.(number) ?? route.request);
 }

@@ -7,7 +7,8 @@ import type { FixedRequest } from "../checkpoints/play.ts";
 import { fieldsOf } from "./exact-request.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { type JourneyRoute, join, laterThan, type Phase } from "./journey-route.ts";
-import { aimedAt, withNewKey } from "./variants.ts";
+import { siblingsOf } from "./siblings.ts";
+import { aimedAt, asOtherUsers } from "./variants.ts";
 
 /** For each way to choose them. So the trials grow with the routes, and not with their square. */
 const PARTNERS_MAX = { quick: 3, whole: 8 };
@@ -42,7 +43,11 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     ({ request: other }) => (other.route !== request.route && isSound(other) && aimedAt(request, other)) || [],
   );
   for (const other of aimed.slice(0, most)) await tryRace(route, other, extent);
-  if (request.key !== undefined && !request.isSigned) await tryRace(route, withNewKey(request, 1), extent, true);
+  const sibling = (await siblingsOf(route))?.(1);
+  if (sibling === request) return;
+  // One user may get a seat or a coupon only once, while two users race for the last one.
+  const ofOtherUser = request.onceBy === undefined ? asOtherUsers(request, route.all).slice(-1) : [];
+  for (const twin of [sibling ?? [], ofOtherUser].flat()) await tryRace(route, twin, extent, true);
 };
 
 export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
@@ -58,7 +63,7 @@ async function tryRace(route: JourneyRoute, request: FixedRequest, extent: Exten
   const works = alone.play.open.length === 0 && alone.trial.end.changes.length > 0;
   const ours = await handlerOf(run, name);
   const afterEffect = afterFirstEffect(ofRequest(ours).points);
-  if (!works && afterEffect.length === 0 && plays.main.onceBy !== "event") return false;
+  if (!works && (isTwin || (afterEffect.length === 0 && plays.main.onceBy !== "event"))) return false;
   const both = await plays.of([name, other]);
   if (!works && both.play.open.length > 0) return false;
   await plays.of([other, name]);

@@ -93,7 +93,7 @@ export async function recordTest(
     const output = lines.join("") === "" ? "It wrote nothing" : `Its output (${log}):\n  ${lines.join("\n  ")}`;
     const failure = new TestFailure(
       "not-ready",
-      redacted(`journeys.${name}: \`${journey.command}\` ${problem}. ${output}`, secrets),
+      redacted(`journeys.${name}: \`${journey.file ?? journey.command}\` ${problem}. ${output}`, secrets),
     );
     failure.mayNeedHaste = exit !== null && exchanges.length > 0 && pauses !== "none";
     throw failure;

@@ -97,7 +97,7 @@ function withKey(one: JourneyRequest, words: string, key: string): FixedRequest 
   return { ...copyOf(one, words, withReplaced(one.request, one.key ?? "", key)), key };
 }
 
-function copyOf(
+export function copyOf(
   { name, response, tookMs, onceBy, key }: JourneyRequest,
   words: string,
   request: HttpRequest,
