@@ -16,7 +16,9 @@ test("--help and --version need only a few of our files and commander", async ()
   const directory = await mkdtemp(join(tmpdir(), "idemproof-help-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const names = [
-    ..."cli/main cli/program cli/commands core/exit api/package core/bug core/escaped core/fail".split(" "),
+    ..."cli/main cli/program cli/commands core/exit api/package core/bug core/escaped core/fail core/user-paths".split(
+      " ",
+    ),
     ..."cli/interruption cli/interruption-rules cli/watchdog runner/wind-down core/user-paths".split(" "),
   ];
   const files = names.map((name) => `dist/harness/${name}.js`);

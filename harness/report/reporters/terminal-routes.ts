@@ -10,6 +10,7 @@ import { summaryRows } from "./summary-rows.ts";
 import { limitLines } from "./terminal-cause.ts";
 import { type Colors, mark } from "./terminal-style.ts";
 import { openQuestionLines } from "./terminal-summary.ts";
+import { sentence } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
 /** One long path must not push the other rows off the screen. */
@@ -32,7 +33,7 @@ export function routeLines(report: Report, colors: Colors): readonly string[] {
 }
 
 export function journeyLines(report: Report, colors: Colors): readonly string[] {
-  const trials = (report.watched?.groups ?? []).reduce((sum, one) => sum + one.trials, 0);
+  const trials = report.invariants.reduce((sum, { checked }) => sum + checked, 0);
   const unproved = [...new Set(report.proof?.filter(isUnproved).map(({ name }) => name))];
   const noted = (note: string): string => `${colors.yellow("note:")} ${note}`;
   const lists = [
@@ -49,7 +50,7 @@ export function journeyLines(report: Report, colors: Colors): readonly string[] 
     notesOfRoutes(report).map(noted),
   ];
   return [
-    `${routeCounts(report)}. ${counted(trials, "trial")}; ${watchedText(report)}`,
+    `${routeCounts(report)}. ${sentence(watchedText(report))}${trials > 0 ? ` (${counted(trials, "trial")})` : ""}`,
     ...fewOf(lists, colors),
     ...limitLines(report, colors),
     ...openQuestionLines(report, colors),

@@ -109,6 +109,7 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
   const hasOtherStatement = otherRepair !== undefined && repair?.facts.join() !== otherRepair.facts.join();
   return (
     ours.places[0] === place &&
+    lead.wrong[0]?.column === other.wrong[0]?.column &&
     place !== "response" &&
     lead.violation.harm === other.violation.harm &&
     !hasOtherStatement

@@ -36,7 +36,12 @@ export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
     operations.length > 0 || routesBeside(reached, [withBraces(route)]).length > 0;
   const rankOf = ({ result, repeat }: ReportedRoute): number =>
     2 * WORST_FIRST.indexOf(result) + Number(repeat !== "runs-again");
-  return [...grouped(rows.filter(isListed), ({ route }) => route).values()].map((same) => {
+  return [
+    ...grouped(
+      rows.filter(isListed).sort((one, other) => Number(one.result === "skip") - Number(other.result === "skip")),
+      ({ route }) => route,
+    ).values(),
+  ].map((same) => {
     const union = (field: "operations" | "notes" | "obstacles") => [
       ...new Set(same.flatMap((one) => one[field] ?? [])),
     ];
@@ -67,19 +72,28 @@ function rowOf(group: RestoredGroup, report: Report): ReportedRoute {
   };
 }
 
-function resultOf(group: RestoredGroup, { invariants, verdict }: Report): Pick<ReportedRoute, "result" | "reason"> {
+function resultOf(
+  group: RestoredGroup,
+  { invariants, verdict, proof = [] }: Report,
+): Pick<ReportedRoute, "result" | "reason"> {
   const { route, answer, notTested, repeat } = group.restored;
   const failures = invariants.flatMap(({ violations }) => violations.flatMap((one) => one.route ?? []));
   const failure = failures.find(({ name }) => name === route);
   const open = (reason: string) => ({ result: "inconclusive", reason }) as const;
   if (failure)
-    return verdict === "fail" ? { result: "fail", reason: failure.problem } : open("it failed in an unreliable run");
+    return verdict === "fail"
+      ? { result: "fail", reason: failure.problem }
+      : open(`${failure.problem}, which does not fail this run`);
   if (answer === "untested") return { result: "skip", reason: "not tested: the target file leaves it out" };
   if (notTested !== undefined) return open(`not tested${repeat ? " to the end" : ""}: ${notTested}`);
   const levels = [...assessmentsOf(group)].flatMap(([{ end }, found]) =>
     end.isSecondPlay && !end.slowPoll ? levelOf(found) : [],
   );
-  if (routeQuestions(group).length > 0 || levels.includes("question")) return open("a question is open");
+  const isUnproved = proof.some(
+    ({ operation, second, missing }) => operation === group.name && [second, missing].includes("passes"),
+  );
+  if (routeQuestions(group).length > 0 || (isUnproved && verdict === "inconclusive") || levels.includes("question"))
+    return open("a question is open");
   if (routeObstacles(group).length > 0 || levels.includes("failure")) return open("not decided");
   const rival = failures.find(({ partners }) => partners.includes(route));
   if (rival) return open(`it has a part in the failure of ${rival.name}`);

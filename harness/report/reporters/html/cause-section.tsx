@@ -41,7 +41,9 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
     <section class={isFirst ? "cause first" : "cause"} id={lead.id} aria-labelledby={`${lead.id}-says`}>
       <div class="head">
         <div>
-          <Title id={`${lead.id}-says`}>{partPrefix(cause) + headlineOf(shown, story)}</Title>
+          <Title id={`${lead.id}-says`} class={lead.route && "route"}>
+            {partPrefix(cause) + headlineOf(shown, story)}
+          </Title>
           <Lead violation={shown} story={story} />
         </div>
         <Counts violation={shown} story={story} />

@@ -133,6 +133,7 @@ table.small { width: auto; }
 caption { text-align: start; color: var(--soft); font-size: 12px; padding-top: 12px; }
 td.n, th.n { text-align: end; }
 .nowrap { white-space: nowrap; }
+h1.route { font-size: 24px; line-height: 30px; -webkit-line-clamp: 6; }
 #routes { margin-top: 12px; }
 #routes th, #routes td { padding-block: 4px; overflow-wrap: anywhere; }
 #routes th:first-child { width: 36%; }
