@@ -213,7 +213,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   ],
   "harness/dev/docs/guides.long": [
     ["api", "clients", "interleavings", "promises", "sandbox", "setup", "starting", "webhooks"].map(guide),
-    ["ci", "dependencies", "effects", "faults", "keyless", "load", "stripe"].map(guide),
+    ["ci", "dependencies", "effects", "faults", "journeys", "keyless", "load", "stripe"].map(guide),
     ...["bench", "jobs", "shards"].map(guide),
   ],
   "harness/environment/killed.long": [

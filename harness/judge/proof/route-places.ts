@@ -14,7 +14,7 @@ import { levelOf } from "../restored/assessment.ts";
 import { amountsIn, isBookkeeping, isOtherAmount } from "../restored/cell-senses.ts";
 import { cleanOf } from "../restored/right-ends.ts";
 import { assessmentsOf, choicesAt } from "../restored/route-tallies.ts";
-import { isListedIn, isRecordBesideEffect } from "../restored/weight.ts";
+import { isListedIn, isOfEachTry, isRecordBesideEffect } from "../restored/weight.ts";
 import type { Defect, Place } from "./place.ts";
 
 export function routePlaces(recorded: RunHistory): readonly Place[] {
@@ -74,6 +74,12 @@ function excusesOf(group: RestoredGroup, write: StateDifference): Place["excuses
   if (isListedIn(group.rules.ignore, write)) return all("allowed by the file");
   if (isRecordBesideEffect(group, write) && !isListedIn(group.rules.count, write))
     return all("it looks like a log or a record of keys, so a difference is a note");
+  if (
+    isOfEachTry(group, write.change.place) &&
+    !(group.name in group.restored.onceBy) &&
+    !isListedIn(group.rules.count, write)
+  )
+    return all("a repeat that does no other work writes it too");
   if (group.restored.varying[siteOfDifference(write)]) return all("each clean play writes another value");
   const isAdded = write.change.kind === "insert" || write.change.kind === "call" || isOtherAmount(write);
   return {

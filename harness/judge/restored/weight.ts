@@ -102,7 +102,7 @@ function record(difference: StateDifference, { group, trial, clean }: Comparison
 }
 
 /** A repeat adds a row there, although it leaves out other writes of the first request. */
-function isOfEachTry(group: RestoredGroup, place: string): boolean {
+export function isOfEachTry(group: RestoredGroup, place: string): boolean {
   const [once, twice] = [cleanOf(group, [group.name]), cleanOf(group, [group.name, group.name])];
   if (once === undefined || twice === undefined) return false;
   const again = differencesBetween(twice.end.changes, once.end.changes, group.restored.varying);

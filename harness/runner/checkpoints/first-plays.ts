@@ -9,6 +9,7 @@ import { until } from "./until.ts";
 
 /** Late work gets this much more time than its longest pause so far. */
 const MARGIN = { times: 1.3, ms: 50 };
+const SHORT_PAUSE_MS = 200;
 const LOOK_EVERY_MS = 15;
 /** So many differences explain a failed play. */
 const NAMED_MAX = 2;
@@ -100,7 +101,7 @@ async function playUntil(
   }
   const isPolled = gate.worker !== undefined;
   // The gate waits for the short pauses of a job by itself.
-  const pauseMs = isPolled && gate.longestPauseMs < MARGIN.ms / 2 ? 0 : Math.max(gate.longestPauseMs, unheardMs);
+  const pauseMs = isPolled && gate.longestPauseMs < SHORT_PAUSE_MS ? 0 : Math.max(gate.longestPauseMs, unheardMs);
   return { play, atOnce, isPolled, pauseMs, points: [...gate.heard] };
 }
 

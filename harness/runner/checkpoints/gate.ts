@@ -20,8 +20,8 @@ import { placeWrittenBy } from "../related/handler-fault.ts";
 import { ANY_TABLE, type Polls, tablesOf } from "./polls.ts";
 import { until } from "./until.ts";
 
-/** Between two steps of a job that has no pause of its own. */
-const JOB_QUIET_MS = 40;
+/** The silence that ends a job. After a step at which no clean job has ended, it may only be slow. */
+const JOB_QUIET_MS = { afterLastStep: 20, elsewhere: 400 };
 /** A statement or a transaction that is silent for this long is stuck. */
 const STUCK_MS = 2_000;
 /** Limit for a poll that waits until the job of another process has ended. */
@@ -66,6 +66,9 @@ export class Gate implements Disposable {
   /** The open transactions that have changed or locked something. */
   readonly #locking = new Set<HeldSession>();
   readonly #counts = new Map<string, number>();
+  /** The steps at which clean jobs have ended, and the step of a job that came last. */
+  readonly #lastSteps = new Set<string>();
+  #jobStep = "";
   #trap: Trap | undefined;
   #held: HeldSession | SeenCall | undefined;
   #pause: { readonly over: Promise<unknown>; isForAll: boolean } | undefined;
@@ -113,8 +116,14 @@ export class Gate implements Disposable {
     for (const session of this.#locking) if (session.isEnded || !session.isInTransaction) this.#locking.delete(session);
     for (const session of this.sessionsAtWork) if (session.isEnded) this.#flights.delete(session);
     const open = [...this.#flights.keys(), ...(this.#held ? [] : this.#locking)];
-    const leastMs = open.some((one) => one !== this.#held) ? STUCK_MS : this.worker === undefined ? 0 : JOB_QUIET_MS;
+    const ofJob = JOB_QUIET_MS[this.#lastSteps.has(this.#jobStep) ? "afterLastStep" : "elsewhere"];
+    const leastMs = open.some((one) => one !== this.#held) ? STUCK_MS : this.worker === undefined ? 0 : ofJob;
     return this.silentMs >= Math.max(quietMs, leastMs);
+  }
+
+  /** Call it when a clean play has done all of its work. */
+  noteEndOfJob(): void {
+    if (this.worker !== undefined) this.#lastSteps.add(this.#jobStep);
   }
 
   touch(): void {
@@ -201,7 +210,7 @@ export class Gate implements Disposable {
     this.#polls.note(name, statement, { ...flight, result: result.result, isUnasked: this.isUnasked && !written });
     if (!this.#polls.isIdle(name, result.result) || this.#changed.has(session)) {
       if (!flight.statement && rowsIn(result.result) !== 0) this.worker = flight.process;
-      this.touch();
+      this.#noteStep(flight, name);
       const tables = tablesOf(statement);
       const open = this.#changed.get(session);
       const changed = written ? { place: written, tables: [...(open?.tables ?? []), ...tables] } : open;
@@ -227,7 +236,7 @@ export class Gate implements Disposable {
     if (position === "before" || flight === undefined)
       return (await this.#begin(call, call.worker ?? call.replica ?? 0, place)) === "go" ? "go" : "fail";
     this.#polls.disturb();
-    this.touch();
+    this.#noteStep(flight, place);
     this.#hear(flight, { kind: isEffect ? "call" : "lookup", place }, [], isEffect);
     return (await this.#pass(call, flight, true)) === "go" ? "go" : "close";
   }
@@ -258,6 +267,13 @@ export class Gate implements Disposable {
     }
     if (isAfter || action !== "go") this.#flights.delete(source);
     return action;
+  }
+
+  #noteStep({ process, statement }: Flight, name: string): void {
+    // A request may run beside the job, also in its process.
+    const isOfJob = this.#requests === 0 || statement === undefined || this.#lastSteps.has(name);
+    if (process === this.worker && isOfJob) this.#jobStep = name;
+    this.touch();
   }
 
   #hear({ statement }: Flight, point: HandlerPoint, tables: readonly string[], isDurable: boolean): void {

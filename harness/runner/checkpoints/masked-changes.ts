@@ -10,8 +10,8 @@ import { type ChangedRow, type Checkpoint, changedRows, holds } from "./checkpoi
 import { epochMsOf, TIME } from "./stored-times.ts";
 
 export const RANDOM_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-f])[\da-f]{20,}/gi;
-/** A word or a mask helps a reader. Any other text may be personal. */
-const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>)$/;
+/** A word, a recent date, or a mask helps a reader. Any other text may be personal. */
+const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>|20[2-9]\d-\d\d-\d\d)$/;
 const DAY_MS = 86_400_000;
 /** The days of a mask begin where no usual period ends, and far from the times that a trial makes older. */
 const DAY_OFFSET = 0.31;

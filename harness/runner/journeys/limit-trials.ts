@@ -22,9 +22,11 @@ export const tryLastAllowed: Phase = async (route, extent) => {
   const [one, other] = [await nthOf(route, repeats + 1), await nthOf(route, repeats + 2)];
   if ((await plays.of([one], start)).play.open.length > 0) return;
   await plays.of([one, other], start);
+  // The refusal must leave nothing.
+  const refused = sequenceTrial("repeat", [one, other], { expects: [[one]] });
   const handler = await handlerOf(run, one, start);
   const ours = { ...handler, points: handler.points.filter(({ at }) => !at.isLate) };
-  const plans = [...heldTrials(ours, { ...ours, member: other }, extent.isQuick), ...burstTrials(ours, other)];
+  const plans = [refused, ...heldTrials(ours, { ...ours, member: other }, extent.isQuick), ...burstTrials(ours, other)];
   await tryHolds(
     run,
     plans.map((plan) => ({ ...plan, ...start, words: `${plan.words}, ${start.story}` })),

@@ -134,6 +134,7 @@ function withCheckpoints(target: RestorableTarget, exchanges: Exchanged[], pause
     // The method only says where a pause is worth its time. Work that follows a GET is found without one.
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
     if (mayWork) await target.settle(prompt.has(route) ? QUIET_MS : pauseMs, POLL_MS_MAX);
+    if (mayWork) gate.noteEndOfJob();
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
     exchanges.push({ request, outcome, tookMs, before, responded, settled, way, reads });

@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { readResponse } from "./readings.ts";
+
+const got = (status: number, text = "", headers = {}) =>
+  ({ kind: "responded", status, headers, body: { text, bytes: 0 } }) as const;
+const page = (location: string) => got(303, "", { location });
+
+test.each([
+  ["a replay", got(201), got(200), "success"],
+  ["a plain 409", got(201), got(409), "refusal"],
+  ["a refusal inside a 200", got(200, '{"success":true}'), got(200, '{"success":false}'), "refusal"],
+  [
+    "an error of GraphQL",
+    got(200, '{"data":{"a":1}}'),
+    got(200, '{"errors":[{"message":"no"}],"data":null}'),
+    "refusal",
+  ],
+  ["a form that comes back", page("/orders/7"), got(200, "<form>"), "refusal"],
+  ["a redirect to another page", page("/orders/7"), page("/cart"), "refusal"],
+  ["a redirect to another new object", page("/orders/7"), page("/orders/8"), "success"],
+  ["an unusual 202", got(201), got(202), "unknown"],
+  ["a server error", got(201), got(503), "unknown"],
+])("%s is read by the recorded response", (_, recorded, response, reading) => {
+  expect(readResponse("A", response, recorded, false).reading).toBe(reading);
+});
