@@ -6,6 +6,7 @@ import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { ShardStart } from "../model/run/shard.ts";
+import type { JourneyFile } from "../model/target/journeys.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import type { KnownFile } from "../report/known-file.ts";
 import { reportOf } from "../report/make-report.ts";
@@ -24,6 +25,7 @@ import { minimisesByDefault } from "./minimise/minimise.ts";
 import { partsWithScenarios, scenariosOfPart } from "./part-scenarios.ts";
 import { runCall, withRepeatCalls } from "./repeat-calls.ts";
 import { partsWithRoutes, routeTexts, textsForJourneys, withRouteChoice } from "./route-selection.ts";
+import { withRoutesInCode } from "./routes-in-code.ts";
 import { type Observer, runParts } from "./run-parts.ts";
 import { sizeOf } from "./run-size.ts";
 import { loadScenarios } from "./scenarios.ts";
@@ -95,6 +97,8 @@ async function beginRunShard(
 ) {
   const { quick, rounds, concurrency, timeoutMs, budgetMs, failOnLimits } = choices;
   const divided = parts.map((part) => ({ folder: part.folder ?? "", division: divisions.get(part.target) }));
+  const journeys = parts.flatMap(({ target }): JourneyFile[] => Object.values(target.file.journeys ?? {}));
+  const snapshots = journeys.flatMap(({ saved, routes }) => (saved ? { saved, routes } : []));
   const settings = {
     "--quick": quick,
     "--only": listSetting(choices.only),
@@ -106,6 +110,7 @@ async function beginRunShard(
     "--budget": budgetMs && `${budgetMs / 1000}s`,
     "--fail-on-limits": failOnLimits,
     "hash of --known": known && hashOf(known),
+    ...(snapshots.length > 0 && { "hash of the snapshots": hashOf(snapshots) }),
     "hash of the division of work": hashOf(divided),
   };
   const plan: ShardPlan = { parts: divided, known, failOnLimits };
@@ -196,7 +201,8 @@ async function runOnce(
     return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);
   };
   let finished: FinishedRun | null | undefined;
-  const judgement = await run(part.target, scenarios, invariants, {
+  const target = choices.route?.length ? part.target : await withRoutesInCode(part.target);
+  const judgement = await run(target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,
     notes:

@@ -17,6 +17,7 @@ import { keylessNotice } from "./output/keyless-notice.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { progressOn } from "./output/progress.ts";
 import { showVerdict } from "./output/verdict.ts";
+import { forUpdate, updateRoutes } from "./update-routes.ts";
 
 interface Options extends RunChoices, DirectOptions {
   readonly budget?: number;
@@ -26,6 +27,7 @@ interface Options extends RunChoices, DirectOptions {
   readonly minimize?: boolean;
   readonly open?: boolean;
   readonly timeout?: number;
+  readonly updateRoutes?: boolean;
 }
 
 const STRICT_BY_DEFAULT =
@@ -38,6 +40,7 @@ export function runCommand(): Command {
   );
   return addShardOptions(addEnvironmentOptions(addSizeOptions(command)), "the scenarios")
     .option("--route <text>", "test only this route, such as 'POST /orders/:id/ship' or /ship (repeatable)", collect)
+    .option("--update-routes", "save what a repeat does on each route of the journeys; keeps comments and answers")
     .option("--only <scenario>", "run only these scenarios (repeatable, or separated by commas)", several)
     .option("--except <scenario>", "leave out these scenarios (repeatable, or separated by commas)", several)
     .option("--budget <time>", "end the run after this time, such as 5m, and check for harm first", budgetOf)
@@ -92,11 +95,12 @@ async function runAndPrint(path: string | undefined, options: Options): Promise<
   }
   const progress = progressOn(process.stderr);
   const signal = interruption();
-  await runTarget(parts, choices, {
+  await runTarget(options.updateRoutes ? forUpdate(parts, choices) : parts, choices, {
     signal,
     progress,
-    onJudged: (whole) => {
+    onJudged: async (whole) => {
       progress.end();
+      if (options.updateRoutes) await updateRoutes(parts, whole, choices);
       const isNarrowed = Boolean(options.only ?? options.except);
       const isStrictByDefault = options.url !== undefined && options.contract === undefined;
       const ofUrl = isStrictByDefault && whole.result === "fail" ? STRICT_BY_DEFAULT : null;

@@ -3,7 +3,9 @@ import { z } from "zod";
 
 export const reportedRoute = z.strictObject({
   route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
-  result: z.enum(["pass", "fail", "inconclusive", "skip"]).describe("`skip`: the target file leaves it untested"),
+  result: z
+    .enum(["pass", "fail", "inconclusive", "skip"])
+    .describe("`skip`: the target file leaves it untested, or no journey reaches it"),
   repeat: z
     .enum(["same-response", "changes-nothing", "other-response", "refused", "runs-again"])
     .optional()

@@ -40,7 +40,7 @@ export async function textIn(file: string, kind: FileKind = "target"): Promise<s
  * YAML 1.2 (§5.4) also ends a line with a single carriage return, and the parser does not. Web pages put characters without
  * a width before names. A last `---` would begin an empty second document.
  */
-function withoutHiddenMarks(text: string): string {
+export function withoutHiddenMarks(text: string): string {
   return text
     .replaceAll(/\r(?!\n)/g, "\n")
     .replaceAll(/^( *)[\u200b\ufeff]+/gm, "$1")

@@ -28,6 +28,7 @@ import { PARTS, type Part, partOf } from "./parts.ts";
 import { withPendingStatuses } from "./pending-rules.ts";
 import { lookAlikeWarnings } from "./placeholder-look-alikes.ts";
 import { unknownInBodies } from "./placeholder-rules.ts";
+import { withSnapshots } from "./route-snapshot.ts";
 import { rowsOf } from "./rows/read-rows.ts";
 import { slotsOfPart } from "./rows/slots.ts";
 import { schemaMistakes } from "./schema-mistakes.ts";
@@ -105,8 +106,10 @@ function check(
     ...journeyRules(value, directory),
   ];
   if (!parsed.success || mistakes.length > 0) return { mistakes: withoutRepetitions(mistakes) };
+  const saved = withSnapshots(parsed.data, directory);
+  if (saved.mistakes.length > 0) return { mistakes: saved.mistakes };
   const { file, setsUpAsClient, ...ofPart } = partOf(
-    withoutTestedRoutes(withCommandsAsRequests(withPendingStatuses(withPlayers(parsed.data, directory)))),
+    withoutTestedRoutes(withCommandsAsRequests(withPendingStatuses(withPlayers(saved.file, directory)))),
     value,
     part,
   );

@@ -1,4 +1,5 @@
 /** A partial target file from which `init` starts: what the user knows already, such as the start-up and the logins. */
+
 import { stat } from "node:fs/promises";
 import { contracts } from "../../contracts/list.ts";
 import { Failure } from "../../core/fail.ts";
@@ -7,6 +8,7 @@ import { givenCandidate } from "../../detect/given-request.ts";
 import type { KeyPlace } from "../../detect/key-place.ts";
 import { type Candidate, isMap, type Written } from "../../detect/sample.ts";
 import { targetSchema } from "../../model/target/target.ts";
+import { isDottedKey } from "../../target-file/dotted-keys.ts";
 import { fileAt, textIn } from "../../target-file/file-text.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { failureOf, withLongContract } from "../../target-file/target-file.ts";
@@ -34,9 +36,13 @@ export async function partialAt(word: string): Promise<PartialFile | null> {
   const value = withLongContract(source.value ?? {});
   if (!isMap(value) || (source.value !== null && !TARGET_KEYS.some((name) => name in value))) return null;
   const problems = Object.entries(value).flatMap(([name, one]) => {
-    const problem = !TARGET_KEYS.includes(name)
-      ? `found the key ${name}, expected a key of a target file${suggestion(name, TARGET_KEYS)}`
-      : MAPS.includes(name) && one !== null && !isMap(one) && `${name}: found a single value or a list, expected a map`;
+    const problem =
+      !TARGET_KEYS.includes(name) && !isDottedKey(name)
+        ? `found the key ${name}, expected a key of a target file${suggestion(name, TARGET_KEYS)}`
+        : MAPS.includes(name) &&
+          one !== null &&
+          !isMap(one) &&
+          `${name}: found a single value or a list, expected a map`;
     return problem ? [{ ...source.positionOf([name], true), problem }] : [];
   });
   if (problems.length > 0) throw failureOf(path, problems);

@@ -13,6 +13,7 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { TIMEOUT_MS } from "../../detect/traffic.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { removedAtEnd } from "../../recording/removed-at-end.ts";
 import { mapIn } from "../../target-file/file-value.ts";
@@ -61,7 +62,7 @@ export async function shortRun(text: string, setting: Setting): Promise<ShortRun
     });
     const signal = AbortSignal.any([interrupted, limit.signal]);
     setMaxListeners(0, signal);
-    return await judged(target, setting, signal);
+    return await judged(target, setting, signal, await loadScenarios(["retry-after-answer"]));
   };
   const judgement = await outcome().catch((error: unknown) => {
     if (error instanceof Failure || limit.signal.aborted) return messageOf(error);
@@ -71,7 +72,12 @@ export async function shortRun(text: string, setting: Setting): Promise<ShortRun
   return { requests, judgement: limit.signal.aborted ? "it needed more requests than init had announced" : judgement };
 }
 
-async function judged(target: DescribedTarget, choices: EngineChoices, signal: AbortSignal): Promise<Judgement> {
+export async function judged(
+  target: DescribedTarget,
+  choices: EngineChoices,
+  signal: AbortSignal,
+  scenarios: readonly Scenario[],
+): Promise<Judgement> {
   const progress = progressOn(process.stderr);
   const directory = await mkdtemp(join(tmpdir(), "idemproof-init-"));
   using _ = removedAtEnd(directory);
@@ -84,19 +90,19 @@ async function judged(target: DescribedTarget, choices: EngineChoices, signal: A
       { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
       setting,
     );
-    return await run(target, await loadScenarios(["retry-after-answer"]), invariants, { ...options, isPlain: true });
+    return await run(target, scenarios, invariants, { ...options, isPlain: true });
   } finally {
     progress.end();
   }
 }
 
 /** `init` has started the service before, so it is installed. */
-function asStarted(file: unknown, sandbox: unknown): unknown {
+export function asStarted(file: unknown, sandbox: unknown): unknown {
   const { install: _, ...start } = mapIn(file, ["start"]);
   if (Object.keys(start).length === 0) return file;
   return { ...mapIn(file, []), start: { ...start, ...(sandbox !== undefined && { sandbox }) } };
 }
 
-function notATarget(mistakes: readonly { readonly message: string }[]): Failure {
+export function notATarget(mistakes: readonly { readonly message: string }[]): Failure {
   return new Failure("usage", `the file does not describe a target: ${mistakes[0]?.message}`);
 }

@@ -36,7 +36,7 @@ const COMPARED =
   /(?:\b(?:path|pathname|url)\b[^\n=!]{0,20}[=!]==? *|case )["'](\/(?!health|ready)[\w/-]+)["']|case "POST", \[("[\w", -]+")\]|\/\^\\\/([\w-]+)\\\//g;
 /** NestJS and Spring. */
 const ANNOTATED = /@Post(?:Mapping)?\b(?:\(\s*(?:(?:value|path)\s*=\s*)?["']([^"']*))?/g;
-const OF_A_CLASS = /@(?:Controller|RequestMapping)\(\s*(?:\{\s*path:\s*|(?:value|path)\s*=\s*)?["']([^"']*)/;
+export const OF_A_CLASS = /@(?:Controller|RequestMapping)\(\s*(?:\{\s*path:\s*|(?:value|path)\s*=\s*)?["']([^"']*)/;
 const OF_DJANGO = /\b(?:path|register)\(\s*r?["']([^"']*)["'],\s*(?:csrf_exempt\()?(?:\w+\.)*?(\w+)(?:\.as_view|[,)])/g;
 
 export function routesIn(files: ProjectFiles): readonly Route[] {

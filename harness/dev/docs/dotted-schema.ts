@@ -31,6 +31,8 @@ function placesBelow({ anyOf = [], properties = {}, additionalProperties: values
   return [
     ...anyOf.flatMap((option, index) => placesBelow(option, { ...at, $ref: `${at.$ref}/anyOf/${index}` })),
     ...Object.entries(properties).flatMap(([name, form]) => from(form, name, `properties/${name}`)),
-    ...(typeof values === "object" ? from(values, String.raw`\w[\w-]*`, "additionalProperties") : []),
+    ...(typeof values === "object"
+      ? from(values, at.pattern.endsWith("routes") ? ".+" : String.raw`\w[\w-]*`, "additionalProperties")
+      : []),
   ];
 }

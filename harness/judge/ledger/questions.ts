@@ -5,7 +5,7 @@ import { grouped } from "../../core/grouped.ts";
 import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { PROCESSOR } from "../../model/run/outbound.ts";
-import { keylessKindOf } from "../../model/run/related.ts";
+import { isRestored, keylessKindOf } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { unreadWritesIn } from "../../model/run/unread-writes.ts";
@@ -13,6 +13,7 @@ import { unwatchedStoreReason } from "../../model/run/unwatched-store.ts";
 import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
+import { routeQuestions } from "../restored/route-notes.ts";
 import { callQuestions } from "./call-questions.ts";
 import { claimQuestions } from "./claim-questions.ts";
 import { harmsOf } from "./harm.ts";
@@ -108,19 +109,25 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
   const { warnings = [], blindSpots = [], footprints = [], omitted = [] } = watchedTables ?? {};
   const unread = unreadWritesIn(omitted, rulesIn(history)?.ignore ?? []);
-  if (run?.undecided === undefined) return [...unread, ...blindSpots.filter((one) => one === WATCH_LOST)];
+  const groups = scenarios.flatMap(({ related = [] }) => related.filter(isRestored));
+  const routes = [...new Set(groups.flatMap(routeQuestions).map(({ name }) => name))];
+  // These need an answer in every file.
+  const ofRoutes =
+    routes.length > 0 ? [`a repeat runs again on ${routes.join(", ")}: answer \`once\` or \`allowed\``] : [];
+  if (run?.undecided === undefined) return [...ofRoutes, ...unread, ...blindSpots.filter((one) => one === WATCH_LOST)];
   const hasQuery = run.books.effects || run.books.totals;
   const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
   // A run that ended early may not have read its tables, and has that as its reason.
   const hasEndedEarly = run.groupKinds?.every(isKeyless) ? history.ending !== "done" : history.ending === "interrupted";
   const isBlind = !hasEndedEarly && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
-  const names = warnings.map(({ name }) => name).join(", ");
+  const names = warnings.flatMap(({ name }) => (routes.includes(name) ? [] : name)).join(", ");
   const store = unwatchedStoreReason(omitted);
   const advice = store
     ? `, and ${store}`
     : ": let Idemproof start the database, name it in `tables.on`, or add `effects`";
   return [
-    ...(warnings.length > 0
+    ...ofRoutes,
+    ...(names !== ""
       ? [`Idemproof cannot tell whether writes to ${names} are effects: answer each question with one of its lines`]
       : []),
     // No line of the target file answers a question about the processor.

@@ -39,6 +39,8 @@ export function routeQuestions(group: RestoredGroup): readonly Question[] {
   const [once, twice] = [cleanOf(group, [name]), cleanOf(group, [name, name])];
   if (!once || !twice || restored.repeat?.effect !== "runs-again" || name in restored.onceBy || restored.answer)
     return [];
+  if (restored.wasSafe && [...assessmentsOf(group)].some(([{ end }, found]) => end.isSecondPlay && isWrong(found)))
+    return [];
   const again = differencesBetween(twice.end.changes, once.end.changes, restored.varying)
     .filter((one) => !isListedIn(rules.ignore, one) && !isRecordBesideEffect(group, one))
     .find(
@@ -67,7 +69,11 @@ export function routeNotes(group: RestoredGroup): readonly string[] {
     ];
   });
   const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([{ text }]) => text);
-  return [...distinct, ...halfDone(group), ...unconfirmed(group)];
+  return [...unsaved(group), ...distinct, ...halfDone(group), ...unconfirmed(group)];
+}
+
+function unsaved({ restored: { isUnsaved, route } }: RestoredGroup): readonly string[] {
+  return isUnsaved ? [`${route} is new or has changed. To save what its repeat does, run with --update-routes`] : [];
 }
 
 /** Not every client retries. */

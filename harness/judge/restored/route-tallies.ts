@@ -1,7 +1,6 @@
 /** Gives the ledger what each trial on a checkpoint shows. */
 import { grouped } from "../../core/grouped.ts";
 import type { Question } from "../../model/run/footprint.ts";
-import { dependencyLine, safeLine } from "../../model/run/outbound.ts";
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../model/run/state-changes.ts";
 import type { Tally } from "../../model/run/tally.ts";
@@ -35,7 +34,8 @@ export function routeTallies(group: RestoredGroup): readonly (readonly [string, 
 }
 
 export function routeLineOf({ restored: { journey, route } }: RestoredGroup, answer: RouteAnswer): string {
-  return `journeys.${journey}.routes: { ${JSON.stringify(route)}: ${answer} }`;
+  const key = `journeys.${journey}.routes.${route}`;
+  return `${/: |[^\w ./:-]/.test(key) ? JSON.stringify(key) : key}: ${answer}`;
 }
 
 export function choicesAt(group: RestoredGroup, difference: StateDifference): Question["choices"] {
@@ -44,9 +44,9 @@ export function choicesAt(group: RestoredGroup, difference: StateDifference): Qu
     return choicesFor([siteOfDifference(difference)], group.rules, difference.side === "missing");
   return [
     { when: "if it is an effect", line: lineFor("count", group.rules, difference.change.place) },
-    { when: "if this call is no effect", line: safeLine({ route, dependency }) },
+    { when: "if this call is no effect", line: `dependencies.${dependency}.safe: [${JSON.stringify(route)}]` },
     difference.side === "missing"
-      ? { when: "if a fault may lose it", line: dependencyLine(dependency, "atMostOnce: true") }
+      ? { when: "if a fault may lose it", line: `dependencies.${dependency}.atMostOnce: true` }
       : { when: "if each request is a new one", line: routeLineOf(group, "allowed") },
   ];
 }

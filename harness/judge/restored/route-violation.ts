@@ -1,11 +1,13 @@
 /** Words the failure of a trial on a checkpoint. */
+
 import type { Proof } from "../../model/run/invariant.ts";
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import type { Harm } from "../../model/target/harm.ts";
+import { repeatInWords } from "../../model/target/journeys.ts";
 import { type Assessment, isSurplus } from "./assessment.ts";
 import { isOtherAmount, isState } from "./cell-senses.ts";
-import { amountsOf } from "./route-tallies.ts";
+import { amountsOf, routeLineOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
 
@@ -38,6 +40,7 @@ export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: As
   const sentences = [
     `after ${trial.words}, ${got}`,
     state && `After ${found.clean.words} it is ${state.expected}`,
+    ...regressionIn(group, trial),
     ...details,
   ];
   const kind = harm === "twice" ? "extra-effect" : worst?.side === "other" ? "wrong-final-state" : "missing-effect";
@@ -51,6 +54,15 @@ export function routeProof(group: RestoredGroup, trial: RestoredTrial, found: As
     markers: [trial.reference],
     ...(mayRecover && { permit: "work.comesBackMs (how long a job may take to repair it)" }),
   };
+}
+
+/** A sentence, if the trial shows that the route is no longer as safe as its snapshot says. */
+export function regressionIn(group: RestoredGroup, { kind }: RestoredTrial): readonly string[] {
+  const { wasSafe } = group.restored;
+  if (wasSafe === undefined || kind !== "repeat") return [];
+  return [
+    `The snapshot says "${repeatInWords(wasSafe)}", and now a repeat runs again. If you intend that, add \`${routeLineOf(group, "allowed")}\``,
+  ];
 }
 
 /** A call or an amount tells a reader most. */

@@ -47,7 +47,10 @@ export function isRecordBesideEffect(group: RestoredGroup, { change, column }: S
   // A stored request or response has its amounts inside a document.
   if (columns.some((one) => !one.includes("/") && senseOfColumn(one) === "quantity")) return false;
   const { changes = [] } = cleanOf(group, [group.name])?.end ?? {};
-  return !(group.name in group.restored.onceBy) || changes.some(({ place }) => !isNamedAsRecord(place));
+  return (
+    !(group.name in group.restored.onceBy || group.restored.wasSafe) ||
+    changes.some(({ place }) => !isNamedAsRecord(place))
+  );
 }
 
 function isNamedAsRecord(place: string): boolean {

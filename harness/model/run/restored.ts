@@ -1,5 +1,5 @@
 /** What the history holds about a group whose trials begin at a checkpoint, such as one route of a journey. */
-import type { RouteAnswer } from "../target/journeys.ts";
+import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 
 /**
@@ -7,9 +7,6 @@ import type { StateChange, Varying } from "./state-changes.ts";
  * or its repeat sends the same key to a `provider`.
  */
 export type OnceBy = "header" | "field" | "event" | "owner" | "provider";
-
-/** What the same request does when it comes a second time. */
-export type RepeatEffect = "same-response" | "changes-nothing" | "refused" | "runs-again";
 
 export interface RestoredRoute {
   readonly journey: string;
@@ -23,6 +20,12 @@ export interface RestoredRoute {
   readonly answer?: RouteAnswer;
   /** Left out if the route was not tested. */
   readonly repeat?: { readonly effect: RepeatEffect; readonly status: number };
+  /** Only if it runs again now: what the snapshot says that its repeat did. */
+  readonly wasSafe?: RepeatEffect;
+  /** The journey has a snapshot, which does not say what this repeat does. */
+  readonly isUnsaved?: true;
+  /** Only in the first group of a journey: the routes in the code of the service to which its test sent nothing. */
+  readonly unreached?: readonly string[];
   /** Why it was not tested, or not to the end. */
   readonly notTested?: string;
   readonly varying: Varying;

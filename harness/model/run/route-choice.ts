@@ -5,6 +5,8 @@ export interface RouteChoice {
   /** The texts of `--route`. */
   readonly routes?: readonly string[] | undefined;
   readonly shard?: Shard | undefined;
+  /** For `init`: only learn what a repeat does, and run no trial. */
+  readonly isSurvey?: true;
 }
 
 /** A method with a path names one route, a path names the end of a route, and any other text names a part of it. */

@@ -6,6 +6,10 @@ import { setupRequest } from "./setup.ts";
 export const ROUTE_ANSWERS = ["once", "allowed", "untested"] as const;
 export type RouteAnswer = (typeof ROUTE_ANSWERS)[number];
 
+/** What the same request does when it comes a second time. All but the last are safe. */
+export const REPEAT_EFFECTS = ["same-response", "changes-nothing", "refused", "runs-again"] as const;
+export type RepeatEffect = (typeof REPEAT_EFFECTS)[number];
+
 export const journey = z.strictObject({
   command: z
     .string()
@@ -30,6 +34,13 @@ export const journey = z.strictObject({
     .min(1_000)
     .optional()
     .describe("For how long the test may send no request before it counts as hanging. Default: 60000"),
+  snapshot: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "The file that says what a repeat does on each route. `init` and `run --update-routes` write it. Default: `NAME.routes.yaml`, if it exists",
+    ),
   routes: z
     .record(z.string(), z.enum(ROUTE_ANSWERS))
     .optional()
@@ -38,7 +49,37 @@ export const journey = z.strictObject({
     ),
 });
 
-export type JourneyFile = z.output<typeof journey>;
+export type JourneyFile = z.output<typeof journey> & {
+  /** From its snapshot, by `plainRoute`: an effect for each way in which the journey uses the route. */
+  readonly saved?: Readonly<Record<string, readonly RepeatEffect[]>>;
+};
+
+export function snapshotNameOf(name: string, { snapshot }: Pick<JourneyFile, "snapshot">): string {
+  return snapshot ?? `${encodeURIComponent(name)}.routes.yaml`;
+}
+
+export function repeatInWords(effect: RepeatEffect): string {
+  return effect.replace("-", " ");
+}
+
+/**
+ * Fewer uses of a route are safe, and more run again. Only the numbers count, because tests may add a use, drop one, or
+ * change their order. Undefined: that use was not tested.
+ */
+export function lostSafety(was: readonly RepeatEffect[], now: readonly (RepeatEffect | undefined)[]): boolean {
+  const again = (all: typeof now): number => all.filter((one) => one === "runs-again").length;
+  return again(now) > again(was) && now.length - again(now) < was.length - again(was);
+}
+
+/** People write a parameter as `:orderId`, `{id}`, `<id>`, or `*`. */
+export function plainRoute(route: string): string {
+  return route
+    .trim()
+    .replace(/\s+/g, " ")
+    .replace(/(?<=\/)(:\w+|\{\w+\}|<[\w:]+>|\*)/g, ":id")
+    .replace(/\/$| #\d+$/, "")
+    .toLowerCase();
+}
 
 const source = z.strictObject({ value: field.optional(), header: z.string().min(1).optional() });
 const upload = z.strictObject({ field: z.string(), name: z.string(), type: z.string(), base64: z.base64() });

@@ -189,6 +189,10 @@ export interface Target {
   readonly isRelated?: true;
   /** In that part: the members that no other part tests. */
   readonly onlyMembers?: readonly string[];
+  /** For journeys: the routes that the code of the service declares, such as `DELETE /orders/:id`. */
+  readonly routesInCode?: readonly string[];
+  /** The snapshots of its journeys are written after this run. */
+  readonly updatesSnapshots?: true;
   /** The rows of `data`. `file` has the values of the first. */
   readonly rows?: Rows;
   /** Where `effects`, `totals`, `records`, and each `rules.NAME` stand, such as `target.yaml:27`. Left out without a file. */

@@ -21,6 +21,26 @@ export function routesBeside(tested: readonly string[], routes: readonly string[
   return [...new Set(routes)].filter((route) => !tested.some((request) => goesTo(request, route)));
 }
 
+/** Those of `routes` that none of the `sent` requests matches. A route has parameters such as `:id`, and may lack a prefix. */
+export function unreachedRoutes(routes: readonly string[], sent: readonly string[]): readonly string[] {
+  const reached = [...new Set(sent)].flatMap((request) => {
+    const fits = routes.map((route) => fitOf(request, route));
+    const best = Math.max(0, ...fits);
+    return routes.filter((_, index) => fits[index] === best);
+  });
+  return routes.filter((route) => !reached.includes(route));
+}
+
+/** How well the route fits the end of the request: a word counts more than a parameter. Negative: it does not fit. */
+function fitOf(request: string, route: string): number {
+  const [[method, ...sent], [ownMethod, ...own]] = [partsOf(request), partsOf(route)];
+  const isFit =
+    method === ownMethod &&
+    own.length <= sent.length &&
+    own.every((part, index) => part.includes(":") || part === sent.at(index - own.length));
+  return isFit ? own.length + 2 * own.filter((part) => !part.includes(":")).length : -1;
+}
+
 function goesTo(request: string, route: string): boolean {
   const [[method, ...sent], [ownMethod, ...own]] = [partsOf(request), partsOf(route)];
   const prefix = sent.splice(0, sent.length - own.length);

@@ -1,6 +1,6 @@
 /** Reads from the record of a journey what a failed trial did, and what went wrong. */
 import { extended } from "../../judge/extended.ts";
-import { factsOfFailure } from "../../judge/restored/route-violation.ts";
+import { factsOfFailure, regressionIn } from "../../judge/restored/route-violation.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
@@ -63,16 +63,17 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     !trial.fault &&
     trial.end.responses.every(({ reading }) => reading === "success");
   const symptom = hasTwoWinners ? "both requests succeed" : (OF_RESPONSES[violation.kind] ?? symptomOf(wrong[0]));
+  const regression = regressionIn(group, trial);
   const route: FailedRoute = {
     name,
     partners,
     disturbance: DISTURBANCES[trial.kind] ?? "race",
     places: places.length > 0 ? places : ["response"],
-    problem: `${symptom} ${occasionOf(trial, partners[0])}`,
+    problem: `${regression.length > 0 ? "was safe, now " : ""}${symptom} ${occasionOf(trial, partners[0])}`,
     trial: trial.words,
     got,
     expected: state ? `${state.expected}, as after ${assessment.clean.words}` : violation.expected,
-    details,
+    details: [...regression, ...details],
   };
   const from = use.attempts[0]?.invokedAt ?? 0;
   const lastAt = use.attempts.at(-1)?.invokedAt ?? 0;

@@ -1,4 +1,5 @@
 /** Makes the table of routes. Every view shows it, and decides nothing itself. */
+
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { levelOf } from "../../judge/restored/assessment.ts";
@@ -6,6 +7,7 @@ import { routeNotes, routeObstacles, routeQuestions } from "../../judge/restored
 import { assessmentsOf } from "../../judge/restored/route-tallies.ts";
 import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
+import { plainRoute } from "../../model/target/journeys.ts";
 import { routesBeside } from "../../model/target/untested.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
@@ -24,8 +26,17 @@ export function routesIn(judgement: Judgement, report: Report): Pick<Report, "ro
   const untested = (run?.untested ?? []).map(
     (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
   );
-  const routes = joinedRoutes([...rows, ...untested]);
+  const routes = joinedRoutes([...rows, ...untested, ...unreachedRows(groups, run?.untested ?? [])]);
   return routes.length === 0 ? {} : { routes };
+}
+
+function unreachedRows(groups: readonly RestoredGroup[], listed: readonly string[]): readonly ReportedRoute[] {
+  const [first = [], ...others] = groups.flatMap(({ restored: { unreached } }) => (unreached ? [unreached] : []));
+  return first
+    .filter(
+      (route) => others.every((one) => one.includes(route)) && !listed.map(plainRoute).includes(plainRoute(route)),
+    )
+    .map((route) => ({ route, result: "skip", reason: "not tested: no journey reaches it", operations: [] }));
 }
 
 /** The rows of one route become one, with the worst result. */

@@ -1,7 +1,8 @@
 /** The trials in which a request meets only itself, its jobs, and faults. */
-import type { RepeatEffect } from "../../model/run/restored.ts";
+
 import { differencesBetween, isNumeric } from "../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import {
   burstTrials,
@@ -42,7 +43,7 @@ export async function learnRepeat(run: RestoredRun): Promise<void> {
 
 export async function tryRepeat(run: RestoredRun): Promise<void> {
   const { name, plays, facts } = run;
-  if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy) return;
+  if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy && !facts.wasSafe) return;
   await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
 }
 

@@ -1,6 +1,6 @@
 /** The requests of a recording, each with a name that it has in every run. */
 import type { StateChange } from "../../model/run/state-changes.ts";
-import type { JourneyFile, RouteAnswer } from "../../model/target/journeys.ts";
+import { type JourneyFile, plainRoute, type RouteAnswer } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import type { Checkpoint } from "../checkpoints/checkpoint.ts";
 import type { FixedRequest } from "../checkpoints/play.ts";
@@ -55,14 +55,4 @@ export function requestsOf(
       shape: JSON.stringify([route, onceBy, response.status, one.way, [...new Set(writes)].sort()]),
     };
   });
-}
-
-/** People write a parameter as `:orderId`, `{id}`, `<id>`, or `*`. */
-export function plainRoute(route: string): string {
-  return route
-    .trim()
-    .replace(/\s+/g, " ")
-    .replace(/(?<=\/)(:\w+|\{\w+\}|<[\w:]+>|\*)/g, ":id")
-    .replace(/\/$| #\d+$/, "")
-    .toLowerCase();
 }

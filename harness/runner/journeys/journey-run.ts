@@ -1,21 +1,24 @@
 /** One journey in one environment: its recording, its routes, and their trials. */
+
 import { counted } from "../../core/counted.ts";
 import { suggestion } from "../../core/nearest-name.ts";
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
-import type { JourneyFile } from "../../model/target/journeys.ts";
+import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import { unreachedRoutes } from "../../model/target/untested.ts";
 import { type Checkpoint, tablesIn } from "../checkpoints/checkpoint.ts";
 import { type Extent, learnRepeat } from "../checkpoints/own-trials.ts";
 import type { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { ControlLost, RestoredRun } from "../checkpoints/restored-run.ts";
 import type { TrialTools } from "../related/trial.ts";
 import { findWriters, playWriter, type Writer } from "./find-writers.ts";
-import { type JourneyRequest, plainRoute, requestsOf } from "./journey-requests.ts";
+import { type JourneyRequest, requestsOf } from "./journey-requests.ts";
 import { type JourneyRoute, laterThan, type Phase } from "./journey-route.ts";
 import { KILLS, PHASES } from "./phases.ts";
 import { type Pauses, type RecordedTest, recordTest, TestFailure } from "./record-test.ts";
+import { compareWithSnapshot } from "./saved-repeats.ts";
 
 /** Limit for the recordings of one run. Each further one must have helped a route. */
 const RECORDINGS_MAX = 6;
@@ -56,6 +59,12 @@ export class JourneyRun {
     for (const writer of await findWriters(this.#tools, this.#target, all, isWanted))
       routes.push(await this.#routeOf(writer, all));
     return routes;
+  }
+
+  /** Learns what each repeat does, and runs no trial. */
+  async survey(): Promise<void> {
+    await this.withRestarts(await this.record(() => true));
+    compareWithSnapshot(this.routes.values(), this.#file);
   }
 
   async run(extent: Extent, isWanted: (request: JourneyRequest) => boolean): Promise<void> {
@@ -103,9 +112,22 @@ export class JourneyRun {
     const undeclared = (running.dependencies?.log.calls ?? [])
       .filter(({ result }) => result === "undeclared")
       .map((call) => `the stand-in refused ${siteOf(call)}: add \`${routeLine(call)}\``);
+    const { routesInCode } = this.#tools.stage.target;
+    const [first] = this.routes.keys();
+    const unreached =
+      run.name === first &&
+      routesInCode &&
+      unreachedRoutes(
+        routesInCode,
+        all.map(({ request }) => `${request.method} ${request.path}`),
+      );
     return {
       ...group,
-      restored: { ...group.restored, ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }) },
+      restored: {
+        ...group.restored,
+        ...(unreached && { unreached }),
+        ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
+      },
       tables,
       omitted: [...group.omitted, ...this.omitted],
       obstacles: [...new Set([...this.#obstacles, ...this.#target.unrestored, ...undeclared])].map((one) =>
@@ -132,10 +154,13 @@ export class JourneyRun {
 
   #noteGaps({ hasUpgrades }: RecordedTest, all: readonly JourneyRequest[]): void {
     if (hasUpgrades) this.omitted.add(`the messages of ${this.name} over WebSockets were not tested`);
+    const { snapshot, saved } = this.#file;
+    if (snapshot && !saved && !this.#tools.stage.target.updatesSnapshots)
+      this.#obstacles.add(`the snapshot ${snapshot} is missing: restore it, or write it with --update-routes`);
     const known = [...new Set(all.map(({ route }) => route))];
     for (const [route, answer] of Object.entries(this.#file.routes ?? {})) {
       if (known.map(plainRoute).includes(plainRoute(route))) continue;
-      const text = `journeys.${this.name}.routes names ${route}, which the test did not send${suggestion(route, known)}`;
+      const text = `found \`${route}: ${answer}\`, but the journey ${this.name} did not send that route${suggestion(route, known)}`;
       (answer === "once" ? this.#obstacles : this.omitted).add(text);
     }
   }
@@ -177,6 +202,7 @@ export class JourneyRun {
   }
 
   async #runPhases(routes: readonly JourneyRoute[], extent: Extent): Promise<void> {
+    compareWithSnapshot(this.routes.values(), this.#file, this.#tools.stage.target.updatesSnapshots);
     for (const [title, phase] of Object.entries(PHASES))
       for (const route of routes) await this.#runPhase(title, phase, route, extent);
   }

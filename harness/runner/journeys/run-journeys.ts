@@ -30,7 +30,8 @@ export async function runJourneys({ only, isQuick, chosen }: RelatedStep, tools:
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
     try {
-      await (only ? playRecipe(journey, only, stage) : journey.run(extent, isWanted));
+      if (chosen?.isSurvey) await journey.survey();
+      else await (only ? playRecipe(journey, only, stage) : journey.run(extent, isWanted));
     } finally {
       for (const route of journey.routes.values()) {
         const group = traces.addedTo(journey.recordOf(route, !only));

@@ -34,7 +34,10 @@ test("a test becomes a journey without guessed switches, and a second init chang
   };
   const text = await init();
   const { start, journeys, dependencies } = parse(text);
-  expect(journeys).toEqual({ client: { command: "node client.mjs" } });
+  expect(journeys).toEqual({ client: { command: "node client.mjs", snapshot: "client.routes.yaml" } });
+  expect(parse(await readFile(join(directory, "client.routes.yaml"), "utf8"))).toEqual({
+    "POST /hooks": "changes nothing",
+  });
   expect(start.env).toEqual({ PORT: "${port}", PROVIDER_URL: "${dependency.provider}" });
   expect(dependencies.provider.key).toEqual({ header: "Idempotency-Key" });
   expect(text.split("\n").length).toBeLessThanOrEqual(25);

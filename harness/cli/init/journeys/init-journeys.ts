@@ -1,4 +1,5 @@
-/** Writes a target file with journeys, after each of their tests has passed once. It judges nothing: a run does. */
+/** Writes a target file with journeys, after each of their tests has passed once, and then their snapshots. */
+
 import { Failure } from "../../../core/fail.ts";
 import type { ProjectFiles } from "../../../detect/project/project-files.ts";
 import { readyPathsIn } from "../../../detect/project/routes.ts";
@@ -19,6 +20,7 @@ import type { Output } from "../init-output.ts";
 import { NOTHING_SEEN, type Summary } from "../init-summary.ts";
 import { withStart } from "../init-trial.ts";
 import { withAnsweredCalls } from "../init-unanswered.ts";
+import { initSnapshots, withSnapshotNames } from "./init-snapshots.ts";
 import { runTest } from "./test-run.ts";
 
 export interface JourneySession {
@@ -58,7 +60,9 @@ export async function initJourneys(
     requests += proof.requests.length;
     notes.push(...proof.notes);
   }
-  await output.save(journeysText(proof.given, known, { on: proof.on, untested }, output.ownText));
+  const text = journeysText(withSnapshotNames(proof.given), known, { on: proof.on, untested }, output.ownText);
+  await output.save(text);
+  notes.push(...(await initSnapshots(text, proof.given, session.options)));
   return { ...NOTHING_SEEN, file: output.path, journeys, requests, notes };
 }
 

@@ -1,0 +1,30 @@
+/** `run --update-routes`. It changes no verdict: it neither answers a question nor accepts a route that was safe. */
+import type { RunChoices } from "../api/run-target.ts";
+import { routeGroupsOf, saveSnapshots } from "../api/save-snapshots.ts";
+import type { TargetPart, TargetParts } from "../api/target-parts.ts";
+import type { WholeRun } from "../api/whole-run.ts";
+import { Failure } from "../core/fail.ts";
+
+export function forUpdate([first, ...others]: TargetParts, { shard }: RunChoices): TargetParts {
+  if (![first, ...others].some(({ target }) => target.file.journeys))
+    throw new Failure("usage", "--update-routes: found no `journeys`, expected a target file that has them");
+  if (shard)
+    throw new Failure(
+      "usage",
+      "found --update-routes with --shard, expected one of them: all shards must read the same snapshot",
+    );
+  const marked = (part: TargetPart): TargetPart => ({ ...part, target: { ...part.target, updatesSnapshots: true } });
+  return [marked(first), ...others.map(marked)];
+}
+
+export async function updateRoutes(
+  parts: TargetParts,
+  whole: WholeRun,
+  { route, bail, budgetMs }: RunChoices,
+): Promise<void> {
+  const groups = whole.parts.flatMap(({ judgement }) => routeGroupsOf(judgement));
+  if (groups.length === 0) return;
+  const isComplete = !route && !bail && !budgetMs && whole.parts.every(({ report }) => report.ending === "done");
+  for (const { target } of parts)
+    for (const line of await saveSnapshots(target, groups, isComplete)) process.stderr.write(`${line}\n`);
+}

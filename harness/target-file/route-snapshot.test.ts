@@ -1,0 +1,65 @@
+import { expect, test } from "vitest";
+import { temporaryFiles } from "../dev/testing/temporary-files.ts";
+import { lostSafety } from "../model/target/journeys.ts";
+import { parseSnapshot } from "./route-snapshot.ts";
+import { readTarget } from "./target-file.ts";
+import { type SeenRoute, updatedSnapshot } from "./updated-snapshot.ts";
+
+const TARGET = 'name: shop\nstart: { command: "./server ${port}", ready: GET / }\njourneys: { a: { command: x } }\n';
+const [SAFE, AGAIN] = ["refused", "runs-again"] as const;
+const seen = (path: string, ...effects: SeenRoute["effects"]): SeenRoute => ({ route: `POST ${path}`, effects });
+
+async function read(snapshot: string, more = "") {
+  const { file } = await readTarget(await temporaryFiles({ "target.yaml": TARGET + more, "a.routes.yaml": snapshot }));
+  return file.journeys?.["a"];
+}
+
+test("the lines of questions can be pasted into both files, and the target file wins", async () => {
+  const snapshot = "POST /a/{order}: Runs again\nPOST /b: once\njourneys.a.routes.POST /a/:id: once\n";
+  expect(await read(snapshot, "journeys.a.routes.POST /b: allowed\njourneys.a.routes.PUT /v1.2/c: once")).toMatchObject(
+    {
+      saved: { "post /a/:id": [AGAIN] },
+      routes: { "POST /a/:id": "once", "POST /b": "allowed", "PUT /v1.2/c": "once" },
+    },
+  );
+});
+
+test.each([
+  ["\nPOST /a: alowed", /a\.routes\.yaml:2: .*did you mean .?allowed/],
+  ["/a: once", /a method and a path/],
+  ["POST /a: [once, refused]", /expected one of/],
+  ["POST /a: refused\npost /a/: runs again", /a second time/],
+  ["- POST /a", /found no map/],
+])("the snapshot %j is refused", async (text, message) => {
+  await expect(read(text)).rejects.toThrow(message);
+});
+
+test.each([
+  [[SAFE], [AGAIN], true],
+  [[SAFE, AGAIN], [AGAIN, AGAIN], true],
+  [[SAFE], ["changes-nothing"], false],
+  [[SAFE, AGAIN], [AGAIN, SAFE], false],
+  [[SAFE, AGAIN], [AGAIN], false],
+  [[SAFE], [AGAIN, SAFE], false],
+  [[SAFE], [AGAIN, undefined], false],
+] as const)("from %j to %j, a route has lost its safety: %s", (was, now, isLost) => {
+  expect(lostSafety(was, now)).toBe(isLost);
+});
+
+test("an update keeps comments, line endings, answers, and what was safe", () => {
+  const kept = "# ours\r\nPOST /a:   allowed  # why\r\nPOST /b: refused\r\n";
+  const old = `${kept}POST /gone: refused\r\nPOST /c: runs again   # soon`;
+  const now = [seen("/a", SAFE), seen("/b", AGAIN), seen("/c", SAFE), seen("/d", SAFE, AGAIN)];
+  expect(updatedSnapshot(old, now, true)).toBe(
+    `${kept}POST /c: refused   # soon\r\nPOST /d: [refused, runs again]\r\n`,
+  );
+  expect(updatedSnapshot(old, [], false)).toBe(old);
+});
+
+test.each(["", "{}", '{ "POST /a": "runs again" }', "---\n  POST /a:\n    - runs again\n...\n"])(
+  "%j can be updated",
+  (old) => {
+    const { saved, problems } = parseSnapshot(updatedSnapshot(old, [seen("/a", SAFE), seen("/b", AGAIN)], true));
+    expect([saved, problems]).toEqual([{ "post /a": [SAFE], "post /b": [AGAIN] }, []]);
+  },
+);

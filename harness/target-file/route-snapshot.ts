@@ -1,0 +1,96 @@
+/** Reads the snapshot of a journey: for each route, what its repeat did, or the owner's answer. */
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { messageOf } from "../core/fail.ts";
+import { suggestion } from "../core/nearest-name.ts";
+import {
+  type JourneyFile,
+  plainRoute,
+  REPEAT_EFFECTS,
+  type RepeatEffect,
+  ROUTE_ANSWERS,
+  type RouteAnswer,
+  repeatInWords,
+  snapshotNameOf,
+} from "../model/target/journeys.ts";
+import type { TargetFile } from "../model/target/target.ts";
+import { ROUTE_KEY } from "./dotted-keys.ts";
+import { withoutHiddenMarks } from "./file-text.ts";
+import { isMap } from "./file-value.ts";
+import type { Mistake } from "./mistake.ts";
+import { decodedText } from "./text-encoding.ts";
+import { YamlSource } from "./yaml-source.ts";
+
+const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords)];
+const EXAMPLE = "such as `POST /orders: once`";
+
+interface Snapshot {
+  readonly answers: Record<string, RouteAnswer>;
+  /** By `plainRoute`. */
+  readonly saved: Record<string, readonly RepeatEffect[]>;
+  /** Each begins with the number of its line. */
+  readonly problems: string[];
+}
+
+/** An answer in the target file wins over one in the snapshot. */
+export function withSnapshots(file: TargetFile, directory: string): { file: TargetFile; mistakes: readonly Mistake[] } {
+  const mistakes: Mistake[] = [];
+  if (file.journeys === undefined) return { file, mistakes };
+  const journeys = Object.entries(file.journeys).map(([name, one]): [string, JourneyFile] => {
+    const shown = snapshotNameOf(name, one);
+    const path = ["journeys", name, "snapshot"];
+    try {
+      const text = snapshotTextAt(resolve(directory, shown));
+      if (text === undefined) return [name, one];
+      const { answers, saved, problems } = parseSnapshot(text);
+      mistakes.push(...problems.map((problem) => ({ path, problem: `${shown}:${problem}` })));
+      return [name, { ...one, routes: { ...answers, ...one.routes }, saved }];
+    } catch (error) {
+      mistakes.push({ path, problem: `${shown}: ${messageOf(error)}` });
+      return [name, one];
+    }
+  });
+  return { file: { ...file, journeys: Object.fromEntries(journeys) }, mistakes };
+}
+
+/** Undefined: there is no such file. */
+export function snapshotTextAt(path: string): string | undefined {
+  if (!existsSync(path)) return undefined;
+  const text = statSync(path).isFile() ? decodedText(readFileSync(path)) : null;
+  if (typeof text !== "string") throw new Error("found no text, expected a YAML file in UTF-8");
+  return text;
+}
+
+export function parseSnapshot(text: string): Snapshot {
+  const source = new YamlSource(withoutHiddenMarks(text));
+  const problems = source.problems.map(({ line, problem }) => `${line}: ${problem}`);
+  const snapshot: Snapshot = { answers: {}, saved: {}, problems };
+  const lines = source.value ?? {};
+  if (!isMap(lines)) return { ...snapshot, problems: [`1: found no map, expected a line for each route, ${EXAMPLE}`] };
+  for (const [key, value] of Object.entries(lines)) {
+    const problem = addLine(snapshot, ROUTE_KEY.exec(key)?.[2] ?? key, value);
+    if (problem) problems.push(`${source.positionOf([key], true).line}: ${problem}`);
+  }
+  return snapshot;
+}
+
+/** Returns what is wrong with the line. */
+function addLine({ answers, saved }: Snapshot, route: string, value: unknown): string | undefined {
+  if (!/^\s*[a-z-]+\s+\//i.test(route))
+    return `found ${JSON.stringify(route)}, expected a method and a path, ${EXAMPLE}`;
+  const words = [value].flat().map((one) =>
+    (typeof one === "string" ? one : "")
+      .trim()
+      .toLowerCase()
+      .replaceAll(/[\s_-]+/g, " "),
+  );
+  const answer = ROUTE_ANSWERS.find((one) => one === words.join());
+  const effects = words.flatMap((word) => REPEAT_EFFECTS.find((one) => repeatInWords(one) === word) ?? []);
+  if (Object.keys(answer ? answers : saved).some((one) => plainRoute(one) === plainRoute(route)))
+    return `found ${route} a second time, expected one line for each route`;
+  if (answer) answers[route] = answer;
+  else if (effects.length > 0 && effects.length === words.length) saved[plainRoute(route)] = effects;
+  else
+    return `found ${JSON.stringify(value)} for ${route}, expected one of: ${WORDS.join(", ")}${suggestion(words.join(), WORDS)}`;
+  return undefined;
+}

@@ -1,0 +1,63 @@
+/** Brings the text of a snapshot up to date. It touches only the lines that change, and never an answer. */
+import { isMap, isNode, parseDocument, stringify } from "yaml";
+import { lostSafety, plainRoute, type RepeatEffect, repeatInWords } from "../model/target/journeys.ts";
+import { withoutHiddenMarks } from "./file-text.ts";
+import { parseSnapshot } from "./route-snapshot.ts";
+
+const HEAD = `# What each route does when its request comes again. Commit this file.
+# A run fails if a route that is safe here runs again. \`idemproof run --update-routes\` updates the file.
+# To decide, replace a value: once (it must not run again), allowed (it may), or untested.
+`;
+
+export interface SeenRoute {
+  readonly route: string;
+  /** One for each way in which the journey uses the route. Empty: it was not tested. */
+  readonly effects: readonly RepeatEffect[];
+  /** A comment for a new line. */
+  readonly remark?: string | undefined;
+}
+
+/** `isComplete`: the journey has no other routes, so their lines go. */
+export function updatedSnapshot(old: string | undefined, seen: readonly SeenRoute[], isComplete: boolean): string {
+  let text = inBlockStyle(withoutHiddenMarks(old ?? HEAD).replaceAll("\r\n", "\n"));
+  const before = text;
+  const { answers, saved } = parseSnapshot(text);
+  const { contents } = parseDocument(text);
+  const pairs = isMap(contents) ? contents.items : [];
+  const lineStart = (offset: number): number => before.slice(0, offset).lastIndexOf("\n") + 1;
+  const first = pairs[0]?.key.range[0] ?? 0;
+  const indent = " ".repeat(first - lineStart(first));
+  for (const { key, value } of pairs.toReversed()) {
+    const name = plainRoute(String(key));
+    const [was, now] = [saved[name], seen.find(({ route }) => plainRoute(route) === name)?.effects];
+    if (!was || !isNode(value) || String(key) in answers) continue;
+    const end = text.slice(0, value.range[1]).trimEnd().length;
+    if (now === undefined && isComplete)
+      text = text.slice(0, lineStart(key.range[0])) + text.slice(end).replace(/^[ \t]*\n?/, "");
+    else if (now?.length && `${now.toSorted()}` !== `${was.toSorted()}` && !lostSafety(was, now))
+      text = `${text.slice(0, key.range[1])}: ${wordsOf(now)}${text.slice(end)}`;
+  }
+  const known = new Set([...Object.keys(saved), ...Object.keys(answers).map(plainRoute)]);
+  const added = seen
+    .filter(({ route, effects }) => effects.length > 0 && !known.has(plainRoute(route)))
+    .map(
+      ({ route, effects, remark }) =>
+        `${indent}${stringify(route, { lineWidth: 0 }).trim()}: ${wordsOf(effects)}${remark ? ` # ${remark}` : ""}\n`,
+    );
+  if (added.length > 0) text = text.replace(/^\.\.\.\s*$/m, "").replace(/(?<=[^\n])$/, "\n") + added.join("");
+  return old !== undefined && text === before ? old : text.replaceAll("\n", old?.match(/\r\n?|\n/)?.[0] ?? "\n");
+}
+
+function inBlockStyle(text: string): string {
+  const document = parseDocument(text);
+  const { contents } = document;
+  if (!isMap(contents) || !contents.flow) return text;
+  if (contents.items.length === 0) return text.slice(0, contents.range[0]) + text.slice(contents.range[1]);
+  contents.flow = false;
+  return document.toString({ lineWidth: 0 });
+}
+
+function wordsOf(effects: readonly RepeatEffect[]): string {
+  const words = effects.map(repeatInWords).join(", ");
+  return effects.length === 1 ? words : `[${words}]`;
+}
