@@ -78,13 +78,21 @@ export function lostResponseTrial(member: string): TrialPlan {
 /**
  * A kill leaves the same anywhere between two effects. Before the first one it leaves nothing, unless the response is
  * out. After the last one it is a lost response, which matters to a request that promises to count once.
+ * `stops`: after so many effects an error has left what a kill would, so a quick run saves that restart.
  */
-export function killTrials({ member, points }: Handler, isQuick: boolean, isOnce: boolean): readonly TrialPlan[] {
+export function killTrials(
+  { member, points }: Handler,
+  isQuick: boolean,
+  isOnce: boolean,
+  stops: ReadonlySet<number>,
+): readonly TrialPlan[] {
   const effects = sampled(
     points.filter(({ isDurable, at }) => isDurable && at.statement),
     isQuick,
   );
-  const before = effects.filter(({ at }, index) => index > 0 || at.isLate || !isQuick);
+  const isTried = (effect: HeardPoint): boolean =>
+    stops.has(points.filter(({ isDurable }) => isDurable).indexOf(effect));
+  const before = effects.filter((one, index) => (index > 0 && !isTried(one)) || one.at.isLate || !isQuick);
   const after = effects.slice(-1).filter(({ at }) => !isQuick || at.kind === "call" || (isOnce && before.length === 0));
   return [
     ...before.map(({ at }) => faultTrial(member, { id: "kill", at, isAfter: false })),

@@ -73,7 +73,7 @@ function excusesOf(group: RestoredGroup, write: StateDifference): Place["excuses
   const all = (reason: string) => ({ second: reason, missing: reason, "wrong-amount": reason });
   if (isListedIn(group.rules.ignore, write)) return all("allowed by the file");
   if (isRecordBesideEffect(group, write) && !isListedIn(group.rules.count, write))
-    return all("it looks like a log or a record of keys, so a difference is a note");
+    return all("it looks like a log, a cache, or a record of keys, so a difference is a note");
   if (
     isOfEachTry(group, write.change.place) &&
     !(group.name in group.restored.onceBy) &&

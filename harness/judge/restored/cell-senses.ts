@@ -32,7 +32,7 @@ export function isOtherAmount(difference: StateDifference): boolean {
 /** It differs by one, and is named as a count or a serial number. */
 export function isCountOfRequests(difference: StateDifference): boolean {
   const isByOne = difference.side === "other" && Math.abs(Number(difference.found) - Number(difference.due)) === 1;
-  return isByOne && /(^|_)(count|counter|views|seq|sequence|number)$/.test(snakeCased(difference.column ?? ""));
+  return isByOne && /^num_|(^|_)(count|counter|views|seq|sequence|number)$/.test(snakeCased(difference.column ?? ""));
 }
 
 /** The row says itself that it had no effect, as a payment with the status `failed` does. */

@@ -7,7 +7,7 @@ import { differencesBetween, type StateDifference, siteOfDifference } from "../.
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isListed } from "../../model/run/writes.ts";
 import { senseOfColumn, senseOfTable } from "../footprints/usual-names.ts";
-import { amountsIn, isBookkeeping, isOtherAmount, isState, recordsFailure } from "./cell-senses.ts";
+import { amountsIn, isBookkeeping, isCountOfRequests, isOtherAmount, isState, recordsFailure } from "./cell-senses.ts";
 import { cleanOf, playsFor } from "./right-ends.ts";
 
 export interface Weight {
@@ -40,17 +40,29 @@ export function isListedIn(names: readonly string[], { change, column }: StateDi
   return isListed(names, { table: change.place, ...(column !== undefined && { column }) });
 }
 
-/** A table of keys or a log, by its name. It weighs less only beside another write, which shows what the request did. */
-export function isRecordBesideEffect(group: RestoredGroup, { change, column }: StateDifference): boolean {
-  if (change.kind === "call" || !isNamedAsRecord(change.place)) return false;
+/** A record of keys, a log, or a cache. Under a key it weighs less only beside another write, which shows what the request did. */
+export function isRecordBesideEffect(group: RestoredGroup, difference: StateDifference): boolean {
+  const { change, column } = difference;
+  const { changes = [] } = cleanOf(group, [group.name])?.end ?? {};
+  const isKeyless = !(group.name in group.restored.onceBy);
+  // A page fills caches and counts its views. One that makes a call or changes a state is a request like any other.
+  const isOfPage =
+    isKeyless &&
+    group.restored.isPage &&
+    !changes.some(({ kind, was = {} }) => kind === "call" || Object.keys(was).some(isState));
+  const isPassing =
+    (isOfPage || change.expires) &&
+    (!isOtherAmount(difference) ||
+      isCountOfRequests(difference) ||
+      (change.expires && isOfEachTry(group, change.place)));
+  if (change.kind === "call" || !(isPassing || isNamedAsRecord(change.place))) return false;
   const columns = column === undefined ? amountsIn(change, group.restored.varying) : [column];
   // A stored request or response has its amounts inside a document.
   if (columns.some((one) => !one.includes("/") && senseOfColumn(one) === "quantity")) return false;
-  const { changes = [] } = cleanOf(group, [group.name])?.end ?? {};
-  return (
-    !(group.name in group.restored.onceBy || group.restored.wasSafe) ||
-    changes.some(({ place }) => !isNamedAsRecord(place))
-  );
+  // A hold on a seat expires too, and may be all that its request writes.
+  const mayBeHold = change.expires && change.kind === "insert" && !isOfPage && !isNamedAsRecord(change.place);
+  const needsOtherWrite = !isKeyless || group.restored.wasSafe || mayBeHold;
+  return !needsOtherWrite || changes.some(({ place, expires }) => !expires && !isNamedAsRecord(place));
 }
 
 function isNamedAsRecord(place: string): boolean {
@@ -85,11 +97,13 @@ function listed(difference: StateDifference, { group: { rules } }: Comparison): 
 function record(difference: StateDifference, { group, trial, clean }: Comparison): Weight | null {
   const { change, side, column } = difference;
   if (column !== undefined && isBookkeeping(column)) return note("it looks like a count of tries or a sort order");
-  if (isRecordBesideEffect(group, difference)) return note("it looks like a log or a record of keys");
+  if (isRecordBesideEffect(group, difference)) return note("it looks like a log, a cache, or a record of keys");
   if (side !== "extra" && group.restored.isScheduled && isOfEachTry(group, change.place))
     return note("each run writes it");
   if (side !== "extra" || change.kind !== "insert") return null;
-  const usual = clean.end.changes.filter(({ place }) => place === change.place);
+  const usual = [clean, cleanOf(group, [group.name])]
+    .flatMap((one) => one?.end.changes ?? [])
+    .filter(({ place }) => place === change.place);
   if (recordsFailure(change) && !usual.some(recordsFailure)) return note("the row records a try that failed");
   // The log of a scheduled run counts what the run did.
   if (
@@ -151,12 +165,16 @@ function callWithoutKey({ change, side }: StateDifference, { group, trial }: Com
 }
 
 /** A fault has removed or left a row on which nothing depends, and the request has done its other work. */
-function bestEffort({ change, side }: StateDifference, { group, trial, clean }: Comparison): Weight | null {
+function bestEffort(difference: StateDifference, { group, trial, clean }: Comparison): Weight | null {
+  const { change, side } = difference;
   const { onceBy, unread, varying } = group.restored;
-  if (!trial.fault || side === "other" || change.kind !== "insert" || group.name in onceBy) return null;
+  const isOtherText = side === "other" && [difference.found, difference.due].every((one) => one?.startsWith("["));
+  if (!trial.fault || (side === "other" && !isOtherText) || change.kind !== "insert" || group.name in onceBy)
+    return null;
   if (amountsIn(change, varying).length > 0 || senseOfTable(change.place) === "effect") return null;
   const others = clean.end.changes.filter(({ place }) => place !== change.place);
   if (!others.some(({ place }) => trial.end.changes.some((one) => one.place === place))) return null;
+  if (isOtherText) return note("a new row without an amount has another text");
   if (side === "extra") return note("a failed try has left a row without an amount");
   const isCaught = trial.fault.id === "write-refused" && trial.end.responses[0]?.reading === "success";
   if (isCaught && !trial.end.isInJob) return note("the service goes on without this row, which has no amount");

@@ -16,6 +16,8 @@ export interface RestoredRoute {
   readonly onceBy: Readonly<Record<string, OnceBy>>;
   /** A scheduler seems to send it, and so sends it again even after a success. */
   readonly isScheduled?: true;
+  /** It is a GET that returns HTML. */
+  readonly isPage?: true;
   /** What the target file says about the route. */
   readonly answer?: RouteAnswer;
   /** Left out if the route was not tested. */

@@ -12,6 +12,8 @@ export interface StateChange {
   readonly cells: Row;
   /** For an update: the same cells in the checkpoint. */
   readonly was?: Row;
+  /** Its store removes it by itself, as it does a cache, a session, or a lock. */
+  readonly expires?: true;
 }
 
 /** By table or `table.column`: what equal clean plays disagree on. `value`: what they write. `write`: whether they do. */

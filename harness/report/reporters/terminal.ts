@@ -55,7 +55,9 @@ function head(report: Report, colors: Colors): string[] {
   const notes = [...report.notes, ...notesOfRoutes(report)];
   const lines = [
     titleLine(report, colors),
-    watchedText(report), ...routeLines(report, colors), ...obstacleLines(report),
+    watchedText(report),
+    ...routeLines(report, colors),
+    ...obstacleLines(report),
   ];
   lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));
   lines.push(...remarksOf(report).map(remarkText));

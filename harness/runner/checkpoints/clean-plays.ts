@@ -45,12 +45,15 @@ export class CleanPlays implements PlaySetting {
   replicas = 1;
   quietMs = QUIET_MS;
   restoring: RestoreOptions = {};
+  /** Slower polls had no work in the recording, so only a patient play waits for them. */
+  readonly #jobPeriodMs: number;
   readonly #played = new Map<string, CleanPlay>();
 
   constructor(tools: TrialTools, target: RestorableTarget, main: FixedRequest, checkpoint: Checkpoint) {
     this.tools = tools;
     this.target = target;
     this.main = main;
+    this.#jobPeriodMs = Math.min(target.polls.jobPeriodMs, POLL_MS_MAX);
     this.requests.set(main.name, main);
     this.checkpoints.set(undefined, checkpoint);
   }
@@ -79,7 +82,7 @@ export class CleanPlays implements PlaySetting {
     const play = await this.begin(sequenceTrial("clean", sequence, story === undefined ? {} : { story }), manner);
     await takeSteps(play, manner.isPatient ? POLL_MS_MAX : 0);
     await this.lookBeforeJobs(play);
-    await this.target.settle(this.quietMs, POLL_MS_MAX);
+    await this.target.settle(this.quietMs, manner.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
     const { agedMs } = manner;
     for (const ms of agedMs === undefined ? [] : new Set([Math.min(AGES_MS.lease, agedMs), agedMs])) {
       await this.target.age(play.base, ms - (play.end.agedMs ?? 0));

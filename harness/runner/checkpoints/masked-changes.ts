@@ -3,6 +3,7 @@ import { parseJson } from "../../core/json.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
+import { isInRedis } from "../../model/run/writes.ts";
 import { hashed } from "../../model/target/personal-data.ts";
 import { isCardField, isSecretField } from "../../model/target/secret-names.ts";
 import { redacted } from "../../model/target/secrets.ts";
@@ -12,6 +13,7 @@ import { epochMsOf, TIME } from "./stored-times.ts";
 export const RANDOM_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-f])[\da-f]{20,}/gi;
 /** A word, a recent date, or a mask helps a reader. Any other text may be personal. */
 const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>|20[2-9]\d-\d\d-\d\d)$/;
+const STATE = /(status|state)=[a-z_ -]{1,32}$/i;
 const DAY_MS = 86_400_000;
 /** The days of a mask begin where no usual period ends, and far from the times that a trial makes older. */
 const DAY_OFFSET = 0.31;
@@ -30,9 +32,15 @@ export function maskedChanges(from: Checkpoint, to: Checkpoint, { beganMs, secre
       .replace(RANDOM_ID, (id) => (holds(from, id) ? id : "<new id>"))
       .replace(TIME, (time) => dayOf(time, beganMs));
     const isSecret = isSecretField(column) || isCardField(column) || redacted(text, secrets) !== text;
-    return !isSecret && (READABLE.test(text) || isNumeric(text)) ? text : hashed(text);
+    return !isSecret && (READABLE.test(text) || STATE.test(`${column}=${text}`) || isNumeric(text))
+      ? text
+      : hashed(text);
   };
-  return changedRows(from, to).flatMap((row) => changeOf(row, mask) ?? []);
+  return changedRows(from, to).flatMap((row) => {
+    const change = changeOf(row, mask);
+    const expires = isInRedis({ table: row.place }) && Boolean((row.after ?? row.before)?.["expires"]);
+    return change === null ? [] : { ...change, ...(expires && { expires }) };
+  });
 }
 
 function changeOf(row: ChangedRow, mask: (column: string, value: string) => string): StateChange | null {

@@ -53,7 +53,10 @@ export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<v
   if (run.plays.target.polls.size > 0)
     await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), handler, extent));
   await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), handler, extent), handler, extent);
-  if (!run.hasFailed("interleaving")) await tryAll(run, burstTrials(handler));
+}
+
+export async function tryBursts(run: RestoredRun): Promise<void> {
+  if (!run.hasFailed("interleaving")) await tryAll(run, burstTrials(await handlerOf(run, run.name)));
 }
 
 export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {
@@ -68,7 +71,7 @@ export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void>
 export async function tryKills(run: RestoredRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
-  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, isOnce), handler, extent));
+  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, isOnce, run.stops), handler, extent));
 }
 
 export async function handlerOf({ plays }: RestoredRun, member: string, start: Start = {}): Promise<Handler> {

@@ -62,9 +62,12 @@ async function fail(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">)
   let trap: SetTrap | undefined;
   let isReached = false;
   let hit: Process = 0;
+  let effectsBefore: number | undefined;
+  const effects = (): number => target.gate.heard.filter(({ isDurable }) => isDurable).length;
   const arm: Arm = (strike) => {
     const spring: Trap["spring"] = async (process) => {
       hit = process;
+      effectsBefore = effects();
       if (hasDuplicate) await rival.run(1);
       if (id === "kill") await until(() => play.outcomes.length > 0, BEFORE_KILL_MS);
       const words = id === "kill" ? `${isAfter ? "after" : "before"} ${at.place}` : at.place;
@@ -78,6 +81,7 @@ async function fail(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">)
     await send();
     isReached = (await trap?.untilSprung()) ?? false;
     await rival.ended;
+    if (!hasDuplicate && play.open.length > 0 && effects() === effectsBefore) play.stoppedAfter = effectsBefore;
   };
   // What a process sends when it starts again is no poll.
   await target.gate.asking(() => tools.faults.around(step, names, work, arm));
@@ -162,12 +166,16 @@ class Rival {
       // The step awaits it again, and gets its error.
       this.ended.catch(() => undefined);
     }
-    const workMs = member === undefined ? Infinity : 3 * play.setting.requestOf(member).tookMs + quietMs;
+    const tookMs = member === undefined ? 0 : play.setting.requestOf(member).tookMs;
     const isOver = async (): Promise<boolean> => {
       if (isDone && target.isSettled(quietMs - QUIET_MS, member === undefined ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
-      return play.wasBlocked;
+      // Not every store tells its lock waits, and a lock may be in the process.
+      return play.wasBlocked || (!isDone && target.gate.silentMs > HOLD_MS.least + tookMs);
     };
-    await until(isOver, Math.min(HOLD_MS.least + workMs, HOLD_MS.most));
+    await until(
+      isOver,
+      Math.max(member === undefined || quietMs > QUIET_MS ? HOLD_MS.most : 2 * HOLD_MS.least, 4 * tookMs),
+    );
   }
 }

@@ -47,6 +47,8 @@ export class Play {
   readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
   /** The second request had to wait for the held one. */
   wasBlocked = false;
+  /** Only if the request did nothing more after its fault: how many effects it had made. A kill there leaves the same. */
+  stoppedAfter: number | undefined;
   readonly #members = new Map<string, Member>();
 
   constructor(setting: PlaySetting, plan: TrialPlan, base: Checkpoint) {

@@ -29,6 +29,8 @@ interface Poll {
 export class Polls {
   readonly #polls = new Map<string, Poll>();
   /** By statement, and then by process. */
+  /** The polls that have found work. */
+  readonly #fruitful = new Set<Poll>();
   readonly #last = new Map<string, Map<unknown, Sighting>>();
   readonly #writtenAt = new Map<string, number>();
   #epoch = 0;
@@ -39,6 +41,11 @@ export class Polls {
 
   get hasUnknownPeriod(): boolean {
     return [...this.#polls.values()].some(({ periodMs }) => periodMs === Infinity);
+  }
+
+  /** The longest period of a poll that has found work so far, with room for a late one. */
+  get jobPeriodMs(): number {
+    return LATE.times * Math.max(0, ...[...this.#fruitful].map(({ periodMs }) => periodMs));
   }
 
   has(name: string): boolean {
@@ -79,6 +86,7 @@ export class Polls {
     const poll = this.#polls.get(name);
     if (poll === undefined) return;
     if (isIdle) poll.idleResults.add(result);
+    else if (!poll.idleResults.has(result)) this.#fruitful.add(poll);
     poll.sentAt = Math.max(poll.sentAt, at);
     if (gapMs >= PERIOD_MS_MIN && (isIdle || poll.periodMs === Infinity)) poll.periodMs = gapMs;
   }

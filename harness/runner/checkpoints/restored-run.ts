@@ -39,6 +39,8 @@ export class RestoredRun {
   readonly omitted = new Set<string>();
   /** The next writing requests of the journey, which may repair what a fault has left. */
   later: readonly FixedRequest[] = [];
+  /** The numbers of effects after which an error has ended the request as a kill would. */
+  readonly stops = new Set<number>();
   readonly #known: { readonly family: string; readonly review: TrialReview }[] = [];
   /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
   #refusesWith429 = false;
@@ -84,6 +86,15 @@ export class RestoredRun {
     for (const text of earlier.omitted) this.omitted.add(text);
   }
 
+  /** Even a success without any of its writes would be no failure, as for a page that fills a cache. */
+  get writesOnlyRecords(): boolean {
+    const [clean] = this.plays.trials;
+    const empty =
+      clean && ({ ...clean, kind: "repeat", end: { ...clean.end, changes: [], isSecondPlay: true } } as const);
+    const review = empty && this.plays.tools.stage.reviewTrial?.(this.record(), empty);
+    return review !== undefined && !isWrong(review);
+  }
+
   hasFailed(...kinds: readonly TrialPlan["kind"][]): boolean {
     return kinds.some((kind) => this.#failuresIn(JSON.stringify([kind, [this.name]])) > 0);
   }
@@ -105,6 +116,7 @@ export class RestoredRun {
       this.omitted.add(`not reached: ${plan.words}`);
       return null;
     }
+    if (first.play.stoppedAfter !== undefined) this.stops.add(first.play.stoppedAfter);
     const review = this.#isKnown(family, first.review) ? first.review : await this.#reviewInFull(first);
     if (review.level === "note") this.#known.push({ family, review });
     const second = isWrong(review) && !this.#isKnown(family, review) ? await this.confirm(plan) : null;
@@ -201,7 +213,7 @@ export class RestoredRun {
     }
     const hasJobs = plays.target.polls.size > 0;
     for (const sequence of sequences)
-      if (hasJobs && sequence.length > 1 && isOpen()) await plays.of(sequence, plan, { isPatient: true });
+      if (hasJobs && sequence.length > 0 && isOpen()) await plays.of(sequence, plan, { isPatient: true });
     const { agedMs } = play.end;
     if (agedMs !== undefined && isOpen()) await plays.of(this.#review(play).nearest, plan, { agedMs });
     return this.#review(play);

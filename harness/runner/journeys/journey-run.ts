@@ -181,6 +181,7 @@ export class JourneyRun {
       route: name,
       ...(answer && { answer }),
       ...(isScheduled && { isScheduled }),
+      ...(isPage(request) && { isPage: true }),
       ...(problem !== undefined && { notTested: problem }),
       unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],
       faultMay: Object.fromEntries(faultMay),
@@ -246,6 +247,10 @@ export class JourneyRun {
       run.facts.notTested = `during the ${title}, ${error.message}`;
     }
   }
+}
+
+function isPage({ request, response }: JourneyRequest): boolean {
+  return request.method === "GET" && response.status === 200 && /html/.test(response.headers["content-type"] ?? "");
 }
 
 function isOpen({ run: { facts } }: JourneyRoute): boolean {

@@ -39,8 +39,12 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     if (isAnnouncedBy(request, other)) await tryEarlyEvent(route, join(route, other), extent);
     else if ((await tryRace(route, other, extent)) && request.onceBy === "event") await tryLateEvent(route, other);
   }
-  const aimed = routes.flatMap(
-    ({ request: other }) => (other.route !== request.route && isSound(other) && aimedAt(request, other)) || [],
+  // `routes` lacks those that `--route` and `--shard` leave out.
+  const writers = route.all.filter(
+    (one, at, all) => one.changes.length > 0 && all.findIndex(({ shape }) => shape === one.shape) === at,
+  );
+  const aimed = writers.flatMap(
+    (other) => (other.route !== request.route && isSound(other) && aimedAt(request, other)) || [],
   );
   for (const other of aimed.slice(0, most)) await tryRace(route, other, extent);
   const sibling = (await siblingsOf(route))?.(1);

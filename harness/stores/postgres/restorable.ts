@@ -58,7 +58,9 @@ class RestorableDatabase implements RestorableStore {
       });
       // A materialized view cannot be written. It must at least lose what later requests have put there.
       const marks = new Map((state.hidden as readonly View[] | undefined)?.map(({ stored, mark }) => [stored, mark]));
-      const ofViews = this.#reader.views.flatMap(({ stored, mark }) => marks.get(stored) === mark ? [] : `refresh materialized view ${stored}`);
+      const ofViews = this.#reader.views.flatMap(({ stored, mark }) =>
+        marks.get(stored) === mark ? [] : `refresh materialized view ${stored}`,
+      );
       await this.#session.query([...ofTables, ...ofViews, ...ofSequences].join(";"));
     });
   }

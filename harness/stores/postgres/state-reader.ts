@@ -50,7 +50,11 @@ export class StateReader {
       "counters",
       sequences.map(({ stored, step }) => `select last_value::numeric + is_called::int * ${step} from ${stored}`),
     );
-    return { tables: this.#tables, hidden: this.views, counters: new Map(sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)])) };
+    return {
+      tables: this.#tables,
+      hidden: this.views,
+      counters: new Map(sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)])),
+    };
   }
 
   /** A condition for these rows of the last reading. */
