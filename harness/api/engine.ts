@@ -11,6 +11,7 @@ import type { RunningTarget } from "../environment/running-target.ts";
 import { watchWallClock } from "../environment/wall-clock.ts";
 import type { Judgement } from "../judge/judge.ts";
 import { reviewTrial } from "../judge/restored/assessment.ts";
+import { questionedRepeat } from "../judge/restored/route-notes.ts";
 import type { Event, StageName } from "../model/run/event.ts";
 import type { Invariant } from "../model/run/invariant.ts";
 import type { Scenario } from "../model/run/scenario.ts";
@@ -208,6 +209,7 @@ function stageMaker(target: Target, journal: Journal, secrets: readonly string[]
   return ([name, { target: running }]: Environments["first"]): Stage => ({
     ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
     reviewTrial,
+    questionedChange: (group) => questionedRepeat(group)?.change,
   });
 }
 

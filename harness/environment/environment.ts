@@ -20,6 +20,7 @@ import { urlsOf } from "./databases.ts";
 import { withDocuments } from "./dependency-documents.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { endInWords } from "./exit-in-words.ts";
+import { hookLines } from "./lines/line-hook.ts";
 import type { Links } from "./links.ts";
 import { warnOfLiveKeys } from "./live-keys.ts";
 import { LockWaits } from "./lock-waits.ts";
@@ -223,6 +224,7 @@ async function startTarget(
         logs: options.stage === "calm" ? options.logs : dirname(options.logs),
         readyMs: Date.now(),
       },
+      hookLines: () => hookLines(reaper, options.sandbox?.serviceCopy?.root ?? shared.directory),
       otherServers: await otherServersOf(start, replicas[0].process.pid),
     }),
     names: withUrlParts(names),

@@ -12,6 +12,7 @@ import type { Commands } from "./commands.ts";
 import type { Dependencies } from "./dependencies/dependencies.ts";
 import type { Processor } from "./dependencies/running-processor.ts";
 import type { Failpoints } from "./failpoints.ts";
+import type { LineHook } from "./lines/line-hook.ts";
 import { LockWaits } from "./lock-waits.ts";
 import type { Supervision } from "./process/supervision.ts";
 import type { ServiceCopy } from "./sandbox/sandbox.ts";
@@ -48,6 +49,8 @@ export interface RunningTarget {
   readonly otherServers?: readonly string[];
   /** Left out if Idemproof did not start the target, or started it in containers. */
   readonly folder?: ServiceFolder | undefined;
+  /** Left out like `folder`. */
+  readonly hookLines?: () => Promise<LineHook>;
   /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
   readonly names: Readonly<Record<string, string>>;
   /** Connects to the environment's databases, to ask which session blocks which. */

@@ -13,7 +13,7 @@ import { reportedAction } from "./keyless.ts";
 import { proofSchema } from "./proof.ts";
 import { reportedRecipe } from "./reported-recipe.ts";
 import { failedRoute, reportedRoute } from "./reported-route.ts";
-import { reportedTrace } from "./reported-trace.ts";
+import { reportedSource, reportedTrace } from "./reported-trace.ts";
 import { reportedSearch, reportedSequence } from "./sequence-report.ts";
 import { mergedShards } from "./shard-report.ts";
 import { summarySchema } from "./summary.ts";
@@ -113,7 +113,14 @@ const violation = z.strictObject({
   faults: z.array(z.string()).optional(),
   /** The repair of its cause, with the facts in the history that support it. Left out if the history proves none. */
   advice: z
-    .strictObject({ id: z.string(), title: z.string(), code: z.string(), text: z.string(), facts: z.array(z.string()) })
+    .strictObject({
+      id: z.string(),
+      title: z.string(),
+      code: z.string(),
+      text: z.string(),
+      facts: z.array(z.string()),
+      source: reportedSource.optional(),
+    })
     .optional(),
   /** Ids of the attempts that the invariant names. */
   attempts: z.array(z.string()),

@@ -1,5 +1,7 @@
 /** The table of routes in a report, and what a violation says about its route. */
+
 import { z } from "zod";
+import { reportedSource } from "./reported-trace.ts";
 
 export const reportedRoute = z.strictObject({
   route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
@@ -31,6 +33,7 @@ export const failedRoute = z.strictObject({
   got: z.string(),
   expected: z.string(),
   details: z.array(z.string()),
+  source: reportedSource.optional(),
 });
 
 export type FailedRoute = z.output<typeof failedRoute>;

@@ -1,6 +1,10 @@
 /** The trace of a failure as a report has it: what happened, step by step, in words that every format only lays out. */
 import { z } from "zod";
 
+export const reportedSource = z
+  .array(z.strictObject({ file: z.string(), line: z.int() }))
+  .describe("The line of code that sent the step, and then its callers. Paths start at the root of the repository");
+
 const row = z.strictObject({
   /** `missing`: a step of a clean request that did not happen here. */
   kind: z.enum(["request", "response", "statement", "call", "fault", "missing"]),
@@ -12,6 +16,7 @@ const row = z.strictObject({
   atMs: z.number().optional(),
   text: z.string(),
   result: z.string().optional(),
+  source: reportedSource.optional(),
   /** Why this step is wrong. */
   mark: z.string().optional(),
   /** Further facts, such as how a call differs from an earlier one. */

@@ -6,6 +6,7 @@ import type { RelatedGroup, RestoredGroup, RestoredTrial } from "../model/run/re
 import type { Repeat } from "../model/run/repeat.ts";
 import type { TrialReview } from "../model/run/restored.ts";
 import type { Step } from "../model/run/scenario.ts";
+import type { StateChange } from "../model/run/state-changes.ts";
 import type { TrialPlan } from "../model/run/trial-plan.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
@@ -36,6 +37,8 @@ export interface Stage extends StageParts {
   readonly trialWatch?: TrialWatch;
   /** Left out by commands that play no trial on a checkpoint. */
   readonly reviewTrial?: (group: RestoredGroup, trial: RestoredTrial) => TrialReview;
+  /** What a repeat does again, if the judge will ask whether that is meant. */
+  readonly questionedChange?: (group: RestoredGroup) => StateChange | undefined;
 }
 
 /** Follows the trials of the groups of one scenario. */

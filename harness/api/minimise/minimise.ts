@@ -1,9 +1,11 @@
 /** After a failed run, while its environments are still up: finds the recipe of each cause. The verdict stays as it is. */
+
 import { messageOf } from "../../core/fail.ts";
+import { isShipped } from "../../environment/sandbox/copy-extent.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { stretchedMs } from "../../model/run/load.ts";
 import type { Minimised } from "../../model/run/minimised.ts";
-import type { Found } from "../../model/run/recipe.ts";
+import type { Found, Recipe } from "../../model/run/recipe.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { hasTimedOut } from "../../report/advice/attempts.ts";
@@ -12,6 +14,7 @@ import { nextToMinimise } from "../../report/causes.ts";
 import type { Progress } from "../../runner/progress.ts";
 import type { Stages } from "../../runner/running-order.ts";
 import { firstRecipes } from "./first-recipes.ts";
+import { addRecipeLines } from "./recipe-lines.ts";
 import { Search } from "./search.ts";
 import { failedTrialOf, TrialSearch } from "./trial-search.ts";
 import { Trials } from "./trials.ts";
@@ -46,7 +49,7 @@ export async function minimise(judgement: Judgement, minimising: Minimising): Pr
   const { stages, progress } = minimising;
   const [{ journal, now, signal, secrets }] = stages;
   await using trials = new Trials(judgement.history, journal);
-  const results: Minimised[] = [];
+  const results: Minimised<Recipe>[] = [];
   let current = judgement;
   for (let count = 1; count <= CAUSES_MAX && !signal.aborted; count += 1) {
     const candidates = nextToMinimise(current);
@@ -73,7 +76,12 @@ export async function minimise(judgement: Judgement, minimising: Minimising): Pr
     const experiments = { trials: trials.history(), results: [...results] };
     current = { ...judgement, history: { ...judgement.history, experiments } };
   }
-  return current;
+  const recipes = results.flatMap(({ recipe }) => recipe ?? []);
+  const hasTime = (minimising.until ?? Infinity) - performance.now() > CAUSE_MS_MIN;
+  // The code of a shipped target is not the user's.
+  if (recipes.length === 0 || !hasTime || isShipped(stages[0].target)) return current;
+  await addRecipeLines(recipes, trials, stages);
+  return { ...judgement, history: { ...judgement.history, experiments: { trials: trials.history(), results } } };
 }
 
 /** Minimises the first candidate that fails in every trial, or else the one that fails most often. */

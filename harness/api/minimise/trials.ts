@@ -1,4 +1,5 @@
 /** Runs recipes one at a time, judges them, and writes them into the history apart from the run. */
+
 import { devNull } from "node:os";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,6 +10,7 @@ import type { Event } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { type BrokenInvariant, ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
+import type { Trace } from "../../model/run/trace.ts";
 import { quietMsOf } from "../../model/run/work.ts";
 import { HistoryBuilder } from "../../recording/history-builder.ts";
 import { Journal } from "../../recording/journal.ts";
@@ -55,6 +57,7 @@ export class Trials implements AsyncDisposable {
   /** Each reading repeats all earlier ones, so only the last of each kind is stored. */
   readonly #readings = new Map<string, Event>();
   readonly #done = new Map<string, Trial[]>();
+  readonly #stages = new Map<string, Stage>();
   readonly #ids = new Set<string>();
   /** How long the last batch took to read and judge. */
   #judgingMs = 0;
@@ -98,7 +101,15 @@ export class Trials implements AsyncDisposable {
   /** A trial of a group has many objects. Only the steps about this one reach the history. */
   traceObject(stage: Stage, { id, history }: Trial, marker: string): void {
     const trace = overheardTrace(stage, id, [history.attempts.filter(({ attempt }) => attempt.reference === marker)]);
-    if (trace !== undefined) this.#journal.record({ type: "trace", at: stage.now(), scenario: id, trace });
+    if (trace !== undefined) this.replaceTrace(stage, id, trace);
+  }
+
+  stageOf(trial: string): Stage | undefined {
+    return this.#stages.get(trial);
+  }
+
+  replaceTrace(stage: Stage, trial: string, trace: Trace): void {
+    this.#journal.record({ type: "trace", at: stage.now(), scenario: trial, trace });
   }
 
   history(): RunHistory {
@@ -137,6 +148,7 @@ export class Trials implements AsyncDisposable {
   }
 
   async #playOne(stage: Stage, id: string, steps: readonly Step[]): Promise<void> {
+    this.#stages.set(id, stage);
     using overheard = overhear(stage, id, steps);
     const play = (one: Stage): Promise<void> => runRecipe(one, id, steps);
     await (overheard ? play(stage) : traced(stage, id, dirname(this.#history.path), play));

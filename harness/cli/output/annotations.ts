@@ -1,6 +1,9 @@
 /** On GitHub, each cause of a failure becomes an annotation, which pull requests show. */
+
 import { failingCauses } from "../../api/failing-causes.ts";
+import { sourceText } from "../../core/source-line.ts";
 import type { Report } from "../../report/report.ts";
+import { sourceOf } from "../../report/reporters/failure-source.ts";
 import { printable } from "../../report/reporters/printable.ts";
 
 /** GitHub shows no more of one kind in a step. */
@@ -10,9 +13,12 @@ export function annotationsOf(given: Report): readonly string[] {
   const report = printable(given);
   return failingCauses(report)
     .slice(0, ANNOTATIONS_MAX)
-    .map(({ title, lead }) => {
-      const text = `${lead.message}\nin ${lead.scenario}: ${lead.requirement}\nagain: ${lead.repeat}`;
-      return `::error title=${escaped(`${report.target}: ${title}`, true)}::${escaped(text, false)}`;
+    .map((cause) => {
+      const [{ title, lead }, source = []] = [cause, sourceOf(cause)];
+      const place = source[0] ? `file=${escaped(source[0].file, true)},line=${source[0].line},` : "";
+      const code = source.length > 1 ? `\ncode: ${sourceText(source)}` : "";
+      const text = `${lead.message}${code}\nin ${lead.scenario}: ${lead.requirement}\nagain: ${lead.repeat}`;
+      return `::error ${place}title=${escaped(`${report.target}: ${title}`, true)}::${escaped(text, false)}`;
     });
 }
 

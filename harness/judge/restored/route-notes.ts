@@ -1,8 +1,15 @@
 /** What a reader must know about a route beside its failures: questions, notes, and what was not tested. */
+
 import { grouped } from "../../core/grouped.ts";
+import { sourceText } from "../../core/source-line.ts";
 import type { Question, WatchedTables } from "../../model/run/footprint.ts";
 import type { RestoredGroup } from "../../model/run/related.ts";
-import { differenceInWords, differencesBetween, siteOfDifference } from "../../model/run/state-changes.ts";
+import {
+  differenceInWords,
+  differencesBetween,
+  type StateDifference,
+  siteOfDifference,
+} from "../../model/run/state-changes.ts";
 import { reviewTrial } from "./assessment.ts";
 import { isCountOfRequests, isOtherAmount } from "./cell-senses.ts";
 import { cleanOf } from "./right-ends.ts";
@@ -34,24 +41,29 @@ export function routeFootprints(group: RestoredGroup): WatchedTables["footprints
 }
 
 /** No experiment knows whether a second request is meant to move money again. */
-export function routeQuestions(group: RestoredGroup): readonly Question[] {
+export function questionedRepeat(group: RestoredGroup): StateDifference | undefined {
   const { name, restored, rules } = group;
   const [once, twice] = [cleanOf(group, [name]), cleanOf(group, [name, name])];
   if (!once || !twice || restored.repeat?.effect !== "runs-again" || name in restored.onceBy || restored.answer)
-    return [];
+    return undefined;
   if (restored.wasSafe && [...assessmentsOf(group)].some(([{ end }, found]) => end.isSecondPlay && isWrong(found)))
-    return [];
-  const again = differencesBetween(twice.end.changes, once.end.changes, restored.varying)
+    return undefined;
+  return differencesBetween(twice.end.changes, once.end.changes, restored.varying)
     .filter((one) => !isListedIn(rules.ignore, one) && !isRecordBesideEffect(group, one))
     .find(
       (one) => one.change.kind === "call" || (isOtherAmount(one) && !isCountOfRequests(one)) || restored.isScheduled,
     );
+}
+
+export function routeQuestions(group: RestoredGroup): readonly Question[] {
+  const [{ restored }, again] = [group, questionedRepeat(group)];
   if (again === undefined) return [];
   const choices = [
     { when: "if a retry must not do that", line: routeLineOf(group, "once") },
     { when: "if each request is a new one", line: routeLineOf(group, "allowed") },
   ];
-  const message = `a repeat of ${restored.route} runs again: ${differenceInWords(again)}`;
+  const code = restored.source ? ` (${sourceText(restored.source)})` : "";
+  const message = `a repeat of ${restored.route} runs again: ${differenceInWords(again)}${code}`;
   return [{ name: restored.route, harms: ["twice"], message, choices }];
 }
 

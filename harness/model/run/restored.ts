@@ -1,4 +1,6 @@
 /** What the history holds about a group whose trials begin at a checkpoint, such as one route of a journey. */
+
+import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect, RouteAnswer } from "../target/journeys.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 
@@ -28,6 +30,8 @@ export interface RestoredRoute {
   readonly isUnsaved?: true;
   /** Only in the first group of a journey: the routes in the code of the service to which its test sent nothing. */
   readonly unreached?: readonly string[];
+  /** If the run asks about its repeat: the code that runs again. */
+  readonly source?: Source;
   /** Why it was not tested, or not to the end. */
   readonly notTested?: string;
   readonly varying: Varying;

@@ -1,4 +1,6 @@
 /** What a service did during one small scenario, as a history keeps it: bounded in size, and without secrets. */
+
+import type { Source } from "../../core/source-line.ts";
 import type { Micros } from "../target/operation.ts";
 import type { OutboundResult, Route } from "./outbound.ts";
 
@@ -31,6 +33,8 @@ interface Step extends StepSource {
   readonly endedAt: Micros | null;
   /** The ids of the requests whose key, marker, or resource is among its values. */
   readonly names: readonly string[];
+  /** From a replay. Left out: not known. */
+  readonly source?: Source;
 }
 
 export interface TracedStatement extends Step {

@@ -1,10 +1,12 @@
 /** What triggers a cause and how to repair it, as labelled lines for every format. */
 
+import { sourceText } from "../../core/source-line.ts";
 import { recipeLines } from "../recipe-lines.ts";
 import type { ReportedViolation } from "../report.ts";
 import type { FailedRoute } from "../reported-route.ts";
 import { sequenceLines } from "../sequence-report.ts";
 import { triggerText } from "../trigger.ts";
+import { sourceOf } from "./failure-source.ts";
 import { interleavingTitle } from "./interleaving-text.ts";
 import type { Line } from "./shown-failure.ts";
 import type { ToldCause } from "./told-causes.ts";
@@ -12,6 +14,11 @@ import type { ToldCause } from "./told-causes.ts";
 export const NO_DIAGNOSIS = "The history shows what happened, but does not prove which change repairs it.";
 
 export function triggerLines(cause: ToldCause): readonly Line[] {
+  const source = sourceOf(cause);
+  return [...occasionLines(cause), ...(source ? [["code", sourceText(source)] as const] : [])];
+}
+
+function occasionLines(cause: ToldCause): readonly Line[] {
   const { trigger, faults = [], sequence, order, trace, action } = cause.lead;
   const { route } = cause.lead;
   if (route) {

@@ -1,6 +1,8 @@
 /** A trace as lines of text, for the terminal, Markdown, and JUnit. */
+
 import { aroundErrors } from "../../core/around-errors.ts";
 import { shortStatement } from "../../core/short-statement.ts";
+import { lineText } from "../../core/source-line.ts";
 import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
 import { counted } from "./counted.ts";
 
@@ -59,8 +61,9 @@ export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN): readonly
   const lines = rowGroups(trace).flatMap((row) => {
     if (Array.isArray(row)) return paint.dim(`${indent}    … ${foldText(row)}`);
     const line = `${row.mark ? "✗" : " "} ${String(row.number).padStart(digits)}  ${makerOf(row).padEnd(width)} ${rowText(row)}`;
+    const code = row.source?.[0] ? paint.dim(`  ${lineText(row.source[0])}`) : "";
     return [
-      row.mark ? paint.mark(line) : row.kind === "fault" ? paint.fault(line) : line,
+      (row.mark ? paint.mark(line) : row.kind === "fault" ? paint.fault(line) : line) + code,
       ...(row.mark ? [paint.mark(`${indent}      ^ ${row.mark}`)] : []),
       ...(row.notes ?? []).map((note, index) => `${indent}      ${index === 0 && !row.mark ? "^" : " "} ${note}`),
     ];

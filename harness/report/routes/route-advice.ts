@@ -2,7 +2,7 @@
 import { shortStatement } from "../../core/short-statement.ts";
 import { cleanOf } from "../../judge/restored/right-ends.ts";
 import type { Recorded } from "../../model/run/history.ts";
-import type { TracedStatement } from "../../model/run/trace.ts";
+import type { TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { isPattern } from "../../model/run/writes.ts";
 import type { ReportedViolation } from "../report.ts";
 import { deedsOf } from "../trace/deeds.ts";
@@ -24,7 +24,8 @@ interface Seen extends FailedTrial {
   readonly fitsTransaction: boolean;
 }
 
-type Rule = (seen: Seen) => Omit<Advice, "code"> | undefined;
+/** `about`: the step whose code must change. */
+type Rule = (seen: Seen) => (Omit<Advice, "code"> & { readonly about: TracedStep | undefined }) | undefined;
 
 const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[]>> = {
   repeat: [unrecordedRequest],
@@ -49,7 +50,9 @@ export function routeAdvice(failed: FailedTrial): Advice | undefined {
     changes.every(({ kind, place }) => kind !== "call" && !isPattern(place) && !place.includes(":"));
   const seen = { ...failed, deeds, first: madeBy(attempts[0]), last: madeBy(attempts.at(-1)), fitsTransaction };
   const [advice] = RULES[route.disturbance].flatMap((rule) => rule(seen) ?? []);
-  return advice && { ...advice, code: "" };
+  if (advice === undefined) return undefined;
+  const { about, ...words } = advice;
+  return { ...words, code: "", ...(about?.source && { source: [...about.source] }) };
 }
 
 function unrecordedRequest({ group, trial, violation, first, last }: Seen): ReturnType<Rule> {
@@ -67,6 +70,7 @@ function unrecordedRequest({ group, trial, violation, first, last }: Seen): Retu
   return (
     id && {
       id: "recognise-retries",
+      about: again.step,
       title: `record ${id}, and skip the work if it is there`,
       text: `Insert ${id} under a unique index, in the transaction of the first write. Go on only if that added a row. A null conflicts with nothing.`,
       facts: [`No statement of the repeat finds ${id}, and it commits ${quoted(again)} again.`],
@@ -91,12 +95,14 @@ function unlockedRead({ deeds, group, trial }: Seen): ReturnType<Rule> {
   if (rowsOf(read.step) && (group.restored.isScheduled || (read.step.isBackground && trial.end.isInJob)))
     return {
       id: "claim-each-item",
+      about: read.step,
       title: "let only one run take an item",
       text: "Claim each item before its work: with `for update skip locked` in the transaction that marks it, or with a conditional update.",
       facts,
     };
   return {
     id: "guard-the-write",
+    about: read.step,
     title: "check and write in one step",
     text: missed.step.text.startsWith("insert")
       ? "A row that does not exist yet cannot be locked. Let a unique constraint refuse the second row, or lock a row that both requests need before this read."
@@ -117,6 +123,7 @@ function earlyEvent({ trial, deeds, first }: Seen): ReturnType<Rule> {
     if (write === undefined) continue;
     return {
       id: "expect-early-events",
+      about: miss.step,
       title: "let the webhook find its object before the reply of the call is saved",
       text: "Commit a reference of your own before the call, send it as metadata, and match the event by it.",
       facts: [`The event finds no row with ${quoted(miss)}. ${quoted(write)} is committed later.`],
@@ -135,6 +142,7 @@ function lateEvent({ trial, wrong: [worst], first, last }: Seen): ReturnType<Rul
   if (write === undefined || !first.some(setsIt)) return undefined;
   return {
     id: "apply-only-newer-events",
+    about: write.step,
     title: "do not let a late event overwrite a newer state",
     text: "Name the states that the event may change in the condition of its update, or compare its time with that of the stored state.",
     facts: [`The late event overwrites ${worst.column} with ${quoted(write)}.`],
@@ -155,6 +163,7 @@ function unstableProviderKey({ deeds, wrong, group }: Seen): ReturnType<Rule> {
   if (key !== undefined && key === otherKey) return undefined;
   return {
     id: "stable-provider-key",
+    about: pair.one,
     title: "send the call with a provider key that is the same in every try",
     text: `Make it from the key of the request, or from an id that is committed before the call.${key ? "" : " If the provider takes no key, ask it about the first call before you call again."}`,
     facts: [`${place} took effect twice, ${key ? "under two provider keys" : "without a provider key"}.`],
@@ -166,6 +175,7 @@ function repeatedByErrorPath({ first, route, violation }: Seen): ReturnType<Rule
   return (
     again && {
       id: "skip-what-is-done",
+      about: again.step,
       title: "let the error path skip what is already committed",
       text: "Change a state with a conditional update in the transaction of this write, and write only if that changed a row.",
       facts: [`One request commits ${quoted(again)} before the error, and again after it.`],
@@ -188,12 +198,14 @@ function keyBeforeWork({ first, last, violation, trial, fitsTransaction }: Seen)
   return fitsTransaction
     ? {
         id: "commit-key-with-effect",
+        about: claim.step,
         title: "commit the key and the effect in one transaction",
         text: "Move this statement into the transaction of the work. A failure then takes the key back too.",
         facts,
       }
     : {
         id: "leave-failed-work-open",
+        about: claim.step,
         title: "leave the work to the next try when a step fails",
         text: "Mark the key as done only after the last step. Until then tell a duplicate to wait, give the key back on an error, and let it expire after a crash.",
         facts,
@@ -212,17 +224,19 @@ function severalTransactions({ first, fitsTransaction, trial: { plan, end } }: S
   if (!stopsWrite || kept === undefined || end.responses[0]?.reading === "success") return undefined;
   return {
     id: "commit-writes-together",
+    about: kept.step,
     title: "commit all writes of the request in one transaction",
     text: "A fault between two transactions leaves one without the other.",
     facts: [`${quoted(kept)} is committed, and the later write to ${at.place} is not.`],
   };
 }
 
-function partialFingerprint({ trial, violation }: Seen): ReturnType<Rule> {
+function partialFingerprint({ trial, violation, last }: Seen): ReturnType<Rule> {
   const [, field] = / with another (.+)$/.exec(trial.sent.at(-1) ?? "") ?? [];
   if (field === undefined || violation.kind !== "not-refused") return undefined;
   return {
     id: "compare-payloads",
+    about: last.findLast(({ step }) => step.hasKey)?.step,
     title: "refuse a used key when the payload differs",
     text: `Store a hash of the whole payload with the key, ${field} included. Respond with 422 if it differs.`,
     facts: [`Alone, another ${field} has another effect. With a used key, it gets a success and has none.`],

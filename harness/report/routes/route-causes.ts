@@ -1,4 +1,5 @@
 /** The violations of a run of journeys, and their causes. All are listed, because `--known` tells them apart. */
+
 import { shellWord } from "../../core/shell-word.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { assessmentsOf, isWrong } from "../../judge/restored/route-tallies.ts";
@@ -10,6 +11,7 @@ import { traceOf } from "../trace/make-trace.ts";
 import { TRIGGERS } from "../trigger.ts";
 import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
 import { routeAdvice } from "./route-advice.ts";
+import { routeSource } from "./route-source.ts";
 
 type Cause = NonNullable<Report["causes"]>[number];
 
@@ -57,13 +59,14 @@ function reportedOf(
   const { run, scenario } = history;
   const id = `${invariant}.${number}`;
   const advice = routeAdvice(failed);
+  const source = advice ? undefined : routeSource(failed);
   const partners = route.partners.filter((one) => writers.includes(one));
   const flags = [route.name, ...partners].map((one) => `--route ${shellWord(one)}`);
   return {
     id,
     invariant,
     kind,
-    route: { ...route, partners },
+    route: { ...route, partners, ...(source && { source: [...source] }) },
     message,
     scenario: scenario.id,
     operation: route.name,
@@ -117,7 +120,10 @@ function haveOneCause(lead: Listed, other: Listed): boolean {
 }
 
 function causeOf(members: readonly [Listed, ...Listed[]]): Cause {
-  const [lead, ...others] = members;
+  // The time for replays may have ended before that of the first member.
+  const isLike = ({ reported }: Listed): boolean => reported.advice?.id === members[0].reported.advice?.id;
+  const lead = members.find((one) => isLike(one) && one.trial.trace?.steps.some(({ source }) => source)) ?? members[0];
+  const others = members.filter((one) => one !== lead);
   const { id, harm, advice } = lead.reported;
   const operations = [...new Set(members.map(({ route }) => route.name))];
   const recipe = recipeOf(lead);

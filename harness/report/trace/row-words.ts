@@ -39,6 +39,7 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
         by: makerWords(entry.deed, cast),
         ...stepWords(entry.deed, cast),
         ...subjectWords(entry.deed, cast, shown),
+        ...(entry.deed.step.source && { source: [...entry.deed.step.source] }),
       };
   }
 }

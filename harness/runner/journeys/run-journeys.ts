@@ -1,4 +1,5 @@
 /** Records each journey of the target file, and makes a group of each of its requests that writes. */
+
 import type { RestoredGroup } from "../../model/run/related.ts";
 import { RestorableTarget } from "../checkpoints/restorable-target.ts";
 import type { RelatedStep } from "../related/group-run.ts";
@@ -6,6 +7,7 @@ import type { TrialTools } from "../related/trial.ts";
 import { TrialTraces } from "../trace/trial-traces.ts";
 import { ChosenRoutes } from "./chosen-routes.ts";
 import { playRecipe } from "./chosen-trials.ts";
+import { withJourneyLines } from "./journey-lines.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { TestFailure } from "./record-test.ts";
@@ -29,12 +31,14 @@ export async function runJourneys({ only, isQuick, chosen }: RelatedStep, tools:
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
+    let getsLines = false;
     try {
       if (chosen?.isSurvey) await journey.survey();
       else await (only ? playRecipe(journey, only, stage) : journey.run(extent, isWanted));
+      getsLines = !chosen?.isSurvey;
     } finally {
-      for (const route of journey.routes.values()) {
-        const group = traces.addedTo(journey.recordOf(route, !only));
+      const own = [...journey.routes.values()].map((route) => traces.addedTo(journey.recordOf(route, !only)));
+      for (const group of getsLines ? await withJourneyLines(own, journey, extent.isQuick) : own) {
         groups.push(group);
         stage.journal.record({ type: "related", at: stage.now(), scenario, group });
       }

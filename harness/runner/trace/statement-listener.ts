@@ -65,7 +65,7 @@ export class StatementListener {
         ...{
           connection: connection.number,
           transaction: connection.transaction,
-          ...this.#described(statement, identity),
+          ...described(statement, identity, this.#clean),
         },
         ...((statement.kind === "read" || statement.kind === "write") && { digest: saltedHashOf(identity) }),
         ...(isSplitCommit && { isAutocommit: true }),
@@ -76,22 +76,6 @@ export class StatementListener {
     connection.waiting.push(heard);
     if (!isBackground) this.#heard.open += 1;
     return (result: StepResult): void => this.#answered(session, heard, result);
-  }
-
-  #described({ text, kind, reads, writes, namesKeys }: Statement, identity: string) {
-    // The store proxy reads MySQL's `insert ignore` as a plain `insert`.
-    const whole = /^\s*insert\s+ignore\b/i.test(identity) ? text.replace(/^insert into/, "insert ignore into") : text;
-    const clean = this.#clean(whole).slice(0, READ_CHARACTERS_MAX);
-    const shown = (names: readonly string[]) =>
-      namesKeys
-        ? [...new Set(names.map((name) => this.#clean(name).replace(VALUE_IN_KEY, "?").slice(0, KEY_CHARACTERS_MAX)))]
-        : names;
-    // The text of a command lacks a long key altogether.
-    const [key] = namesKeys ? shown([...writes, ...reads]) : [];
-    const named =
-      key === undefined ? clean : clean.replace(/^(?!eval|fcall)(\w+) \?(?= |$)/, (_, name) => `${name} ${key}`);
-    const short = shortStatement(named, TEXT_CHARACTERS.wanted, TEXT_CHARACTERS.most);
-    return { text: short, kind, reads: shown(reads), writes: shown(writes) };
   }
 
   #answered(session: HeldSession, heard: Heard<TracedStatement>, { result, hasFailed }: StepResult): void {
@@ -137,6 +121,27 @@ export class StatementListener {
     this.#connections.set(session, connection);
     return connection;
   }
+}
+
+/** A statement as a trace has it. */
+export function described(
+  { text, kind, reads, writes, namesKeys }: Statement,
+  identity: string,
+  redact: (text: string) => string,
+) {
+  // The store proxy reads MySQL's `insert ignore` as a plain `insert`.
+  const whole = /^\s*insert\s+ignore\b/i.test(identity) ? text.replace(/^insert into/, "insert ignore into") : text;
+  const clean = redact(whole).slice(0, READ_CHARACTERS_MAX);
+  const shown = (names: readonly string[]) =>
+    namesKeys
+      ? [...new Set(names.map((name) => redact(name).replace(VALUE_IN_KEY, "?").slice(0, KEY_CHARACTERS_MAX)))]
+      : names;
+  // The text of a command lacks a long key altogether.
+  const [key] = namesKeys ? shown([...writes, ...reads]) : [];
+  const named =
+    key === undefined ? clean : clean.replace(/^(?!eval|fcall)(\w+) \?(?= |$)/, (_, name) => `${name} ${key}`);
+  const short = shortStatement(named, TEXT_CHARACTERS.wanted, TEXT_CHARACTERS.most);
+  return { text: short, kind, reads: shown(reads), writes: shown(writes) };
 }
 
 function isTold({ kind, text, namesKeys, waitsInStore }: Statement): boolean {

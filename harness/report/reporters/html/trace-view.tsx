@@ -1,5 +1,7 @@
 /** The trace of a failure: one row for each step, beside a bar for each request that is in flight. */
+
 import type { VNode } from "preact";
+import { lineText, sourceText } from "../../../core/source-line.ts";
 import type { ReportedTrace, TraceRow } from "../../reported-trace.ts";
 import { foldText, makerOf, type NumberedRow, rowGroups, shortText } from "../trace-text.ts";
 
@@ -72,6 +74,9 @@ function Row({ row, bars }: { row: NumberedRow; bars: readonly Bar[] }): VNode {
           <span class="result">
             {kind === "request" || kind === "response" ? ` ${result}` : ` ${unbroken(`→ ${result}`)}`}
           </span>
+        )}
+        {row.source?.[0] && (
+          <span class="result" title={sourceText(row.source)}>{` · ${lineText(row.source[0])}`}</span>
         )}
         {mark !== undefined && <strong class="why">{`✗ ${mark}`}</strong>}
         {notes.map((note) => (

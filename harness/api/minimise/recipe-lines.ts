@@ -1,0 +1,47 @@
+/** After the last trial, plays each recipe once more with the line hook, and adds the lines to its trace. */
+import { devNull } from "node:os";
+import { ingredientsOf, type Recipe } from "../../model/run/recipe.ts";
+import { Journal } from "../../recording/journal.ts";
+import { until } from "../../runner/checkpoints/until.ts";
+import { runRecipe } from "../../runner/run-recipe.ts";
+import { manyListeners, type Stages } from "../../runner/running-order.ts";
+import { withLineHook } from "../../runner/trace/hooked-replays.ts";
+import type { Sent } from "../../runner/trace/sent-lines.ts";
+import { isCovered, withLines } from "../../runner/trace/with-lines.ts";
+import type { Trials } from "./trials.ts";
+
+/** A recipe that waits longer gets the lines of its first steps. */
+const REPLAY_MS = 2_500;
+const LOOK_EVERY_MS = 20;
+
+export async function addRecipeLines(recipes: readonly Recipe[], trials: Trials, stages: Stages): Promise<void> {
+  const { scenarios } = trials.history();
+  await using journal = new Journal(devNull);
+  for (const given of stages) {
+    const own = recipes.flatMap(({ trial, steps }) => {
+      const { trace, scenario } = scenarios.find((one) => one.scenario.id === trial) ?? {};
+      return trace?.steps.length && scenario?.stage === given.name ? { trial, steps, trace } : [];
+    });
+    if (own.length === 0) continue;
+    await withLineHook(given, async (newlySent) => {
+      for (const { trial, steps, trace } of own) {
+        await newlySent();
+        const late = AbortSignal.timeout(REPLAY_MS);
+        const signal = manyListeners(AbortSignal.any([given.signal, late]));
+        const { running } = trials.stageOf(trial) ?? given;
+        await runRecipe({ ...given, running, journal, signal }, `${trial}-lines`, steps).catch((error: unknown) => {
+          if (!late.aborted) throw error;
+        });
+        const sent: Sent[] = [];
+        const isOver = async (): Promise<boolean> => {
+          sent.push(...(await newlySent()));
+          return signal.aborted || !running.workers?.delayMs || isCovered(trace, sent);
+        };
+        await until(isOver, REPLAY_MS, LOOK_EVERY_MS);
+        const ingredients = ingredientsOf(steps);
+        const isBurst = ingredients.includes("overlap") && !ingredients.includes("fault");
+        trials.replaceTrace(given, trial, withLines(trace, sent, isBurst));
+      }
+    });
+  }
+}

@@ -1,0 +1,21 @@
+/** Where the code of a service has sent a statement or a call. */
+
+export interface SourceLine {
+  /** From the root of the user's repository, or else of the project. */
+  readonly file: string;
+  readonly line: number;
+}
+
+/** The line that sent it, and then its callers. */
+export type Source = readonly SourceLine[];
+
+const CALLERS_MAX = 3;
+
+export function lineText({ file, line }: SourceLine): string {
+  return `${file}:${line}`;
+}
+
+export function sourceText(source: Source): string {
+  const [first = "", ...callers] = source.slice(0, 1 + CALLERS_MAX).map(lineText);
+  return callers.length === 0 ? first : `${first}, called from ${callers.join(" ← ")}`;
+}

@@ -1,0 +1,102 @@
+/** Reads the notes of the line hook: each statement as a trace has it, with the lines that tell a reader most. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { grouped } from "../../core/grouped.ts";
+import { lineText, type Source, type SourceLine } from "../../core/source-line.ts";
+import type { LineNote } from "../../environment/lines/line-hook.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { sqlStatements } from "../../stores/sql-statements.ts";
+import { described } from "./statement-listener.ts";
+
+export interface Sent {
+  /** As in a trace, or the method and the path of a call. */
+  readonly text: string;
+  readonly writes: readonly string[];
+  /** Empty: no line of the project is known. */
+  readonly source: Source;
+}
+
+/** The text of a statement may stand just before its call, or in the next lines. */
+const NEAR_LINES = { before: 1, after: 3 };
+const OPENING_CHARACTERS = { least: 4, most: 40 };
+
+export class SentLines {
+  readonly #root: string;
+  readonly #secrets: readonly string[];
+  readonly #files = new Map<string, readonly string[]>();
+  /** All distinct ones so far, with all their frames. */
+  readonly #seen = new Map<string, Sent>();
+
+  constructor(root: string, secrets: readonly string[]) {
+    this.#root = root;
+    this.#secrets = secrets;
+  }
+
+  read(notes: readonly LineNote[]): readonly Sent[] {
+    const all = notes.flatMap((note) => this.#textsOf(note).map((one) => ({ ...one, source: note.frames })));
+    for (const one of all) this.#seen.set(JSON.stringify(one), one);
+    return all.map((one) => {
+      const lines = withoutDetours(this.#withoutWrappers(one));
+      const source = [...grouped(lines, lineText).values()].map(([first]) => first);
+      // A build may have made the file in the copy only.
+      const unknown = source.findIndex(({ file, line }) => this.#linesOf(file)[line - 1] === undefined);
+      return { ...one, source: unknown < 0 ? source : source.slice(0, unknown) };
+    });
+  }
+
+  #textsOf({ kind, text }: LineNote): readonly Omit<Sent, "source">[] {
+    if (kind === "start") return [];
+    if (kind === "call") return [{ text: text.replace(/ \w+:\/\/[^/]*/, " ").replace(/\?.*/, ""), writes: [] }];
+    return sqlStatements(kind, text).map((statement) =>
+      described(statement, text, (one) => redacted(one, this.#secrets)),
+    );
+  }
+
+  /** Begins at the line that has the text. Without one, it skips the lines that send what their callers give them. */
+  #withoutWrappers({ text, source }: Sent): Source {
+    const [start = ""] = text.replace(/^[A-Z]+ /, "").split(/[?$…]/);
+    const opening = bare(start).slice(0, OPENING_CHARACTERS.most);
+    const quoting = source.findIndex(
+      (one) => opening.length >= OPENING_CHARACTERS.least && this.#near(one).includes(opening),
+    );
+    return source.slice(
+      quoting >= 0 ? quoting : source.findIndex((one, at) => at === source.length - 1 || !this.#isWrapper(one, at)),
+    );
+  }
+
+  #isWrapper(line: SourceLine, depth: number): boolean {
+    const at = ({ source }: Sent, index: number): string => (source[index] ? lineText(source[index]) : "");
+    const through = [...this.#seen.values()].filter((one) => at(one, depth) === lineText(line) && at(one, depth + 1));
+    const [first = [], ...others] = grouped(through, (one) => at(one, depth + 1)).values();
+    return others.some((other) => !other.some(({ text }) => first.some((one) => one.text === text)));
+  }
+
+  #near({ file, line }: SourceLine): string {
+    return bare(
+      this.#linesOf(file)
+        .slice(Math.max(0, line - 1 - NEAR_LINES.before), line + NEAR_LINES.after)
+        .join(""),
+    );
+  }
+
+  #linesOf(file: string): readonly string[] {
+    try {
+      if (!this.#files.has(file)) this.#files.set(file, readFileSync(join(this.#root, file), "utf8").split("\n"));
+    } catch {
+      this.#files.set(file, []);
+    }
+    return this.#files.get(file) ?? [];
+  }
+}
+
+function bare(text: string): string {
+  return text.toLowerCase().replace(/[\s"'`]/g, "");
+}
+
+/** Leaves out a function of another file that only calls back, such as `transaction(work)`, and the line that calls it. */
+function withoutDetours(source: Source): Source {
+  const at = source.findIndex(
+    ({ file }, index) => source[index + 1]?.file !== file && source[index + 2]?.file === file,
+  );
+  return at < 0 ? source : withoutDetours(source.toSpliced(at + 1, 2));
+}

@@ -1,0 +1,7 @@
+/** Reads SQL that no store proxy has passed, and gives it the text that the proxy would. */
+import { readStatement, type Statement } from "../store-proxy/statement.ts";
+import { mysqlStatements } from "./mysql/statements.ts";
+
+export function sqlStatements(store: "postgres" | "mysql", sql: string): readonly Statement[] {
+  return store === "mysql" ? mysqlStatements(sql) : [readStatement(sql)];
+}
