@@ -56,6 +56,7 @@ interface OpenOptions extends EnvironmentOptions {
   /** The processes of the target wait for it. */
   readonly beforeReplicas?: () => Promise<unknown>;
   readonly onFirstReplica?: () => void;
+  readonly sqliteControlsBelow?: (folders: readonly string[]) => Promise<SqliteControls | undefined>;
   readonly sqliteControls?: (path: string, isGuess: boolean) => Promise<SqliteControls | undefined>;
 }
 
@@ -213,7 +214,14 @@ async function startTarget(
   const scratch = stack === null ? names.scratch : undefined;
   if (scratch !== undefined) await reaper.removeAtEnd(socketOf(scratch));
   const sqliteFile = controls.database === undefined ? sqliteFileOf(file) : undefined;
-  const sqlite = sqliteFile && (await options.sqliteControls?.(filledIn(sqliteFile.path, names), sqliteFile.isGuess));
+  // The file of a journey may leave its database where the service puts it.
+  const ownFolders =
+    file.journeys && !controls.database
+      ? [scratch ?? [], options.sandbox?.serviceCopy ? shared.directory : []].flat()
+      : [];
+  const sqlite = await (sqliteFile
+    ? options.sqliteControls?.(filledIn(sqliteFile.path, names), sqliteFile.isGuess)
+    : options.sqliteControlsBelow?.(ownFolders));
   const statements = storeProxies.length === 0 ? null : new StatementFailpoints(storeProxies, paused);
   return {
     ...given,

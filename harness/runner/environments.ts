@@ -12,7 +12,7 @@ import { Preparation } from "../environment/preparation.ts";
 import type { StageName } from "../model/run/event.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { Target } from "../model/target/target.ts";
-import { STORES, sqliteControls } from "../stores/list.ts";
+import { STORES, sqliteControls, sqliteControlsBelow } from "../stores/list.ts";
 import { needsStatements } from "./calibration/learn-statements.ts";
 import { environmentNames, startsOnItsOwn } from "./environment-names.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
@@ -73,6 +73,7 @@ export async function openEnvironments(
       ...turn,
       stores: STORES,
       sqliteControls,
+      sqliteControlsBelow,
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
       // The store proxy slows the fault-free environment, so it is there only if needed.

@@ -9,7 +9,7 @@ import type { ChangeLogOptions, SqlAccess, Store } from "./store.ts";
 
 export { openFileLog } from "./files/open-log.ts";
 export { sqliteLogs } from "./sqlite/file-logs.ts";
-export { sqliteControls } from "./sqlite/refused-writes.ts";
+export { sqliteControls, sqliteControlsBelow } from "./sqlite/refused-writes.ts";
 
 /** Network faults and a bench's costs apply to one database: that of the first store here that supports them. */
 export const STORES: readonly Store[] = [postgres, mysql, redis];

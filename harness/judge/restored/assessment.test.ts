@@ -153,6 +153,24 @@ test("the name of a log excuses neither an amount nor the only write of a keyed 
   expect(twice(() => row("audit_log"))).toBe("failure");
 });
 
+test("a name excuses no amount, and no row that the service guards against a repeat", () => {
+  const locked = (now: string) => [set("locked_balance", "0", now)];
+  expect(levelOf(group({ A201: locked("5") }, KEYED), played("A201 A201", locked("10")))).toBe("failure");
+  const attempts = [row("quiz_attempts"), row("quiz_attempts")];
+  expect(levelOf(group({ A201: attempts.slice(1) }, REFUSES), played("A201 A201", attempts))).toBe("failure");
+});
+
+test("an order without an amount of its own is still half written without its items", () => {
+  const orphan = played("A500 A201", [row("orders"), row("orders"), item()], FAULT);
+  expect(levelOf(group({ A201: [row("orders"), item()] }), orphan)).toBe("failure");
+});
+
+test("a page may fill its cache twice, and must not move an amount twice", () => {
+  const page = group({ A200: [row("thumbnails"), debit(70)] }, { ...REFUSES, isPage: true });
+  expect(levelOf(page, played("A200 A200", [row("thumbnails"), row("thumbnails"), debit(70)]))).toBe("note");
+  expect(levelOf(page, played("A200 A200", [row("thumbnails"), debit(40)]))).toBe("failure");
+});
+
 test("another payload under a used key must not get a success", () => {
   const route = group({ A201: [order()] }, KEYED);
   const other = (told: string) => played(told, [order()], { kind: "variation" }, { expects: [["A"]] });

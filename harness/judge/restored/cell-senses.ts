@@ -1,17 +1,20 @@
 /** What the cells of a change seem to be, by their values and their usual names. */
 import { isNumeric, type StateChange, type StateDifference, type Varying } from "../../model/run/state-changes.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
+import { senseOfColumn } from "../footprints/usual-names.ts";
 
 const OF_ATTEMPTS =
   /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|locked|lease|leased|claim|claimed|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|last_(login|used|active|activity|access|accessed|sign_in)|run_at|run_after)s?($|_)/;
 const OF_ORDER = /(^|_)(position|sort|order|ordering|rank|priority|lft|rght)$/;
-const NO_AMOUNT = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|active|enabled)s?$|^(is|has)_/;
+const NO_AMOUNT = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|index|number|active|enabled)s?$|^(is|has)_/;
 const STATE = /status|state|outcome|result/;
 const FAILED = /^\w*(fail|declin|cancel|error|refus|reject|duplicate|ignor|skip|abandon|void|stale|expire)\w*$/i;
 
-/** It counts or describes tries, or sorts rows. */
+/** It counts or describes tries, or sorts rows. `locked_balance` does not. */
 export function isBookkeeping(column: string): boolean {
-  return OF_ATTEMPTS.test(snakeCased(column)) || OF_ORDER.test(snakeCased(column));
+  const name = snakeCased(column);
+  const isQuantity = name.split("_").some((word) => senseOfColumn(word) === "quantity");
+  return !isQuantity && (OF_ATTEMPTS.test(name) || OF_ORDER.test(name));
 }
 
 export function isState(column: string): boolean {

@@ -45,10 +45,12 @@ export function countOf({ end }: RestoredTrial, member: string, readings: readon
   return end.responses.filter((one) => one.member === member && readings.includes(one.reading)).length;
 }
 
-/** The first clean trial of a sequence, on the checkpoint of the recorded request. */
-export function cleanOf({ trials }: RestoredGroup, sequence: Sequence): RestoredTrial | undefined {
+/** The first clean trial of a sequence. Without a story: on the checkpoint of the recorded request. */
+export function cleanOf({ trials }: RestoredGroup, sequence: Sequence, inStory?: string): RestoredTrial | undefined {
   const wanted = JSON.stringify(sequence);
-  return trials.find(({ kind, story, sent }) => kind === "clean" && !story && JSON.stringify(sent) === wanted);
+  return trials.find(
+    ({ kind, story, sent }) => kind === "clean" && story === inStory && JSON.stringify(sent) === wanted,
+  );
 }
 
 function membersOf({ end }: RestoredTrial): Sequence {

@@ -61,7 +61,10 @@ export function isRecordBesideEffect(group: RestoredGroup, difference: StateDiff
   if (columns.some((one) => !one.includes("/") && senseOfColumn(one) === "quantity")) return false;
   // A hold on a seat expires too, and may be all that its request writes.
   const mayBeHold = change.expires && change.kind === "insert" && !isOfPage && !isNamedAsRecord(change.place);
-  const needsOtherWrite = !isKeyless || group.restored.wasSafe || mayBeHold;
+  // A service that keeps a repeat from adding the row treats it as an effect. A login that replaces its session does not.
+  const isSafe = (group.restored.repeat?.effect ?? "runs-again") !== "runs-again";
+  const isGuarded = isSafe && !isPassing && changes.every(({ kind }) => kind !== "delete");
+  const needsOtherWrite = !isKeyless || group.restored.wasSafe || mayBeHold || isGuarded;
   return !needsOtherWrite || changes.some(({ place, expires }) => !expires && !isNamedAsRecord(place));
 }
 
@@ -75,7 +78,7 @@ function isNamedAsRecord(place: string): boolean {
 /** A late event may rightly do less, or other things. It must not undo what the request before it has set. */
 function otherOrder(difference: StateDifference, { group, trial }: Comparison): Weight | null {
   if (trial.kind !== "order") return null;
-  const { changes = [] } = cleanOf(group, trial.sent.slice(0, 1))?.end ?? {};
+  const { changes = [] } = cleanOf(group, trial.sent.slice(0, 1), trial.story)?.end ?? {};
   const { change, side, column } = difference;
   const own = changes.filter(({ place, row }) => place === change.place && row === change.row);
   const isUndone = side === "other" && own.some(({ cells }) => cells[column] === difference.due);
@@ -175,7 +178,14 @@ function bestEffort(difference: StateDifference, { group, trial, clean }: Compar
   const others = clean.end.changes.filter(({ place }) => place !== change.place);
   if (!others.some(({ place }) => trial.end.changes.some((one) => one.place === place))) return null;
   if (isOtherText) return note("a new row without an amount has another text");
-  if (side === "extra") return note("a failed try has left a row without an amount");
+  if (senseOfTable(change.place) === "maybe-log") return note("the row has no amount, and looks like a log");
+  if (side === "extra") {
+    // An order without its items has no amount either.
+    const isPlain = others.every((one) => one.kind !== "call" && amountsIn(one, varying).length === 0);
+    return isPlain && group.restored.repeat?.effect === "runs-again"
+      ? note("a failed try has left a row without an amount")
+      : null;
+  }
   const isCaught = trial.fault.id === "write-refused" && trial.end.responses[0]?.reading === "success";
   if (isCaught && !trial.end.isInJob) return note("the service goes on without this row, which has no amount");
   return unread.includes(change.place) ? note("the row has no amount, and the journey never reads it") : null;

@@ -27,8 +27,8 @@ export function wrongResponseIn(comparison: Comparison, isRight: boolean, isExpl
 }
 
 function replayOfOtherRequest({ group, trial }: Comparison): WrongResponse | null {
-  const without = cleanOf(group, trial.end.expects?.[0] ?? []);
-  if (without === undefined || trial.story || trial.end.responses.at(-1)?.reading !== "success") return null;
+  const without = cleanOf(group, trial.end.expects?.[0] ?? [], trial.story);
+  if (without === undefined || trial.end.responses.at(-1)?.reading !== "success") return null;
   const isUnchanged = [without.end.changes, without.end.beforeJobs ?? without.end.changes].some((due) =>
     differencesBetween(trial.end.changes, due, group.restored.varying).every((one) => isRecordBesideEffect(group, one)),
   );

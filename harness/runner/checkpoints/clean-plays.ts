@@ -74,13 +74,20 @@ export class CleanPlays implements PlaySetting {
     return new Play(this, plan, await this.target.restore(checkpoint, { ...this.restoring, ...options }));
   }
 
+  /** A rate limit in memory has counted the earlier plays, so a play that meets one runs again after a restart. */
+  async send(plan: TrialPlan, work: (play: Play) => Promise<unknown>, options: RestoreOptions = {}): Promise<Play> {
+    const play = await this.begin(plan, options);
+    await work(play);
+    return play.hasMetRateLimit && !options.restarts ? this.send(plan, work, { ...options, restarts: true }) : play;
+  }
+
   /** Plays it only the first time. */
   async of(sequence: readonly string[], { story }: Start = {}, manner: Manner = {}): Promise<CleanPlay> {
     const id = JSON.stringify([sequence, story, manner]);
     const known = this.#played.get(id);
     if (known !== undefined) return known;
-    const play = await this.begin(sequenceTrial("clean", sequence, story === undefined ? {} : { story }), manner);
-    await takeSteps(play, manner.isPatient ? POLL_MS_MAX : 0);
+    const plan = sequenceTrial("clean", sequence, story === undefined ? {} : { story });
+    const play = await this.send(plan, (one) => takeSteps(one, manner.isPatient ? POLL_MS_MAX : 0), manner);
     await this.lookBeforeJobs(play);
     await this.target.settle(this.quietMs, manner.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
     const { agedMs } = manner;
@@ -109,8 +116,11 @@ export class CleanPlays implements PlaySetting {
   /** Does the main request still do what it did at first? */
   async control(options: RestoreOptions = {}, replica = 0): Promise<boolean> {
     const { changes, beforeJobs = changes } = (await this.of([this.main.name])).trial.end;
-    const play = await this.begin(sequenceTrial("clean", [this.main.name]), options);
-    await play.send([this.main.name], replica);
+    const play = await this.send(
+      sequenceTrial("clean", [this.main.name]),
+      (one) => one.send([this.main.name], replica),
+      options,
+    );
     await this.target.settle(this.quietMs);
     let isEqual = false;
     const isOver = async (): Promise<boolean> => {

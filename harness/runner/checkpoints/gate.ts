@@ -227,7 +227,7 @@ export class Gate implements Disposable {
         this.#hear(flight, { kind, place, ...(isSplitCommit && { isImplicit: true }) }, tables, isDurable);
     }
     if (!session.isInTransaction) this.#locking.delete(session);
-    if (!written) for (const table of tablesOf(statement)) this.readTables.add(table);
+    if (!statement.text.startsWith("insert")) for (const table of tablesOf(statement)) this.readTables.add(table);
     return this.#pass(session, flight, true);
   }
 

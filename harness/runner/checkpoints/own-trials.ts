@@ -2,6 +2,7 @@
 
 import { differencesBetween, isNumeric } from "../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { isPattern } from "../../model/run/writes.ts";
 import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import {
@@ -61,6 +62,7 @@ export async function tryBursts(run: RestoredRun): Promise<void> {
 
 export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
+  await tryUnheardWrites(run, handler, extent);
   await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), handler, extent));
   if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled && !run.hasFailed("interleaving"))
     await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
@@ -98,6 +100,25 @@ export async function tryHolds(
     if (isQuick && played?.play.wasBlocked)
       lockedUntil = points.findIndex(({ at }, later) => later >= index && at.kind === "commit");
   }
+}
+
+/** No proxy hears SQLite, so a write there is known by what it does to its table. */
+async function tryUnheardWrites(run: RestoredRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
+  const { changes } = (await run.plays.of([member])).trial.end;
+  const writes = changes.flatMap(({ place, kind }) =>
+    kind === "call" || isPattern(place) ? [] : { place, verb: kind },
+  );
+  if (writes.length === 0 || points.some(({ at }) => at.kind === "commit")) return;
+  if (run.plays.tools.stage.running.controls.sqlite === undefined) {
+    if (!points.some(({ at }) => at.kind === "write"))
+      run.omitted.add("no write was held or failed, because no store proxy sees the database");
+    return;
+  }
+  const distinct = new Map(writes.map((one) => [`${one.verb} ${one.place}`, one]));
+  const unheard = [...distinct.values()].map(
+    (one) => ({ at: { kind: "write", ...one }, tables: [], isDurable: false }) as const,
+  );
+  await tryAll(run, errorTrials({ member, points: unheard }, isQuick));
 }
 
 function effectOf(run: RestoredRun, { play, trial }: CleanPlay): RepeatEffect {

@@ -12,6 +12,8 @@ import type { RestorableTarget } from "./restorable-target.ts";
 /** A client gives up after this time, plus so many times as long as the recorded request took. */
 const GIVES_UP = { ms: 6_000, times: 5 };
 
+export const TOO_MANY_REQUESTS = 429;
+
 /** A request that is sent in the same way in each trial. */
 export interface FixedRequest {
   readonly name: string;
@@ -66,6 +68,10 @@ export class Play {
     const isDone = (name: string) =>
       this.end.responses.some(({ member, reading }) => member === name && reading === "success");
     return [...this.#members.keys()].filter((name) => !isDone(name));
+  }
+
+  get hasMetRateLimit(): boolean {
+    return this.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);
   }
 
   memberOf(name: string): Member {

@@ -9,7 +9,7 @@ import { shortName } from "../../store-proxy/statement-watch.ts";
 import { rulesOf } from "../tables/table-rules.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { healerOf } from "./healing.ts";
-import type { FixedRequest, Play } from "./play.ts";
+import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { isWrong, PATIENT_POLL_MS_MAX, playToTheEnd } from "./play-end.ts";
 import { takeSteps } from "./play-steps.ts";
 import type { RestoreOptions } from "./restorable-target.ts";
@@ -19,7 +19,6 @@ const SECOND_PLAYS = { burst: 8, other: 2 };
 const UNHELD_TRIES = 5;
 /** One cause leaves many different states. So many are confirmed for each kind of trial. */
 const FAILURES_MAX = 3;
-const TOO_MANY_REQUESTS = 429;
 
 type Facts = Omit<RestoredRoute, "onceBy" | "varying">;
 
@@ -193,8 +192,8 @@ export class RestoredRun {
       // An odd record of the key matters if one more duplicate then does harm.
       comesAgain: (level) => ((level === "note" ? onceBy : level !== "right" && isRepeated) ? this.name : undefined),
     });
-    const isLimited = play.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);
-    if (!isLimited || this.#refusesWith429 || this.facts.repeat?.status === TOO_MANY_REQUESTS) return { play, review };
+    if (!play.hasMetRateLimit || this.#refusesWith429 || this.facts.repeat?.status === TOO_MANY_REQUESTS)
+      return { play, review };
     if (!options.restarts) return this.#play(plan, isSecond, { restarts: true });
     this.#refusesWith429 = play.open.length === 0;
     return this.#refusesWith429 ? { play, review } : null;

@@ -193,6 +193,8 @@ export class JourneyRun {
     const earlier = this.routes.get(request.name)?.run;
     if (earlier?.facts.repeat && problem !== undefined) return route;
     if (earlier?.facts.repeat) run.takeOver(earlier);
+    // Planted defects need a trial on this recording.
+    for (const title of ["bursts", "last clean play"]) this.#done.get(request.name)?.delete(title);
     this.routes.set(request.name, route);
     if (problem === undefined) await learnRepeat(run);
     if (problem === undefined && plays.replicas < this.#tools.stage.running.urls.length)
@@ -209,6 +211,9 @@ export class JourneyRun {
   }
 
   async #runKills(extent: Extent): Promise<void> {
+    // A token that has expired by now must not look like a session that a kill has ended.
+    for (const route of this.routes.values())
+      await this.#runPhase("last clean play", async ({ run }) => void (await run.plays.control()), route, extent);
     let isLost = false;
     for (const route of this.routes.values()) {
       const { run } = route;
@@ -230,6 +235,8 @@ export class JourneyRun {
     if (run.facts.notTested !== undefined || done.has(title)) return;
     this.#tools.stage.trialWatch?.tell(`${title}: ${run.name}`);
     const { length } = run.trials;
+    const { trialPlans } = this.#tools.stage.state;
+    const playsBefore = trialPlans.size;
     try {
       // After a plain repeat has failed, every other trial would show the same.
       if (!run.hasFailed("repeat"))
@@ -238,7 +245,8 @@ export class JourneyRun {
           extent,
           [...this.routes.values()].filter(({ all }) => all === route.all),
         );
-      if (run.trials.length > length) await run.control();
+      // With an expired token, a phase would find nothing to try.
+      if (trialPlans.size > playsBefore) await run.control();
       this.#done.set(run.name, done.add(title));
     } catch (error) {
       if (!(error instanceof ControlLost)) throw error;

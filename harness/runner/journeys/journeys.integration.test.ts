@@ -125,3 +125,41 @@ test.each([
   expect(stderr).toContain(words);
   expect(stderr).toContain("my words");
 });
+
+/** It commits its key before its work. A process accepts only nine requests. */
+const LIMITED = `import { createServer } from "node:http";
+import Database from ${JSON.stringify(import.meta.resolve("libsql"))};
+const db = new Database("shop.db");
+db.exec("pragma busy_timeout = 3000; create table if not exists seen (key text primary key); create table if not exists orders (total int)");
+let count = 0;
+createServer(({ method, headers }, response) => {
+  try {
+    if (method === "GET") response.statusCode = 200;
+    else if (++count > 9) response.statusCode = 429;
+    else if (db.prepare("insert or ignore into seen values (?)").run(headers["idempotency-key"]).changes) db.exec("insert into orders values (5)");
+  } catch {
+    response.statusCode = 500;
+  }
+  response.end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test("a write to an SQLite file of the project gets its fault, also behind a rate limit", async () => {
+  const start = {
+    command: "exec node server.mjs",
+    env: { PORT: "${port}" },
+    ready: "GET /",
+    replicas: 1,
+    sandbox: true,
+  };
+  const files = {
+    "server.mjs": LIMITED,
+    "smoke.mjs": `${POST} await post("/orders", {}, { "idempotency-key": "key-1" });`,
+  };
+  const { code, output, report } = await run(
+    { name: "broken-key", start, journeys: { smoke: { command: "node smoke.mjs" } } },
+    files,
+  );
+  expect(code, output).toBe(1);
+  const messages = (await report()).invariants.flatMap(({ violations }) => violations.map(({ message }) => message));
+  expect(messages).toEqual([expect.stringMatching(/a refused write to orders, the number of new rows in orders is 0/)]);
+});

@@ -2,13 +2,13 @@
 import { counted } from "../../core/counted.ts";
 import { burstTrials, heldTrials, sequenceTrial } from "../../plan/route-trials.ts";
 import { handlerOf, tryHolds } from "../checkpoints/own-trials.ts";
+import type { Play } from "../checkpoints/play.ts";
 import { POLL_MS_MAX } from "../checkpoints/restorable-target.ts";
 import { type JourneyRoute, join, type Phase } from "./journey-route.ts";
 import { siblingsOf } from "./siblings.ts";
 
 /** A limit that lies further away is not looked for. */
 const REPEATS_MAX = { quick: 12, whole: 50 };
-const TOO_MANY_REQUESTS = 429;
 
 export const tryLastAllowed: Phase = async (route, extent) => {
   const { run } = route;
@@ -51,17 +51,25 @@ async function acceptedOf(route: JourneyRoute, most: number): Promise<number> {
   const { plays } = route.run;
   // Its clean play must not come in the middle of this one.
   await siblingsOf(route);
-  const play = await plays.begin(sequenceTrial("clean", []));
+  let accepted = Infinity;
+  await plays.send(sequenceTrial("clean", []), async (play) => {
+    accepted = await repeatUntilRefused(route, play, most);
+  });
+  await plays.target.settle(plays.quietMs);
+  return accepted;
+}
+
+async function repeatUntilRefused(route: JourneyRoute, play: Play, most: number): Promise<number> {
+  const { plays } = route.run;
   for (let count = 0; count < most; count += 1) {
     const before = play.end.changes;
     const [response] = await play.send([await nthOf(route, count + 1)], 0);
-    if (response?.status === TOO_MANY_REQUESTS) break;
+    if (play.hasMetRateLimit) break;
     // A page refuses with the status of a success.
     const isIgnored = count > 0 && before.length > 0 && plays.target.isEqual(await play.look(), before);
     if (response?.reading !== "success" || isIgnored) return count;
     if (count === 0) await play.look();
   }
-  await plays.target.settle(plays.quietMs);
   return Infinity;
 }
 

@@ -42,6 +42,7 @@ export function onceEvidenceOf({ request, outcome, before, settled }: Exchanged,
     /hook|callback|\bipn\b/i.test(route) &&
     request.method === "POST" &&
     !isCreated &&
+    !fields.some(([name]) => /^(target_|endpoint_)?url$/.test(name)) &&
     !header(/^cookie$/) &&
     fields.some(([name]) => /id$|reference/.test(name));
   const inHeader = header(KEY);
@@ -54,6 +55,9 @@ export function onceEvidenceOf({ request, outcome, before, settled }: Exchanged,
   const isEvent = isSigned || event !== undefined || isAtHook;
   const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;
   const isScheduled =
-    !onceBy && SCHEDULED.test(snakeCased(route)) && (fields.length === 0 || /run|cron|internal/.test(route));
+    !onceBy &&
+    !route.includes(":id") &&
+    SCHEDULED.test(snakeCased(route)) &&
+    (fields.length === 0 || /run|cron|internal/.test(route));
   return { onceBy, key: inHeader ?? event ?? inField, isSigned, isScheduled };
 }

@@ -5,7 +5,7 @@
 
 import type { SqliteControls, SqliteWrite } from "../../model/run/controls.ts";
 import { readSqlite, writeSqlite } from "./query.ts";
-import { isSqlite } from "./scratch-files.ts";
+import { isSqlite, sqliteFilesBelow } from "./scratch-files.ts";
 
 const TIMEOUT_MS = 30_000;
 const LOG = "idemproof_writes";
@@ -35,6 +35,15 @@ export async function sqliteControls(path: string, isGuess: boolean): Promise<Sq
       };
     },
   };
+}
+
+/** For the file with the most tables in these folders, which the run must own. */
+export async function sqliteControlsBelow(folders: readonly string[]): Promise<SqliteControls | undefined> {
+  const paths = (await Promise.all(folders.map((folder) => sqliteFilesBelow(folder)))).flat();
+  // A file that cannot be read gets no faults, and the run says that no write was failed.
+  const sizeOf = async (path: string) => ({ path, tables: (await column(path, TABLES).catch(() => [])).length });
+  const [largest] = (await Promise.all(paths.map(sizeOf))).sort((one, other) => other.tables - one.tables);
+  return largest?.tables ? sqliteControls(largest.path, false) : undefined;
 }
 
 /** In the order of their first rows. A background job rarely makes the same write during two requests. */
