@@ -58,6 +58,13 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   "harness/cli/init/journeys/init-journeys.integration": [
     ["that fails ends init", "that hangs ends init", "that sends nothing ends init"],
   ],
+  "harness/runner/journeys/journeys.integration": [
+    ["check-then-pay", "last-seat-sold-twice", "refused-buyer-pays", "box-office"].map(
+      (one) => `${one} has the same verdict on restored`,
+    ),
+    ["that fails ends its journey", "that hangs ends its journey", "that sends nothing ends its journey"],
+    ["keys in memory are tested with a restart", "also behind a rate limit"],
+  ],
   "harness/cli/init/journeys/recording.long": [
     "Playwright script becomes",
     "pytest file becomes",

@@ -21,7 +21,7 @@ import { remarksOf, remarkText } from "./remarks.ts";
 import { routeRows } from "./route-rows.ts";
 import { commandLines, type Line, shownFailure } from "./shown-failure.ts";
 import { summaryRows } from "./summary-rows.ts";
-import { type ToldCause, toldCauses } from "./told-causes.ts";
+import { isKnown, type ToldCause, toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
 export function junitReport(given: Report): string {
@@ -65,7 +65,10 @@ export function junitReport(given: Report): string {
     addCase(invariants, `${report.target}.invariants`, {
       name: `${id}: ${statement}`,
       verdict: isAdvice ? "pass" : verdictIn(report, stateOf(report, verdict, "invariant", id)),
-      message: verdict === "fail" ? `${counted(violationCount, "violation")}: ${violations[0]?.message ?? ""}` : "",
+      message:
+        verdict === "fail"
+          ? `${counted(violationCount, "violation")}: ${(violations.find((one) => !isKnown(report, one)) ?? violations[0])?.message ?? ""}`
+          : "",
       reasons: verdict === "fail" ? report.reasons : reasons,
       text: textOf(violations, causes),
       // Judging takes no time that matters to a reader.

@@ -35,6 +35,7 @@ export function countsLabel(report: Report, withKeys = "keys"): string {
 
 export function countsText(report: Report): string {
   const { counts, notCompared, reason } = report.reconciliation;
+  if (reason !== null && report.watched?.groupKinds?.includes("journey")) return "none was judged";
   if (reason !== null) return `not reconciled: ${reason}`;
   const isCertain = isProved(report);
   const isKeyless = isKeylessRun(report);

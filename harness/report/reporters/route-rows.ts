@@ -2,6 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
+import { isKnown } from "./told-causes.ts";
 
 export interface RouteRow {
   readonly route: string;
@@ -23,10 +24,14 @@ const REPEATS = {
 };
 
 export function routeRows(report: Report): readonly RouteRow[] {
+  const fresh = report.invariants.flatMap(({ violations }) => violations.filter((one) => !isKnown(report, one)));
   return (report.routes ?? []).map((one) => {
-    const { route, result, repeat, status, reason, notes = [] } = one;
+    const { route, result, repeat, status, notes = [] } = one;
+    // A known failure must not hide a new one on its route.
+    const reason =
+      (result === "fail" && fresh.find((other) => other.route?.name === route)?.route?.problem) || one.reason;
     const [method = "", ...path] = route.split(" ");
-    const state = result === "fail" && isKnown(report, one) ? "known" : result;
+    const state = result === "fail" && isAllKnown(report, one) ? "known" : result;
     const ofRepeat = repeat && `${REPEATS[repeat]}${repeat === "refused" ? ` (${status || "no response"})` : ""}`;
     const text = [ofRepeat, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
     const mark = state === "pass" && repeat === "runs-again" ? "skip" : state;
@@ -56,6 +61,6 @@ export function routeCounts(report: Report): string {
 }
 
 /** A defect of an operation names only the first of its requests, so any new one may be of this route too. */
-function isKnown({ known }: Report, { route }: ReportedRoute): boolean {
+function isAllKnown({ known }: Report, { route }: ReportedRoute): boolean {
   return known?.new.every(({ operation, place }) => place !== undefined && operation !== route) ?? false;
 }

@@ -73,7 +73,7 @@ function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation
   return harm === "stuck" && isMessage ? "a message is not acknowledged in time" : HARMS[harm];
 }
 
-function isKnown({ known }: Report, { invariant, scenario, route }: ReportedViolation): boolean {
+export function isKnown({ known }: Report, { invariant, scenario, route }: ReportedViolation): boolean {
   if (route && known)
     return !known.new.some(
       ({ operation, cause, place = "" }) =>

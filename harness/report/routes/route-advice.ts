@@ -106,7 +106,7 @@ function unlockedRead({ deeds, group, trial }: Seen): ReturnType<Rule> {
     title: "check and write in one step",
     text: missed.step.text.startsWith("insert")
       ? "A row that does not exist yet cannot be locked. Let a unique constraint refuse the second row, or lock a row that both requests need before this read."
-      : "Read the row with `for update`, in the transaction that writes. Or put the check into the update, and go on only if it changed a row.",
+      : "Read the row with `for update`, in the transaction that writes. Or put the check into the update, run that before any other write or call, and go on only if it changed a row.",
     facts,
   };
 }

@@ -5,6 +5,7 @@ import { reportSchema } from "../report.ts";
 import { htmlReport } from "../reporters/html/report-page.tsx";
 import { junitReport } from "../reporters/junit.ts";
 import { markdownReport } from "../reporters/markdown.ts";
+import { routeRows } from "../reporters/route-rows.ts";
 import { terminalReport } from "../reporters/terminal.ts";
 import { briefReport } from "../reporters/terminal-brief.ts";
 
@@ -68,6 +69,12 @@ test("a known failure accepts no other route, place, or kind of trial, and hides
   expect([{ ...TWICE, ...SHIP }, { ...TWICE, table: "payouts" }, RACE].map(beside)).toEqual(["fail", "fail", "fail"]);
   expect(beside({ ...SHIP, notTested: "a clean play got 401" })).toBe("inconclusive");
   expect([PAY, SHIP].map((one) => comparedWith(reportOfRoutes([one]), known).fixed.length)).toEqual([1, 0]);
+});
+
+test("the line of a route names its new failure, and not its known one", () => {
+  const report = reportOfRoutes([TWICE, { ...TWICE, table: "refunds" }]);
+  const known = comparedWith(report, [knownFileOf([reportOfRoutes([TWICE])])]);
+  expect(routeRows({ ...report, known }).map(({ text }) => text)).toEqual([expect.stringContaining("refunds")]);
 });
 
 test("a new failure counts after any number of known ones", () => {

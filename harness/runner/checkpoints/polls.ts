@@ -8,6 +8,7 @@ import type { Statement } from "../../store-proxy/statement.ts";
 const PERIOD_MS_MIN = 15;
 /** A poll that is this much later than usual has stopped. */
 const LATE = { times: 2, ms: 300 };
+const GAPS_KEPT = 12;
 /** Stands for a write whose tables are not known. */
 export const ANY_TABLE = "*";
 
@@ -23,6 +24,7 @@ interface Poll {
   readonly idleResults: Set<string>;
   /** Infinity: no process has sent it twice yet. */
   periodMs: number;
+  gapsMs: readonly number[];
   sentAt: number;
 }
 
@@ -82,13 +84,22 @@ export class Polls {
     const gapMs = last?.result === result ? at - last.at : 0;
     const isIdle = isUnasked || (gapMs >= PERIOD_MS_MIN && last?.epoch === this.#epoch);
     if (isIdle && !this.has(name))
-      this.#polls.set(name, { tables: tablesOf(statement), idleResults: new Set(), periodMs: Infinity, sentAt: at });
+      this.#polls.set(name, {
+        tables: tablesOf(statement),
+        idleResults: new Set(),
+        periodMs: Infinity,
+        gapsMs: [],
+        sentAt: at,
+      });
     const poll = this.#polls.get(name);
     if (poll === undefined) return;
     if (isIdle) poll.idleResults.add(result);
     else if (!poll.idleResults.has(result)) this.#fruitful.add(poll);
     poll.sentAt = Math.max(poll.sentAt, at);
-    if (gapMs >= PERIOD_MS_MIN && (isIdle || poll.periodMs === Infinity)) poll.periodMs = gapMs;
+    if (gapMs < PERIOD_MS_MIN || !poll.idleResults.has(result)) return;
+    poll.gapsMs = [...poll.gapsMs, gapMs].slice(-GAPS_KEPT);
+    // A restore or a busy machine delays one poll, so that one gap is too long and the next too short.
+    poll.periodMs = poll.gapsMs.toSorted((one, other) => other - one)[Math.floor(poll.gapsMs.length / 3)] ?? gapMs;
   }
 
   /** A poll of at most this period has not looked at the last writes yet. */

@@ -40,6 +40,8 @@ export class RestoredRun {
   later: readonly FixedRequest[] = [];
   /** The numbers of effects after which an error has ended the request as a kill would. */
   readonly stops = new Set<number>();
+  /** By family: the words of the trial. */
+  readonly #failedInJob = new Map<string, string>();
   readonly #known: { readonly family: string; readonly review: TrialReview }[] = [];
   /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
   #refusesWith429 = false;
@@ -109,6 +111,11 @@ export class RestoredRun {
   async try(plan: TrialPlan): Promise<Played | null> {
     const family = familyOf(plan);
     if (this.#failuresIn(family) >= FAILURES_MAX) return null;
+    const isInJob = plan.steps.some((step) =>
+      step.do === "fail" ? step.fault.at.isLate : step.do === "overtake" && step.at.isLate,
+    );
+    // Each trial of a job waits for polls, so one failure of a kind is enough there. A recipe plays that trial again.
+    if (isInJob && (this.#failedInJob.get(family) ?? plan.words) !== plan.words) return null;
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
     const first = (await this.#play(plan, false)) ?? (await this.control().then(() => this.#play(plan, false)));
     if (first === null) {
@@ -126,6 +133,7 @@ export class RestoredRun {
         ...(isWrong(second.review) || second.play.end.healedBy ? [{ family: `like ${family}`, review }] : []),
       );
     if (second?.review.level === "failure") this.plays.tools.stage.trialWatch?.fail(this.record());
+    if (second?.review.level === "failure" && isInJob) this.#failedInJob.set(family, plan.words);
     return second ?? { ...first, review };
   }
 

@@ -112,14 +112,14 @@ test("a route that never plays clean is not tested, and prevents a pass", async 
   const { code, output } = await forgetful(`await post("/redeem", {}, { "x-code": (await post("/codes")).code });`);
   expect(code, output).toBe(3);
   expect(output).toMatch(/not tested.*a clean play got 403/);
-  expect(output).toContain('"POST /redeem": untested');
+  expect(output).toContain("journeys.smoke.routes.POST /redeem: untested");
 });
 
 test.each([
   ["fails", `await post("/codes"); throw new Error("my words");`, "It must pass"],
   ["hangs", `console.log("my words"); setInterval(() => {}, 100);`, "hangs"],
   ["sends nothing", `console.log("my words");`, "sent no request"],
-])("a test that %s ends the run with 2 and its output", async (_, script, words) => {
+])("a test that %s ends its journey with 2 and its output", async (_, script, words) => {
   const { code, stderr } = await forgetful(script, words === "hangs" ? { timeoutMs: 2_000 } : {});
   expect(code, stderr).toBe(2);
   expect(stderr).toContain(words);
