@@ -22,7 +22,7 @@ export function readResponse(member: string, outcome: Outcome, recorded: Respond
   return { member, reading, status: meantStatus(outcome), ...(hasResult && { ids: idsIn(outcome) }) };
 }
 
-function readingOf(response: Responded, recorded: Responded): Reading {
+export function readingOf(response: Responded, recorded: Responded): Reading {
   const [status, usual] = [meantStatus(response), meantStatus(recorded)];
   if (usual >= 400 && status === usual) return "success";
   const isUnusual = (has: (one: Responded) => boolean): boolean => has(response) && !has(recorded);
