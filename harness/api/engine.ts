@@ -29,7 +29,7 @@ import { TestFailure } from "../runner/journeys/record-test.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
 import { watchMachine } from "../runner/machine-watch.ts";
 import { runFactsOf } from "../runner/run-facts.ts";
-import { runAll, type Stages } from "../runner/running-order.ts";
+import { manyListeners, runAll, type Stages } from "../runner/running-order.ts";
 import { type CheckUndisturbed, withSecondTry } from "../runner/second-try/second-try.ts";
 import { newRunId, openStage, type Stage } from "../runner/stage.ts";
 import { stoppedBesideReports, unlessOverdue } from "../runner/wind-down.ts";
@@ -116,13 +116,20 @@ async function record(
   await using journal = new Journal(path, given.onEvent);
   const stageOf = stageMaker(target, journal, secrets, given);
   const later = environments.others.then((others) => others.map(stageOf));
-  await using found = await calibrate([stageOf(environments.first)], { ...given, scenarios, later }).catch(
-    (error: unknown) => {
-      // A start that fails also aborts what the first environment waits for.
-      environments.failed.throwIfAborted();
-      throw error;
-    },
-  );
+  const { openAnother } = environments;
+  const withAnother: Stage["withAnother"] =
+    openAnother &&
+    (async (signal, work) => {
+      const opened = await openAnother(signal);
+      await using _ = opened[1];
+      await work({ ...stageOf(opened), signal: manyListeners(signal), idPrefix: `${opened[0]}-` });
+    });
+  const leading = { ...stageOf(environments.first), ...(withAnother && { withAnother }) };
+  await using found = await calibrate([leading], { ...given, scenarios, later }).catch((error: unknown) => {
+    // A start that fails also aborts what the first environment waits for.
+    environments.failed.throwIfAborted();
+    throw error;
+  });
   const { stages, statements, repeatsReference } = found;
   const [first] = stages;
   await check(first);

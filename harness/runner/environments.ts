@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import type { Backends } from "../environment/backend.ts";
+import { usesGivenBroker } from "../environment/broker/rabbitmq.ts";
 import { SharedRabbitmq } from "../environment/broker/shared-rabbitmq.ts";
 import { ClusterTemplate } from "../environment/cluster-template.ts";
 import { Environment } from "../environment/environment.ts";
@@ -39,6 +40,8 @@ export interface Environments extends AsyncDisposable {
   readonly others: Promise<readonly Opened[]>;
   /** Aborts with the first failure of a start. */
   readonly failed: AbortSignal;
+  /** Starts one more, which its caller must stop. Left out if it would share something with the first. */
+  readonly openAnother?: (signal: AbortSignal) => Promise<Opened>;
 }
 
 /** Resolves when the calibration can begin. */
@@ -61,6 +64,9 @@ export async function openEnvironments(
     secrets,
     signal,
     over: over.signal,
+    stores: STORES,
+    sqliteControls,
+    sqliteControlsBelow,
     onStep: progress.step,
     showsChanges: target.file.tables?.watch !== false,
   };
@@ -71,9 +77,6 @@ export async function openEnvironments(
     const environment = Environment.open(target, {
       ...shared,
       ...turn,
-      stores: STORES,
-      sqliteControls,
-      sqliteControlsBelow,
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
       // The store proxy slows the fault-free environment, so it is there only if needed.
@@ -118,9 +121,19 @@ export async function openEnvironments(
     const all = await Promise.allSettled(opening);
     await Promise.all(all.map((one) => one.status === "fulfilled" && one.value[1][Symbol.asyncDispose]()));
   };
+  let count = names.length;
+  const openAnother = async (own: AbortSignal): Promise<Opened> => {
+    count += 1;
+    const stage = `faulty-${count}` as const;
+    return [
+      stage,
+      await Environment.open(target, { ...shared, signal: own, onStep() {}, stage, usesLinks: false, usesStoreProxy }),
+    ];
+  };
+  const further = overlaps && !usesGivenBroker(target.file) && { openAnother };
   try {
     if (!overlaps) await others;
-    return { first: await first, others, failed: signal, [Symbol.asyncDispose]: dispose };
+    return { first: await first, others, failed: signal, ...further, [Symbol.asyncDispose]: dispose };
   } catch (error) {
     await dispose();
     throw error;

@@ -17,6 +17,7 @@ import { replicaWatch } from "./faults/replica-watch.ts";
 import { runInterleavings } from "./interleavings/interleavings.ts";
 import { runJourneys } from "./journeys/run-journeys.ts";
 import { runGroups } from "./related/run-groups.ts";
+import type { TrialTools } from "./related/trial.ts";
 import { recordRulesAfter } from "./rules/record-rules.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./sending/attempt-builder.ts";
 import { conditionAtStore, type Landed } from "./sending/message-record.ts";
@@ -76,11 +77,11 @@ class Runner {
   readonly #isRepeat: boolean;
 
   /** `earlier`: the last try. The operations of this one get fresh names. */
-  constructor(stage: Stage, scenario: string, earlier?: Runner) {
+  constructor(stage: Stage, scenario: string, earlier?: Runner, builder = new AttemptBuilder(stage, scenario)) {
     this.#stage = stage;
     this.#scenario = scenario;
     this.#isRepeat = earlier !== undefined;
-    this.#builder = earlier === undefined ? new AttemptBuilder(stage, scenario) : earlier.#builder;
+    this.#builder = earlier === undefined ? builder : earlier.#builder;
     if (earlier !== undefined) this.#builder.startAnew();
     this.#placedFaults = new PlacedFaults(stage.now);
     this.#sender = new Sender(stage, this.#placedFaults, () => this.#builder.nextId());
@@ -141,6 +142,18 @@ class Runner {
     await Promise.all(started);
   }
 
+  #trialTools(): TrialTools {
+    const [stage, scenario, builder] = [this.#stage, this.#scenario, this.#builder];
+    const inAnotherEnvironment: TrialTools["inAnotherEnvironment"] = async (signal, work) =>
+      stage.withAnother?.(signal, (other) => {
+        const watch = stage.trialWatch && { trialWatch: { ...stage.trialWatch, tell() {} } };
+        const runner = new Runner({ ...other, ...watch }, scenario, undefined, builder);
+        const endWatch = other.running.supervision?.follow(runner.#watch);
+        return work(runner.#trialTools()).finally(endWatch);
+      });
+    return { stage, scenario, builder, sender: this.#sender, faults: this.#faults, inAnotherEnvironment };
+  }
+
   async #step(step: Step): Promise<void> {
     switch (step.do) {
       case "send":
@@ -160,13 +173,7 @@ class Runner {
       case "interleavings":
         return this.#interleavings(step);
       case "related": {
-        const tools = {
-          stage: this.#stage,
-          scenario: this.#scenario,
-          builder: this.#builder,
-          sender: this.#sender,
-          faults: this.#faults,
-        };
+        const tools = this.#trialTools();
         if (step.kind === "journey") return runJourneys(step, tools);
         await runGroups(step, tools);
         return step.kind === "inOrder" ? runFlows(step, tools) : undefined;

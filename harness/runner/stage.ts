@@ -37,6 +37,10 @@ export interface Stage extends StageParts {
   readonly trialWatch?: TrialWatch;
   /** Left out by commands that play no trial on a checkpoint. */
   readonly reviewTrial?: (group: RestoredGroup, trial: RestoredTrial) => TrialReview;
+  /** Starts one more environment, and stops it after the work. Left out if two environments would share something. */
+  readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
+  /** For such an environment. It keeps its ids apart from those of the first one, which runs the same scenario. */
+  readonly idPrefix?: string;
   /** What a repeat does again, if the judge will ask whether that is meant. */
   readonly questionedChange?: (group: RestoredGroup) => StateChange | undefined;
 }

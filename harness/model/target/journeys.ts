@@ -34,6 +34,14 @@ export const journey = z.strictObject({
     .min(1_000)
     .optional()
     .describe("For how long the test may send no request before it counts as hanging. Default: 60000"),
+  environments: z
+    .int()
+    .min(1)
+    .max(16)
+    .optional()
+    .describe(
+      "How many copies of the service share the trials. Default: up to 3, by the number of routes and of cores",
+    ),
   snapshot: z
     .string()
     .min(1)

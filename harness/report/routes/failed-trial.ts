@@ -75,10 +75,8 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     expected: state ? `${state.expected}, as after ${assessment.clean.words}` : violation.expected,
     details: [...regression, ...details],
   };
-  const from = use.attempts[0]?.invokedAt ?? 0;
-  const lastAt = use.attempts.at(-1)?.invokedAt ?? 0;
-  const until = history.attempts.find(({ invokedAt }) => invokedAt > lastAt)?.invokedAt ?? Infinity;
-  const faults = trial.fault ? history.faults.filter((one) => one.until >= from && one.from < until).slice(0, 1) : [];
+  const operations = new Set<unknown>(use.attempts.map(({ attempt }) => attempt.operation));
+  const faults = history.faults.filter(({ operation }) => operations.has(operation)).slice(0, 1);
   const own = extended(history, { attempts: use.attempts, faults, trace: trial.trace });
   return { group, trial, violation, wrong, route, trigger: triggerOf(trial, route), history: own };
 }

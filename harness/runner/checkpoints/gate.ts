@@ -66,9 +66,10 @@ export class Gate implements Disposable {
   /** The open transactions that have changed or locked something. */
   readonly #locking = new Set<HeldSession>();
   readonly #counts = new Map<string, number>();
-  /** The steps at which clean jobs have ended, and the step of a job that came last. */
+  /** The steps at which clean jobs have ended. */
   readonly #lastSteps = new Set<string>();
-  #jobStep = "";
+  /** The step of a job that came last. Undefined: a trap holds the job, and no other job has begun. */
+  #jobStep: string | undefined = "";
   #trap: Trap | undefined;
   #held: HeldSession | SeenCall | undefined;
   #pause: { readonly over: Promise<unknown>; isForAll: boolean } | undefined;
@@ -116,14 +117,15 @@ export class Gate implements Disposable {
     for (const session of this.#locking) if (session.isEnded || !session.isInTransaction) this.#locking.delete(session);
     for (const session of this.sessionsAtWork) if (session.isEnded) this.#flights.delete(session);
     const open = [...this.#flights.keys(), ...(this.#held ? [] : this.#locking)];
-    const ofJob = JOB_QUIET_MS[this.#lastSteps.has(this.#jobStep) ? "afterLastStep" : "elsewhere"];
+    const ofJob =
+      JOB_QUIET_MS[this.#jobStep === undefined || this.#lastSteps.has(this.#jobStep) ? "afterLastStep" : "elsewhere"];
     const leastMs = open.some((one) => one !== this.#held) ? STUCK_MS : this.worker === undefined ? 0 : ofJob;
     return this.silentMs >= Math.max(quietMs, leastMs);
   }
 
   /** Call it when a clean play has done all of its work. */
   noteEndOfJob(): void {
-    if (this.worker !== undefined) this.#lastSteps.add(this.#jobStep);
+    if (this.worker !== undefined && this.#jobStep) this.#lastSteps.add(this.#jobStep);
   }
 
   touch(): void {
@@ -260,7 +262,9 @@ export class Gate implements Disposable {
     if (trap && due && due.name === statement?.name && due.nth === statement.nth) {
       this.#trap = undefined;
       this.#held = source;
+      if (trap.at.isLate) this.#jobStep = undefined;
       action = await trap.spring(process);
+      if (trap.at.isLate) this.#jobStep = "";
       this.#held = undefined;
       this.#polls.disturb();
       this.touch();

@@ -17,13 +17,14 @@ import {
   sequenceTrial,
 } from "../../plan/route-trials.ts";
 import type { CleanPlay, Start } from "./clean-plays.ts";
+import { isInJob } from "./findings.ts";
 import { isWrong } from "./play-end.ts";
 import type { RestoredRun } from "./restored-run.ts";
 
 export interface Extent {
   readonly isQuick: boolean;
   /** A quick run tests a job once, however many routes start it. */
-  readonly triedJobs: Set<string>;
+  readonly triesJob: boolean;
 }
 
 /** Learns what a repeat does. */
@@ -51,9 +52,8 @@ export async function tryRepeat(run: RestoredRun): Promise<void> {
 export async function tryDuplicates(run: RestoredRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   // A job that races with itself would also do so while a duplicate arrives.
-  if (run.plays.target.polls.size > 0)
-    await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), handler, extent));
-  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), handler, extent), handler, extent);
+  if (run.plays.target.polls.size > 0) await tryAll(run, withoutTriedJobs(jobRaces(handler, extent.isQuick), extent));
+  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
 }
 
 export async function tryBursts(run: RestoredRun): Promise<void> {
@@ -63,9 +63,12 @@ export async function tryBursts(run: RestoredRun): Promise<void> {
 export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   await tryUnheardWrites(run, handler, extent);
-  await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), handler, extent));
+  await tryAll(run, withoutTriedJobs(errorTrials(handler, extent.isQuick), extent));
   if (run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled && !run.hasFailed("interleaving"))
     await tryAll(run, earlySuccessTrials(handler, extent.isQuick));
+}
+
+export async function tryLostResponse(run: RestoredRun): Promise<void> {
   if (run.plays.tools.stage.running.clientLinks.length > 0) await run.try(lostResponseTrial(run.name));
   else run.omitted.add("no response was lost on its way, because Toxiproxy is not available");
 }
@@ -73,7 +76,7 @@ export async function tryErrors(run: RestoredRun, extent: Extent): Promise<void>
 export async function tryKills(run: RestoredRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
-  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, isOnce, run.stops), handler, extent));
+  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, isOnce, run.findings.stops), extent));
 }
 
 export async function handlerOf({ plays }: RestoredRun, member: string, start: Start = {}): Promise<Handler> {
@@ -134,17 +137,12 @@ function effectOf(run: RestoredRun, { play, trial }: CleanPlay): RepeatEffect {
   return isSame && run.plays.main.key !== undefined ? "same-response" : "changes-nothing";
 }
 
-function withoutTriedJobs(plans: readonly TrialPlan[], { points }: Handler, extent: Extent): readonly TrialPlan[] {
-  const job = points.flatMap(({ at }) => (at.isLate ? at.statement?.name : []));
-  return plans.filter(({ steps: [step] }) => {
-    const { at, ...how } =
-      step?.do === "fail"
-        ? step.fault
-        : step?.do === "overtake"
-          ? { ...step, members: step.members.length }
-          : { at: null };
-    if (!extent.isQuick || !at?.isLate) return true;
-    const id = JSON.stringify([job, at.statement, how]);
-    return !extent.triedJobs.has(id) && extent.triedJobs.add(id);
-  });
+/** Equal for requests that start the same job. */
+export async function jobOf(run: RestoredRun): Promise<string> {
+  const { points } = await handlerOf(run, run.name);
+  return JSON.stringify(points.flatMap(({ at }) => (at.isLate ? at.statement?.name : [])));
+}
+
+function withoutTriedJobs(plans: readonly TrialPlan[], { triesJob }: Extent): readonly TrialPlan[] {
+  return plans.filter((plan) => triesJob || !isInJob(plan));
 }

@@ -48,6 +48,8 @@ export async function playToTheEnd(play: Play, ending: Ending): Promise<TrialRev
     return ending.review();
   };
   const again = async (last: TrialReview): Promise<TrialReview> => {
+    // Each retry of a request that hangs costs a timeout, so only the oldest state gets one.
+    if (play.isHanging && (play.end.agedMs ?? 0) < patienceMs) return last;
     const open =
       isWrong(last) && kind !== "variation" && kind !== "repeat" && (kind === "fault" || !last.hasSurplus)
         ? play.open

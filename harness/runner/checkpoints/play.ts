@@ -49,6 +49,8 @@ export class Play {
   readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
   /** The second request had to wait for the held one. */
   wasBlocked = false;
+  /** The last client has waited until it gave up. */
+  isHanging = false;
   /** Only if the request did nothing more after its fault: how many effects it had made. A kill there leaves the same. */
   stoppedAfter: number | undefined;
   readonly #members = new Map<string, Member>();
@@ -58,7 +60,11 @@ export class Play {
     const { trialPlans } = tools.stage.state;
     this.setting = setting;
     this.base = base;
-    this.trial = new Trial(tools, tools.builder.namesOf(`trial-${trialPlans.size + 1}`), plan);
+    this.trial = new Trial(
+      tools,
+      tools.builder.namesOf(`${tools.stage.idPrefix ?? ""}trial-${trialPlans.size + 1}`),
+      plan,
+    );
     this.end = { responses: [], changes: [], ...(plan.expects && { expects: plan.expects }) };
     trialPlans.set(this.trial.marker, plan);
   }
@@ -92,11 +98,13 @@ export class Play {
       abortAfterMs: GIVES_UP.ms + GIVES_UP.times * this.setting.requestOf(member.name).tookMs,
       isThroughLink,
     }));
+    const from = performance.now();
     const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));
     this.setting.tools.stage.signal.throwIfAborted();
     const read = names.flatMap((name, at) =>
       outcomes[at] ? readResponse(name, outcomes[at], this.setting.requestOf(name).response, isFaulted) : [],
     );
+    this.isHanging = performance.now() - from >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
     this.outcomes.push(...outcomes);
     this.end.responses = [...this.end.responses, ...read];
     return read;

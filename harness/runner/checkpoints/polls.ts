@@ -30,9 +30,9 @@ interface Poll {
 
 export class Polls {
   readonly #polls = new Map<string, Poll>();
-  /** By statement, and then by process. */
   /** The polls that have found work. */
   readonly #fruitful = new Set<Poll>();
+  /** By statement, and then by process. */
   readonly #last = new Map<string, Map<unknown, Sighting>>();
   readonly #writtenAt = new Map<string, number>();
   #epoch = 0;

@@ -37,8 +37,10 @@ export interface RestoreOptions {
 export class RestorableTarget implements AsyncDisposable {
   readonly polls = new Polls();
   readonly gate: Gate;
-  /** It grows with the clean plays. */
-  readonly varying: Record<string, "value" | "write"> = {};
+  /** It grows with the clean plays, also with those of other environments. */
+  varying: Record<string, "value" | "write"> = {};
+  /** A restart has not cured a control on this recording, so the next one would not either. */
+  isRestartUseless = false;
   /** The times that requests name. They stay as they are. */
   readonly namedTimes = new Set<number>();
   readonly first: Checkpoint;

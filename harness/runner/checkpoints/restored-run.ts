@@ -4,10 +4,11 @@ import type { RestoredRoute, TrialReview } from "../../model/run/restored.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { membersIn, trialOf } from "../../plan/trial-steps.ts";
+import { trialOf } from "../../plan/trial-steps.ts";
 import { shortName } from "../../store-proxy/statement-watch.ts";
 import { rulesOf } from "../tables/table-rules.ts";
 import type { CleanPlays } from "./clean-plays.ts";
+import type { Findings } from "./findings.ts";
 import { healerOf } from "./healing.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { isWrong, PATIENT_POLL_MS_MAX, playToTheEnd } from "./play-end.ts";
@@ -17,8 +18,6 @@ import type { RestoreOptions } from "./restorable-target.ts";
 /** A burst can miss its race. */
 const SECOND_PLAYS = { burst: 8, other: 2 };
 const UNHELD_TRIES = 5;
-/** One cause leaves many different states. So many are confirmed for each kind of trial. */
-const FAILURES_MAX = 3;
 
 type Facts = Omit<RestoredRoute, "onceBy" | "varying">;
 
@@ -38,15 +37,14 @@ export class RestoredRun {
   readonly omitted = new Set<string>();
   /** The next writing requests of the journey, which may repair what a fault has left. */
   later: readonly FixedRequest[] = [];
-  /** The numbers of effects after which an error has ended the request as a kill would. */
-  readonly stops = new Set<number>();
-  /** By family: the words of the trial. */
-  readonly #failedInJob = new Map<string, string>();
-  readonly #known: { readonly family: string; readonly review: TrialReview }[] = [];
+  readonly findings: Findings;
+  /** The number of the last play in which the recorded request did its work. */
+  #provenIn = 0;
   /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
   #refusesWith429 = false;
 
-  constructor(plays: CleanPlays, facts: Facts) {
+  constructor(plays: CleanPlays, facts: Facts, findings: Findings) {
+    this.findings = findings;
     this.plays = plays;
     this.facts = { ...facts };
   }
@@ -79,11 +77,9 @@ export class RestoredRun {
     };
   }
 
-  /** Keeps the trials on an earlier recording. Its ids are others, so they and their clean plays get a story of their own. */
+  /** Keeps the trials on an earlier recording. */
   takeOver(earlier: RestoredRun): void {
-    const suffix = ` in the recording of ${earlier.plays.trials[0]?.reference}`;
-    this.trials = earlier.record().trials.map((trial) => ({ ...trial, story: `${trial.story ?? ""}${suffix}` }));
-    this.#known.push(...earlier.#known);
+    this.trials = [...trialsApart(earlier.record())];
     for (const text of earlier.omitted) this.omitted.add(text);
   }
 
@@ -97,44 +93,52 @@ export class RestoredRun {
   }
 
   hasFailed(...kinds: readonly TrialPlan["kind"][]): boolean {
-    return kinds.some((kind) => this.#failuresIn(JSON.stringify([kind, [this.name]])) > 0);
+    return this.findings.hasFailed(this.name, kinds);
   }
 
-  /** Throws `ControlLost`. Resolves to false if it needed a restart. */
-  async control(): Promise<boolean> {
-    if (await this.plays.control()) return true;
-    if (await this.plays.control({ restarts: true })) return false;
-    throw new ControlLost("a clean play no longer equals the recording, also after a restart");
+  /** Throws `ControlLost`. */
+  async control(): Promise<void> {
+    const { target } = this.plays;
+    if (await this.plays.control()) return;
+    target.isRestartUseless ||= !(await this.plays.control({ restarts: true }));
+    if (target.isRestartUseless)
+      throw new ControlLost("a clean play no longer equals the recording, also after a restart");
+  }
+
+  /** With an expired token, the work would find nothing to try. So its last play, or a control, must show that the request works. */
+  async controlled(work: () => Promise<void>): Promise<void> {
+    const { trialPlans } = this.plays.tools.stage.state;
+    this.#provenIn = trialPlans.size;
+    await work();
+    if (this.#provenIn < trialPlans.size) await this.control();
   }
 
   /** Null: it was not reached, or its kind has failed often enough. */
   async try(plan: TrialPlan): Promise<Played | null> {
-    const family = familyOf(plan);
-    if (this.#failuresIn(family) >= FAILURES_MAX) return null;
-    const isInJob = plan.steps.some((step) =>
-      step.do === "fail" ? step.fault.at.isLate : step.do === "overtake" && step.at.isLate,
-    );
-    // Each trial of a job waits for polls, so one failure of a kind is enough there. A recipe plays that trial again.
-    if (isInJob && (this.#failedInJob.get(family) ?? plan.words) !== plan.words) return null;
+    const { findings } = this;
+    if (findings.hasEnoughLike(plan)) return null;
     for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
     const first = (await this.#play(plan, false)) ?? (await this.control().then(() => this.#play(plan, false)));
     if (first === null) {
       this.omitted.add(`not reached: ${plan.words}`);
       return null;
     }
-    if (first.play.stoppedAfter !== undefined) this.stops.add(first.play.stoppedAfter);
-    const review = this.#isKnown(family, first.review) ? first.review : await this.#reviewInFull(first);
-    if (review.level === "note") this.#known.push({ family, review });
-    const second = isWrong(review) && !this.#isKnown(family, review) ? await this.confirm(plan) : null;
+    const { stage } = this.plays.tools;
+    const hasWorked = first.review.level === "right" && first.play.open.length === 0 && plan.story === undefined;
+    if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = stage.state.trialPlans.size;
+    if (first.play.stoppedAfter !== undefined) findings.stops.add(first.play.stoppedAfter);
+    const review = findings.has(plan, first.review) ? first.review : await this.#reviewInFull(first);
+    if (review.level === "note") findings.add(plan, review);
+    const second = isWrong(review) && !findings.has(plan, review) ? await this.confirm(plan) : null;
     this.trials.push(first.play.record());
-    if (second !== null && second.review.level !== "right")
-      this.#known.push(
-        { family, review: second.review },
-        ...(isWrong(second.review) || second.play.end.healedBy ? [{ family: `like ${family}`, review }] : []),
-      );
-    if (second?.review.level === "failure") this.plays.tools.stage.trialWatch?.fail(this.record());
-    if (second?.review.level === "failure" && isInJob) this.#failedInJob.set(family, plan.words);
-    return second ?? { ...first, review };
+    if (second === null) return { ...first, review };
+    findings.add(plan, second.review);
+    if (isWrong(second.review) || second.play.end.healedBy) findings.add(plan, review);
+    if (second.review.level === "failure") {
+      findings.addFailure(plan, second.play.isHanging);
+      stage.trialWatch?.fail(this.record());
+    }
+    return second;
   }
 
   /** A play that can be accused: after a control, and with all waits. */
@@ -176,7 +180,7 @@ export class RestoredRun {
     const [step] = plan.steps;
     if (healedBy || step?.do !== "overtake" || step.members.length < 2 || plan.expects || this.plays.restoring.restarts)
       return;
-    if (step.at.isLate || this.#failuresIn(familyOf(plan)) > 0) return;
+    if (step.at.isLate || this.findings.hasFailedLike(plan)) return;
     let failed = 0;
     for (let round = 0; round < UNHELD_TRIES; round += 1) {
       const burst = await this.#play(
@@ -196,7 +200,7 @@ export class RestoredRun {
     const isRepeated = this.facts.isScheduled && this.facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd(play, {
       review: () => this.#review(play),
-      isKnown: (one) => this.#isKnown(familyOf(plan), one),
+      isKnown: (one) => this.findings.has(plan, one),
       // An odd record of the key matters if one more duplicate then does harm.
       comesAgain: (level) => ((level === "note" ? onceBy : level !== "right" && isRepeated) ? this.name : undefined),
     });
@@ -231,24 +235,12 @@ export class RestoredRun {
     if (reviewTrial === undefined) throw new Error("a trial on a checkpoint needs the review of the judge");
     return reviewTrial(this.record(), play.record());
   }
-
-  #isKnown(family: string, { level, sites }: TrialReview): boolean {
-    return this.#known.some(
-      (one) =>
-        one.family.endsWith(family) &&
-        one.review.level === level &&
-        sites.length > 0 &&
-        sites.every((site) => one.review.sites.includes(site)),
-    );
-  }
-
-  #failuresIn(family: string): number {
-    return this.#known.filter((one) => one.family === family && one.review.level === "failure").length;
-  }
 }
 
-/** Trials of one family tend to fail for one cause. */
-function familyOf({ kind, steps }: TrialPlan): string {
-  const members = kind === "variation" ? [] : [...new Set(steps.flatMap(membersIn))].sort();
-  return JSON.stringify([kind === "at-once" ? "interleaving" : kind, members]);
+/** Another recording has other ids, so its trials and their clean plays get a story of their own. */
+export function trialsApart({ trials }: RestoredGroup): readonly RestoredTrial[] {
+  return trials.map((trial) => ({
+    ...trial,
+    story: `${trial.story ?? ""} in the recording of ${trials[0]?.reference}`,
+  }));
 }

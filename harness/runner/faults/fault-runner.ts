@@ -136,7 +136,7 @@ export class FaultRunner {
     return {
       stage: this.#parts.stage,
       scenario: this.#parts.scenario,
-      id: `${this.#parts.scenario}/f${this.#count}`,
+      id: `${this.#parts.scenario}/${this.#parts.stage.idPrefix ?? ""}f${this.#count}`,
       step: step.fault,
       ownWrites: ownWritesOf(this.#parts.stage, this.#parts.builder, step),
       locks: this.#locks,

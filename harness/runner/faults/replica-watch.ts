@@ -5,7 +5,7 @@ import type { Stage } from "../stage.ts";
 export function replicaWatch(stage: Stage, scenario: string, isUnderFault: () => boolean): Watch {
   let ends = 0;
   const record = (replica: number, state: "injected" | "healed"): void => {
-    const id = `${scenario}/ended-${replica}-${ends}`;
+    const id = `${scenario}/${stage.idPrefix ?? ""}ended-${replica}-${ends}`;
     stage.journal.record({ type: "fault", at: stage.now(), scenario, id, fault: "replica-ended", replica, state });
   };
   return {

@@ -1,26 +1,37 @@
 /** The kinds of trials, the likeliest first. Each route gets one kind before any route gets the next. */
-import { tryBursts, tryDuplicates, tryErrors, tryKills, tryRepeat } from "../checkpoints/own-trials.ts";
+import {
+  tryBursts,
+  tryDuplicates,
+  tryErrors,
+  tryKills,
+  tryLostResponse,
+  tryRepeat,
+} from "../checkpoints/own-trials.ts";
 import type { Phase } from "./journey-route.ts";
 import { tryLateRepeats, tryOtherUses } from "./key-trials.ts";
 import { tryLastAllowed } from "./limit-trials.ts";
 import { tryPairs } from "./pair-trials.ts";
 
-export const PHASES: Readonly<Record<string, Phase>> = {
-  repeats: ({ run }) => tryRepeat(run),
-  "held duplicates": forEffects(({ run }, extent) => tryDuplicates(run, extent)),
-  bursts: ({ run }) => tryBursts(run),
-  errors: forEffects(({ run }, extent) => tryErrors(run, extent)),
-  "late repeats": tryLateRepeats,
-  "other uses of the key": tryOtherUses,
-  "the last allowed request": forEffects(tryLastAllowed),
-  "races with other requests": forEffects(tryPairs),
-};
-
-/** They come last, because a restart ends the sessions that only the memory of the service holds. */
-export const KILLS: Phase = forEffects(({ run }, extent) => tryKills(run, extent));
-
-/** A quick run leaves the phase out for a request whose writes could only give notes. */
-function forEffects(phase: Phase): Phase {
-  return async (route, extent, routes) =>
-    extent.isQuick && route.run.writesOnlyRecords ? undefined : phase(route, extent, routes);
+export interface ListedPhase {
+  readonly title: string;
+  readonly play: Phase;
+  /** A quick run gives no other phase to a request whose writes could only give notes. */
+  readonly isBasic?: true;
+  /** Only the first environment has Toxiproxy, and the self-check plants its defects in the trials of that one. */
+  readonly needsFirstEnvironment?: true;
+  /** It comes last, because a restart ends the sessions that only the memory of the service holds. */
+  readonly restarts?: true;
 }
+
+export const PHASES: readonly ListedPhase[] = [
+  { title: "repeats", play: ({ run }) => tryRepeat(run), isBasic: true, needsFirstEnvironment: true },
+  { title: "held duplicates", play: ({ run }, extent) => tryDuplicates(run, extent) },
+  { title: "bursts", play: ({ run }) => tryBursts(run), isBasic: true, needsFirstEnvironment: true },
+  { title: "errors", play: ({ run }, extent) => tryErrors(run, extent) },
+  { title: "lost responses", play: ({ run }) => tryLostResponse(run), needsFirstEnvironment: true },
+  { title: "late repeats", play: tryLateRepeats, isBasic: true },
+  { title: "other uses of the key", play: tryOtherUses, isBasic: true },
+  { title: "the last allowed request", play: tryLastAllowed },
+  { title: "races with other requests", play: tryPairs },
+  { title: "kills", play: ({ run }, extent) => tryKills(run, extent), restarts: true },
+];

@@ -7,19 +7,22 @@ import type { TrialTools } from "../related/trial.ts";
 import { TrialTraces } from "../trace/trial-traces.ts";
 import { ChosenRoutes } from "./chosen-routes.ts";
 import { playRecipe } from "./chosen-trials.ts";
+import { FurtherEnvironments } from "./further-environments.ts";
 import { withJourneyLines } from "./journey-lines.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { TestFailure } from "./record-test.ts";
+import { joinedRecords, recordOf } from "./route-record.ts";
 
-export async function runJourneys({ only, isQuick, chosen }: RelatedStep, tools: TrialTools): Promise<void> {
+export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise<void> {
+  const { only, chosen } = step;
+  const isQuick = step.isQuick ?? false;
   const { stage, scenario } = tools;
   await using target = await RestorableTarget.open(stage);
   using traces = new TrialTraces(stage, only?.trials);
   const restless = await target.listen();
   traces.endIdleTime();
   const start = await target.checkpoint();
-  const extent = { isQuick: isQuick ?? false, triedJobs: new Set<string>() };
   const choice = new ChosenRoutes(chosen);
   const groups: RestoredGroup[] = [];
   const journeys = Object.entries(stage.target.file.journeys ?? {});
@@ -31,14 +34,25 @@ export async function runJourneys({ only, isQuick, chosen }: RelatedStep, tools:
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
+    const further = new FurtherEnvironments(journey, isQuick);
     let getsLines = false;
     try {
       if (chosen?.isSurvey) await journey.survey();
-      else await (only ? playRecipe(journey, only, stage) : journey.run(extent, isWanted));
+      else if (only) await playRecipe(journey, only, stage);
+      else {
+        // The snapshot tells the number of routes before the recording does.
+        if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
+        await journey.run(isQuick, isWanted, (routes) => further.growFor(routes));
+      }
       getsLines = !chosen?.isSurvey;
     } finally {
-      const own = [...journey.routes.values()].map((route) => traces.addedTo(journey.recordOf(route, !only)));
-      for (const group of getsLines ? await withJourneyLines(own, journey, extent.isQuick) : own) {
+      const records = [...journey.routes.values()].map((route) => traces.addedTo(recordOf(journey, route, !only)));
+      const [own, others] = await Promise.all([
+        getsLines ? withJourneyLines(records, journey, isQuick) : records,
+        further.end(getsLines),
+      ]);
+      for (const one of own) {
+        const group = others.filter((other) => other.name === one.name).reduce(joinedRecords, one);
         groups.push(group);
         stage.journal.record({ type: "related", at: stage.now(), scenario, group });
       }

@@ -23,6 +23,8 @@ export interface TrialTools {
   readonly builder: Pick<AttemptBuilder, "namesOf" | "nextId">;
   readonly sender: Pick<Sender, "send" | "checkTarget">;
   readonly faults: Pick<FaultRunner, "around">;
+  /** Starts one more environment for this work. It does nothing if the run cannot have one. */
+  inAnotherEnvironment?(signal: AbortSignal, work: (tools: TrialTools) => Promise<void>): Promise<void>;
 }
 
 export class Trial implements RelatedObject {

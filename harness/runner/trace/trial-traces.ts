@@ -90,7 +90,8 @@ export class TrialTraces implements Disposable {
       const flight = this.#plays.get(this.#marker)?.flights.get(event.attemptId);
       if (flight) flight.until = event.at;
     }
-    if (event.type !== "invoked") return;
+    // Other environments write to the same journal.
+    if (event.type !== "invoked" || !this.#stage.state.trialPlans.has(event.attempt.reference)) return;
     const { attempt, at } = event;
     if (attempt.reference !== this.#marker) this.#begin(attempt.reference, at);
     const play = this.#plays.get(this.#marker);

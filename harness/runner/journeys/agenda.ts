@@ -1,0 +1,26 @@
+/** Which kind of trial has run on which route of a journey. All environments that test the journey share it. */
+import { Findings } from "../checkpoints/findings.ts";
+
+export class Agenda {
+  /** By route: the titles of the phases. */
+  readonly #done = new Map<string, Set<string>>();
+  readonly #findings = new Map<string, Findings>();
+  /** A phase may build on the ones before it, so only one environment works on a route at a time. */
+  readonly busy = new Set<string>();
+
+  get doneCount(): number {
+    return [...this.#done.values()].reduce((sum, { size }) => sum + size, 0);
+  }
+
+  doneOn(route: string): Set<string> {
+    const done = this.#done.get(route) ?? new Set();
+    this.#done.set(route, done);
+    return done;
+  }
+
+  findingsOf(route: string): Findings {
+    const findings = this.#findings.get(route) ?? new Findings();
+    this.#findings.set(route, findings);
+    return findings;
+  }
+}

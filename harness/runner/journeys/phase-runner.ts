@@ -1,0 +1,108 @@
+/** Plays the open phases of a journey on one recording. Other environments may take some of them meanwhile. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { jobOf } from "../checkpoints/own-trials.ts";
+import { ControlLost } from "../checkpoints/restored-run.ts";
+import type { Agenda } from "./agenda.ts";
+import type { JourneyRoute } from "./journey-route.ts";
+import type { ListedPhase } from "./phases.ts";
+
+const LOOK_EVERY_MS = 20;
+
+/** The journey in its first environment. */
+interface Shared {
+  readonly agenda: Agenda;
+  readonly routes: ReadonlyMap<string, JourneyRoute>;
+}
+
+export class PhaseRunner {
+  readonly #agenda: Agenda;
+  readonly #all: readonly JourneyRoute[];
+  readonly #routes: readonly JourneyRoute[];
+  readonly #isQuick: boolean;
+  #restarts: "none" | "harmless" | "end-sessions" = "none";
+
+  constructor(shared: Shared, routes: readonly JourneyRoute[], isQuick: boolean) {
+    this.#agenda = shared.agenda;
+    this.#all = [...shared.routes.values()];
+    this.#routes = routes;
+    this.#isQuick = isQuick;
+  }
+
+  /** Resolves when each route has had these phases, or no longer plays clean here. */
+  async run(phases: readonly ListedPhase[]): Promise<void> {
+    const { busy } = this.#agenda;
+    for (;;) {
+      const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
+      if (open.length === 0) return;
+      const next = open.find(({ route }) => !busy.has(route.run.name));
+      if (next === undefined) await sleep(LOOK_EVERY_MS);
+      else {
+        const { phase, route } = next;
+        busy.add(route.run.name);
+        await this.#take(phase, route).finally(() => busy.delete(route.run.name));
+      }
+    }
+  }
+
+  #lacking({ title }: ListedPhase): readonly JourneyRoute[] {
+    return this.#routes.filter(({ run }) => !run.facts.notTested && !this.#agenda.doneOn(run.name).has(title));
+  }
+
+  async #take(phase: ListedPhase, route: JourneyRoute): Promise<void> {
+    const { run } = route;
+    if (this.#gets(phase, route)) {
+      run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`);
+      await (phase.restarts ? this.#playWithRestarts(phase, route) : this.#play(phase, route));
+    }
+    if (!run.facts.notTested) this.#agenda.doneOn(run.name).add(phase.title);
+  }
+
+  /** After a plain repeat has failed, every other trial would show the same. */
+  #gets({ isBasic }: ListedPhase, { run }: JourneyRoute): boolean {
+    return !run.hasFailed("repeat") && (isBasic || !this.#isQuick || !run.writesOnlyRecords);
+  }
+
+  async #playWithRestarts(phase: ListedPhase, route: JourneyRoute): Promise<void> {
+    const { run } = route;
+    if (this.#restarts === "none") {
+      // A token that has expired by now must not look like a session that a kill has ended.
+      for (const one of this.#lacking(phase).filter((other) => this.#gets(phase, other)))
+        await unlessControlIsLost(one, "last clean play", () => one.run.control());
+      this.#restarts = "harmless";
+    }
+    if (run.facts.notTested) return;
+    if (this.#restarts === "harmless") await this.#play(phase, route);
+    if (this.#restarts === "harmless" && !run.facts.notTested) return;
+    delete run.facts.notTested;
+    this.#restarts = "end-sessions";
+    run.omitted.add("some kills were not tested: after a restart, the service no longer accepts the recorded requests");
+  }
+
+  async #play(phase: ListedPhase, route: JourneyRoute): Promise<void> {
+    const { run } = route;
+    const extent = { isQuick: this.#isQuick, triesJob: !this.#isQuick || (await this.#isFirstWithJob(phase, route)) };
+    await unlessControlIsLost(route, phase.title, () => run.controlled(() => phase.play(route, extent, this.#all)));
+  }
+
+  async #isFirstWithJob(phase: ListedPhase, route: JourneyRoute): Promise<boolean> {
+    const job = await jobOf(route.run);
+    for (const one of this.#all.slice(
+      0,
+      this.#all.findIndex(({ run }) => run.name === route.run.name),
+    ))
+      if (!one.run.facts.notTested && (await jobOf(one.run)) === job && this.#gets(phase, one)) return false;
+    return true;
+  }
+}
+
+async function unlessControlIsLost({ run }: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
+  const { length } = run.trials;
+  try {
+    await work();
+  } catch (error) {
+    if (!(error instanceof ControlLost)) throw error;
+    // Each second play has had a control of its own.
+    run.trials = run.trials.filter(({ end }, at) => at < length || end.isSecondPlay);
+    run.facts.notTested = `during the ${title}, ${error.message}`;
+  }
+}
