@@ -13,11 +13,21 @@ export interface HeardPoint {
   readonly tables: readonly string[];
   /** It commits, or has an effect at a dependency. */
   readonly isDurable: boolean;
+  /** The tables whose changes it commits. */
+  readonly commits?: readonly string[] | undefined;
 }
 
 export interface Handler {
   readonly member: string;
   readonly points: readonly HeardPoint[];
+}
+
+interface KillFacts {
+  readonly isOnce: boolean;
+  /** After so many effects an error has left what a kill would, which saves that restart. */
+  readonly stops: ReadonlySet<number>;
+  /** The logs and caches of the request. A kill leaves the same effects before and after their commit. */
+  readonly records: readonly string[];
 }
 
 export function burstTrials({ member, points }: Handler, other = member): readonly TrialPlan[] {
@@ -78,16 +88,16 @@ export function lostResponseTrial(member: string): TrialPlan {
 /**
  * A kill leaves the same anywhere between two effects. Before the first one it leaves nothing, unless the response is
  * out. After the last one it is a lost response, which matters to a request that promises to count once.
- * `stops`: after so many effects an error has left what a kill would, so a quick run saves that restart.
  */
 export function killTrials(
   { member, points }: Handler,
   isQuick: boolean,
-  isOnce: boolean,
-  stops: ReadonlySet<number>,
+  { isOnce, stops, records }: KillFacts,
 ): readonly TrialPlan[] {
+  const isOfRecords = ({ commits = [], at }: HeardPoint): boolean =>
+    isQuick && !isOnce && !at.isLate && commits.length > 0 && commits.every((table) => records.includes(table));
   const effects = sampled(
-    points.filter(({ isDurable, at }) => isDurable && at.statement),
+    points.filter((one) => one.isDurable && one.at.statement && !isOfRecords(one)),
     isQuick,
   );
   const isTried = (effect: HeardPoint): boolean =>

@@ -11,10 +11,10 @@ import {
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { extended } from "../extended.ts";
 import { levelOf } from "../restored/assessment.ts";
-import { amountsIn, isBookkeeping, isOtherAmount } from "../restored/cell-senses.ts";
+import { amountsIn, isOtherAmount } from "../restored/cell-senses.ts";
 import { cleanOf } from "../restored/right-ends.ts";
 import { assessmentsOf, choicesAt } from "../restored/route-tallies.ts";
-import { isListedIn, isOfEachTry, isRecordBesideEffect } from "../restored/weight.ts";
+import { isBookkeepingBesideEffect, isListedIn, isOfEachTry, isRecordBesideEffect } from "../restored/weight.ts";
 import type { Defect, Place } from "./place.ts";
 
 export function routePlaces(recorded: RunHistory): readonly Place[] {
@@ -23,35 +23,34 @@ export function routePlaces(recorded: RunHistory): readonly Place[] {
       const all = differencesBetween(cleanOf(group, [group.name])?.end.changes ?? [], [], group.restored.varying);
       const writes = [...grouped(all, siteOfDifference).values()].map(([first]) => first);
       const victims = victimsIn(group);
-      return writes
-        .filter(({ column = "" }) => victims.size > 0 && !isBookkeeping(column))
-        .map(
-          (write): Place => ({
-            operation: group.name,
-            name: siteOfDifference(write),
-            excuses: excusesOf(group, write),
-            choices: choicesAt(group, write),
-            victims: [...victims.keys()].map(({ reference }) => ({
-              scenario,
-              reference,
-              isRetried: true,
-              isDisturbed: false,
-            })),
-            plant(defect, chosen) {
-              const trials = group.trials.map((trial) => {
-                const settled = chosen.some(({ reference }) => reference === trial.reference) && victims.get(trial);
-                const changes = settled && planted(group, settled, write, defect);
-                return changes ? { ...trial, end: { ...trial.end, changes, isSecondPlay: true as const } } : trial;
-              });
-              if (trials.every((trial, at) => trial === group.trials[at])) return null;
-              const groups = related.map((one) => (one === group ? { ...group, trials } : one));
-              const scenarios = recorded.scenarios.map((one, at) =>
-                at === scenario ? extended(one, { related: groups }) : one,
-              );
-              return { ...recorded, scenarios };
-            },
-          }),
-        );
+      if (victims.size === 0) return [];
+      return writes.map(
+        (write): Place => ({
+          operation: group.name,
+          name: siteOfDifference(write),
+          excuses: excusesOf(group, write),
+          choices: choicesAt(group, write),
+          victims: [...victims.keys()].map(({ reference }) => ({
+            scenario,
+            reference,
+            isRetried: true,
+            isDisturbed: false,
+          })),
+          plant(defect, chosen) {
+            const trials = group.trials.map((trial) => {
+              const settled = chosen.some(({ reference }) => reference === trial.reference) && victims.get(trial);
+              const changes = settled && planted(group, settled, write, defect);
+              return changes ? { ...trial, end: { ...trial.end, changes, isSecondPlay: true as const } } : trial;
+            });
+            if (trials.every((trial, at) => trial === group.trials[at])) return null;
+            const groups = related.map((one) => (one === group ? { ...group, trials } : one));
+            const scenarios = recorded.scenarios.map((one, at) =>
+              at === scenario ? extended(one, { related: groups }) : one,
+            );
+            return { ...recorded, scenarios };
+          },
+        }),
+      );
     }),
   );
 }
@@ -72,6 +71,8 @@ function victimsIn(group: RestoredGroup): ReadonlyMap<RestoredTrial, readonly St
 function excusesOf(group: RestoredGroup, write: StateDifference): Place["excuses"] {
   const all = (reason: string) => ({ second: reason, missing: reason, "wrong-amount": reason });
   if (isListedIn(group.rules.ignore, write)) return all("allowed by the file");
+  if (isBookkeepingBesideEffect(group, write) && !group.rules.count.includes(siteOfDifference(write)))
+    return all("it looks like a count of tries or a sort order, so a difference is a note");
   if (isRecordBesideEffect(group, write) && !isListedIn(group.rules.count, write))
     return all("it looks like a log, a cache, or a record of keys, so a difference is a note");
   if (

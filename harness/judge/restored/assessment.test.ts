@@ -105,6 +105,17 @@ describe("a race", () => {
     expect(levelOf(pair, played("B200 A200", shipped))).toBe("failure");
   });
 
+  test("a column that is named like a count of tries is a note only beside another write", () => {
+    const lost = (column: string, others: StateChange[]) => {
+      const once = [set(column, "0", "1"), ...others];
+      return levelOf(group({ A200: once, "A200 A200": [set(column, "0", "2"), ...others] }), played("A200 A200", once));
+    };
+    const paid = set("status", "open", "paid");
+    expect(lost("attempts", [{ ...paid, place: "orders" }])).toBe("note");
+    expect(lost("attempts", [])).toBe("failure");
+    expect(lost("claimed", [{ ...paid, place: "orders" }])).toBe("failure");
+  });
+
   test("keeps a server error for the duplicate visible", () => {
     expect(levelOf(group(clean, KEYED), played("A201 A500", clean.A201))).toBe("note");
   });

@@ -4,8 +4,8 @@ import { snakeCased } from "../../model/target/secret-names.ts";
 import { senseOfColumn } from "../footprints/usual-names.ts";
 
 const OF_ATTEMPTS =
-  /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|locked|lease|leased|claim|claimed|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|last_(login|used|active|activity|access|accessed|sign_in)|run_at|run_after)s?($|_)/;
-const OF_ORDER = /(^|_)(position|sort|order|ordering|rank|priority|lft|rght)$/;
+  /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|lease|(claim|claimed|locked|leased)_(at|by|until|token|id)|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|last_(login|used|active|activity|access|accessed|sign_in)|run_at|run_after)s?($|_)/;
+const OF_ORDER = /(^|_)(position|sort|order|ordering|lft|rght)$/;
 const NO_AMOUNT = /(^|_)(id|by|status|state|code|type|kind|flag|level|year|index|number|active|enabled)s?$|^(is|has)_/;
 const STATE = /status|state|outcome|result/;
 const FAILED = /^\w*(fail|declin|cancel|error|refus|reject|duplicate|ignor|skip|abandon|void|stale|expire)\w*$/i;

@@ -6,7 +6,7 @@ import { type StateDifference, siteOfDifference } from "../../model/run/state-ch
 import type { Harm } from "../../model/target/harm.ts";
 import { repeatInWords } from "../../model/target/journeys.ts";
 import { type Assessment, isSurplus } from "./assessment.ts";
-import { isOtherAmount, isState } from "./cell-senses.ts";
+import { isCountOfRequests, isOtherAmount, isState } from "./cell-senses.ts";
 import { amountsOf, routeLineOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
@@ -20,7 +20,7 @@ export function factsOfFailure(trial: RestoredTrial, found: Assessment, harm: Ha
     .sort((one, other) => rankOf(one, harm) - rankOf(other, harm));
   const state = worst && amountsOf(worst, trial, clean);
   const also = new Set(others.map(siteOfDifference).filter((site) => worst && site !== siteOfDifference(worst)));
-  const { withoutHolding, responses } = trial.end;
+  const { withoutHolding, needsTwoReplicas, responses } = trial.end;
   const [last] = Object.values(trial.refused);
   const kept =
     response && !worst && clean.sent.length === 0 ? differences.map((one) => one.difference.change.place) : [];
@@ -29,6 +29,7 @@ export function factsOfFailure(trial: RestoredTrial, found: Assessment, harm: Ha
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
     `Responses: ${responses.map(({ status }) => status || "none").join(", ")}${last ? ` (${last})` : ""}`,
     withoutHolding && `Without holding, it happened in ${withoutHolding.failed} of ${withoutHolding.tries} tries`,
+    needsTwoReplicas && "It was right on one replica. If you never run two processes, write `start.replicas: 1`",
   ].flatMap((text) => text || []);
   const got = [response?.found, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
   return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
@@ -70,7 +71,7 @@ function rankOf(difference: StateDifference, harm: Harm): number {
   const { change, side, column = "" } = difference;
   const traits = [
     change.kind === "call" && side !== "other",
-    isOtherAmount(difference),
+    isOtherAmount(difference) && !isCountOfRequests(difference),
     isState(column),
     side !== "other",
     true,

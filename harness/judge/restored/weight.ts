@@ -3,7 +3,12 @@
  * would leave it. None is dropped: the others are questions or notes in the result.
  */
 import type { RestoredGroup, RestoredTrial } from "../../model/run/related.ts";
-import { differencesBetween, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import {
+  differencesBetween,
+  isNumeric,
+  type StateDifference,
+  siteOfDifference,
+} from "../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isListed } from "../../model/run/writes.ts";
 import { senseOfColumn, senseOfTable } from "../footprints/usual-names.ts";
@@ -68,6 +73,16 @@ export function isRecordBesideEffect(group: RestoredGroup, difference: StateDiff
   return !needsOtherWrite || changes.some(({ place, expires }) => !expires && !isNamedAsRecord(place));
 }
 
+/** A request that writes nothing else exists to change that number, whatever its name is. */
+export function isBookkeepingBesideEffect(group: RestoredGroup, { change, column = "" }: StateDifference): boolean {
+  if (!isBookkeeping(column)) return false;
+  const writes = differencesBetween(cleanOf(group, [group.name])?.end.changes ?? [], [], group.restored.varying);
+  const isOwnNumber = isNumeric(change.cells[column]) && writes.some((one) => one.column === column);
+  return (
+    !isOwnNumber || writes.some((one) => !isBookkeeping(one.column ?? "") && senseOfTable(one.change.place) !== "keys")
+  );
+}
+
 function isNamedAsRecord(place: string): boolean {
   if (/^[A-Z]+ /.test(place)) return false;
   return (
@@ -98,8 +113,8 @@ function listed(difference: StateDifference, { group: { rules } }: Comparison): 
 }
 
 function record(difference: StateDifference, { group, trial, clean }: Comparison): Weight | null {
-  const { change, side, column } = difference;
-  if (column !== undefined && isBookkeeping(column)) return note("it looks like a count of tries or a sort order");
+  const { change, side } = difference;
+  if (isBookkeepingBesideEffect(group, difference)) return note("it looks like a count of tries or a sort order");
   if (isRecordBesideEffect(group, difference)) return note("it looks like a log, a cache, or a record of keys");
   if (side !== "extra" && group.restored.isScheduled && isOfEachTry(group, change.place))
     return note("each run writes it");
@@ -174,7 +189,7 @@ function bestEffort(difference: StateDifference, { group, trial, clean }: Compar
   const isOtherText = side === "other" && [difference.found, difference.due].every((one) => one?.startsWith("["));
   if (!trial.fault || (side === "other" && !isOtherText) || change.kind !== "insert" || group.name in onceBy)
     return null;
-  if (amountsIn(change, varying).length > 0 || senseOfTable(change.place) === "effect") return null;
+  if (amountsIn(change, varying).length > 0 || (senseOfTable(change.place) === "effect" && !isOtherText)) return null;
   const others = clean.end.changes.filter(({ place }) => place !== change.place);
   if (!others.some(({ place }) => trial.end.changes.some((one) => one.place === place))) return null;
   if (isOtherText) return note("a new row without an amount has another text");

@@ -73,6 +73,8 @@ export interface TrialEnd {
   readonly healedBy?: string;
   /** A poll that reads what the trial wrote, and that comes too seldom to wait for. */
   readonly slowPoll?: string;
+  /** The same trial was right when all its requests went to one replica. */
+  readonly needsTwoReplicas?: true;
   /** How often its race showed when the requests were only sent at once. */
   readonly withoutHolding?: { readonly failed: number; readonly tries: number };
 }

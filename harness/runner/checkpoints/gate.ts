@@ -226,7 +226,12 @@ export class Gate implements Disposable {
       const ofRead = tables.find((one) => one !== ANY_TABLE) ?? shortName(flight.statement?.name ?? name);
       const place = written ?? (isDurable ? changed.place : ofRead);
       if (isDurable || (statement.kind !== "commit" && statement.kind !== "rollback"))
-        this.#hear(flight, { kind, place, ...(isSplitCommit && { isImplicit: true }) }, tables, isDurable);
+        this.#hear(
+          flight,
+          { kind, place, ...(isSplitCommit && { isImplicit: true }) },
+          tables,
+          isDurable ? changed.tables : undefined,
+        );
     }
     if (!session.isInTransaction) this.#locking.delete(session);
     if (!statement.text.startsWith("insert")) for (const table of tablesOf(statement)) this.readTables.add(table);
@@ -239,7 +244,7 @@ export class Gate implements Disposable {
       return (await this.#begin(call, call.worker ?? call.replica ?? 0, place)) === "go" ? "go" : "fail";
     this.#polls.disturb();
     this.#noteStep(flight, place);
-    this.#hear(flight, { kind: isEffect ? "call" : "lookup", place }, [], isEffect);
+    this.#hear(flight, { kind: isEffect ? "call" : "lookup", place }, [], isEffect ? [] : undefined);
     return (await this.#pass(call, flight, true)) === "go" ? "go" : "close";
   }
 
@@ -280,13 +285,18 @@ export class Gate implements Disposable {
     this.touch();
   }
 
-  #hear({ statement }: Flight, point: HandlerPoint, tables: readonly string[], isDurable: boolean): void {
+  #hear({ statement }: Flight, point: HandlerPoint, tables: readonly string[], commits: HeardPoint["commits"]): void {
     if (statement === undefined) return;
     const isLate = this.#requests === 0 || this.worker !== undefined;
     const nth =
       this.heard.filter(({ at }) => at.kind === point.kind && at.place === point.place && Boolean(at.isLate) === isLate)
         .length + 1;
-    this.heard.push({ at: { ...point, statement, nth, ...(isLate && { isLate }) }, tables, isDurable });
+    this.heard.push({
+      at: { ...point, statement, nth, ...(isLate && { isLate }) },
+      tables,
+      commits,
+      isDurable: commits !== undefined,
+    });
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { differencesBetween, isNumeric } from "../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import { isPattern } from "../../model/run/writes.ts";
+import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import type { RepeatEffect } from "../../model/target/journeys.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import {
@@ -76,7 +76,9 @@ export async function tryLostResponse(run: RestoredRun): Promise<void> {
 export async function tryKills(run: RestoredRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
-  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, isOnce, run.findings.stops), extent));
+  const records = run.records.map(baseNameOf);
+  const facts = { isOnce, stops: run.findings.stops, records };
+  await tryAll(run, withoutTriedJobs(killTrials(handler, extent.isQuick, facts), extent));
 }
 
 export async function handlerOf({ plays }: RestoredRun, member: string, start: Start = {}): Promise<Handler> {

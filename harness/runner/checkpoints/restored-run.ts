@@ -4,7 +4,6 @@ import type { RestoredRoute, TrialReview } from "../../model/run/restored.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { trialOf } from "../../plan/trial-steps.ts";
 import { shortName } from "../../store-proxy/statement-watch.ts";
 import { rulesOf } from "../tables/table-rules.ts";
 import type { CleanPlays } from "./clean-plays.ts";
@@ -13,11 +12,11 @@ import { healerOf } from "./healing.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { isWrong, PATIENT_POLL_MS_MAX, playToTheEnd } from "./play-end.ts";
 import { takeSteps } from "./play-steps.ts";
+import { conditionsOf } from "./race-conditions.ts";
 import type { RestoreOptions } from "./restorable-target.ts";
 
 /** A burst can miss its race. */
 const SECOND_PLAYS = { burst: 8, other: 2 };
-const UNHELD_TRIES = 5;
 
 type Facts = Omit<RestoredRoute, "onceBy" | "varying">;
 
@@ -85,11 +84,13 @@ export class RestoredRun {
 
   /** Even a success without any of its writes would be no failure, as for a page that fills a cache. */
   get writesOnlyRecords(): boolean {
-    const [clean] = this.plays.trials;
-    const empty =
-      clean && ({ ...clean, kind: "repeat", end: { ...clean.end, changes: [], isSecondPlay: true } } as const);
-    const review = empty && this.plays.tools.stage.reviewTrial?.(this.record(), empty);
-    return review !== undefined && !isWrong(review);
+    return this.#isRightWithout(() => true);
+  }
+
+  /** The places that the request writes, and whose loss would be no failure. */
+  get records(): readonly string[] {
+    const places = new Set(this.plays.trials[0]?.end.changes.map(({ place }) => place));
+    return [...places].filter((place) => this.#isRightWithout((one) => one === place));
   }
 
   hasFailed(...kinds: readonly TrialPlan["kind"][]): boolean {
@@ -177,19 +178,14 @@ export class RestoredRun {
     const healedBy =
       plan.story === undefined && !plan.expects && (await healerOf(this.plays, this.later, { play, ended, review }));
     if (healedBy) play.end.healedBy = healedBy;
-    const [step] = plan.steps;
-    if (healedBy || step?.do !== "overtake" || step.members.length < 2 || plan.expects || this.plays.restoring.restarts)
-      return;
-    if (step.at.isLate || this.findings.hasFailedLike(plan)) return;
-    let failed = 0;
-    for (let round = 0; round < UNHELD_TRIES; round += 1) {
-      const burst = await this.#play(
-        { ...plan, ...trialOf("at-once", [{ do: "deliver", members: step.members }]) },
-        false,
-      );
-      if (burst && isWrong(await this.#reviewInFull(burst))) failed += 1;
-    }
-    play.end.withoutHolding = { failed, tries: UNHELD_TRIES };
+    else if (!this.findings.hasFailedLike(plan))
+      Object.assign(play.end, await conditionsOf(plan, this.plays, (other) => this.#fails(other)));
+  }
+
+  /** Undefined: it was not reached. */
+  async #fails(plan: TrialPlan): Promise<boolean | undefined> {
+    const played = await this.#play(plan, false);
+    return played ? isWrong(await this.#reviewInFull(played)) : undefined;
   }
 
   async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
@@ -228,6 +224,15 @@ export class RestoredRun {
     const { agedMs } = play.end;
     if (agedMs !== undefined && isOpen()) await plays.of(this.#review(play).nearest, plan, { agedMs });
     return this.#review(play);
+  }
+
+  #isRightWithout(isLeftOut: (place: string) => boolean): boolean {
+    const [clean] = this.plays.trials;
+    if (clean === undefined) return false;
+    const changes = clean.end.changes.filter(({ place }) => !isLeftOut(place));
+    const trial = { ...clean, kind: "repeat", end: { ...clean.end, changes, isSecondPlay: true } } as const;
+    const review = this.plays.tools.stage.reviewTrial?.(this.record(), trial);
+    return review !== undefined && !isWrong(review);
   }
 
   #review(play: Play): TrialReview {

@@ -18,7 +18,7 @@ import { recordOf } from "./route-record.ts";
 /** With the first one. Each needs the memory of a whole service. */
 const ENVIRONMENTS_MAX = 3;
 /** A start and a recording take about as long as the trials of so many routes. */
-const ROUTES_FOR_EACH = 4;
+const ROUTES_FOR_EACH = 5;
 
 export class FurtherEnvironments {
   readonly #first: JourneyRun;

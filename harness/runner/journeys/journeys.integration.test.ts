@@ -37,7 +37,9 @@ test("a correct service passes on each route, its lease of a minute runs out, an
 
 test("five defects fail, each in the trial that is made for it", async () => {
   const file = await shipped("examples/wallet", { BUGS: "refund,event,limit,payload,mail" });
-  const { code, output, report } = await run({ ...file, name: "broken-wallet" });
+  const journeys = { smoke: { ...file.journeys.smoke, environments: 2 } };
+  const { code, output, report, read } = await run({ ...file, journeys, name: "broken-wallet" });
+  expect(await read("history.ndjson"), "a second environment takes some trials").toContain("in the recording of");
   expect(code, output).toBe(1);
   const messages = (await report()).invariants.flatMap(({ violations }) => violations.map(({ message }) => message));
   for (const cause of [
@@ -106,6 +108,7 @@ test("keys in memory are tested with a restart before each play, and fail on the
   const { code, output, routes } = await forgetful(`await post("/orders", {}, { "idempotency-key": "k-1" });`);
   expect(code, output).toBe(1);
   expect(await routes()).toEqual({ "POST /orders": "fail" });
+  expect(output).toContain("start.replicas: 1");
 });
 
 test("a route that never plays clean is not tested, and prevents a pass", async () => {

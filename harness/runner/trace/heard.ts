@@ -13,6 +13,8 @@ export const VALUE_CHARACTERS_MAX = 16 * 1024;
 const HEARD_MAX = 20_000;
 
 export class HeardSteps {
+  /** False: no trace will have the next statement, so it need not be described. */
+  isWanted = (): boolean => true;
   readonly all: Heard[] = [];
   /** Of the responses, by the id of their request. */
   readonly bodies = new Map<string, string>();

@@ -46,7 +46,9 @@ export class StatementListener {
   listen(proxy: StoreProxy, source: StepSource): () => void {
     proxy.tap = {
       sent: (session, sent) =>
-        isTold(sent.statement) ? this.#sent(session, sent, source, proxy.sendsWhileIdle(sent.statement)) : undefined,
+        this.#heard.isWanted() && isTold(sent.statement)
+          ? this.#sent(session, sent, source, proxy.sendsWhileIdle(sent.statement))
+          : undefined,
       ended: (session, lacksResponse) => this.#ended(session, source, lacksResponse),
     };
     return () => {

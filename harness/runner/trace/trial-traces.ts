@@ -44,6 +44,7 @@ export class TrialTraces implements Disposable {
     this.#stage = stage;
     this.#played = new Set(confirmed.map(({ words }) => words));
     const sink = new HeardSteps();
+    sink.isWanted = () => this.#isIdle || this.#plays.has(this.#marker);
     sink.add = (heard) => {
       sink.bodies.clear();
       this.#add(heard);
