@@ -9,6 +9,7 @@ import type { StoreProxy } from "../store-proxy/store-proxy.ts";
 import type { CountedReplicas } from "./bench-replicas.ts";
 import type { Broker } from "./broker/broker.ts";
 import type { Commands } from "./commands.ts";
+import type { ContainerFiles } from "./compose/container-files.ts";
 import type { Dependencies } from "./dependencies/dependencies.ts";
 import type { Processor } from "./dependencies/running-processor.ts";
 import type { Failpoints } from "./failpoints.ts";
@@ -43,6 +44,10 @@ export interface RunningTarget {
   readonly storeProxies: readonly StoreProxy[];
   /** The URLs of the environment's databases, by their names in the target file. */
   readonly databases: Readonly<Record<string, string>>;
+  /** The names of those whose whole server ends with the run. */
+  readonly ownServers?: readonly string[];
+  /** Only for a compose stack. */
+  readonly containerFiles?: ContainerFiles;
   /** The services of a compose stack that look like stores of other kinds, such as MongoDB. */
   readonly unknownStores?: readonly string[];
   /** The same for a service outside of a stack, each with its sign: `MongoDB (MONGO_URL)`. */

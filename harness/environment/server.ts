@@ -16,6 +16,8 @@ export interface ServerOptions {
 
 export interface RunningServer {
   readonly url: string;
+  /** The server is the user's. The run owns only the database of the URL. */
+  readonly isShared?: boolean;
   /** For a server that takes any password. Many applications refuse an empty one. */
   readonly password?: string;
   /** For a server that accepts TLS with a certificate of ours. */

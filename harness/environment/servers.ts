@@ -43,7 +43,9 @@ export async function startServers(
   const names = namesInStart(file);
   const ofStack = stack === null ? [] : stackDatabases(stack, file, options.stores);
   const missing = databasesOf(file, options.stores).filter((name) => !stack?.servers.has(name));
-  const usesBroker = names.has("amqp") || (stack !== null && hasQueues(file));
+  const usesBroker =
+    names.has("amqp") ||
+    (stack !== null && (hasQueues(file) || (file.journeys !== undefined && stack.servers.has("amqp"))));
   const callFaults = new CallFaults();
   const [network, own, processor, rabbitmq] = await settleAll([
     options.usesLinks ? networkOf(reaper, file, options) : NO_NETWORK,

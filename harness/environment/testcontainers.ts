@@ -55,6 +55,7 @@ export interface Engine {
 
 export interface EngineContainer {
   inspect(): Promise<ContainerFacts>;
+  changes(): Promise<readonly { readonly Path: string }[] | null>;
   attach(options: object): Promise<Duplex>;
   start(): Promise<unknown>;
   pause(): Promise<unknown>;
@@ -89,6 +90,7 @@ export interface ImageConfig {
 
 export interface ContainerFacts {
   readonly Config: ImageConfig;
+  readonly Mounts: readonly Readonly<{ Name?: string; Source: string; Destination: string; RW: boolean }>[];
   readonly HostConfig: { readonly NetworkMode: string };
   readonly State: { readonly Running: boolean; readonly Paused: boolean };
   readonly NetworkSettings: { readonly Networks: Readonly<Record<string, { readonly IPAddress: string }>> };

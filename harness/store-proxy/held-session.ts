@@ -80,6 +80,8 @@ export interface SessionEvents {
   /** Do the replies to commands that came together go back together, so that a cut loses all of them? */
   readonly joinsReplies: () => boolean;
   readonly tap: () => StatementTap | undefined;
+  /** `store`: its name in the target file. */
+  readonly onLogin?: (store: string, database: string) => void;
   readonly onHeld: (step: Step) => void;
   /** `isLost`: the store ended it by itself, as after a long idle time, or the client stopped waiting for a step. */
   readonly onEnded: (session: HeldSession, isLost: boolean) => void;

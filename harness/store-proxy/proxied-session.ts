@@ -47,6 +47,7 @@ export class ProxiedSession implements HeldSession {
     this.#events = events;
     this.#wire = new Wire(client, upstream, {
       tls,
+      loggedIn: (database) => events.onLogin?.(name, database),
       clientSent: (bytes) => this.#read(() => this.#clientSent(bytes)),
       storeSent: (bytes) => this.#read(() => this.#storeSent(bytes)),
       ended: (byStore) => this.cut(byStore),

@@ -13,6 +13,8 @@ export class StoreProxy implements AsyncDisposable {
   tap: StatementTap | undefined;
   /** Set while a reply is to be lost. */
   joinsReplies = false;
+  /** The databases that the service has logged in to, by the name of their store. */
+  readonly logins = new Map<string, Set<string>>();
   readonly #listeners: Server[] = [];
   readonly #sessions = new Set<HeldSession>();
   /** Statements that the replica sends by itself, such as a cleanup on a timer. A closed proxy does not hold them. */
@@ -39,6 +41,7 @@ export class StoreProxy implements AsyncDisposable {
         splitsBatches: () => this.#splitsBatches,
         joinsReplies: () => this.joinsReplies,
         tap: () => this.tap,
+        onLogin: (store, database) => this.logins.set(store, new Set(this.logins.get(store)).add(database)),
         onHeld: (step) => {
           this.#watcher?.(step);
           this.#change();

@@ -10,6 +10,8 @@ export type Upstream = { readonly host: string; readonly port: number } | { read
 interface WireOptions {
   /** Left out: the client cannot have TLS. */
   readonly tls?: (() => SecureContext) | undefined;
+  /** The client has named this database in its login. */
+  readonly loggedIn?: (database: string) => void;
   readonly clientSent: (bytes: Buffer) => void;
   readonly storeSent: (bytes: Buffer) => void;
   /**
@@ -65,6 +67,10 @@ export class Wire {
     const plain = this.#client.off("data", clientSent);
     this.#client = new TLSSocket(plain, { isServer: true, secureContext: tls?.() }).on("data", clientSent);
     for (const event of ["error", "end"]) this.#client.on(event, () => ended(false));
+  }
+
+  loggedIn(database: string | undefined): void {
+    if (database) this.#options.loggedIn?.(database);
   }
 
   toStore(bytes: Buffer): void {

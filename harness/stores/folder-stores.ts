@@ -3,7 +3,7 @@ import { dirname, join, relative, sep } from "node:path";
 import type { RunningTarget } from "../environment/running-target.ts";
 import type { RestorableStore } from "../model/run/store-state.ts";
 import { FILE_TABLE, isListed } from "../model/run/writes.ts";
-import { DataFiles, isCache } from "./files/data-files.ts";
+import { DataFiles, isCache, mayBeData } from "./files/data-files.ts";
 import { statOf } from "./files/folder-watch.ts";
 import { realOf } from "./files/open-log.ts";
 import { patternOf } from "./files/path-pattern.ts";
@@ -15,6 +15,8 @@ export interface FolderStore {
   readonly store: RestorableStore;
   /** What the service has changed so far that is not restored, in sentences. */
   unrestored(): readonly string[];
+  /** The same for what is restored, but not compared. */
+  uncompared?(): readonly string[];
 }
 
 interface Options {
@@ -24,6 +26,13 @@ interface Options {
   readonly owners: Map<string, string>;
   readonly signal: AbortSignal;
 }
+
+const NO_DATA_VOLUME = /\/\.?(node_modules|vendor|venv|bundle|next|logs?|caches?)(\/|$)/;
+const NO_STORE: RestorableStore = {
+  read: async () => ({ tables: new Map(), counters: new Map() }),
+  write: async () => undefined,
+  [Symbol.asyncDispose]: async () => undefined,
+};
 
 type Places = Pick<RunningTarget, "folder" | "names" | "otherServers">;
 
@@ -47,6 +56,22 @@ export function folderStores({ folder, names, otherServers }: Places, options: O
   ];
 }
 
+/** For a compose stack. */
+export async function containerStores(
+  { containerFiles }: Pick<RunningTarget, "containerFiles">,
+  options: Options,
+): Promise<readonly FolderStore[]> {
+  if (containerFiles === undefined) return [];
+  const volumes = (await containerFiles.volumes()).filter(({ target }) => !NO_DATA_VOLUME.test(target));
+  const written = () => new Set([...containerFiles.written].filter(mayBeData));
+  const reason =
+    "it is inside a container: start the service with `start.command`, or keep the file in a volume and run Idemproof as root on the machine of the engine";
+  return [
+    ...volumes.flatMap(({ source, target }) => ownFolder(target, new DataFiles(source, []), undefined, options)),
+    { store: NO_STORE, unrestored: () => sentencesOn(written(), reason, options) },
+  ];
+}
+
 function ownFolder(name: string, watch: DataFiles, scratch: string | undefined, options: Options): FolderStore[] {
   const { owners, signal } = options;
   const files = new RestorableFolder(watch);
@@ -54,7 +79,15 @@ function ownFolder(name: string, watch: DataFiles, scratch: string | undefined, 
   const databases = new FoundDatabases(found, { owners, signal, scratch });
   const tooLarge = "it is too large to keep in memory: use a smaller file";
   return [
-    { store: namedStore(name, files, owners), unrestored: () => sentencesOn(files.lost, tooLarge, options) },
+    {
+      store: namedStore(name, files, owners),
+      unrestored: () => sentencesOn(files.lost, tooLarge, options),
+      uncompared: () =>
+        [...files.segments.found].map(
+          (folder) =>
+            `the binary files in ${join(name, folder)} are restored but not compared, because each write replaces them, as in a search index`,
+        ),
+    },
     { store: databases, unrestored: () => databases.unrestored },
   ];
 }
@@ -65,12 +98,12 @@ function usersFolder(watch: DataFiles, options: Options): FolderStore {
   const read: RestorableStore["read"] = async () => {
     for (const path of await watch.changedUntilNow())
       if (first.has(path) || statOf(path)?.isFile()) written.add(watch.nameOf(path).replace(/-wal$/, ""));
-    return { tables: new Map(), counters: new Map() };
+    return NO_STORE.read();
   };
   const reason =
     "it is in your own folder: let the service write it below ${scratch}, or in the copy that `start.sandbox: true` makes";
   return {
-    store: { read, write: async () => undefined, [Symbol.asyncDispose]: async () => watch[Symbol.dispose]() },
+    store: { ...NO_STORE, read, [Symbol.asyncDispose]: async () => watch[Symbol.dispose]() },
     unrestored: () => sentencesOn(written, reason, options),
   };
 }

@@ -2,14 +2,19 @@
 import { messageOf } from "../core/fail.ts";
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
 
-/** `owners` is shared by the stores. The first store with a name keeps it, and each other one puts its own before it. */
-export function namedStore(name: string, store: RestorableStore, owners: Map<string, string>): RestorableStore {
+/** `owners` is shared by the stores. The first store with a name keeps it, and each other one puts its prefix before it. */
+export function namedStore(
+  name: string,
+  store: RestorableStore,
+  owners: Map<string, string>,
+  prefix = name,
+): RestorableStore {
   const ownNames = new Map<string, string>();
   const shown = (own: string): string => {
     if (!owners.has(own)) owners.set(own, name);
     if (owners.get(own) === name) return own;
-    ownNames.set(`${name}.${own}`, own);
-    return `${name}.${own}`;
+    ownNames.set(`${prefix}.${own}`, own);
+    return `${prefix}.${own}`;
   };
   const own = (unique: string): string => ownNames.get(unique) ?? unique;
   let turn: Promise<unknown> = Promise.resolve();

@@ -49,6 +49,7 @@ export interface TablePart {
   readonly table: string;
   readonly key: readonly string[];
   readonly rows: readonly Row[];
+  readonly isOwnQueue?: boolean;
 }
 
 /** `exact` has the row objects of the parts. In `tables`, each table of `before` with equal rows stays. */
@@ -56,9 +57,16 @@ export function tablesOf(parts: readonly TablePart[], before: StoreState["tables
   const [exact, tables] = [new Map<string, TableState>(), new Map<string, TableState>()];
   for (const [name, own] of grouped(parts, ({ table }) => table)) {
     const rows = own.flatMap((part) => part.rows);
-    const [table, old] = [tableOf(rows, own[0]?.key ?? []), before.get(name)];
+    const table = {
+      ...tableOf(rows, own[0]?.key ?? []),
+      ...(own.some((part) => part.isOwnQueue) && { isOwnQueue: true }),
+    };
+    const old = before.get(name);
     exact.set(name, table);
-    tables.set(name, old !== undefined && areSameRows(rows, rowsOf(old)) ? old : table);
+    tables.set(
+      name,
+      old !== undefined && old.isOwnQueue === table.isOwnQueue && areSameRows(rows, rowsOf(old)) ? old : table,
+    );
   }
   return { exact, tables };
 }

@@ -7,6 +7,7 @@ import type { RestorableStore } from "../model/run/store-state.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { QueryReader } from "../probes/reading.ts";
 import type { ChangeLog } from "../probes/tables/change-log.ts";
+import type { DatabaseList } from "./further-databases.ts";
 import type { CommandCounter, OpenedMeter } from "./request-costs.ts";
 import type { SqlSyntax } from "./sql-syntax.ts";
 
@@ -21,6 +22,8 @@ export interface Store extends StartedStore {
   changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
   /** For checkpoints, and only for a database that the run owns. A text says why it cannot be restored, and the fix. */
   restorable?(url: string, signal: AbortSignal): Promise<RestorableStore | string>;
+  /** The same for the other databases there, and only for a server that the run owns. */
+  databaseList?(url: string, signal: AbortSignal): Promise<DatabaseList>;
   /** For a store that a query of the target file can read. */
   readonly sql?: SqlAccess;
   /** Does a commit survive a crash of the machine? A bench refuses a server where it does not. */

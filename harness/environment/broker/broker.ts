@@ -23,6 +23,7 @@ export class Broker implements AsyncDisposable {
   readonly #messages = new Map<string, Map<string, PublishedMessage>>();
   /** When a delivery ended last. */
   #progressAt = 0;
+  readonly #ofWorkers: Listener[] = [];
   #listeners: readonly Listener[] = [];
 
   private constructor(url: string, publisher: Publisher) {
@@ -33,11 +34,9 @@ export class Broker implements AsyncDisposable {
   /** Each replica has its own listener in front of the broker. */
   static async open(url: string, replicas: number): Promise<Broker> {
     const broker = new Broker(url, await Publisher.open(url));
-    const place = new URL(url);
-    const address = { host: hostOf(place), port: Number(place.port || DEFAULT_PORT) };
     broker.#listeners = await Promise.all(
       Array.from({ length: replicas }, (_, replica) =>
-        Listener.open(address, (delivery) => broker.#deliver(delivery, replica), broker.#sent),
+        broker.#listen((delivery) => broker.#deliver(delivery, replica), false),
       ),
     );
     return broker;
@@ -49,6 +48,14 @@ export class Broker implements AsyncDisposable {
     const listener = this.#listeners[replica];
     if (listener !== undefined) url.host = `127.0.0.1:${listener.port}`;
     return url.href;
+  }
+
+  /** The URL for one more worker. Its listener learns the queues that a restore must drain. */
+  async openForWorker(): Promise<string> {
+    if (!this.url.startsWith("amqp:")) return this.url;
+    const listener = await this.#listen((delivery) => this.#sent.delivered(delivery), true);
+    this.#ofWorkers.push(listener);
+    return Object.assign(new URL(this.url), { host: `127.0.0.1:${listener.port}` }).href;
   }
 
   /** For checkpoints. A text says why the queues must not be drained, and the fix. */
@@ -101,7 +108,13 @@ export class Broker implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#publisher[Symbol.asyncDispose]();
-    await Promise.all(this.#listeners.map((listener) => listener[Symbol.asyncDispose]()));
+    await Promise.all([...this.#listeners, ...this.#ofWorkers].map((listener) => listener[Symbol.asyncDispose]()));
+  }
+
+  #listen(onDelivery: OnDelivery, isWorker: boolean): Promise<Listener> {
+    const place = new URL(this.url);
+    const address = { host: hostOf(place), port: Number(place.port || DEFAULT_PORT) };
+    return Listener.open(address, onDelivery, () => this.#sent.follower(isWorker));
   }
 
   /** A message may wait behind others. It is late when no consumer has finished any message for this long. */
@@ -122,7 +135,7 @@ export class Broker implements AsyncDisposable {
     // A message that comes back from a retry queue may have another routing key.
     const message = byQueue?.get(delivery.routingKey) ?? byQueue?.values().next().value;
     // Others may use the queue too.
-    if (message === undefined) return () => undefined;
+    if (message === undefined) return this.#sent.delivered(delivery);
     return message.deliver(replica, delivery, () => {
       this.#progressAt = performance.now();
     });

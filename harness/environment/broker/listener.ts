@@ -5,18 +5,20 @@ import type { Address } from "../../probes/address.ts";
 import { readOrClose } from "../../store-proxy/unreadable.ts";
 import { DeliveryWatch, type OnDelivery } from "./delivery-watch.ts";
 import { type Frame, FrameSplitter } from "./frames.ts";
-import type { SentMessages } from "./sent-messages.ts";
+
+/** Called for each connection. Its result gets each frame of the client. */
+type Follower = () => (frame: Frame) => void;
 
 export class Listener implements AsyncDisposable {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   readonly #watches = new Set<DeliveryWatch>();
 
-  private constructor(broker: Address, onDelivery: OnDelivery, sent?: SentMessages) {
+  private constructor(broker: Address, onDelivery: OnDelivery, follower?: Follower) {
     this.#server = createServer({ noDelay: true }, (consumer) => {
       const upstream = createConnection({ ...broker, noDelay: true });
       const watch = new DeliveryWatch(onDelivery, (bytes) => upstream.write(bytes));
-      const follow = sent?.follower();
+      const follow = follower?.();
       this.#pass(upstream, consumer, (frame) => watch.fromBroker(frame));
       this.#pass(consumer, upstream, (frame) => {
         watch.fromConsumer(frame);
@@ -31,8 +33,8 @@ export class Listener implements AsyncDisposable {
     });
   }
 
-  static async open(broker: Address, onDelivery: OnDelivery, sent?: SentMessages): Promise<Listener> {
-    const listener = new Listener(broker, onDelivery, sent);
+  static async open(broker: Address, onDelivery: OnDelivery, follower?: Follower): Promise<Listener> {
+    const listener = new Listener(broker, onDelivery, follower);
     listener.#server.listen(0, "127.0.0.1").unref();
     await once(listener.#server, "listening");
     return listener;

@@ -1,6 +1,7 @@
-/** The state of a broker for checkpoints: a row for each message that a replica has published. A restore drains the queues. */
-import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
+/** The state of a broker for checkpoints: a row for each message that the service has published. A restore drains the queues. */
+import type { RestorableStore, Row, StoreState } from "../../model/run/store-state.ts";
 import { cellOf, rowsOf, tableOf } from "../../model/run/table-state.ts";
+import type { Delivery, OnDelivery } from "./delivery-watch.ts";
 import { FRAME, type Frame } from "./frames.ts";
 import { contentHeaderOf, type Destination, destinationOf } from "./methods.ts";
 
@@ -8,6 +9,14 @@ interface Coming extends Destination {
   messageId: string;
   missingBytes: number;
   readonly body: Buffer[];
+}
+
+interface Sent {
+  readonly table: string;
+  readonly messageId: string;
+  readonly body: string;
+  readonly rowOfWorker?: Row;
+  isHeld: boolean;
 }
 
 /** Replies, and the heartbeats and commands of Celery's workers. */
@@ -18,6 +27,10 @@ const QUEUES_MAX = 1_000;
 export class SentMessages implements RestorableStore {
   readonly #purge: (queue: string) => Promise<void>;
   readonly #queues = new Set<string>();
+  /** Since the last restore: the messages that no consumer has acknowledged. */
+  #open: Sent[] = [];
+  /** Those that a consumer held at a restore. A purge misses them, so they are removed if they come again. */
+  #stale: readonly Sent[] = [];
   /** Null until the first reading, so that a load keeps no messages. */
   #tables: StoreState["tables"] | null = null;
 
@@ -27,11 +40,14 @@ export class SentMessages implements RestorableStore {
 
   async read(): Promise<StoreState> {
     this.#tables ??= new Map();
-    return { tables: this.#tables, counters: new Map() };
+    return { tables: this.#tables, counters: new Map(), hasOpenJobs: this.#open.length > 0 };
   }
 
-  async write({ tables }: StoreState): Promise<void> {
+  async write({ tables, agedMs }: StoreState): Promise<void> {
+    if (agedMs !== undefined) return;
     await Promise.all([...this.#queues].map(this.#purge));
+    this.#stale = [...this.#stale, ...this.#open].filter(({ isHeld }) => isHeld);
+    this.#open = [];
     this.#tables = tables;
   }
 
@@ -39,8 +55,26 @@ export class SentMessages implements RestorableStore {
     this.#tables = null;
   }
 
-  /** For one connection. Call the result with each frame that the replica sends. */
-  follower(): (frame: Frame) => void {
+  delivered({ messageId, body, isRedelivered, canBeKept }: Delivery): ReturnType<OnDelivery> {
+    const isIt = (one: Sent): boolean => !one.isHeld && one.messageId === messageId && one.body === body;
+    const stale = isRedelivered && canBeKept ? this.#stale.find(isIt) : undefined;
+    const sent = stale ?? this.#open.find(isIt);
+    if (sent === undefined) return () => undefined;
+    if (stale !== undefined) {
+      this.#forget(stale);
+      return "remove";
+    }
+    sent.isHeld = true;
+    this.#noteOwnQueue(sent);
+    return (ending) => {
+      sent.isHeld = false;
+      // A rejected message may come back from a dead-letter queue.
+      if (ending === "acknowledged") this.#forget(sent);
+    };
+  }
+
+  /** For one connection. Call the result with each frame that the process sends. */
+  follower(isOfWorker: boolean): (frame: Frame) => void {
     const byChannel = new Map<number, Coming>();
     return ({ type, channel, payload }) => {
       const named = type === FRAME.method ? destinationOf(payload) : null;
@@ -57,17 +91,41 @@ export class SentMessages implements RestorableStore {
       }
       if (coming.missingBytes > 0) return;
       byChannel.delete(channel);
-      this.#add(coming);
+      this.#add(coming, isOfWorker);
     };
   }
 
+  #forget(sent: Sent): void {
+    this.#open = this.#open.filter((one) => one !== sent);
+    this.#stale = this.#stale.filter((one) => one !== sent);
+  }
+
+  /** What one worker passes to another, such as a retry, is a step of a job and no row. */
+  #noteOwnQueue({ table, rowOfWorker }: Sent): void {
+    const rows = rowsOf(this.#tables?.get(table));
+    this.#tables &&= new Map(this.#tables).set(table, {
+      ...tableOf(
+        rows.filter((row) => row !== rowOfWorker),
+        [],
+      ),
+      isOwnQueue: true,
+    });
+  }
+
   /** A consumer can recognize a copy by its message id, so such a copy adds no row. */
-  #add({ exchange, key, messageId, body }: Coming): void {
+  #add({ exchange, key, messageId, body }: Coming, isOfWorker: boolean): void {
     if (this.#tables === null || BOOKKEEPING.test(exchange || key)) return;
     const name = `amqp:${exchange || key}`;
     const rows = rowsOf(this.#tables.get(name));
-    if (rows.some((row) => row["message_id"] === messageId && row["routing_key"] === key)) return;
+    const isCopy = rows.some((row) => row["message_id"] === messageId && row["routing_key"] === key);
     const row = { routing_key: key, message_id: messageId || null, body: cellOf(Buffer.concat(body)) };
-    this.#tables = new Map(this.#tables).set(name, tableOf([...rows, row], []));
+    this.#open.push({
+      table: name,
+      messageId,
+      body: String(Buffer.concat(body)),
+      isHeld: false,
+      ...(isOfWorker && { rowOfWorker: row }),
+    });
+    if (!isCopy) this.#tables = new Map(this.#tables).set(name, tableOf([...rows, row], []));
   }
 }

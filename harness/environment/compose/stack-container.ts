@@ -52,6 +52,18 @@ export class StackContainer {
     return Object.values(NetworkSettings.Networks)[0]?.IPAddress ?? "";
   }
 
+  async writableMounts(): Promise<ContainerFacts["Mounts"]> {
+    return (await this.#container.inspect()).Mounts.filter(({ RW }) => RW);
+  }
+
+  /** Those that differ from the image, outside of all mounts. */
+  async changedPaths(): Promise<readonly string[]> {
+    const paths = ((await this.#container.changes()) ?? []).map(({ Path }) => Path);
+    const folders = new Set(paths.map((path) => path.replace(/\/[^/]*$/, "")));
+    // That folder changes with each temporary file.
+    return paths.filter((path) => !folders.has(path) && path !== "/tmp");
+  }
+
   async exec(command: readonly string[], limitMs = EXEC_MS, user = ""): Promise<ExecResult> {
     const exec = await this.#container.exec({ Cmd: command, User: user, AttachStdout: true, AttachStderr: true });
     const stream = await exec.start({});

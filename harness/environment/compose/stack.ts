@@ -14,6 +14,7 @@ import type { RunningServer } from "../server.ts";
 import { skewedClock } from "../skewed-clock.ts";
 import type { Names } from "../target-command.ts";
 import type { RoutedWorker, Worker, WorkerName } from "../worker.ts";
+import { ContainerFiles } from "./container-files.ts";
 import { Containers } from "./containers.ts";
 import type { DockerContext } from "./docker.ts";
 import { untilHealthy } from "./health.ts";
@@ -65,6 +66,14 @@ export class Stack implements ReplicaContainers {
 
   get workerNames(): readonly WorkerName[] {
     return this.#containers.units.flatMap(({ name, service, isWorker }) => (isWorker ? { name, given: service } : []));
+  }
+
+  files(): ContainerFiles {
+    const own = this.#containers.units.filter(({ replica, isWorker }) => replica !== null || isWorker);
+    return new ContainerFiles(
+      own.map((unit) => this.#containers.of(unit)),
+      this.#context.project,
+    );
   }
 
   /** Call it when all services have started. */

@@ -13,13 +13,21 @@ import type { StartWatch } from "./start-watch.ts";
 
 export function routedWorkers(
   workers: readonly WorkerName[],
-  { databases, dependencies }: Servers,
+  { databases, dependencies, broker }: Servers,
   usesStoreProxy: boolean,
 ): Promise<readonly RoutedWorker[]> {
   return Promise.all(
     workers.map(async (worker) => {
       const { proxy, names } = await proxiedRoute(usesStoreProxy ? databases : [], {});
-      return { ...worker, proxy, names: { ...names, ...(await dependencies?.openFor(worker.name)) } };
+      return {
+        ...worker,
+        proxy,
+        names: {
+          ...names,
+          ...(broker && { amqp: await broker.openForWorker() }),
+          ...(await dependencies?.openFor(worker.name)),
+        },
+      };
     }),
   );
 }

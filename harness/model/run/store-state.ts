@@ -10,6 +10,8 @@ export interface TableState {
   readonly key: readonly string[];
   /** Its rows are the calls that this dependency has executed at one route. */
   readonly dependency?: string;
+  /** Its rows are jobs or messages, and the service itself has taken one. */
+  readonly isOwnQueue?: boolean;
 }
 
 export interface StoreState {
@@ -17,6 +19,10 @@ export interface StoreState {
   readonly tables: ReadonlyMap<string, TableState>;
   /** The next value of each sequence or automatic id. */
   readonly counters: ReadonlyMap<string, bigint>;
+  /** A job queue has work that waits, runs, or is to be tried again. Left out if the store has no queue of a known kind. */
+  readonly hasOpenJobs?: boolean;
+  /** For `write`: this is the present state, made older by so much. Queues keep their jobs, and their timers age too. */
+  readonly agedMs?: number;
   /** What else the store needs to come back to this state. It is not compared. */
   readonly hidden?: unknown;
 }

@@ -7,6 +7,8 @@ export const NO_SUPPORT =
 
 /** By the name under which a run starts such a server. */
 const SCHEMES = { postgres: /^postg/, mysql: /^(mysql|mariadb)/, redis: /^(redis|valkey)/, amqp: /^amqp/ };
+/** A migration tool logs in there to see whether its database exists. */
+const OF_SERVER = ["postgres", "template1", "mysql", "information_schema"];
 const SCHEME = /^(?:jdbc:)?([a-z][\w+]*):\/\//;
 
 /** In sentences. They name a setting, and never its value, which may hold a password. */
@@ -18,7 +20,25 @@ export function foreignStores(file: TargetFile, running: RunningTarget): readonl
     if (kind === undefined || value.includes(`\${${kind}`)) return [];
     return `the store in ${setting} is not restored, because the run does not own it: give the service \${${kind}} instead`;
   });
-  return [...others.map((name) => `${name} is not restored, because ${NO_SUPPORT}`), ...new Set(ofUser)];
+  return [
+    ...others.map((name) => `${name} is not restored, because ${NO_SUPPORT}`),
+    ...new Set([...ofUser, ...onSharedServers(running)]),
+  ];
+}
+
+function onSharedServers({ databases, ownServers = [], storeProxies, workers }: RunningTarget): readonly string[] {
+  const proxies = [...storeProxies, ...(workers?.all.flatMap(({ proxy }) => proxy ?? []) ?? [])];
+  return Object.entries(databases)
+    .filter(([name]) => !ownServers.includes(name))
+    .flatMap(([name, url]) =>
+      proxies
+        .flatMap(({ logins }) => [...(logins.get(name) ?? [])])
+        .filter((one) => `/${one}` !== new URL(url).pathname),
+    )
+    .filter((name) => !OF_SERVER.includes(name))
+    .map(
+      (name) => `the database ${name} is not restored, because it is on your own server: let the run start a server`,
+    );
 }
 
 function settingsOf({ start, tables, effects, totals }: TargetFile): readonly (readonly [string, string])[] {

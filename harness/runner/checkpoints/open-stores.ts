@@ -1,6 +1,7 @@
 /** Opens each store that a run owns for checkpoints, and names the stores that it cannot restore. */
 import type { RestorableStore } from "../../model/run/store-state.ts";
-import { type FolderStore, folderStores } from "../../stores/folder-stores.ts";
+import { containerStores, type FolderStore, folderStores } from "../../stores/folder-stores.ts";
+import { FurtherDatabases } from "../../stores/further-databases.ts";
 import { storeAt } from "../../stores/list.ts";
 import { namedStore } from "../../stores/named-store.ts";
 import type { Stage } from "../stage.ts";
@@ -11,6 +12,8 @@ export interface OpenedStores {
   readonly stores: readonly RestorableStore[];
   /** A sentence for each store that keeps its state through a restore. It grows with what the service does. */
   readonly unrestored: readonly string[];
+  /** A sentence for what is restored, but has no rows to compare. It does not keep a run from passing. */
+  readonly uncompared: readonly string[];
 }
 
 /** Call it before the first request that a checkpoint is to hold. */
@@ -20,7 +23,8 @@ export async function openStores({
   signal,
 }: Pick<Stage, "running" | "target" | "signal">): Promise<OpenedStores> {
   const stores: RestorableStore[] = [];
-  const refused = [...foreignStores(target.file, running)];
+  const refused: string[] = [];
+  const further: FurtherDatabases[] = [];
   const folders: FolderStore[] = [];
   const owners = new Map<string, string>();
   const add = async (name: string, opened: RestorableStore | string): Promise<void> => {
@@ -34,9 +38,18 @@ export async function openStores({
   try {
     for (const [name, url] of Object.entries(running.databases))
       await add(name, (await storeAt(url)?.restorable?.(url, signal)) ?? NO_SUPPORT);
+    for (const [name, url] of Object.entries(running.databases)) {
+      const list = running.ownServers?.includes(name) && (await storeAt(url)?.databaseList?.(url, signal));
+      if (!list) continue;
+      const databases = new FurtherDatabases(list, owners);
+      further.push(databases);
+      stores.push(databases);
+      await databases.read();
+    }
     for (const standIn of standIns) await add(standIn.name, standIn.restorable());
     if (running.broker !== null) await add("RabbitMQ", running.broker.restorable());
-    folders.push(...folderStores(running, { ignored: target.file.tables?.ignore ?? [], owners, signal }));
+    const options = { ignored: target.file.tables?.ignore ?? [], owners, signal };
+    folders.push(...folderStores(running, options), ...(await containerStores(running, options)));
     stores.push(...folders.map(({ store }) => store));
     for (const { store } of folders) await store.read();
   } catch (error) {
@@ -45,10 +58,15 @@ export async function openStores({
   }
   return {
     stores,
+    get uncompared() {
+      return folders.flatMap((one) => one.uncompared?.() ?? []);
+    },
     get unrestored() {
       const forwarded = standIns.filter((standIn) => standIn.restorable().hasForwardedKey);
       return [
+        ...foreignStores(target.file, running),
         ...refused,
+        ...further.flatMap((one) => one.unrestored),
         ...folders.flatMap((one) => one.unrestored()),
         ...forwarded.map(({ name }) => forwardedKeys(name)),
       ];

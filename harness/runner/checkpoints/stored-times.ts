@@ -30,7 +30,7 @@ export function withShiftedTimes(state: StoreState, shift: TimeShift): StoreStat
   const tables = [...state.tables].map(
     ([name, table]) => [name, shiftedTable(table, shift.since?.tables.get(name), shift)] as const,
   );
-  return { ...state, tables: new Map(tables) };
+  return { ...state, tables: new Map(tables), ...(shift.seconds < 0 && { agedMs: -shift.seconds * 1000 }) };
 }
 
 function shiftedTable(table: TableState, old: TableState | undefined, shift: TimeShift): TableState {

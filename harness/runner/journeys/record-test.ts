@@ -14,6 +14,7 @@ import { keepSecretsOf, keepSecretsOfOutcome } from "../sending/recorded-secrets
 import type { Stage } from "../stage.ts";
 import { wholeBodyOf } from "./exact-request.ts";
 import { type Around, Recorder } from "./recorder.ts";
+import { seenQueues, type Work } from "./seen-jobs.ts";
 
 const HANGS_AFTER_MS = 60_000;
 /** Limit for a test that sends requests without end, in times of the limit for a silence. */
@@ -65,7 +66,8 @@ export async function recordTest(
   const [service] = running.urls;
   if (service === undefined || running.commands === undefined)
     throw new TestFailure("usage", "a journey needs `start`");
-  const exchanges: Exchanged[] = [];
+  const exchanges: (Exchanged & Work)[] = [];
+  const endFileWatch = await running.containerFiles?.watch();
   await using recorder = await Recorder.open(
     service,
     journey.port ?? 0,
@@ -99,10 +101,12 @@ export async function recordTest(
     throw failure;
   }
   await target.settle(Math.max(END_TIMES * PAUSES_MS.short, PAUSES_MS[pauses]), POLL_MS_MAX);
+  await endFileWatch?.();
+  for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
   return { exchanges, end: await target.checkpoint(), hasUpgrades: recorder.hasUpgrades };
 }
 
-function withCheckpoints(target: RestorableTarget, exchanges: Exchanged[], pauseMs: number): Around {
+function withCheckpoints(target: RestorableTarget, exchanges: (Exchanged & Work)[], pauseMs: number): Around {
   const { gate } = target;
   /** A route that had no late work gets no pause the next time. */
   const prompt = new Set<string>();
@@ -137,6 +141,7 @@ function withCheckpoints(target: RestorableTarget, exchanges: Exchanged[], pause
     if (mayWork) gate.noteEndOfJob();
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
-    exchanges.push({ request, outcome, tookMs, before, responded, settled, way, reads });
+    const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
+    exchanges.push({ request, outcome, tookMs, before, responded, settled, way, reads, ofJobs });
   };
 }

@@ -14,6 +14,10 @@ export function isCache(name: string): boolean {
   return /(^|\/)\.?caches?\//.test(name);
 }
 
+export function mayBeData(name: string): boolean {
+  return !OF_PROCESS.test(name) && !(MAY_BE_LOG.test(name) && LOG.test(name));
+}
+
 export class DataFiles implements Disposable {
   /** The files that were there at the start. */
   readonly first: readonly string[];
@@ -55,8 +59,7 @@ export class DataFiles implements Disposable {
   }
 
   #isData(path: string): boolean {
-    const name = this.nameOf(path);
-    return !OF_PROCESS.test(name) && !this.#logs.has(path) && !(MAY_BE_LOG.test(name) && LOG.test(name));
+    return mayBeData(this.nameOf(path)) && !this.#logs.has(path);
   }
 }
 

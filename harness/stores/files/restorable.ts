@@ -4,10 +4,12 @@ import { sep } from "node:path";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { editedRows, type JoinedTables, NO_TABLES, tablesOf } from "../restoring.ts";
 import { type DataFiles, isWrittenInRun } from "./data-files.ts";
+import { FileOwners } from "./file-owners.ts";
 import { bytesOf } from "./file-reader.ts";
 import { CODE, isOutOfReach, statOf } from "./folder-watch.ts";
 import { isDirect, makeOwnFolder, removeOwnFile, removeOwnFolder, writeOwnFile } from "./own-writes.ts";
 import { editedBytes, partsOf, type SavedFile } from "./saved-file.ts";
+import { SegmentFolders } from "./segment-folders.ts";
 
 /** Limit for the files that are kept in memory at the start, smallest first, and for each later file. */
 const BYTES_MAX = 128 * 2 ** 20;
@@ -23,6 +25,8 @@ interface Saved extends JoinedTables {
 export class RestorableFolder implements RestorableStore {
   /** The names of the files that have changed, and are too large to restore. */
   readonly lost = new Set<string>();
+  readonly segments = new SegmentFolders();
+  readonly #owners = new FileOwners();
   readonly #watch: DataFiles;
   /** The files of the project as they were at the start. They have no rows for as long as they stay so. */
   readonly #project = new Map<string, SavedFile>();
@@ -31,6 +35,9 @@ export class RestorableFolder implements RestorableStore {
   readonly #tooLarge = new Set<string>();
   readonly #databases = new Set<string>();
   #last = { ...NO_TABLES, files: new Map<string, SavedFile>() };
+  #shown = NO_TABLES.tables;
+  /** The files of the last reading by their names. Null: a restore came after it. */
+  #seen: ReadonlyMap<string, SavedFile> | null = null;
   #hasChanged = true;
 
   constructor(watch: DataFiles) {
@@ -56,25 +63,34 @@ export class RestorableFolder implements RestorableStore {
 
   async read(): Promise<StoreState> {
     await this.#follow();
-    if (this.#hasChanged) {
+    if (this.#hasChanged || this.#seen === null) {
       const parts = [...this.#files.keys()].sort().flatMap((path) => this.#files.get(path)?.parts ?? []);
       this.#last = { ...tablesOf(parts, this.#last.tables), files: new Map(this.#files) };
+      const named = new Map([...this.#files].map(([path, file]) => [this.#watch.nameOf(path), file]));
+      this.segments.learn(this.#seen ?? named, named);
+      this.#seen = named;
+      this.#shown = this.segments.shown(this.#last.tables, named);
       this.#hasChanged = false;
     }
     const hidden: Saved = { ...this.#last, folders: new Set(this.#watch.folders) };
-    return { tables: hidden.tables, counters: new Map(), hidden };
+    return { tables: this.#shown, counters: new Map(), hidden };
   }
 
   async write({ tables, hidden }: StoreState): Promise<void> {
     const { files, folders, exact } = hidden as Saved;
     const edited = editedRows(exact, tables);
     await this.#follow();
+    this.#seen = null;
+    const written: string[] = [];
     for (const path of new Set([...this.#files.keys(), ...files.keys()])) {
       if (this.#databases.has(path)) continue;
       const wanted = files.get(path) ?? this.#project.get(path);
       const bytes = wanted && editedBytes(wanted, edited);
       if (!wanted || !bytes) removeOwnFile(path);
-      else if (!this.#files.get(path)?.bytes?.equals(bytes)) writeOwnFile(path, bytes, wanted.mode);
+      else if (!this.#files.get(path)?.bytes?.equals(bytes)) {
+        writeOwnFile(path, bytes, wanted.mode);
+        written.push(path);
+      }
     }
     const present = new Set(this.#watch.folders);
     for (const folder of [...present]
@@ -83,6 +99,7 @@ export class RestorableFolder implements RestorableStore {
       .reverse())
       removeOwnFolder(folder);
     for (const folder of folders) if (!present.has(folder)) makeOwnFolder(folder);
+    this.#owners.giveBack([...written, ...[...folders].filter((one) => !present.has(one))]);
     await this.#follow();
   }
 
@@ -92,6 +109,7 @@ export class RestorableFolder implements RestorableStore {
 
   async #follow(): Promise<void> {
     const before = new Set(this.#watch.folders);
+    for (const folder of before) this.#owners.note(folder);
     for (const path of await this.#watch.changedUntilNow()) {
       const folder = path.endsWith(sep) ? path : before.has(path) ? `${path}${sep}` : null;
       const known = folder === null ? [] : [...this.#files.keys(), ...this.#project.keys()];
@@ -117,6 +135,7 @@ export class RestorableFolder implements RestorableStore {
   #load(path: string, room: number): { readonly bytes: Buffer; readonly mode: number } | null {
     const found = statOf(path);
     if (!found?.isFile() || path.endsWith("-wal") || (found.size === 0 && SQLITE_NAME.test(path))) return null;
+    this.#owners.note(path);
     let descriptor: number | undefined;
     try {
       descriptor = openSync(path, "r");

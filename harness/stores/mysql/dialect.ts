@@ -3,6 +3,7 @@
  * committed: the proxy puts `begin` and `commit` around it. Where that would change its meaning, the write stays whole.
  */
 
+import { databaseInLogin } from "./packets.ts";
 import { isStep, together, wholeOf } from "../../store-proxy/batch.ts";
 import type { Command, Dialect, Part } from "../../store-proxy/dialect.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
@@ -111,6 +112,7 @@ export class MysqlDialect implements Dialect {
 
   *clientSent(bytes: Buffer): Iterable<Command> {
     for (const one of this.#fromClient.read(bytes)) {
+      if (this.#allowsBatches === null) this.#wire.loggedIn(databaseInLogin(one.payload));
       this.#allowsBatches ??= one.payload.length >= 4 && (one.payload.readUInt32LE(0) & MULTI_STATEMENTS) !== 0;
       if (this.#phase !== "commands" || one.sequence !== 0) this.#wire.toStore(one.bytes);
       else yield this.#commandOf(this.#requestOf(one));

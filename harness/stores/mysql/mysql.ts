@@ -23,7 +23,8 @@ const VARIABLE = "IDEMPROOF_MYSQL_URL";
 /** `logs` is the folder for the server's log. */
 export async function startMysql(reaper: Reaper, logs: string, options: ServerOptions): Promise<RunningServer> {
   const url = await givenUrl({ variable: VARIABLE, title: "MySQL", protocols: ["mysql"], port: 3306 });
-  if (url !== null) return { url: await databaseOnServer(url, reaper, logs, options), ended: () => null };
+  if (url !== null)
+    return { url: await databaseOnServer(url, reaper, logs, options), isShared: true, ended: () => null };
   const log = join(logs, "mysql.log");
   const installed = await installedServer(reaper, log, options);
   const run = installed?.run ?? (await containerStarter(reaper, logs, log, options));

@@ -90,3 +90,13 @@ export function lengthAt(payload: Buffer, at: number): { readonly value: number;
   const bytes = first === 0xfc ? 2 : first === 0xfd ? 3 : 6;
   return { value: payload.readUIntLE(at + 1, bytes), next: at + 1 + (first === 0xfe ? 8 : bytes) };
 }
+
+/** The flag of a login that names a database, and the place of its user. */
+const LOGIN = { withDatabase: 0x8, userAt: 32 };
+
+/** The database follows the user and the proof of the password. */
+export function databaseInLogin(payload: Buffer): string | undefined {
+  if (((payload[0] ?? 0) & LOGIN.withDatabase) === 0 || payload.length <= LOGIN.userAt) return undefined;
+  const proofAt = payload.indexOf(0, LOGIN.userAt) + 1;
+  return payload.toString("utf8", proofAt + 1 + (payload[proofAt] ?? 0)).split("\0")[0];
+}

@@ -23,6 +23,7 @@ export const mysql: Store = {
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   restorable: async (...args) => (await import("./restorable.ts")).openRestorable(...args),
+  databaseList: async (...args) => (await import("./database-list.ts")).openDatabaseList(...args),
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readMysql(...args),

@@ -105,6 +105,7 @@ export class PostgresDialect implements Dialect {
     const code = new BodyReader(one).int32();
     this.usesSnapshots = SNAPSHOT_LEVELS.test(one.bytes.toString("latin1"));
     this.#isolation.login(one.bytes.toString("latin1"));
+    this.#wire.loggedIn(/\0database\0([^\0]+)/.exec(one.bytes.toString())?.[1]);
     if (code !== CANCEL_REQUEST) this.#fromClient.beginTyped();
     this.#wire.toStore(one.bytes);
   }

@@ -51,7 +51,7 @@ export async function postgresOnServer(
   const own = withDatabase(url, name);
   await checkOwnDatabase(own, name, signal);
   // A bench has one environment, and counts the work of the server.
-  return { url: own, mayBeKilled: false, ended: isBench ? () => null : watchConnections(url, name) };
+  return { url: own, isShared: true, mayBeKilled: false, ended: isBench ? () => null : watchConnections(url, name) };
 }
 
 /** The first version that ends the sessions of a database to drop it, and that has triggers on partitioned tables. */

@@ -25,14 +25,23 @@ const SCHEMA = String.raw`
   insert into shop.items values (2, 'b'), (1, 'a'), (1, 'a');
   insert into parts select generate_series(1, 400), 0;
   insert into pairs values ('a,b', 'c'), ('a', 'b,c');
+  create table scans as select lo_from_bytea(0, 'one') as content; select lo_from_bytea(7000, 'orphan');
   create materialized view totals as select sum(amount) from orders; create unique index on totals (sum)`;
 const CHANGE = `update orders set amount = amount + 0.2 where id = 1; delete from orders where id = 2;
   insert into orders default values; update parts set n = 1 where id = 1; delete from parts where id = 9; truncate pairs;
   create table if not exists later (id serial); insert into later default values;
+  select lo_put(content, 3, 'two') from scans; select lo_unlink(7000), lo_create(0);
   refresh materialized view concurrently totals`;
-const DUMP = ["orders t", "shop.items t", "parts t order by id", "pairs t", "audit t", "totals t"].map(
-  (from) => `array(select t::text from ${from})`,
-);
+const DUMP = [
+  "orders t",
+  "shop.items t",
+  "parts t order by id",
+  "pairs t",
+  "audit t",
+  "totals t",
+  "pg_largeobject t order by loid",
+  "pg_largeobject_metadata t order by oid",
+].map((from) => `array(select t::text from ${from})`);
 
 const { signal } = new AbortController();
 const reaper = new Reaper();
@@ -53,7 +62,7 @@ testRestoring(
   () => ({
     store,
     change: () => service.query(CHANGE),
-    changed: ["orders", "shop.items", "parts", "pairs", "audit", "later"],
+    changed: ["orders", "shop.items", "parts", "pairs", "audit", "later", "pg_largeobject"],
     dump: async () => (await service.query({ text: `select ${DUMP}`, rowMode: "array" })).rows,
     nextId: async () => (await service.query("insert into orders default values returning id")).rows[0].id,
     lock: () => service.query("begin; update orders set amount = 9").then(() => () => service.query("rollback")),

@@ -1,9 +1,10 @@
 /** Restores a database in place, while the service keeps its connections. */
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { RESTORE_LOCK_MS, type Rewrite, rewriteOf } from "../restoring.ts";
+import { restoringLargeObjects } from "./large-objects.ts";
 import { type RestoredTable, readSchema, type Sequence } from "./restored-schema.ts";
 import { PostgresSession } from "./session.ts";
-import { StateReader, type View } from "./state-reader.ts";
+import { type Hidden, StateReader } from "./state-reader.ts";
 import { sqlStateOf, tryAgainOn } from "./user-tables.ts";
 
 /** A replica's session fires no triggers, and so checks no foreign keys. The rest undoes settings of the database. */
@@ -56,12 +57,14 @@ class RestorableDatabase implements RestorableStore {
         const next = state.counters.get(sequence.name) ?? BigInt(sequence.start);
         return next === present.counters.get(sequence.name) ? [] : this.#setting(sequence, next);
       });
+      const saved = state.hidden as Hidden | undefined;
+      const ofObjects = restoringLargeObjects(this.#reader.hidden.largeObjects, saved?.largeObjects ?? []);
       // A materialized view cannot be written. It must at least lose what later requests have put there.
-      const marks = new Map((state.hidden as readonly View[] | undefined)?.map(({ stored, mark }) => [stored, mark]));
-      const ofViews = this.#reader.views.flatMap(({ stored, mark }) =>
+      const marks = new Map(saved?.views.map(({ stored, mark }) => [stored, mark]));
+      const ofViews = this.#reader.hidden.views.flatMap(({ stored, mark }) =>
         marks.get(stored) === mark ? [] : `refresh materialized view ${stored}`,
       );
-      await this.#session.query([...ofTables, ...ofViews, ...ofSequences].join(";"));
+      await this.#session.query([...ofTables, ...ofObjects, ...ofViews, ...ofSequences].join(";"));
     });
   }
 

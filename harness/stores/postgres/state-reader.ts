@@ -2,6 +2,7 @@
 import type { Row, StoreState, TableState } from "../../model/run/store-state.ts";
 import { rowsOf, tableOf } from "../../model/run/table-state.ts";
 import { SMALL_TABLE_ROWS } from "../restoring.ts";
+import { LARGE_OBJECTS, type LargeObject, largeObjectTable, readLargeObjects } from "./large-objects.ts";
 import { type RestoredTable, readSchema, SCHEMA_MARK, type Schema } from "./restored-schema.ts";
 import type { PostgresSession } from "./session.ts";
 
@@ -15,15 +16,21 @@ interface KnownTable {
 const VERSION = "concat_ws(' ', ctid, tableoid, xmin)";
 
 /** A refresh changes the mark. */
-export type View = Readonly<Record<"stored" | "mark", string>>;
+type View = Readonly<Record<"stored" | "mark", string>>;
+
+/** What a state holds beside its tables. */
+export interface Hidden {
+  /** The materialized views. */
+  readonly views: readonly View[];
+  readonly largeObjects: readonly LargeObject[];
+}
 
 const VIEWS = `select oid::regclass::text as stored, xmin::text as mark from pg_class
   where relkind = 'm' and relispopulated order by oid`;
 
 export class StateReader {
   schema: Schema = { tables: [], sequences: [] };
-  /** The materialized views. They are also `hidden` in each state. */
-  views: readonly View[] = [];
+  hidden: Hidden = { views: [], largeObjects: [] };
   readonly #session: PostgresSession;
   readonly #known = new Map<string, KnownTable>();
   #tables: ReadonlyMap<string, TableState> = new Map();
@@ -41,8 +48,11 @@ export class StateReader {
     const { snapshot } = (await this.#session.query("select txid_current_snapshot()::text as snapshot")).rows[0];
     if (snapshot !== this.#snapshot) {
       await this.#readSchema();
+      this.hidden = {
+        views: (await this.#session.query<View>({ name: "views", text: VIEWS })).rows,
+        largeObjects: await readLargeObjects(this.#session, this.hidden.largeObjects),
+      };
       await this.#readTables();
-      this.views = (await this.#session.query<View>({ name: "views", text: VIEWS })).rows;
       this.#snapshot = snapshot;
     }
     const { sequences } = this.schema;
@@ -52,7 +62,7 @@ export class StateReader {
     );
     return {
       tables: this.#tables,
-      hidden: this.views,
+      hidden: this.hidden,
       counters: new Map(sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)])),
     };
   }
@@ -92,6 +102,9 @@ export class StateReader {
       }
       tables.set(name, state);
     }
+    const { largeObjects } = this.hidden;
+    if (largeObjects.length > 0)
+      tables.set(LARGE_OBJECTS, largeObjectTable(largeObjects, tables, this.#tables.get(LARGE_OBJECTS)));
     // A reading that fails halfway must leave nothing behind.
     for (const [name, one] of known) this.#known.set(name, one);
     this.#tables = tables;

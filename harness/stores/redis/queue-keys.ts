@@ -17,6 +17,20 @@ const OTHERS_OWN = new RegExp(
 );
 const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
 
+/** Where a job is while it waits, runs, or is to be tried again. Redis removes an empty one. */
+const OPEN_JOBS =
+  /^\{?bull.*:(wait|active|delayed|prioritized)$|(^|[:_])unacked$|^rq:(wip|scheduled):|^(retry|schedule)$/;
+
+/** Undefined: no known queue has any of these keys. */
+export function hasOpenJobs(keys: readonly (readonly [key: string, type: string])[]): boolean | undefined {
+  const ofQueues = keys.filter(([key, type]) => queueKeyOf(key, type) !== null);
+  if (ofQueues.length === 0) return undefined;
+  // A Celery worker may take its jobs from a list with any name.
+  const isJobList = (key: string) =>
+    JOB_LIST.test(key) || ofQueues.some(([one]) => one.endsWith(`_kombu.binding.${key}`));
+  return keys.some(([key, type]) => OPEN_JOBS.test(key) || (type === "list" && isJobList(key)));
+}
+
 /** Null: no known queue has this key. */
 export function queueKeyOf(key: string, type: string): QueueKey | null {
   if (/^\{?bull(mq)?\}?:/.test(key)) return type === "hash" && !BULL_OWN.test(key) ? "job" : "bookkeeping";

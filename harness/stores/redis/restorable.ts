@@ -3,6 +3,8 @@ import type { RestorableStore, Row, StoreState } from "../../model/run/store-sta
 import { editedRows, NO_TABLES, tablesOf } from "../restoring.ts";
 import { RedisConnection } from "./connection.ts";
 import { KeyPatterns } from "./key-patterns.ts";
+import { hasOpenJobs } from "./queue-keys.ts";
+import { ageingOf } from "./queue-times.ts";
 import { VARIABLE } from "./redis.ts";
 import { type Command, editsOf, type FoundKey, type KeyContent, type SavedKey, savedKey } from "./saved-key.ts";
 
@@ -75,10 +77,16 @@ class RestorableKeys implements RestorableStore {
       [this.#keys, this.#joined] = [new Map(keys), tablesOf(parts, this.#joined.tables)];
     }
     const hidden: Saved = { keys: this.#keys, exact: this.#joined.exact, atMs: Date.now() };
-    return { tables: this.#joined.tables, counters: new Map(), hidden };
+    const isOpen = hasOpenJobs(keys.map(([, { name, content }]) => [name, content.type]));
+    return {
+      tables: this.#joined.tables,
+      counters: new Map(),
+      hidden,
+      ...(isOpen !== undefined && { hasOpenJobs: isOpen }),
+    };
   }
 
-  async write({ tables, hidden }: StoreState): Promise<void> {
+  async write({ tables, hidden, agedMs = 0 }: StoreState): Promise<void> {
     const { keys, exact, atMs } = hidden as Saved;
     const edited = editedRows(exact, tables);
     await this.read();
@@ -86,7 +94,8 @@ class RestorableKeys implements RestorableStore {
     for (const [id, { database, name }] of this.#keys)
       if (!keys.has(id)) commands.push(["select", database], ["del", name]);
     for (const [id, key] of keys) {
-      const [present, edits, expiresMs] = [this.#keys.get(id), editsOf(key, edited), expiryOf(key, edited, atMs)];
+      const edits = [...editsOf(key, edited), ...ageingOf(key, agedMs)];
+      const [present, expiresMs] = [this.#keys.get(id), expiryOf(key, edited, atMs + agedMs)];
       if (present?.digest === key.digest && present.expiresMs === expiresMs && edits.length === 0) continue;
       commands.push(["select", key.database], ["restore", key.name, "0", key.content.dump, "replace"], ...edits);
       // A time in the past deletes the key.

@@ -60,7 +60,16 @@ export function savedKey(found: FoundKey, patterns: KeyPatterns, tables: Map<str
   const key = database === "0" ? name : `${name} (database ${database})`;
   const expires = expiresMs < 0 ? null : new Date(Math.min(expiresMs, TIME_MS_MAX)).toISOString();
   const rows = members.map(({ cells }) => ({ key, ...cells, expires }));
-  return { ...found, members, part: { table, key: KEYS[type] ?? ["key", "member"], rows } };
+  return {
+    ...found,
+    members,
+    part: {
+      table,
+      key: KEYS[type] ?? ["key", "member"],
+      rows,
+      isOwnQueue: isJob && content.items.includes("processedOn"),
+    },
+  };
 }
 
 /** The commands that apply the caller's edits to the restored key, apart from its expiry. */

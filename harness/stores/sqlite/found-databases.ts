@@ -2,12 +2,11 @@
 import { statSync } from "node:fs";
 import { messageOf } from "../../core/fail.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
+import { readJoined, writeJoined } from "../joined-state.ts";
 import { namedStore } from "../named-store.ts";
 import { RestorableFile } from "./restorable.ts";
 
 type Search = () => Promise<readonly { readonly path: string; readonly name: string }[]>;
-/** By path. */
-type Saved = ReadonlyMap<string, StoreState>;
 
 interface Options {
   readonly owners: Map<string, string>;
@@ -35,26 +34,11 @@ export class FoundDatabases implements RestorableStore {
   }
 
   async read(): Promise<StoreState> {
-    const hidden = new Map<string, StoreState>();
-    for (const [path, store] of await this.#present()) hidden.set(path, await store.read());
-    const all = [...hidden.values()];
-    const tables = new Map(all.flatMap((one) => [...one.tables]));
-    return { tables, counters: new Map(all.flatMap((one) => [...one.counters])), hidden };
+    return readJoined(await this.#present());
   }
 
-  /** A file that is newer than the state is emptied and not deleted, because the service may keep it open. */
-  async write({ tables, counters, hidden }: StoreState): Promise<void> {
-    const [saved, present] = [hidden as Saved, await this.#present()];
-    const gone = [...saved.keys()].find((path) => !present.has(path));
-    if (gone !== undefined) throw new Error(`could not restore ${gone} (the service has deleted this SQLite file)`);
-    for (const [path, store] of present) {
-      const own = saved.get(path);
-      await store.write({
-        tables: new Map([...tables].filter(([name]) => own?.tables.has(name))),
-        counters: new Map([...counters].filter(([name]) => own?.counters.has(name))),
-        hidden: own?.hidden,
-      });
-    }
+  async write(state: StoreState): Promise<void> {
+    await writeJoined(await this.#present(), state);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,0 +1,67 @@
+/**
+ * Finds the folders whose files show their history and not their content, as those of a search index do. A write there
+ * replaces a binary file by its next generation, and adds one of another kind. They are restored, but not compared.
+ */
+import { posix } from "node:path";
+import type { StoreState, TableState } from "../../model/run/store-state.ts";
+import { isBinary } from "./file-reader.ts";
+import { patternOf } from "./path-pattern.ts";
+import type { SavedFile } from "./saved-file.ts";
+
+/** By name. */
+type Files = ReadonlyMap<string, SavedFile>;
+
+/** PDF, ZIP and Office, gzip, and pictures. A person gets such a file, so it always counts. */
+const DOCUMENT = /^(25504446|504b0304|1f8b|89504e47|ffd8ff|47494638|52494646|.{8}66747970)/;
+const NO_ROWS: TableState["rows"] = new Map();
+
+export class SegmentFolders {
+  readonly found = new Set<string>();
+  readonly #shown = new WeakMap<TableState, TableState>();
+
+  /** Only the service has written between the two. */
+  learn(before: Files, now: Files): void {
+    const added = patternsOnlyIn(now, before);
+    for (const replaced of patternsOnlyIn(before, now)) {
+      const folder = posix.dirname(replaced);
+      const beside = [...added].filter((one) => posix.dirname(one) === folder);
+      if (added.has(replaced) && beside.length > 1) this.found.add(folder);
+    }
+  }
+
+  /** The tables of such files lose their rows when their folder is found, also in earlier checkpoints. */
+  shown(tables: StoreState["tables"], files: Files): StoreState["tables"] {
+    const all = [...files].flatMap(([name, file]) => file.parts.map(({ table }) => ({ name, file, table })));
+    const compared = new Set(
+      all.flatMap(({ file, table }) => (isOpaque(file) || file.bytes?.length === 0 ? [] : table)),
+    );
+    const names = new Map(all.map(({ table, name }) => [table, name]));
+    return new Map(
+      [...tables].map(([table, state]) => [
+        table,
+        compared.has(table) ? state : this.#unlessFound(state, names.get(table) ?? ""),
+      ]),
+    );
+  }
+
+  #unlessFound(table: TableState, name: string): TableState {
+    const own = `${posix.dirname(patternOf(name))}/`;
+    const isFound = (): boolean => [...this.found].some((folder) => own.startsWith(`${folder}/`));
+    const shown = this.#shown.get(table) ?? {
+      key: table.key,
+      get rows() {
+        return isFound() ? NO_ROWS : table.rows;
+      },
+    };
+    this.#shown.set(table, shown);
+    return shown;
+  }
+}
+
+function patternsOnlyIn(files: Files, others: Files): ReadonlySet<string> {
+  return new Set([...files].flatMap(([name, file]) => (!others.has(name) && isOpaque(file) ? patternOf(name) : [])));
+}
+
+function isOpaque({ bytes, parts }: SavedFile): boolean {
+  return bytes !== null && parts.length > 0 && isBinary(bytes) && !DOCUMENT.test(bytes.toString("hex", 0, 8));
+}

@@ -1,0 +1,62 @@
+/** The databases that a service or an init script has added to a server which ends with the run. */
+import { messageOf } from "../core/fail.ts";
+import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
+import { readJoined, writeJoined } from "./joined-state.ts";
+import { namedStore } from "./named-store.ts";
+
+export interface DatabaseList extends AsyncDisposable {
+  /** Without the database of the URL, and without those of the server itself. */
+  names(): Promise<readonly string[]>;
+  /** A text says why it cannot be restored. */
+  open(name: string): Promise<RestorableStore | string>;
+}
+
+/** Each takes a connection from the service. */
+const DATABASES_MAX = 20;
+
+export class FurtherDatabases implements RestorableStore {
+  /** In sentences. */
+  readonly unrestored: string[] = [];
+  readonly #list: DatabaseList;
+  readonly #owners: Map<string, string>;
+  /** Null: it cannot be restored. */
+  readonly #stores = new Map<string, Promise<RestorableStore | null>>();
+
+  /** `owners`: as for `namedStore`. */
+  constructor(list: DatabaseList, owners: Map<string, string>) {
+    this.#list = list;
+    this.#owners = owners;
+  }
+
+  async read(): Promise<StoreState> {
+    return readJoined(await this.#present());
+  }
+
+  async write(state: StoreState): Promise<void> {
+    await writeJoined(await this.#present(), state);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const store of [this.#list, ...this.#stores.values()]) await (await store)?.[Symbol.asyncDispose]();
+  }
+
+  async #present(): Promise<ReadonlyMap<string, RestorableStore>> {
+    const present = new Map<string, RestorableStore>();
+    for (const name of await this.#list.names()) {
+      if (!this.#stores.has(name)) this.#stores.set(name, this.#open(name));
+      const store = await this.#stores.get(name);
+      if (store) present.set(name, store);
+    }
+    return present;
+  }
+
+  async #open(name: string): Promise<RestorableStore | null> {
+    const opened =
+      this.#stores.size >= DATABASES_MAX
+        ? `its server has more than ${DATABASES_MAX} further databases: create fewer for the test`
+        : await this.#list.open(name).catch((error: unknown) => `Idemproof cannot open it (${messageOf(error)})`);
+    if (typeof opened !== "string") return namedStore(`database ${name}`, opened, this.#owners, name);
+    this.unrestored.push(`the database ${name} is not restored, because ${opened}`);
+    return null;
+  }
+}

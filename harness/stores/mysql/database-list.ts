@@ -1,0 +1,16 @@
+/** The other databases of a server. */
+import type { DatabaseList } from "../further-databases.ts";
+import { openRestorable } from "./restorable.ts";
+import { MysqlSession } from "./session.ts";
+
+const NAMES = `select schema_name as name from information_schema.schemata
+  where schema_name not in ('mysql', 'sys', 'information_schema', 'performance_schema', coalesce(database(), '')) order by 1`;
+
+export async function openDatabaseList(url: string, signal: AbortSignal): Promise<DatabaseList> {
+  const session = await MysqlSession.open(url, { signal });
+  return {
+    names: async () => (await session.query(NAMES)).rows.map(({ name }) => String(name)),
+    open: (name) => openRestorable(Object.assign(new URL(url), { pathname: encodeURIComponent(name) }).href, signal),
+    [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
+  };
+}

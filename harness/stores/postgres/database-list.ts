@@ -1,0 +1,18 @@
+/** The other databases of a server. */
+import type { DatabaseList } from "../further-databases.ts";
+import { openRestorable } from "./restorable.ts";
+import { withDatabase } from "./server-session.ts";
+import { PostgresSession } from "./session.ts";
+
+/** The service could not copy a template while Idemproof has a session there. */
+const NAMES = `select datname as name from pg_database
+  where datallowconn and not datistemplate and datname !~ 'template$|^template' and datname <> current_database() order by 1`;
+
+export async function openDatabaseList(url: string, signal: AbortSignal): Promise<DatabaseList> {
+  const session = await PostgresSession.open(url, { signal, name: "idemproof-checkpoints" });
+  return {
+    names: async () => (await session.query({ name: "databases", text: NAMES })).rows.map(({ name }) => name),
+    open: (name) => openRestorable(withDatabase(url, name), signal),
+    [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
+  };
+}

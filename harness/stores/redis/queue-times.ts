@@ -1,0 +1,16 @@
+/** The timers of job queues in Redis. Their keys have no rows, so the store moves these times itself. */
+import type { Command, SavedKey } from "./saved-key.ts";
+
+/** A score counts seconds or milliseconds. Bull keeps a counter in 12 further bits. */
+const UNITS_PER_MS = [0.001, 1, 4096];
+/** A score that is further from now is no lease and no retry. */
+const NEAR_MS = 25 * 3_600_000;
+
+/** The commands that make the times in a sorted set older. */
+export function ageingOf({ name, part, content: { type, items } }: SavedKey, ms: number): readonly Command[] {
+  if (ms === 0 || part !== null || type !== "zset") return [];
+  return items.flatMap((score, at) => {
+    const unit = UNITS_PER_MS.find((one) => Math.abs(Number(score) / one - Date.now()) < NEAR_MS);
+    return at % 2 === 0 || unit === undefined ? [] : [["zincrby", name, String(-ms * unit), String(items[at - 1])]];
+  });
+}
