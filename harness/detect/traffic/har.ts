@@ -60,6 +60,7 @@ function requestOf(entry: unknown, attached: Attached): Recorded {
     url: textAt(entry, "/request/url"),
     headers: [...headers.filter(([name]) => name.toLowerCase() !== "content-type"), ["content-type", type]],
     body: text === "" ? fields : text,
+    atMs: Date.parse(textAt(entry, "/startedDateTime")) || undefined,
     reply: replyOf(valueAt(entry, "/response"), attached),
     problem: params.some((one) => textAt(one, "/fileName") !== "") ? UPLOADS : lost,
   });

@@ -35,6 +35,8 @@ export interface Recorded {
   /** The files of that form, if their bytes are known. */
   readonly uploads?: readonly Upload[] | undefined;
   readonly reply?: Reply | undefined;
+  /** When it was sent, if the file says that. */
+  readonly atMs?: number | undefined;
   /** The variables that a script takes from the response. */
   readonly captures?: Readonly<Record<string, Source>> | undefined;
   /** `init` sent it a second time, for a second thing. It changes no session. */
@@ -55,7 +57,7 @@ export interface Recording {
 
 export type Pairs = readonly (readonly [name: string, value: string])[];
 
-export interface RawRequest extends Pick<Recorded, "reply" | "captures" | "problem" | "uploads"> {
+export interface RawRequest extends Pick<Recorded, "reply" | "captures" | "problem" | "uploads" | "atMs"> {
   readonly method: string;
   readonly url: string;
   readonly headers: Pairs;

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { field, text } from "./schema-text.ts";
 import { setupRequest } from "./setup.ts";
+import { signSchema } from "./signature.ts";
 
 export const ROUTE_ANSWERS = ["once", "allowed", "untested"] as const;
 export type RouteAnswer = (typeof ROUTE_ANSWERS)[number];
@@ -96,6 +97,16 @@ const savedStep = z.strictObject({
   request: setupRequest,
   /** With these, even with none, the form is sent as multipart/form-data. */
   uploads: z.array(upload).optional(),
+  /** The dates of the request move by the time that has passed since. */
+  recordedAt: z
+    .string()
+    .refine(
+      (one) => /^\d{4}-/.test(one) && !Number.isNaN(Date.parse(one)),
+      "expected a time such as 2026-03-01T10:00:00Z",
+    )
+    .optional(),
+  /** Each play signs the request again. */
+  sign: signSchema.optional(),
   /** Each client has its own cookies. Default: 1. */
   client: z.int().min(1).optional(),
   /** Default: any success. */

@@ -22,9 +22,20 @@ import { exactRequest, pairsOf } from "./exact-request.ts";
 const HOP_BY_HOP = /^(connection|keep-alive|transfer-encoding|expect|upgrade|http2-settings|te|proxy-.*)$/i;
 /** A long poll would keep all other requests waiting. */
 const TURN_MS = 20_000;
+const THIS_MACHINE = /^(localhost|[\w.-]+\.localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
+/** A cached or a compressed response would not show its values. */
+const HIDES_VALUES = /^(accept-encoding|if-none-match|if-modified-since)$/i;
+
+/** For `linking`, requests do not take turns, and responses are plain. A person's browser may be the client. */
+type Purpose = "checkpoints" | "linking";
+/** Gets the whole response, with its raw headers. */
+type OnResponse = (status: number, headers: readonly string[], body: Buffer) => void;
 
 /** Calls `send` between its checkpoints. Null from `send`: the response is a stream, or has not come in time. */
-export type Around = (request: HttpRequest, send: () => Promise<Outcome | null>) => Promise<void>;
+export type Around = (
+  request: HttpRequest,
+  send: (onResponse?: OnResponse) => Promise<Outcome | null>,
+) => Promise<void>;
 
 export class Recorder implements AsyncDisposable {
   /** When a request last came or ended, by `performance.now()`. */
@@ -33,20 +44,22 @@ export class Recorder implements AsyncDisposable {
   readonly #server: Server;
   readonly #service: URL;
   readonly #around: Around;
+  readonly #isLinking: boolean;
   readonly #tunnels = new Set<Duplex>();
   #line: Promise<void> = Promise.resolve();
 
-  private constructor(service: URL, around: Around) {
+  private constructor(service: URL, around: Around, purpose: Purpose) {
+    this.#isLinking = purpose === "linking";
     this.#service = service;
     this.#around = around;
     this.#server = createServer({ keepAliveTimeout: 0 }, (incoming, response) => void this.#take(incoming, response));
   }
 
   /** `port`: 0 for any. */
-  static async open(service: URL, port: number, around: Around): Promise<Recorder> {
-    const recorder = new Recorder(service, around);
+  static async open(service: URL, port: number, around: Around, purpose: Purpose = "checkpoints"): Promise<Recorder> {
+    const recorder = new Recorder(service, around, purpose);
     await once(recorder.#server.listen(port, "127.0.0.1"), "listening").catch((error: unknown) => {
-      const fix = "stop what listens there, or give the journey another `port`";
+      const fix = "stop what listens there, or name another port with --record-port or the journey's `port`";
       throw new Failure("usage", `the recorder cannot listen (${messageOf(error)}): ${fix}`, { cause: error });
     });
     return recorder;
@@ -70,6 +83,9 @@ export class Recorder implements AsyncDisposable {
 
   async #take(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = "GET", url = "/", rawHeaders } = incoming;
+    // A client that takes this for its HTTP proxy also sends what is meant for other hosts.
+    if (this.#isLinking && !(url.startsWith("/") && THIS_MACHINE.test(incoming.headers.host ?? "localhost")))
+      return void response.writeHead(421).end(`this proxy serves only the service, at ${this.url.origin}\n`);
     this.activeAt = performance.now();
     if (/websocket/i.test(incoming.headers.upgrade ?? "")) return this.#tunnel(incoming);
     // A client that has left needs no response.
@@ -78,14 +94,17 @@ export class Recorder implements AsyncDisposable {
     const request = exactRequest(
       method,
       url,
-      pairsOf(rawHeaders).filter(([name]) => !HOP_BY_HOP.test(name)),
+      pairsOf(rawHeaders).filter(([name]) => !HOP_BY_HOP.test(name) && !(this.#isLinking && HIDES_VALUES.test(name))),
       body,
     );
     let release = (): void => undefined;
     const recorded = new Promise<void>((resolve) => {
       release = resolve;
     });
-    this.#line = this.#line.then(() => this.#around(request, () => this.#forward(request, response, recorded)));
+    const turn = this.#isLinking ? Promise.resolve() : this.#line;
+    this.#line = turn.then(() =>
+      this.#around(request, (onResponse) => this.#forward(request, response, recorded, onResponse)),
+    );
     // `drained` has the error.
     await this.#line.then(release, () => response.destroy());
     this.activeAt = performance.now();
@@ -96,6 +115,7 @@ export class Recorder implements AsyncDisposable {
     { method, path, exact }: HttpRequest,
     response: ServerResponse,
     recorded: Promise<void>,
+    onResponse?: OnResponse,
   ): Promise<Outcome | null> {
     const { hostname, port } = this.#service;
     const ownPort = this.url.port;
@@ -119,6 +139,7 @@ export class Recorder implements AsyncDisposable {
           return resolve(null);
         }
         const bytes = await buffer(answer);
+        onResponse?.(status, headers, bytes);
         const reader = new ResponseReader();
         reader.add(bytes);
         resolve(reader.outcome(status, responseHeaders(answer.headers)));

@@ -3,7 +3,6 @@
  * committed: the proxy puts `begin` and `commit` around it. Where that would change its meaning, the write stays whole.
  */
 
-import { databaseInLogin } from "./packets.ts";
 import { isStep, together, wholeOf } from "../../store-proxy/batch.ts";
 import type { Command, Dialect, Part } from "../../store-proxy/dialect.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
@@ -12,6 +11,7 @@ import { lockedBy, type Statement } from "../../store-proxy/statement.ts";
 import { readText } from "../../store-proxy/unreadable.ts";
 import type { Wire } from "../../store-proxy/wire.ts";
 import {
+  databaseInLogin,
   errorPacket,
   FULL_BYTES,
   type Packet,

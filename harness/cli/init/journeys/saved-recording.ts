@@ -21,6 +21,7 @@ import { isInCode } from "../init-traffic.ts";
 import { withStart } from "../init-trial.ts";
 import { withAnsweredCalls } from "../init-unanswered.ts";
 import { initJourneys, type JourneySession } from "./init-journeys.ts";
+import { signingSecrets } from "./signing-secrets.ts";
 import { FailedTest } from "./test-run.ts";
 import { freeName, isByHand } from "./wanted-journeys.ts";
 
@@ -49,7 +50,9 @@ export async function initRecording(
   await mkdir(dirname(output.path), { recursive: true });
   await writeFile(pathOf(name), journeyText(steps), { flag: "wx" });
   const start = mapIn(first.place, ["start"]);
+  const secrets = Object.entries(signingSecrets([...traffic.saved.requests, ...(traffic.live ?? [])], session.files));
   const env = {
+    ...Object.fromEntries(secrets.filter(([one]) => steps.some(({ sign }) => sign?.secret === `\${env:${one}}`))),
     ...mapIn(start, ["env"]),
     ...Object.fromEntries(variables.map((one) => [one.name, `\${env:${one.name}}`])),
   };
@@ -88,10 +91,13 @@ async function linked(given: Given, traffic: GivenTraffic, session: JourneySessi
     });
   const recording = { ...traffic.saved, requests: [...traffic.saved.requests, ...(traffic.live ?? [])] };
   const { requests } = ownRequests(recording.requests, (path) => isInCode(path, files), options.recordedHost);
-  const target = targetOf(isByHand(options) ? { ...alone, isInstalled: true } : alone);
+  const signing = withStart(alone, {
+    env: { ...signingSecrets(requests, files), ...mapIn(alone.place, ["start", "env"]) },
+  });
+  const target = targetOf(isByHand(options) ? { ...signing, isInstalled: true } : signing);
   return firstLook(target, environment, ({ urls: [url], dependencies }, signal, progress) => {
     progress.step("replaying the recorded requests");
-    const linking = linkJourney(requests, recording, url as URL, signal);
+    const linking = linkJourney(requests, recording, url as URL, signal, target.file.start?.env ?? {});
     return withAnsweredCalls(given, dependencies?.log.calls ?? [], linking, ({ failed }) => failed.length === 0);
   });
 }

@@ -4,7 +4,7 @@ import { shellWord } from "../../../core/shell-word.ts";
 import { MONGO } from "../../../detect/project/mongo-server.ts";
 import type { Given } from "../../../detect/proposal/proposal.ts";
 import type { Written } from "../../../detect/sample.ts";
-import { isWrite, lineOf } from "../../../detect/traffic/routes.ts";
+import { isWrite } from "../../../detect/traffic/routes.ts";
 import { mapIn, valueIn } from "../../../target-file/file-value.ts";
 import type { Arguments } from "../init-arguments.ts";
 import { type InitOptions, SQLITE } from "../init-options.ts";
@@ -20,9 +20,7 @@ export function wantsJourneys({ traffic, partial, words, payloads }: Arguments, 
   const has = (key: string): boolean => partial?.value[key] !== undefined;
   if (traffic === null) return words.length + payloads.length === 0 && has("journeys");
   if (options.record || has("journeys")) return true;
-  // One request is no journey, and as an operation it gets every scenario.
-  const routes = new Set(traffic.saved.requests.flatMap(({ request }) => (isWrite(request) ? lineOf(request) : [])));
-  return routes.size > 1 && !has("operations") && !has("callers");
+  return traffic.saved.requests.some(({ request }) => isWrite(request)) && !has("operations") && !has("callers");
 }
 
 /** A journey restores the stores before each trial, and must never do that to a store of the user. */

@@ -17,8 +17,10 @@ import { Secrets } from "../secrets.ts";
 import { type Slot, slotsOf } from "../slots.ts";
 import { type Link, Names, type Step } from "../step.ts";
 import { clientsOf } from "./clients.ts";
+import { hasDates } from "./dates.ts";
 import { pageOffers } from "./page-offers.ts";
 import { problemOf, redirectOf } from "./play-journey.ts";
+import { signedSteps, type Variables } from "./signatures.ts";
 import { StepSender, takenFrom } from "./step-sender.ts";
 
 export interface LinkedJourney {
@@ -33,14 +35,15 @@ export interface LinkedJourney {
 
 const WAYS_MAX = 8;
 
-/** `requests`: those of the recording that are meant for the service. */
+/** `requests`: those of the recording that are meant for the service. `variables`: those of the service. */
 export async function linkJourney(
   requests: readonly Recorded[],
   recording: Recording,
   url: URL,
   signal?: AbortSignal,
+  variables?: Variables,
 ): Promise<LinkedJourney> {
-  const linker = new Linker(requests, recording, new StepSender(url, signal));
+  const linker = new Linker(requests, recording, new StepSender(url, variables, signal));
   const clients = clientsOf(requests);
   const failed = [];
   for (const [index, recorded] of requests.entries()) {
@@ -96,10 +99,8 @@ class Linker implements Known {
       const linking = new Linking(recorded, this, way);
       if (linking.open.length > 0) return `no response and no environment gives a value for {{${linking.open[0]}}}`;
       if (sent.size === WAYS_MAX || sent.size === sent.add(JSON.stringify(linking.request)).size) continue;
-      const step = stepOf(linking, client);
-      const values = linking.links.map(({ name, step, source }) => [name, takenFrom(step.reply, source) ?? ""]);
       const waits = mayWait && sent.size === 1 && isWrite(recorded.request) && recorded.reply !== undefined;
-      const reply = await this.#sender.send(step, Object.fromEntries(values), () => !waits);
+      const { step, reply } = await this.#send(linking, client, waits);
       const problem = problemOf(step, { ...reply, body: withoutEnvironment(reply.body) });
       if (problem === null) return this.#keep(linking, step, reply);
       first ??= problem;
@@ -114,6 +115,22 @@ class Linker implements Known {
       const take = [...given.values()].filter((link) => used.has(link)).map(({ name, source }) => [name, source]);
       return take.length === 0 ? step : { ...step, take: Object.fromEntries(take) };
     });
+  }
+
+  /** A signed request gets each new signature first. */
+  async #send(linking: Linking, client: number, waits: boolean): Promise<{ step: SavedStep; reply: Reply }> {
+    const plain = stepOf(linking, client);
+    const values = linking.links.map(({ name, step, source }) => [name, takenFrom(step.reply, source) ?? ""]);
+    const isDone = (reply: Reply): boolean => problemOf(plain, reply) === null;
+    const send = async (step: SavedStep) => ({
+      step,
+      reply: await this.#sender.send(step, Object.fromEntries(values), isDone, waits),
+    });
+    for (const step of signedSteps(plain, linking.recorded.request.headers, this.#sender.variables)) {
+      const sent = await send(step);
+      if (isDone(sent.reply)) return sent;
+    }
+    return send(plain);
   }
 
   #waysAfter(reply: Reply, { request }: Recorded): readonly Way[] {
@@ -157,9 +174,14 @@ function decodedOffers(reply: Reply): readonly Offer[] {
 }
 
 /** A fresh database may give 201 where the recording had 200, so only a redirect must be equal. */
-function stepOf({ request, recorded: { reply, uploads = [], isMultipart } }: Linking, client: number): SavedStep {
+function stepOf(
+  { request, recorded: { reply, uploads = [], isMultipart, atMs = Date.now() } }: Linking,
+  client: number,
+): SavedStep {
+  const written = writtenRequest(request) as SetupRequest;
   return {
-    request: writtenRequest(request) as SetupRequest,
+    request: written,
+    ...(hasDates(written, atMs) && { recordedAt: new Date(atMs).toISOString() }),
     ...(isMultipart && { uploads: [...uploads] }),
     ...(client > 1 && { client }),
     ...(reply && redirectOf(reply) !== undefined && expectationOf(reply)),

@@ -13,6 +13,8 @@ import { withEnvironment } from "../../../target-file/environment-values.ts";
 import { TIMEOUT_MS } from "../../traffic.ts";
 import { valueIn } from "../offers.ts";
 import { headersOf, type Reply, type Source } from "../recorded.ts";
+import { MOVES, type Move, movedDate, withDates } from "./dates.ts";
+import { freshSignature, type Variables } from "./signatures.ts";
 
 /** A person is slower than a player, so a request may come before the job that it needs. */
 const WAITS_MS = [250, 750, 2_000];
@@ -20,27 +22,59 @@ const TOO_EARLY = [404, 409, 423, 425, 429];
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", quot: '"', lt: "<", gt: ">" };
 
 export class StepSender {
+  /** Those of the service. */
+  readonly variables: Variables;
   readonly #url: URL;
   readonly #signal: AbortSignal | undefined;
   readonly #cookies = new Map<number, Cookies>();
 
-  constructor(url: URL, signal?: AbortSignal) {
+  /** What each date became in a write that worked. Later steps must name the same one. */
+  readonly #dates = new Map<string, string>();
+  #move: Move = "days";
+
+  constructor(url: URL, variables: Variables = process.env, signal?: AbortSignal) {
+    this.variables = variables;
     this.#url = url;
     this.#signal = signal;
   }
 
   /** Sends the step again while it may have come too early. Status 0: there was no response. */
-  async send(step: SavedStep, values: Values, isDone: (reply: Reply) => boolean): Promise<Reply> {
-    let reply = await this.#sendOnce(step, values);
-    for (const ms of WAITS_MS) {
+  async send(step: SavedStep, values: Values, isDone: (reply: Reply) => boolean, mayWait = true): Promise<Reply> {
+    let reply = await this.#sendDated(step, values, isDone);
+    for (const ms of mayWait ? WAITS_MS : []) {
       if (isDone(reply) || !(step.request.method === "GET" || TOO_EARLY.includes(reply.status))) break;
       await sleep(ms, undefined, { signal: this.#signal });
-      reply = await this.#sendOnce(step, values);
+      reply = await this.#sendDated(step, values, isDone);
     }
     return reply;
   }
 
-  async #sendOnce({ request: written, uploads, client = 1 }: SavedStep, values: Values): Promise<Reply> {
+  /** Tries each move of its dates while the service refuses them. */
+  async #sendDated(step: SavedStep, values: Values, isDone: (reply: Reply) => boolean): Promise<Reply> {
+    if (step.recordedAt === undefined) return this.#sendOnce(step, values);
+    const times = { recordedMs: Date.parse(step.recordedAt), nowMs: Date.now() };
+    const refusals = new Map<string, Reply>();
+    for (const move of [this.#move, ...MOVES]) {
+      const dates = new Map<string, string>();
+      const request = withDates(step.request, (date, zone) => {
+        const moved = this.#dates.get(date) ?? movedDate(date, zone, { ...times, move });
+        dates.set(date, moved);
+        return moved;
+      });
+      if (refusals.has(JSON.stringify(request))) continue;
+      const reply = await this.#sendOnce({ ...step, request }, values);
+      if (!isDone(reply)) {
+        refusals.set(JSON.stringify(request), reply);
+        continue;
+      }
+      this.#move = move;
+      if (request.method !== "GET") for (const date of dates) this.#dates.set(...date);
+      return reply;
+    }
+    return [...refusals.values()][0] as Reply;
+  }
+
+  async #sendOnce({ request: written, uploads, sign, client = 1 }: SavedStep, values: Values): Promise<Reply> {
     const { origin } = this.#url;
     const jar = this.#cookies.get(client) ?? new Map();
     // Checks against CSRF compare these with the host.
@@ -49,7 +83,11 @@ export class StepSender {
     const { method, path, body, headers: own } = requestOf(filled, ofBrowser, { key: randomUUID(), ...values });
     const cookie = cookieHeaderOf(cookiesSentIn(own), jar);
     try {
-      const headers = new Headers({ ...own, ...(cookie !== "" && { cookie }) });
+      const headers = new Headers({
+        ...own,
+        ...(sign && freshSignature(sign, own, body, this.variables)),
+        ...(cookie !== "" && { cookie }),
+      });
       if (uploads) headers.delete("content-type");
       const response = await fetch(origin + path, {
         method,
