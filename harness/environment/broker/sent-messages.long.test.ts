@@ -1,6 +1,6 @@
 // @module-tag rabbitmq
 import { connect } from "amqplib";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { opened } from "../../dev/testing/restorable-contract.ts";
 import { rowsOf } from "../../model/run/table-state.ts";
 import { Reaper } from "../process/reaper.ts";
@@ -27,4 +27,21 @@ test("each published message is a row, and a restore drains its queue", async ()
   expect(await channel.get("mails")).toBe(false);
   expect(await store.read()).toEqual(first);
   await service.close();
+
+  // A worker holds a message of its own queue during the restore, and gives it back later.
+  const worker = await connect(await broker.openForWorker());
+  const jobs = await worker.createConfirmChannel();
+  const got: string[] = [];
+  await jobs.assertQueue("jobs");
+  await jobs.prefetch(1);
+  await jobs.consume("jobs", (message) => got.push(String(message?.content)));
+  for (const body of ["held", "waiting"]) jobs.sendToQueue("jobs", Buffer.from(body));
+  await jobs.waitForConfirms();
+  await vi.waitFor(() => expect(got).toEqual(["held"]), 10_000);
+  expect((await store.read()).jobs).toBe("due");
+  await store.write(first);
+  jobs.nackAll();
+  jobs.sendToQueue("jobs", Buffer.from("next"));
+  await vi.waitFor(() => expect(got).toEqual(["held", "next"]), 10_000);
+  await worker.close();
 });

@@ -27,6 +27,8 @@ const QUEUES_MAX = 1_000;
 export class SentMessages implements RestorableStore {
   readonly #purge: (queue: string) => Promise<void>;
   readonly #queues = new Set<string>();
+  /** The tables whose messages the service takes itself. */
+  readonly #consumed = new Set<string>();
   /** Since the last restore: the messages that no consumer has acknowledged. */
   #open: Sent[] = [];
   /** Those that a consumer held at a restore. A purge misses them, so they are removed if they come again. */
@@ -40,7 +42,13 @@ export class SentMessages implements RestorableStore {
 
   async read(): Promise<StoreState> {
     this.#tables ??= new Map();
-    return { tables: this.#tables, counters: new Map(), hasOpenJobs: this.#open.length > 0 };
+    // A message elsewhere is for another service, or waits in a retry queue.
+    const isDue = this.#open.some(({ table }) => this.#consumed.has(table));
+    return {
+      tables: this.#tables,
+      counters: new Map(),
+      jobs: isDue ? "due" : this.#open.length > 0 ? "delayed" : "none",
+    };
   }
 
   async write({ tables, agedMs }: StoreState): Promise<void> {
@@ -65,6 +73,7 @@ export class SentMessages implements RestorableStore {
       return "remove";
     }
     sent.isHeld = true;
+    this.#consumed.add(sent.table);
     this.#noteOwnQueue(sent);
     return (ending) => {
       sent.isHeld = false;

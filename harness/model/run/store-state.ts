@@ -14,13 +14,17 @@ export interface TableState {
   readonly isOwnQueue?: boolean;
 }
 
+/** `due`: a job waits for a worker, or runs. `delayed`: one may run later. The first that applies counts. */
+export const JOB_STATES = ["due", "delayed", "none"] as const;
+export type JobState = (typeof JOB_STATES)[number];
+
 export interface StoreState {
   /** By the names that reports and `tables.ignore` use. A table that is left out has no rows. */
   readonly tables: ReadonlyMap<string, TableState>;
   /** The next value of each sequence or automatic id. */
   readonly counters: ReadonlyMap<string, bigint>;
-  /** A job queue has work that waits, runs, or is to be tried again. Left out if the store has no queue of a known kind. */
-  readonly hasOpenJobs?: boolean;
+  /** Left out if the store has no queue of a known kind. */
+  readonly jobs?: JobState;
   /** For `write`: this is the present state, made older by so much. Queues keep their jobs, and their timers age too. */
   readonly agedMs?: number;
   /** What else the store needs to come back to this state. It is not compared. */

@@ -6,6 +6,10 @@ import { fileWithDependencies } from "../../dev/testing/stand-ins.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { alreadyRunning, type RunningTarget } from "../../environment/running-target.ts";
 import type { Target } from "../../model/target/target.ts";
+import { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { PostgresDialect } from "../../stores/postgres/dialect.ts";
+import { startPostgres } from "../../stores/postgres/postgres.ts";
+import { PostgresSession } from "../../stores/postgres/session.ts";
 import { openStores } from "./open-stores.ts";
 
 async function storesOf(parts: Partial<RunningTarget>, env = {}) {
@@ -60,4 +64,25 @@ test("the stores beside those of the run are named", async () => {
   await using stores = await storesOf({ otherServers: ["MongoDB (MONGO_URL)"], unknownStores: ["search"] }, env);
   const names = stores.unrestored().map((sentence) => sentence.split(" is not restored")[0]);
   expect(names).toEqual(["MongoDB (MONGO_URL)", "the compose service search", "the store in start.env.OTHER"]);
+});
+
+test("a further database is restored on a server of the run, and only named on one of the user", async () => {
+  await using reaper = new Reaper();
+  const { url } = await startPostgres(reaper, await reaper.makeDirectory("idemproof-test-"));
+  await using main = await PostgresSession.open(url);
+  await main.query("create database billing");
+  await using proxy = new StoreProxy();
+  const upstream = { host: "127.0.0.1", port: Number(new URL(url).port) };
+  const port = await proxy.addListener({ name: "postgres", upstream, dialect: PostgresDialect });
+  await using billing = await PostgresSession.open(`postgres://postgres@127.0.0.1:${port}/billing`);
+  await billing.query("create table fees (n serial)");
+  const afterRestore = async (ownServers: string[]) => {
+    await using stores = await storesOf({ databases: { postgres: url }, storeProxies: [proxy], ownServers });
+    const { restore } = await stores.checkpoint();
+    await billing.query("insert into fees default values");
+    await restore();
+    return [(await billing.query("select from fees")).rowCount, ...stores.unrestored()];
+  };
+  expect(await afterRestore(["postgres"])).toEqual([0]);
+  expect(await afterRestore([])).toEqual([1, expect.stringContaining("the database billing is not restored")]);
 });

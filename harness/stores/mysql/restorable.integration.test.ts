@@ -1,8 +1,12 @@
 // @module-tag mysql
-import { afterAll, beforeAll } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { DAY, testRestoring } from "../../dev/testing/restorable-contract.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import type { RestorableStore } from "../../model/run/store-state.ts";
+import { StoreProxy } from "../../store-proxy/store-proxy.ts";
+import { FurtherDatabases } from "../further-databases.ts";
+import { openDatabaseList } from "./database-list.ts";
+import { MysqlDialect } from "./dialect.ts";
 import { startMysql } from "./mysql.ts";
 import { openRestorable } from "./restorable.ts";
 import { MysqlSession } from "./session.ts";
@@ -26,11 +30,12 @@ const CHANGE = `update orders set amount = 3 /*M! + nextval(numbers) */ where id
 
 const { signal } = new AbortController();
 const reaper = new Reaper();
+let url: string;
 let service: MysqlSession;
 let store: RestorableStore;
 const run = (all: string) => Promise.all(all.split(";").map(async (sql) => (await service.query(sql)).rows));
 beforeAll(async () => {
-  const { url } = await startMysql(reaper, await reaper.makeDirectory("idemproof-test-"), { secrets: [], signal });
+  ({ url } = await startMysql(reaper, await reaper.makeDirectory("idemproof-test-"), { secrets: [], signal }));
   service = await MysqlSession.open(url, { isExact: true });
   for (const sql of SCHEMA.split(";")) await run(sql);
   store = await openRestorable(url, signal);
@@ -50,3 +55,21 @@ testRestoring(
   }),
   { isSql: true },
 );
+
+test("a further database of the server is restored", async () => {
+  await run("create database billing; create table billing.fees (n int); insert into billing.fees values (1)");
+  await using further = new FurtherDatabases(await openDatabaseList(url, signal), new Map());
+  const first = await further.read();
+  await run("insert into billing.fees values (2)");
+  await further.write(first);
+  expect([...first.tables.keys()]).toEqual(["fees"]);
+  expect((await run("select n from billing.fees")).flat()).toHaveLength(1);
+});
+
+test("the store proxy knows the database of a login", async () => {
+  await using proxy = new StoreProxy();
+  const upstream = { host: "127.0.0.1", port: Number(new URL(url).port) };
+  const port = await proxy.addListener({ name: "mysql", upstream, dialect: MysqlDialect });
+  await using _ = await MysqlSession.open(Object.assign(new URL(url), { port, pathname: "mysql" }).href);
+  expect(proxy.logins.get("mysql")).toEqual(new Set(["mysql"]));
+});

@@ -2,6 +2,7 @@
  * Job queues keep many keys for each job. One of them shows that a job was added. The others follow from it, or from
  * the workers' timers, and would raise a question each.
  */
+import type { JobState } from "../../model/run/store-state.ts";
 
 /** `job`: a new row there is a new job. */
 type QueueKey = "job" | "bookkeeping";
@@ -17,18 +18,19 @@ const OTHERS_OWN = new RegExp(
 );
 const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
 
-/** Where a job is while it waits, runs, or is to be tried again. Redis removes an empty one. */
-const OPEN_JOBS =
-  /^\{?bull.*:(wait|active|delayed|prioritized)$|(^|[:_])unacked$|^rq:(wip|scheduled):|^(retry|schedule)$/;
+/** Redis removes such a key with its last job. Celery's workers also hold the jobs that are to run later. */
+const DUE_JOBS = /^\{?bull.*:(wait|active|prioritized)$|(^|[:_])unacked$|^rq:wip:/;
+const DELAYED_JOBS = /^\{?bull.*:delayed$|^rq:scheduled:|^(retry|schedule)$/;
 
 /** Undefined: no known queue has any of these keys. */
-export function hasOpenJobs(keys: readonly (readonly [key: string, type: string])[]): boolean | undefined {
+export function jobStateOf(keys: readonly (readonly [key: string, type: string])[]): JobState | undefined {
   const ofQueues = keys.filter(([key, type]) => queueKeyOf(key, type) !== null);
   if (ofQueues.length === 0) return undefined;
   // A Celery worker may take its jobs from a list with any name.
   const isJobList = (key: string) =>
     JOB_LIST.test(key) || ofQueues.some(([one]) => one.endsWith(`_kombu.binding.${key}`));
-  return keys.some(([key, type]) => OPEN_JOBS.test(key) || (type === "list" && isJobList(key)));
+  if (keys.some(([key, type]) => DUE_JOBS.test(key) || (type === "list" && isJobList(key)))) return "due";
+  return keys.some(([key]) => DELAYED_JOBS.test(key)) ? "delayed" : "none";
 }
 
 /** Null: no known queue has this key. */

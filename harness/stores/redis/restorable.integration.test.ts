@@ -64,3 +64,16 @@ test("a server of the user is refused", async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(await openRestorable(url)).toContain("unset the variable");
 });
+
+test("the locks and retries of job queues age", async () => {
+  const at = Math.floor(Date.now() / 1000) + 60;
+  await run(
+    `flushall; set bull:pay:1:lock a ex 30; zadd bull:pay:delayed ${at * 4_096_000} 2; zadd rq:scheduled:a ${at} 3`,
+  );
+  await store.write({ ...(await store.read()), agedMs: 65_000 });
+  const due = `zcount bull:pay:delayed 0 ${(at - 65) * 4_096_000}; zcount rq:scheduled:a ${at - 65} ${at - 65}`;
+  expect(await run(`exists bull:pay:1:lock; ${due}`)).toEqual([":0", ":1", ":1"]);
+  expect((await store.read()).jobs).toBe("delayed");
+  await run("rpush bull:pay:active 1");
+  expect((await store.read()).jobs).toBe("due");
+});

@@ -3,7 +3,7 @@ import type { RestorableStore, Row, StoreState } from "../../model/run/store-sta
 import { editedRows, NO_TABLES, tablesOf } from "../restoring.ts";
 import { RedisConnection } from "./connection.ts";
 import { KeyPatterns } from "./key-patterns.ts";
-import { hasOpenJobs } from "./queue-keys.ts";
+import { jobStateOf } from "./queue-keys.ts";
 import { ageingOf } from "./queue-times.ts";
 import { VARIABLE } from "./redis.ts";
 import { type Command, editsOf, type FoundKey, type KeyContent, type SavedKey, savedKey } from "./saved-key.ts";
@@ -77,12 +77,12 @@ class RestorableKeys implements RestorableStore {
       [this.#keys, this.#joined] = [new Map(keys), tablesOf(parts, this.#joined.tables)];
     }
     const hidden: Saved = { keys: this.#keys, exact: this.#joined.exact, atMs: Date.now() };
-    const isOpen = hasOpenJobs(keys.map(([, { name, content }]) => [name, content.type]));
+    const jobs = jobStateOf(keys.map(([, { name, content }]) => [name, content.type]));
     return {
       tables: this.#joined.tables,
       counters: new Map(),
       hidden,
-      ...(isOpen !== undefined && { hasOpenJobs: isOpen }),
+      ...(jobs && { jobs }),
     };
   }
 
