@@ -54,9 +54,24 @@ export class FurtherDatabases implements RestorableStore {
     const opened =
       this.#stores.size >= DATABASES_MAX
         ? `its server has more than ${DATABASES_MAX} further databases: create fewer for the test`
-        : await this.#list.open(name).catch((error: unknown) => `Idemproof cannot open it (${messageOf(error)})`);
+        : await this.#list
+            .open(name)
+            .then(readOnce)
+            .catch((error: unknown) => `Idemproof cannot read it (${messageOf(error)})`);
     if (typeof opened !== "string") return namedStore(`database ${name}`, opened, this.#owners, name);
     this.unrestored.push(`the database ${name} is not restored, because ${opened}`);
     return null;
+  }
+}
+
+/** The user of the main database may have no rights in another one. */
+async function readOnce(store: RestorableStore | string): Promise<RestorableStore | string> {
+  if (typeof store === "string") return store;
+  try {
+    await store.read();
+    return store;
+  } catch (error) {
+    await store[Symbol.asyncDispose]();
+    throw error;
   }
 }

@@ -245,3 +245,31 @@ test("init proposes the service, its port, and its stores", async () => {
     "service: api, port: 3000 }\n  ready: GET /health",
   );
 });
+
+test("a journey restores a volume for a service without root, and names a file in its container", LONG, async () => {
+  const folder = await temporaryFiles({
+    "server.cjs": `const fs = require("node:fs");
+fs.chmodSync("/data", 0o777);
+process.setuid(65534);
+require("node:http").createServer(({ method, url }, response) => {
+  if (method === "POST") fs.appendFileSync("/data/invoice-1.txt", url + "\\n");
+  if (method === "POST") fs.writeFileSync("/tmp/last.txt", url);
+  response.end("{}");
+}).listen(3000);`,
+    "compose.yaml": `services:
+  api: { image: "${NODE}", command: node /server.cjs, ports: ["3000"], volumes: ["./server.cjs:/server.cjs:ro", "data:/data"] }
+volumes: { data: {} }`,
+    "pay.journey.yaml": `steps:
+  - request: { method: POST, path: /orders, headers: { Idempotency-Key: "\${key}" } }
+  - request: { method: POST, path: /payments, headers: { Idempotency-Key: "\${key}" } }`,
+    "target.yaml": `name: invoices
+start: { compose: { file: compose.yaml, service: api }, ready: GET /, replicas: 1 }
+journeys: { pay: { file: pay.journey.yaml } }`,
+  });
+  const { stdout, stderr } = await idemproof(runIn(folder));
+  // Another user cannot reach the volume.
+  if (process.getuid?.() !== 0)
+    return void expect(stderr).toContain("is not restored, because it is inside a container");
+  expect(stdout, stderr).toMatch(/✗ POST \/payments.*file:invoice-\*\.txt/);
+  expect(await readFile(join(folder, "r", "history.ndjson"), "utf8")).toContain("file:/tmp/last.txt is not restored");
+});

@@ -30,7 +30,7 @@ const SCHEMA = String.raw`
 const CHANGE = `update orders set amount = amount + 0.2 where id = 1; delete from orders where id = 2;
   insert into orders default values; update parts set n = 1 where id = 1; delete from parts where id = 9; truncate pairs;
   create table if not exists later (id serial); insert into later default values;
-  select lo_put(content, 3, 'two') from scans; select lo_unlink(7000), lo_create(0);
+  select lo_put(content, 3, 'two') from scans; select lo_unlink(7000), lo_create(7001);
   refresh materialized view concurrently totals`;
 const DUMP = [
   "orders t",

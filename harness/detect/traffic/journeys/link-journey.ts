@@ -128,7 +128,8 @@ class Linker implements Known {
     });
     for (const step of signedSteps(plain, linking.recorded.request.headers, this.#sender.variables)) {
       const sent = await send(step);
-      if (isDone(sent.reply)) return sent;
+      // Another signature would not bring what is missing.
+      if (isDone(sent.reply) || sent.reply.status === 404) return sent;
     }
     return send(plain);
   }
