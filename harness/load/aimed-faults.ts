@@ -15,7 +15,7 @@ export type Aim =
   | { readonly id: "write-refused"; readonly writes: readonly SampledWrite[] }
   /** A job may give up after a few failures, so each of its writes has a turn of its own. */
   | { readonly id: "job-write-refused"; readonly writes: readonly [SampledWrite] }
-  | { readonly id: "job-call-failed"; readonly calls: readonly AimedCall[] }
+  | { readonly id: "job-call-failed" | "call-reply-lost"; readonly calls: readonly AimedCall[] }
   | { readonly id: "kill-worker"; readonly site: string; readonly position: CallPosition }
   /** The jobs make no call at which it could be killed. */
   | { readonly id: "kill-worker"; readonly worker: string };

@@ -14,6 +14,7 @@ export const FAULT_IDS = [
   "kill-worker",
   "job-write-refused",
   "job-call-failed",
+  "call-reply-lost",
 ] as const;
 
 export type FaultId = (typeof FAULT_IDS)[number];
@@ -45,8 +46,8 @@ export function isOfJobs(id: FaultId): boolean {
 }
 
 /** It waits for a write or a call, so only the samples show whether the target allows it. */
-export function isAimed(id: FaultId): id is "write-refused" | (typeof OF_JOBS)[number] {
-  return id === "write-refused" || isOfJobs(id);
+export function isAimed(id: FaultId): id is "write-refused" | "call-reply-lost" | (typeof OF_JOBS)[number] {
+  return id === "write-refused" || id === "call-reply-lost" || isOfJobs(id);
 }
 
 /** The ways to inject a fault at one replica. Empty: this target does not allow it, or it is aimed. */

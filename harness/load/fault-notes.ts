@@ -2,15 +2,18 @@
 import { targetsOf } from "./aimed-faults.ts";
 import { FAULT_IDS, isOfJobs } from "./fault-list.ts";
 import { neededMsOf } from "./fault-schedule.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad } from "./shapes/running-load.ts";
 
-export function faultNotes(load: RunningLoad): readonly string[] {
+export function faultNotes(load: PacedLoad): readonly string[] {
   const { plan, faults, triedFaults, aims, hits, measured, stage } = load;
   if (faults.length === 0) return [];
   const { work, operations, dependencies } = measured.target.file;
   const databases = Object.keys(stage.running.databases);
   const untried = faults.filter((id) => !triedFaults.has(id));
-  const impossible = plan.faults === "all" ? FAULT_IDS.filter((id) => !faults.includes(id) && !isOfJobs(id)) : [];
+  const impossible =
+    plan.faults === "all"
+      ? FAULT_IDS.filter((id) => !faults.includes(id) && !isOfJobs(id) && id !== "call-reply-lost")
+      : [];
   const hasJobs =
     work !== undefined ||
     Object.values(operations).some(({ pending }) => pending) ||
@@ -40,6 +43,7 @@ export function faultNotes(load: RunningLoad): readonly string[] {
     databases.length > 0 &&
       `a load injects no ${databases.length > 1 ? "fault of one database alone, " : ""}deadlock, serialization failure, or lost reply of Redis: \`idemproof run\` does`,
     dependencies !== undefined &&
+      !faults.includes("call-reply-lost") &&
       "a load fails no call that a request or a webhook waits for, and throttles no call: `idemproof run` does",
   ];
   return notes.filter((note) => typeof note === "string");

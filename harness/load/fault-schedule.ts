@@ -11,7 +11,7 @@ import { type FaultId, isAimed, type LoadFault, waysOf } from "./fault-list.ts";
 import { RecoveryWatch } from "./figures/recovery-watch.ts";
 import { type Bounds, injectAimed } from "./inject-aimed.ts";
 import { sleepUntil } from "./shapes/open-step.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad } from "./shapes/running-load.ts";
 import { latencyLimitOf } from "./thresholds.ts";
 
 /** A fault outlasts the timeout of the clients, so that they retry while it is there. */
@@ -40,19 +40,19 @@ interface Span {
 }
 
 /** Runs `traffic`, and the faults beside it. Every fault is healed when this settles. */
-export async function injectFaults(load: RunningLoad, span: Span, traffic: () => Promise<unknown>): Promise<void> {
+export async function injectFaults(load: PacedLoad, span: Span, traffic: () => Promise<unknown>): Promise<void> {
   await settleAll([traffic(), load.faults.length > 0 ? followSchedule(load, span) : undefined]);
 }
 
 /** About how long a load must be, so that each fault has its turn. */
-export function neededMsOf(load: RunningLoad): number {
+export function neededMsOf(load: PacedLoad): number {
   const lastsMs = Math.min(load.plan.timeoutMs * FAULT.timeouts, FAULT.msMax);
   const timed = load.faults.filter((id) => !isAimed(id)).length;
   const aimedMs = load.aims.reduce((sum, aim) => sum + AIMED.usualMs + pauseMsAfter(aim, load), 0);
   return FIRST_AFTER_MS + aimedMs + (timed === 0 ? 0 : (timed - 1) * (lastsMs + PAUSE_MS) + 2 * lastsMs);
 }
 
-async function followSchedule(load: RunningLoad, { from, durationMs }: Span): Promise<void> {
+async function followSchedule(load: PacedLoad, { from, durationMs }: Span): Promise<void> {
   const { stage, meter, plan, signal } = load;
   const lastsMs = Math.min(plan.timeoutMs * FAULT.timeouts, FAULT.msMax, durationMs * FAULT.shareMax);
   const everyMs = Math.max(lastsMs + PAUSE_MS, durationMs / FAULTS_MAX);
@@ -105,7 +105,7 @@ async function followSchedule(load: RunningLoad, { from, durationMs }: Span): Pr
 }
 
 /** A job that one fault has met must come back before the next, or its loss proves nothing. */
-function pauseMsAfter({ id }: Aim, { measured }: RunningLoad): number {
+function pauseMsAfter({ id }: Aim, { measured }: PacedLoad): number {
   const { comesBackMs = Infinity } = measured.target.file.work ?? {};
   const isDecided = (id === "kill-worker" || id === "job-write-refused") && comesBackMs <= AIMED.comesBackMsMax;
   return isDecided ? comesBackMs + AIMED.lookMs : AIMED.pauseMs;
@@ -115,7 +115,7 @@ function pauseMsAfter({ id }: Aim, { measured }: RunningLoad): number {
  * Every fault once, and then again. All shards get the same. A short load has time for few, so the aimed faults lead,
  * and the kill of a replica comes early: they do the most harm. The others follow in a seeded order.
  */
-function* turnsOf({ plan, faults, aims, stage, replicas }: RunningLoad): Generator<Turn, never> {
+function* turnsOf({ plan, faults, aims, stage, replicas }: PacedLoad): Generator<Turn, never> {
   const random = randomOf(plan.seed).fork("faults");
   const isFirst = (aim: Aim): boolean => aim.id !== "job-write-refused" && aims.find(({ id }) => id === aim.id) === aim;
   const timed = faults.filter((id) => !isAimed(id));
@@ -135,7 +135,7 @@ function* turnsOf({ plan, faults, aims, stage, replicas }: RunningLoad): Generat
 
 /** Null: it had no effect, because the target does not use the link. The restart of a replica counts as recovery. */
 async function injectOne(
-  load: RunningLoad,
+  load: PacedLoad,
   { step, label }: LoadFault,
   lastsMs: number,
   onOver: (at: Micros) => void,
@@ -146,7 +146,7 @@ async function injectOne(
   const { heal } = await inject(step, { controls: running.controls, replica: step.replica ?? 0, referenceOf: String });
   let until = now();
   try {
-    load.windows.recordFault({ ...facts, at: until, from, state: "injected" });
+    load.windows?.recordFault({ ...facts, at: until, from, state: "injected" });
     if (step.fault !== "kill-replica" && step.fault !== "sessions-ended") await sleepUntil(load, from + lastsMs * 1000);
     until = now();
     onOver(until);
@@ -155,13 +155,13 @@ async function injectOne(
     throw error;
   }
   const { hasFired } = await heal();
-  load.windows.recordFault({ ...facts, at: now(), state: "healed" });
+  load.windows?.recordFault({ ...facts, at: now(), state: "healed" });
   return hasFired ? disruptionOf(load, { id: step.fault, label }, from, until) : null;
 }
 
 /** Null: it has hit nothing. */
 async function aimOne(
-  load: RunningLoad,
+  load: PacedLoad,
   aim: Aim,
   bounds: Bounds,
   onOver: (at: Micros) => void,
@@ -172,12 +172,12 @@ async function aimOne(
   const aimedHit = await injectAimed(load, aim, bounds, (fault, replica) => {
     const facts = factsOf(fault, replica, from);
     begun.push(facts);
-    load.windows.recordFault({ ...facts, at: now(), from, state: "injected" });
+    load.windows?.recordFault({ ...facts, at: now(), from, state: "injected" });
   });
   const until = now();
   onOver(until);
   await aimedHit?.heal?.();
-  for (const facts of begun) load.windows.recordFault({ ...facts, at: now(), state: "healed" });
+  for (const facts of begun) load.windows?.recordFault({ ...facts, at: now(), state: "healed" });
   return aimedHit && disruptionOf(load, { id: aim.id, label: aimedHit.label }, from, until);
 }
 
@@ -187,7 +187,7 @@ function factsOf(fault: string, replica: number | null | undefined, from: Micros
 }
 
 function disruptionOf(
-  { meter }: RunningLoad,
+  { meter }: PacedLoad,
   names: Pick<Disruption, "id" | "label">,
   from: Micros,
   until: Micros,

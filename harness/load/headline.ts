@@ -11,7 +11,11 @@ import { singleQuestions } from "../report/reporters/questions.ts";
 type Concluded = Omit<LoadReport, "headline">;
 
 export function headlineOf(report: Concluded, isGeneratorBehind: boolean): LoadReport["headline"] {
-  return [rateSentence(report, isGeneratorBehind), harmSentence(report) + heldRulesText(report)];
+  const rate = rateSentence(report, isGeneratorBehind);
+  const harm = harmSentence(report) + heldRulesText(report);
+  if (!report.load.isOfJourneys) return [rate, harm];
+  const ofJourneys = (text: string): string => text.replace(/(?<=(\d|No) )operation/g, "journey");
+  return [ofJourneys(rate).replace(/over (\d+) connections/, "with $1 users at once"), ofJourneys(harm)];
 }
 
 function heldRulesText({ watched, result }: Concluded): string {
@@ -47,7 +51,7 @@ function p99Of({ latencyMicros }: LoadFigures): string {
   return latencyMicros === null ? "" : ` at p99 ${timeText(latencyMicros.p99)}`;
 }
 
-function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }: Concluded): string {
+function harmSentence({ judged, violations, steps, watched, load, weakEvidence = [] }: Concluded): string {
   const all = `${countText(judged.operations)} operation${judged.operations === 1 ? "" : "s"}`;
   const [worst] = violations;
   if (worst === undefined) {
@@ -66,7 +70,7 @@ function harmSentence({ judged, violations, steps, watched, weakEvidence = [] }:
   if (worst.rule !== undefined) return `The rule ${worst.rule} was broken${when}.`;
   const what = worst.harm === undefined ? `violated ${worst.invariant}` : HAPPENED[worst.harm];
   const about = worst.harm === "twice" && judged.isEstimate ? "About " : "";
-  return `${about}${countText(worst.harm === "twice" ? judged.duplicated : worst.count)} of ${all} ${what}${when}.`;
+  return `${about}${countText(worst.harm === "twice" ? judged.duplicated : worst.count)} ${load.isOfJourneys ? "of the requests in" : "of"} ${all} ${what}${when}.`;
 }
 
 const HAPPENED: Readonly<Record<Harm, string>> = {

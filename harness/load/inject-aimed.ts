@@ -4,7 +4,7 @@ import { inject } from "../faults/list.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { type Aim, callText, targetsOf } from "./aimed-faults.ts";
 import { refuseWrites } from "./refused-writes.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad } from "./shapes/running-load.ts";
 
 /** A duplicate of a message can repair what one refusal has lost. It will not happen three times in a row. */
 const ROUNDS = 3;
@@ -26,13 +26,13 @@ export interface AimedHit {
 
 /** `begin` records the fault in the histories, under its name there. Null: it has hit nothing. */
 export async function injectAimed(
-  load: RunningLoad,
+  load: PacedLoad,
   aim: Aim,
   { until, repeatsUntil }: Bounds,
   begin: (fault: "write-refused" | "worker-error" | "processor" | "kill-worker", replica?: number | null) => void,
 ): Promise<AimedHit | null> {
   const { running, now } = load.stage;
-  const thread = running.dependencies?.thread;
+  const { cuts } = load;
   const note = (targets: readonly string[]): void => {
     for (const target of targets) load.hits.targets.add(`${aim.id} ${target}`);
   };
@@ -52,10 +52,17 @@ export async function injectAimed(
     const hit: string[] = [];
     for (const call of aim.calls) {
       if (load.signal.aborted || withinMs() <= 0) break;
-      const cut = { ...call, position: "before", holds: false, withinMs: withinMs() } as const;
-      if (await thread?.ask("cut", cut)) hit.push(callText(call));
+      const cut = {
+        ...call,
+        position: aim.id === "call-reply-lost" ? "after" : "before",
+        holds: false,
+        withinMs: withinMs(),
+      } as const;
+      if (await cuts?.arm(cut)) hit.push(callText(call));
     }
     note(hit);
+    if (hit.length > 0 && aim.id === "call-reply-lost")
+      return { label: `the reply to ${counted(hit.length, "kind")} of call is lost` };
     return hit.length === 0
       ? null
       : { label: `${counted(hit.length, "call")} of jobs ${hit.length === 1 ? "fails" : "fail"}` };
@@ -63,7 +70,7 @@ export async function injectAimed(
   const caller =
     "worker" in aim
       ? { replica: null, worker: aim.worker }
-      : await thread?.ask("cut", { site: aim.site, position: aim.position, holds: true, withinMs: withinMs() });
+      : await cuts?.arm({ site: aim.site, position: aim.position, holds: true, withinMs: withinMs() });
   try {
     if (!caller) return null;
     const { replica, worker } = caller;
@@ -77,6 +84,6 @@ export async function injectAimed(
     const where = "site" in aim ? ` ${aim.position} ${aim.site}` : "";
     return { label: `${worker ?? `replica ${replica}`} is killed${where}`, heal };
   } finally {
-    await thread?.ask("release", null);
+    await cuts?.release();
   }
 }

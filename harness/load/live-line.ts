@@ -3,16 +3,16 @@ import { endedProcessOf } from "../environment/running-target.ts";
 import { countText, percentText, rateText, timeText } from "../report/reporters/load-words.ts";
 import type { Progress } from "../runner/progress.ts";
 import type { Deadline, Phase } from "./deadline.ts";
-import type { JudgeThread } from "./judging/judge-thread.ts";
+import type { Measures } from "./metrics/load-metrics.ts";
 import { closedSteps } from "./shapes/closed-steps.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad } from "./shapes/running-load.ts";
 
 const EVERY_MS = 1_000;
 
 /** `onLost` gets the process that has ended, in words. */
 export function showLiveLine(
-  load: RunningLoad,
-  judge: JudgeThread,
+  load: PacedLoad,
+  judge: Measures["judge"],
   progress: Progress,
   onLost: (what: string) => void,
 ): Disposable {
@@ -30,7 +30,7 @@ export function showLiveLine(
     const seconds = Math.round((now - meter.began) / 1_000_000);
     const parts = [
       `${seconds} s${step?.kind === "rate" ? "" : ` ${step?.kind}`}`,
-      `${perSecond(live.completed)} of ${perSecond(live.operations)} operations/s`,
+      `${perSecond(live.completed)} of ${perSecond(live.operations)} ${stage.target.file.journeys ? "journeys" : "operations"}/s`,
       `p99 ${live.requests === 0 ? "–" : timeText(live.latencyAt(99))}`,
       `errors ${percentText(live.errors / Math.max(1, live.requests))}`,
       ...(plannedMs === null ? [] : [`${Math.max(0, Math.round(plannedMs / 1000) - seconds)} s left`]),
@@ -51,7 +51,7 @@ export function showTimeLeft(progress: Progress, deadline: Deadline, phase: Phas
 }
 
 /** Null: a search does not know its length. */
-function plannedMsOf({ plan: { shape }, measured }: RunningLoad): number | null {
+function plannedMsOf({ plan: { shape }, measured }: PacedLoad): number | null {
   if (shape.mode === "search") return null;
   const steps = shape.mode === "connections" ? closedSteps(shape.durationMs, measured.baseline !== null) : shape.stages;
   return steps.reduce((sum, { durationMs }) => sum + durationMs, 0);

@@ -1,12 +1,12 @@
 /** Builds the parts of a load whose target is ready: its clients, its judge, and the supervisor of its replicas. */
 import type { Sender } from "../bench/sender/sender.ts";
-import { randomOf } from "../core/random.ts";
+import { type Random, randomOf } from "../core/random.ts";
 import { usesToxiproxy } from "./fault-list.ts";
 import { Meter } from "./figures/meter.ts";
 import { JudgeThread } from "./judging/judge-thread.ts";
 import { mixFor } from "./measured-load.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { Clients } from "./traffic/clients.ts";
 import { Requests } from "./traffic/requests.ts";
 import { directTransport } from "./traffic/transport.ts";
@@ -24,33 +24,56 @@ export function runningLoad(
   options: LoadOptions,
   { windows, sender, patientSender, stop }: Parts,
 ): RunningLoad {
-  const { measured, stage, faults } = ready;
+  const { measured, stage } = ready;
   const plan = { ...options.plan, mix: mixFor(measured, options.plan.mix) };
-  const all = stage.running.urls.map((url, number) => ({ number, url }));
-  const direct = all.slice(0, ready.replicas);
-  const links = faults.some(usesToxiproxy) ? stage.running.clientLinks : [];
-  const replicas = direct.map(({ number, url }) => ({ number, url: links[number] ?? url }));
-  const random = randomOf(plan.seed).fork(`shard ${plan.shard.index}`);
-  const { deadline } = options;
   const meter = new Meter(measured.operations.length > 1);
+  const paced = pacedLoad(ready, options, { sender, stop, meter });
+  const direct = stage.running.urls.slice(0, ready.replicas).map((url, number) => ({ number, url }));
+  const thread = stage.running.dependencies?.thread;
   const parts = {
     measured,
     stage,
     windows,
     requests: new Requests(measured, stage, plan.shard),
     meter,
-    followUps: { sender: ready.followUps, transport: directTransport(patientSender, replicas), signal: stop.signal },
+    followUps: {
+      sender: ready.followUps,
+      transport: directTransport(patientSender, paced.replicas),
+      signal: stop.signal,
+    },
   };
   return {
+    ...paced,
     ...parts,
     plan,
-    clients: new Clients(parts, plan, random, stop),
-    random: random.fork("gaps"),
+    clients: new Clients(parts, plan, randomFor(plan), stop),
+    patientTransport: directTransport(patientSender, direct),
+    cuts: thread && { arm: (cut) => thread.ask("cut", cut), release: () => thread.ask("release", null) },
+  };
+}
+
+export function randomFor({ seed, shard }: LoadOptions["plan"]): Random {
+  return randomOf(seed).fork(`shard ${shard.index}`);
+}
+
+export function pacedLoad(
+  ready: Pick<ReadyTarget, "stage" | "faults" | "aims" | "replicas">,
+  { plan, deadline }: LoadOptions,
+  { sender, stop, meter }: Pick<Parts, "sender" | "stop"> & { readonly meter: Meter },
+): Omit<PacedLoad, "measured" | "clients" | "patientTransport" | "cuts"> {
+  const { stage, faults } = ready;
+  const all = stage.running.urls.map((url, number) => ({ number, url }));
+  const links = faults.some(usesToxiproxy) ? stage.running.clientLinks : [];
+  const replicas = all.slice(0, ready.replicas).map(({ number, url }) => ({ number, url: links[number] ?? url }));
+  return {
+    stage,
+    meter,
+    plan,
+    random: randomFor(plan).fork("gaps"),
     replicas,
-    baselineReplicas: all.length > direct.length ? all.slice(direct.length) : replicas,
+    baselineReplicas: all.length > replicas.length ? all.slice(replicas.length) : replicas,
     sender,
     transport: directTransport(sender, replicas),
-    patientTransport: directTransport(patientSender, direct),
     faults,
     disruptions: [],
     triedFaults: new Set(),
@@ -93,7 +116,7 @@ export function startJudge(
 }
 
 /** Starts a replica again that a fault has ended, as a supervisor does. */
-export function supervise({ stage, faults }: RunningLoad): Disposable {
+export function supervise({ stage, faults }: PacedLoad): Disposable {
   let isOn = faults.length > 0;
   const end = stage.running.supervision?.follow({
     isDisturbed: () => isOn,

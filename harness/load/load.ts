@@ -25,22 +25,32 @@ import type { JudgeThread } from "./judging/judge-thread.ts";
 import { showLiveLine, showTimeLeft } from "./live-line.ts";
 import { runningLoad, startJudge, supervise } from "./load-parts.ts";
 import { type LoadEnd, measuredLoad } from "./measured-load.ts";
+import type { Measures } from "./metrics/load-metrics.ts";
 import { type LoadOptions, type ReadyTarget, readyTarget } from "./ready-target.ts";
-import { waitForService } from "./service-end.ts";
+import { type ServiceEnd, waitForService } from "./service-end.ts";
 import { untilIdle } from "./shapes/idle-service.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { runSearch } from "./shapes/search.ts";
 import { runStages } from "./shapes/stages.ts";
 import type { OperationMix } from "./traffic/operation-mix.ts";
 import { Windows } from "./traffic/windows.ts";
-import { interruptedBeforeTraffic } from "./unmeasured-load.ts";
+import { unmeasuredLoad } from "./unmeasured-load.ts";
 import { lastRules, watchRules, withRules } from "./watching/load-rules.ts";
 
 /** Throws a `Failure` if the load cannot begin. Whatever happens later is in the report, and so is Ctrl-C. */
-export async function runLoad(mix: OperationMix, options: LoadOptions): Promise<LoadReport> {
-  const measured = await measure(mix, options).catch((error: unknown) => {
+export function runLoad(mix: OperationMix, options: LoadOptions): Promise<LoadReport> {
+  const names = mix.operations.map(({ name }) => name);
+  return concluded(measure(mix, options), unmeasuredLoad(mix.target, names, options), options);
+}
+
+export async function concluded(
+  measuring: Promise<MeasuredLoad>,
+  unmeasured: MeasuredLoad,
+  options: LoadOptions,
+): Promise<LoadReport> {
+  const measured = await measuring.catch((error: unknown) => {
     if (!options.signal.aborted || !isCausedByInterruption(error)) throw error;
-    return interruptedBeforeTraffic(mix, options);
+    return unmeasured;
   });
   return conclude(measured, options.plan.thresholds);
 }
@@ -58,23 +68,13 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
   const load = runningLoad(ready, options, { windows, sender, patientSender, stop });
   const usualMs = await unlessInterrupted(deadline, prepare(load, judge, ready, options));
 
-  using supervisor = supervise(load);
-  watchRules(load).catch((error: unknown) => stop.abort(error));
-  stop.signal.addEventListener("abort", load.endTraffic);
-  const traffic = sendTraffic(load, usualMs, options)
-    .catch((error: unknown) => stop.abort(error))
-    .finally(load.endTraffic);
-  {
-    using _ = showLiveLine(load, judge, progress, (lost) => stop.abort(new Failure("target-lost", lost)));
-    await deadline.begun;
-  }
   const announceEnd = (): void =>
     judge.announceEnd({ at: load.stage.now() + deadline.leftMs("judge") * 1000, isHurried: signal.aborted });
-  announceEnd();
-  signal.addEventListener("abort", announceEnd);
-
-  const { lastMarker, stillDown, gap } = await waitForService(load, { traffic, supervisor, usualMs, progress });
-  stop.abort(DONE);
+  void deadline.begun.then(() => {
+    announceEnd();
+    signal.addEventListener("abort", announceEnd);
+  });
+  const { lastMarker, stillDown, gap } = await runTraffic(load, { stop, judge, usualMs, progress });
   const found = await lastFindings(load, judge, lastMarker, progress);
   const gaps = [gap, unacknowledgedGap(ready.followUps)].filter((one) => one !== null);
   const rules = await lastRules(load, gap !== null || stillDown !== null || stop.signal.reason !== DONE);
@@ -90,12 +90,36 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
   });
 }
 
+interface Traffic extends Pick<Measures, "judge"> {
+  readonly stop: AbortController;
+  /** The latency of the idle service. */
+  readonly usualMs: number;
+  readonly progress: Progress;
+}
+
+/** Sends the traffic with its faults, and waits until the service is idle. */
+export async function runTraffic(load: PacedLoad, { stop, judge, usualMs, progress }: Traffic): Promise<ServiceEnd> {
+  using supervisor = supervise(load);
+  watchRules(load).catch((error: unknown) => stop.abort(error));
+  stop.signal.addEventListener("abort", load.endTraffic);
+  const traffic = sendTraffic(load, usualMs, progress)
+    .catch((error: unknown) => stop.abort(error))
+    .finally(load.endTraffic);
+  {
+    using _ = showLiveLine(load, judge, progress, (lost) => stop.abort(new Failure("target-lost", lost)));
+    await load.deadline.begun;
+  }
+  const end = await waitForService(load, { traffic, supervisor, usualMs, progress });
+  stop.abort(DONE);
+  return end;
+}
+
 /** Reasons why the clients stop, beside errors. */
-const INTERRUPTED = Symbol("interrupted");
-const DONE = Symbol("done");
+export const INTERRUPTED = Symbol("interrupted");
+export const DONE = Symbol("done");
 
 /** Before the traffic, only Ctrl-C starts the deadline. */
-async function unlessInterrupted<Value>(deadline: Deadline, work: Promise<Value>): Promise<Value> {
+export async function unlessInterrupted<Value>(deadline: Deadline, work: Promise<Value>): Promise<Value> {
   const result = await deadline.within("judge", work);
   if (result === TIME_IS_OVER) throw new DOMException("the load was interrupted", "AbortError");
   return result;
@@ -142,7 +166,7 @@ async function lastFindings(
   return await judge.finish(lastMarker, meter);
 }
 
-async function sendTraffic(load: RunningLoad, usualMs: number, { progress }: LoadOptions): Promise<void> {
+async function sendTraffic(load: PacedLoad, usualMs: number, progress: Progress): Promise<void> {
   const { shape, startAt } = load.plan;
   if (shape.mode === "search") return runSearch(load, shape.durationMs, usualMs);
   // autocannon takes long to load, and only the closed loop needs it.
@@ -154,7 +178,7 @@ async function sendTraffic(load: RunningLoad, usualMs: number, { progress }: Loa
   return injectFaults(load, { from, durationMs }, () => runStages(load, shape.stages, from).finally(load.endTraffic));
 }
 
-function endOf({ stage }: ReadyTarget, reason: unknown, interruption: AbortSignal): LoadEnd {
+export function endOf({ stage }: Pick<ReadyTarget, "stage">, reason: unknown, interruption: AbortSignal): LoadEnd {
   if (reason === INTERRUPTED || (reason === DONE && interruption.aborted))
     return { ending: "interrupted", endingMessage: null };
   const lost = endedProcessOf(stage.running);

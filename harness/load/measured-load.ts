@@ -1,6 +1,5 @@
 /** Collects what a load has measured and found. */
 
-import { machineFacts } from "../bench/machine-facts.ts";
 import { counted } from "../core/counted.ts";
 import { withFewQuestions } from "../report/few-questions.ts";
 import type { LoadReport, LoadViolation } from "../report/load-report.ts";
@@ -14,8 +13,9 @@ import { faultNotes } from "./fault-notes.ts";
 import type { Findings } from "./judging/findings.ts";
 import type { Mix } from "./load-plan.ts";
 import type { LoadOptions, ReadyTarget } from "./ready-target.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { type OperationMix, sendsKeys } from "./traffic/operation-mix.ts";
+import { unmeasuredLoad } from "./unmeasured-load.ts";
 
 export type LoadEnd = Pick<LoadReport, "ending" | "endingMessage">;
 
@@ -37,50 +37,33 @@ export function measuredLoad(
   options: LoadOptions,
   outcome: Outcome,
 ): MeasuredLoad {
-  const { meter, plan, measured } = load;
+  const { plan, measured } = load;
   const { facts, origin } = ready;
   const { findings: found, notes, ...end } = outcome;
   const findings = { ...found, weakEvidence: found.weakEvidence.concat(ready.question ?? []) };
-  const beganMs = meter.began / 1000;
-  const { shape, pace, timeoutMs, mix, lateMicrosMax } = plan;
+  const base = unmeasuredLoad(
+    measured.target,
+    measured.operations.map(({ name }) => name),
+    options,
+  );
   const watched = watchedBy(ready, options, findings);
   const hasCalls = Object.values(facts.endpoints).some(({ mainCall }) => mainCall !== undefined);
   const hasGroundTruth =
     watched.tables.length + watched.queries.length > 0 || facts.books.downstream === true || hasCalls;
-  const hasNoFault = load.faults.length > 0 && load.disruptions.every(({ id }) => id === "overload");
-  const faultGaps = hasNoFault && end.ending === "done" ? ["no fault was injected: run the load for longer"] : [];
   return {
-    format: 1,
+    ...base,
     notes: [...notes, ...notesOf(load, ready, options, { findings, hasGroundTruth })],
     target: facts.target,
-    operation: measured.operations.map(({ name }) => name).join(", "),
     contract: facts.contract.id,
-    version: options.version,
-    command: options.command,
-    seed: plan.seed,
-    startedAt: new Date(origin + beganMs).toISOString(),
     ...end,
-    ...(options.shard && { shard: options.shard }),
-    machine: machineFacts(),
     load: {
-      mode: shape.mode,
-      connections: shape.mode === "connections" ? shape.connections : null,
-      pace,
-      timeoutMs,
-      mix,
+      ...base.load,
+      mix: plan.mix,
       ...(measured.operations.length > 1 && {
         shares: Object.fromEntries(measured.operations.map(({ name, share }) => [name, share])),
       }),
-      lateMicrosMax,
     },
-    total: meter.total(),
-    steps: meter.steps.map((step) => step.measured(meter.began)),
-    timeline: meter.timeline.points(
-      meter.durationMs,
-      findings.violatedAtMs.map((ms) => [ms - beganMs, 1]),
-    ),
-    disruptions: load.disruptions,
-    generatorFailure: meter.generatorFailure,
+    ...measuredFigures(load, origin, findings),
     judged: {
       operations: findings.operations,
       duplicated: findings.duplicated,
@@ -90,13 +73,34 @@ export function measuredLoad(
         ...findings.gaps,
         ...undecidedGaps(ready, findings, hasGroundTruth),
         ...(hasGroundTruth ? [] : blindSpots(load, findings)),
-        ...faultGaps,
+        ...faultGaps(load, end),
       ],
     },
     watched,
     ...(findings.weakEvidence.length > 0 && { weakEvidence: withFewQuestions(findings.weakEvidence, watched) }),
     ...(findings.watching && { watching: findings.watching }),
     ...(findings.proof && { proof: findings.proof }),
+  };
+}
+
+export function faultGaps({ faults, disruptions }: PacedLoad, { ending }: LoadEnd): readonly string[] {
+  const hasNoFault = faults.length > 0 && disruptions.every(({ id }) => id === "overload");
+  return hasNoFault && ending === "done" ? ["no fault was injected: run the load for longer"] : [];
+}
+
+/** `origin`: when the clock of the load began, in milliseconds since 1970. */
+export function measuredFigures({ meter, disruptions }: PacedLoad, origin: number, findings: Findings) {
+  const beganMs = meter.began / 1000;
+  return {
+    startedAt: new Date(origin + beganMs).toISOString(),
+    total: meter.total(),
+    steps: meter.steps.map((step) => step.measured(meter.began)),
+    timeline: meter.timeline.points(
+      meter.durationMs,
+      findings.violatedAtMs.map((ms) => [ms - beganMs, 1]),
+    ),
+    disruptions,
+    generatorFailure: meter.generatorFailure,
     violations: findings.violations.map((violation) => sinceStart(violation, beganMs)),
   };
 }

@@ -226,7 +226,11 @@ async function checkedTarget(
   };
 }
 
-function possibleFaults(wanted: LoadPlan["faults"], running: RunningTarget, aims: readonly Aim[]): readonly FaultId[] {
+export function possibleFaults(
+  wanted: LoadPlan["faults"],
+  running: RunningTarget,
+  aims: readonly Aim[],
+): readonly FaultId[] {
   const possible = FAULT_IDS.filter((id) => waysOf(id, running, 0).length > 0 || aims.some((aim) => aim.id === id));
   const missing =
     wanted === "all" ? (possible.length === 0 ? FAULT_IDS : []) : wanted.filter((id) => !possible.includes(id));

@@ -4,7 +4,7 @@ import { inject, prepare } from "../faults/list.ts";
 import type { Surroundings } from "../model/run/injection.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { sleepUntil } from "./shapes/open-step.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad } from "./shapes/running-load.ts";
 import { type SampledWrite, writeText } from "./write-kinds.ts";
 
 /** How long each try waits for its write. Most come at once, and those of a job that polls take seconds. */
@@ -19,7 +19,7 @@ export interface Refusals {
 }
 
 /** Resolves to the kinds that it has hit, in words. */
-export async function refuseWrites(load: RunningLoad, { writes, rounds }: Refusals): Promise<readonly string[]> {
+export async function refuseWrites(load: PacedLoad, { writes, rounds }: Refusals): Promise<readonly string[]> {
   const hit = new Set<string>();
   const cure = await prepare(stepAt(1), surroundingsOf(load)).catch((error: unknown) => {
     load.hits.failure = messageOf(error);
@@ -43,7 +43,7 @@ export async function refuseWrites(load: RunningLoad, { writes, rounds }: Refusa
   return [...hit];
 }
 
-async function refuseOne(load: RunningLoad, kind: SampledWrite, moment: number, until: Micros): Promise<boolean> {
+async function refuseOne(load: PacedLoad, kind: SampledWrite, moment: number, until: Micros): Promise<boolean> {
   const { now } = load.stage;
   const ownWrites = { names: [], all: null, unnamed: [], ofJobs: [], kind };
   for (const ms of WAITS_MS) {
@@ -59,6 +59,6 @@ function stepAt(moment: number) {
   return { fault: "write-refused", moment, isLastTried: false } as const;
 }
 
-function surroundingsOf({ stage }: RunningLoad): Surroundings {
+function surroundingsOf({ stage }: PacedLoad): Surroundings {
   return { controls: stage.running.controls, replica: 0, referenceOf: String };
 }

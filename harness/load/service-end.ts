@@ -6,7 +6,7 @@ import { TIME_IS_OVER } from "./deadline.ts";
 import { showTimeLeft } from "./live-line.ts";
 import { spanSubject } from "./operation-span.ts";
 import { untilIdle } from "./shapes/idle-service.ts";
-import type { RunningLoad } from "./shapes/running-load.ts";
+import type { PacedLoad } from "./shapes/running-load.ts";
 
 /** A shorter wait does not show that the service stays down: a rate limit often counts by the minute. */
 const DOWN_MS_MIN = 60_000;
@@ -35,7 +35,7 @@ export interface EndingTraffic {
   readonly progress: Progress;
 }
 
-export async function waitForService(load: RunningLoad, ending: EndingTraffic): Promise<ServiceEnd> {
+export async function waitForService(load: PacedLoad, ending: EndingTraffic): Promise<ServiceEnd> {
   const { clients, deadline, meter, windows } = load;
   const state: State = { waitsFor: "clients", since: 0, lastMarker: null, stillDown: null };
   using _ = showTimeLeft(ending.progress, deadline, "service", () => {
@@ -50,7 +50,7 @@ export async function waitForService(load: RunningLoad, ending: EndingTraffic): 
   const what =
     unfinished.operations > 0
       ? `${spanSubject(unfinished, meter)} not followed to the end`
-      : `${spanSubject(windows.all, meter)} not checked for late work`;
+      : `${windows ? spanSubject(windows.all, meter) : "the users were"} not checked for late work`;
   return {
     lastMarker,
     stillDown: null,
@@ -66,7 +66,7 @@ interface State {
   stillDown: string | null;
 }
 
-async function wait(load: RunningLoad, { traffic, supervisor, usualMs }: EndingTraffic, state: State): Promise<void> {
+async function wait(load: PacedLoad, { traffic, supervisor, usualMs }: EndingTraffic, state: State): Promise<void> {
   const { clients, stage, signal } = load;
   await clients.settled();
   state.waitsFor = "replicas";

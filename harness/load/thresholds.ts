@@ -39,8 +39,11 @@ export function loadThresholdOf(text: string): LoadThreshold {
   return { text, figure, ...(operation !== undefined && { operation }), isInclusive: sign.endsWith("="), limit };
 }
 
-/** The operation that a threshold names, and its text without that. */
+/** The operation or route that a threshold names, and its text without that. */
 export function scopeOf(text: string): { readonly operation: string | undefined; readonly rest: string } {
+  const [, method, path, limit = ""] = /^\s*([a-z]+)\s+(\/.*?)\s*:([^:]*)$/i.exec(text) ?? [];
+  if (method && path)
+    return { operation: `${method.toUpperCase()} ${path.replace(/(?<=\/)(:\w+|\{\w+\})/g, ":id")}`, rest: limit };
   // k6 writes `{operation:order}` after the figure.
   const [scope = "", before, after] = /^\s*([\w-]+)\s*:|\{\s*(?:\w+\s*:\s*)?([\w-]+)\s*\}/.exec(text) ?? [];
   return { operation: before ?? after, rest: text.replace(scope, "") };

@@ -1,18 +1,18 @@
-/** The report of a load that was interrupted before its traffic began. */
+/** The report of a load before its traffic. It stays so if the load is interrupted by then. */
 import { machineFacts } from "../bench/machine-facts.ts";
+import type { Target } from "../model/target/target.ts";
 import type { MeasuredLoad } from "./conclusion.ts";
 import { Tally } from "./figures/tally.ts";
 import type { LoadOptions } from "./ready-target.ts";
-import type { OperationMix } from "./traffic/operation-mix.ts";
 
-export function interruptedBeforeTraffic({ target, operations }: OperationMix, options: LoadOptions): MeasuredLoad {
+export function unmeasuredLoad(target: Target, names: readonly string[], options: LoadOptions): MeasuredLoad {
   const { shape, pace, timeoutMs, mix, lateMicrosMax, seed } = options.plan;
   const connections = shape.mode === "connections" ? shape.connections : null;
   return {
     format: 1,
     notes: [],
     target: target.file.name,
-    operation: operations.map(({ name }) => name).join(", "),
+    operation: names.join(", "),
     contract: target.contract.id,
     version: options.version,
     command: options.command,

@@ -173,6 +173,8 @@ export const loadSchema = z.strictObject({
     mix: z.strictObject({ duplicates: z.number(), retries: z.number(), mismatches: z.number() }),
     /** Of a mix: the share of each operation, from 0 to 1. */
     shares: z.record(z.string(), z.number()).optional(),
+    /** An operation is a whole journey of one user. `shares` and `byOperation` are then by route. */
+    isOfJourneys: z.literal(true).optional(),
     /** The limit for `lateMicros`. Beyond it the figures are inconclusive. */
     lateMicrosMax: z.number(),
   }),

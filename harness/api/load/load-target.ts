@@ -8,8 +8,9 @@ import { Deadline } from "../../load/deadline.ts";
 import { runLoad } from "../../load/load.ts";
 import type { LoadPlan } from "../../load/load-plan.ts";
 import type { MetricsServer } from "../../load/metrics/metrics-server.ts";
+import type { LoadOptions } from "../../load/ready-target.ts";
 import { checkOperationsOf } from "../../load/thresholds.ts";
-import { type OperationMix, operationMixOf, weightsOf } from "../../load/traffic/operation-mix.ts";
+import { type OperationMix, operationMixOf, type Weights, weightsOf } from "../../load/traffic/operation-mix.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { emptyOf, ReportDirectory } from "../../recording/report-directory.ts";
 import type { LoadReport } from "../../report/load-report.ts";
@@ -42,19 +43,16 @@ export async function loadTarget(
   given: LoadChoices,
   { signal, progress, onConcluded, endsWithinMs }: LoadObserver,
 ): Promise<LoadReport> {
-  const [{ target }, ...others] = parts;
-  if (target.file.journeys !== undefined)
-    throw new Failure(
-      "usage",
-      "found only journeys, expected `operations` for a load: `idemproof init target.yaml --operations` adds them",
-    );
+  const [{ target }] = parts;
   const choices = given.runName === undefined ? given : withSharedSeed(given);
   const plan = planOf(choices);
   checkHosts(target.file, choices.allowHost ?? []);
   const weights = choices.operation === undefined ? undefined : weightsOf(choices.operation);
-  const started = [startedForLoad(target), ...others.map((part) => startedForLoad(part.target))] as const;
-  const mix = operationMixOf(started, weights, whyNoGroups(plan));
-  checkTarget(mix, plan);
+  const run = await runnerOf(
+    parts.map((part) => startedForLoad(part.target)),
+    weights,
+    plan,
+  );
   const directory = resolve(choices.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await checkWindowsAreOurs(directory);
@@ -79,7 +77,7 @@ export async function loadTarget(
   // Its error shows when the page is written.
   await pageCode().catch(() => undefined);
   using deadline = new Deadline(signal, endsWithinMs);
-  const found = await runLoad(mix, {
+  const found = await run({
     plan,
     backends: backendsOf(choices),
     directory,
@@ -102,6 +100,29 @@ export async function loadTarget(
   });
 }
 
+/** A file with operations sends those, unless `weights` names its journeys. */
+async function runnerOf(
+  parts: readonly DescribedTarget[],
+  weights: Weights | undefined,
+  plan: LoadPlan,
+): Promise<(options: LoadOptions) => Promise<LoadReport>> {
+  const [first, ...others] = parts.filter(({ file }) => !file.journeys);
+  const played = parts.find(({ file }) => file.journeys);
+  const names = Object.keys(played?.file.journeys ?? {});
+  const isOperation = (name: string): boolean => parts.some(({ file }) => Object.hasOwn(file.operations, name));
+  if (first !== undefined && !names.some((name) => weights?.has(name) && !isOperation(name))) {
+    const mix = operationMixOf([first, ...others], weights, whyNoGroups(plan));
+    checkTarget(mix, plan);
+    const notes = names.map((name) => `the journey ${name} was not played. --operation ${name} plays it`);
+    return (options) => runLoad({ ...mix, notes: [...mix.notes, ...notes] }, options);
+  }
+  const unknown = [...(weights?.keys() ?? [])].find((name) => !names.includes(name));
+  if (played === undefined || unknown !== undefined)
+    throw new Failure("usage", `--operation: found ${unknown}, expected only journeys: ${names.join(", ")}`);
+  const { runJourneyLoad } = await import("../../load/journeys/journey-load.ts");
+  return (options) => runJourneyLoad(played, weights ?? new Map(names.map((name) => [name, 1])), options);
+}
+
 /** An interrupted load never passes, even if the signal came after its last check. */
 function withoutPass(report: LoadReport): LoadReport {
   if (report.result !== "pass") return report;
@@ -121,7 +142,7 @@ function whyNoGroups({ shape, watches, shard }: LoadPlan): string | null {
   return watches ? null : "the load watches no tables";
 }
 
-function startedForLoad(target: DescribedTarget): DescribedTarget {
+export function startedForLoad(target: DescribedTarget): DescribedTarget {
   const { file, contract } = target;
   const { env, retentionMs = contract.retentionMs } = file.load ?? {};
   const start = file.start && { ...file.start, env: { ...file.start.env, ...env } };

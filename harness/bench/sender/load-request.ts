@@ -9,7 +9,11 @@ export type LoadRequest = Omit<HttpRequest, "headers"> & { readonly headers: Hea
 let validFields: readonly string[] = [];
 
 /** Throws if the request cannot be written, such as one with a line break in a header. */
-export function requestText({ method, headers, body }: LoadRequest, path: string, host: string): string | Buffer {
+export function requestText(
+  { method, headers, body, exact }: LoadRequest,
+  path: string,
+  host: string,
+): string | Buffer {
   if (/[^\x21-\xff]/.test(path))
     throw new Error(`the path ${JSON.stringify(path)} contains characters that HTTP forbids`);
   const fields = Array.isArray(headers) ? headers : Object.entries(headers).flat();
@@ -25,9 +29,10 @@ export function requestText({ method, headers, body }: LoadRequest, path: string
   }
   validFields = fields.slice();
   head += hasHost ? "connection: keep-alive\r\n" : `host: ${host}\r\nconnection: keep-alive\r\n`;
-  const bytes = Buffer.byteLength(body);
+  const bytes = exact?.body.length ?? Buffer.byteLength(body);
   if (bytes > 0 || (method !== "GET" && method !== "HEAD")) head += `content-length: ${bytes}\r\n`;
   head += "\r\n";
+  if (exact !== undefined) return Buffer.concat([Buffer.from(head, "latin1"), exact.body]);
   // The connection writes texts in latin1, which is right only for a body of ASCII characters.
   return bytes === body.length ? head + body : Buffer.concat([Buffer.from(head, "latin1"), Buffer.from(body)]);
 }

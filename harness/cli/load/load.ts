@@ -9,7 +9,6 @@ import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
 import { CONNECTIONS_MAX } from "../../load/load-plan.ts";
 import { PACES } from "../../report/bench-report.ts";
 import { loadMarkdown } from "../../report/reporters/load-markdown.ts";
-import { withOperations } from "../derived-operations.ts";
 import { interruption } from "../interruption.ts";
 import { durationMs } from "../options/duration.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
@@ -39,9 +38,17 @@ export function loadCommand(): Command {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   const command = new Command("load")
     .argument("[target]", "a target file, or a folder with a target.yaml (default: the reference target)")
-    .option("--rate <number>", "start this many operations per second (default: search for the highest rate)", rateOf)
+    .option(
+      "--rate <number>",
+      "start this many operations or journeys per second (default: search for the highest rate)",
+      rateOf,
+    )
     .option("--stages <list>", "ramp from rate to rate, such as 30s:100,2m:1000", stagesOf)
-    .option("--connections <number>", "keep this many requests in flight, with autocannon", upTo(CONNECTIONS_MAX))
+    .option(
+      "--connections <number>",
+      "keep this many requests in flight, or this many users in a journey",
+      upTo(CONNECTIONS_MAX),
+    )
     .option(
       "--duration <time>",
       "how long to send (default: 30s; 10s for --connections and for the rate that a search finds; 60s with faults)",
@@ -63,7 +70,7 @@ export function loadCommand(): Command {
     .addOption(new Option("--pace <gaps>", "the gaps between operations (default: constant)").choices(PACES))
     .option(
       "--operation <name>",
-      "the operation to send, or a mix such as order=70,capture=30 (default: the first one of the target file, those with `once`, and the groups)",
+      "the operation or journey to send, or a mix such as order=70,capture=30 (default: the first one of the target file, those with `once`, and the groups)",
       (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
     )
     .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
@@ -100,7 +107,7 @@ async function load(path: string | undefined, options: Options): Promise<number>
     ...(timeout && { timeoutMs: timeout }),
     ...(lateness && { latenessMs: lateness }),
   };
-  const parts = await withOperations(await partsAt(path), path, options);
+  const parts = await partsAt(path);
   const progress = progressOn(process.stderr, PROGRESS_MS);
   const signal = interruption();
   const report = await loadTarget(parts, path === undefined ? [] : [path], choices, {

@@ -1,13 +1,15 @@
 /** `--connections`: each connection sends its next request when it has a response. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadStep } from "../../report/load-report.ts";
 import { injectFaults } from "../fault-schedule.ts";
+import type { StepTally } from "../figures/step-tally.ts";
 import { runAutocannon } from "../traffic/autocannon-transport.ts";
 import { directTransport } from "../traffic/transport.ts";
 import { closedSteps } from "./closed-steps.ts";
 import { sleepUntil } from "./open-step.ts";
-import type { RunningLoad } from "./running-load.ts";
+import type { PacedLoad } from "./running-load.ts";
 
 /** Enough for three tries with the default timeout. A queue of jobs can take much longer. */
 const BETWEEN_STEPS_MS_MAX = 10_000;
@@ -19,7 +21,7 @@ interface ClosedLoop {
 }
 
 export async function runClosedLoop(
-  load: RunningLoad,
+  load: PacedLoad,
   { connections, durationMs }: ClosedLoop,
   from: Micros,
 ): Promise<void> {
@@ -42,13 +44,14 @@ export async function runClosedLoop(
 }
 
 async function runClosedStep(
-  load: RunningLoad,
+  load: PacedLoad,
   kind: LoadStep["kind"],
   connections: number,
   durationMs: number,
 ): Promise<void> {
   const { stage, meter, clients, plan, signal, sender } = load;
   const replicas = kind === "without-keys" ? load.baselineReplicas : load.replicas;
+  if (clients.play !== undefined) return runUsers(load, meter.begin(kind, stage.now(), durationMs), connections);
   const step = meter.begin(kind, stage.now(), durationMs);
   await runAutocannon({
     replicas,
@@ -60,4 +63,15 @@ async function runClosedStep(
     startOperation: (transport) => clients.start(step, transport),
   });
   step.until = stage.now();
+}
+
+/** A new user starts when one has ended. The last ones end after the step. */
+async function runUsers(load: PacedLoad, step: StepTally, count: number): Promise<void> {
+  const { stage, clients, transport, signal } = load;
+  const oneAfterAnother = async (): Promise<void> => {
+    while (!signal.aborted && stage.now() < step.until) await clients.play?.(step, transport);
+  };
+  for (let user = 0; user < count; user += 1) void oneAfterAnother();
+  await sleepUntil(load, step.until);
+  step.until = Math.min(step.until, stage.now());
 }

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { endedProcessOf } from "../../environment/running-target.ts";
 import { describe } from "../../model/target/operation.ts";
 import { latencyLimitOf } from "../thresholds.ts";
-import type { RunningLoad } from "./running-load.ts";
+import type { PacedLoad } from "./running-load.ts";
 
 /** A rate limit often counts by the minute. */
 export const IDLE_WITHIN_MS = 90_000;
@@ -22,7 +22,7 @@ export type Idle =
  * Resolves when each replica has served a new operation in time. `usualMs`: how long one took before the load.
  * `onDown` gets each result that was not good enough.
  */
-export async function untilIdle(load: RunningLoad, usualMs = Infinity, onDown?: (down: string) => void): Promise<Idle> {
+export async function untilIdle(load: PacedLoad, usualMs = Infinity, onDown?: (down: string) => void): Promise<Idle> {
   const { clients, stage, plan, signal } = load;
   await clients.settled();
   const endAt = performance.now() + IDLE_WITHIN_MS;
@@ -32,8 +32,8 @@ export async function untilIdle(load: RunningLoad, usualMs = Infinity, onDown?: 
     for (;;) {
       if (signal.aborted) return { marker: null, latencyMs: 0, down: "the load has ended" };
       const from = performance.now();
-      const { outcome, result, marker } = await clients.sendPlain(load.patientTransport, number);
-      const latencyMs = performance.now() - from;
+      const sent = await clients.sendPlain(load.patientTransport, number);
+      const { outcome, result, marker, latencyMs = performance.now() - from } = sent;
       if (result === "success" && latencyMs <= limitMs) {
         idle = { marker, latencyMs, down: null };
         break;

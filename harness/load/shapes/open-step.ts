@@ -5,7 +5,7 @@ import { openLoop } from "../../bench/open-loop.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import type { LoadStep } from "../../report/load-report.ts";
 import type { StepTally } from "../figures/step-tally.ts";
-import type { RunningLoad } from "./running-load.ts";
+import type { PacedLoad } from "./running-load.ts";
 import { StartClock, tickMsOf } from "./start-clock.ts";
 
 /** Each request in flight is a connection, and a process has a limited number of files and ports. */
@@ -28,7 +28,7 @@ export interface OpenStep {
 }
 
 /** Resolves at the end of the step. Its last operations may still be in flight. */
-export async function runOpenStep(load: RunningLoad, planned: OpenStep): Promise<StepTally> {
+export async function runOpenStep(load: PacedLoad, planned: OpenStep): Promise<StepTally> {
   const { stage, meter, clients, transport, signal, plan } = load;
   const step = meter.begin(planned.kind, planned.from, planned.durationMs);
   const isOver = (): boolean => signal.aborted || (planned.isOver?.() ?? false);
@@ -63,7 +63,7 @@ export async function runOpenStep(load: RunningLoad, planned: OpenStep): Promise
 
 /** The times of this shard. With a constant pace, the shards take turns. */
 function* dueTimes(
-  { plan, random }: RunningLoad,
+  { plan, random }: PacedLoad,
   { from, durationMs, rates: [first, last] }: OpenStep,
 ): Generator<Micros> {
   const { pace, shard } = plan;
@@ -79,10 +79,7 @@ function* dueTimes(
 }
 
 /** Resolves at this time, or when the load is to end. */
-export async function sleepUntil(
-  { stage, signal }: Pick<RunningLoad, "stage" | "signal">,
-  time: Micros,
-): Promise<void> {
+export async function sleepUntil({ stage, signal }: Pick<PacedLoad, "stage" | "signal">, time: Micros): Promise<void> {
   const ms = (time - stage.now()) / 1000;
   if (ms > 0) await sleep(ms, undefined, { signal }).catch(() => undefined);
 }

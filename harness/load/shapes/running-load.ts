@@ -1,18 +1,40 @@
 /** A load whose target is ready: all that its steps need. */
+
 import type { Sender } from "../../bench/sender/sender.ts";
 import type { Random } from "../../core/random.ts";
+import type { CallCuts } from "../../environment/dependencies/call-cuts.ts";
 import type { Disruption } from "../../report/load-report.ts";
 import type { Aim } from "../aimed-faults.ts";
 import type { Deadline } from "../deadline.ts";
 import type { FaultId } from "../fault-list.ts";
+import type { StepTally } from "../figures/step-tally.ts";
 import type { LoadPlan } from "../load-plan.ts";
 import type { Clients } from "../traffic/clients.ts";
-import type { TrafficParts } from "../traffic/operation.ts";
+import type { Sent, TrafficParts } from "../traffic/operation.ts";
 import type { Replicas, Transport } from "../traffic/transport.ts";
 
-export interface RunningLoad extends TrafficParts {
+export interface LoadClients extends Pick<Clients, "start" | "settled" | "finish" | "unfinished" | "abandonedAt"> {
+  /** `latencyMs`: of one request, if it has sent several. */
+  sendPlain(
+    transport: Transport,
+    replica: number,
+  ): Promise<Sent & { readonly marker: string; readonly latencyMs?: number }>;
+  /** For operations with several requests: as `start`, but it resolves after the last one. */
+  play?(step: StepTally, transport: Transport): Promise<void>;
+}
+
+/** A load of single operations. */
+export type RunningLoad = TrafficParts & { readonly clients: Clients } & PacedLoad;
+
+/** What loads of operations and of journeys share. */
+export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter"> {
   readonly plan: LoadPlan;
-  readonly clients: Clients;
+  readonly clients: LoadClients;
+  readonly measured: Pick<TrafficParts["measured"], "target" | "baseline">;
+  /** Left out if it writes no history. */
+  readonly windows?: TrafficParts["windows"];
+  /** Undefined without dependencies. */
+  readonly cuts: (Pick<CallCuts, "arm"> & { release(): unknown }) | undefined;
   readonly random: Random;
   /** Through Toxiproxy, if faults need that. */
   readonly replicas: Replicas;

@@ -5,7 +5,7 @@ import { isHeld, latencyLimitOf } from "../thresholds.ts";
 import { IDLE_WITHIN_MS, untilIdle } from "./idle-service.ts";
 import { type OpenStep, runOpenStep } from "./open-step.ts";
 import { highestRate, type Trial } from "./rate-search.ts";
-import type { RunningLoad } from "./running-load.ts";
+import type { PacedLoad } from "./running-load.ts";
 
 const TRIAL_MS = { rough: 2_000, fine: 4_000 };
 /** A trial lasts for so many operations, and for so many times the latency of one. */
@@ -17,7 +17,7 @@ const RECOVERY_SHARE = 1 / 4;
 const FAULTS = { share: 1 / 2, durationMs: 60_000 };
 
 /** `usualMs`: the latency of the idle service. */
-export async function runSearch(load: RunningLoad, confirmMs: number, usualMs: number): Promise<void> {
+export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: number): Promise<void> {
   const { stage, meter, plan, clients, signal } = load;
   const flat = (kind: OpenStep["kind"], rate: number, durationMs: number): OpenStep => ({
     kind,

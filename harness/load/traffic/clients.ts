@@ -1,4 +1,5 @@
 /** The clients of a load. They retry as real ones do, so that an overloaded service gets a retry storm. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../core/random.ts";
 import { isRetryInTime, retryAfterMs } from "../../model/run/retry-policy.ts";
@@ -11,6 +12,7 @@ import type { LoadPlan } from "../load-plan.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import { AcceptedJobs } from "./accepted-jobs.ts";
 import { Operation, type OperationParts, type Sent, type TrafficParts } from "./operation.ts";
+import type { MixedOperation } from "./operation-mix.ts";
 import type { Transport } from "./transport.ts";
 import { Turns } from "./turns.ts";
 import { UnresolvedKeys } from "./unresolved-keys.ts";
@@ -18,11 +20,11 @@ import { UnresolvedKeys } from "./unresolved-keys.ts";
 /** One request and two retries, as in Stripe's libraries. */
 const TRIES = 3;
 /** The wait before the first retry. It doubles, and half of it is random. */
-const BACKOFF_MS = 200;
+export const BACKOFF_MS = 200;
 /** A late retry or a mismatch follows the success after a time up to this. */
 const LATE_MS_MAX = 1_000;
 /** A client that is told to wait for longer gives up. */
-const RETRY_AFTER_MS_MAX = 5_000;
+export const RETRY_AFTER_MS_MAX = 5_000;
 /** The stand-in may forget a Checkout Session after two minutes. A later success could not be paid, and would look lost. */
 const PAYABLE_MICROS = 100_000_000;
 
@@ -31,7 +33,7 @@ export class Clients {
   /** Operations whose clients are still at work. */
   readonly #active = new Set<Operation>();
   readonly #parts: OperationParts;
-  readonly #turns: Turns;
+  readonly #turns: Turns<MixedOperation>;
   readonly #plan: Pick<LoadPlan, "mix" | "timeoutMs">;
   readonly #kinds: Random;
   readonly #waits: Random;

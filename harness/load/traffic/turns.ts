@@ -1,22 +1,23 @@
 /** Decides which operation of the mix comes next. Every short stretch of the load has the shares of the whole. */
-import type { MixedOperation, OperationMix } from "./operation-mix.ts";
+import type { MixedOperation } from "./operation-mix.ts";
 
-export interface Turn {
-  readonly mixed: MixedOperation;
+export interface Turn<Mixed = MixedOperation> {
+  readonly mixed: Mixed;
   /** Among the operations with its name, from 1. */
   readonly count: number;
 }
 
-export class Turns {
-  readonly #all: readonly [Entry, ...Entry[]];
+export class Turns<Mixed extends { readonly share: number }> {
+  readonly #all: readonly { readonly mixed: Mixed; credit: number; count: number }[];
 
-  constructor({ operations: [first, ...others] }: Pick<OperationMix, "operations">) {
-    this.#all = [entryOf(first), ...others.map(entryOf)];
+  constructor({ operations }: { readonly operations: readonly Mixed[] }) {
+    this.#all = operations.map((mixed) => ({ mixed, credit: 0, count: 0 }));
   }
 
   /** Smooth weighted round robin: the operation that is furthest behind its share goes first. */
-  next(): Turn {
+  next(): Turn<Mixed> {
     let [best] = this.#all;
+    if (best === undefined) throw new Error("a load sends at least one operation");
     for (const entry of this.#all) {
       entry.credit += entry.mixed.share;
       if (entry.credit > best.credit) best = entry;
@@ -25,14 +26,4 @@ export class Turns {
     best.count += 1;
     return { mixed: best.mixed, count: best.count };
   }
-}
-
-interface Entry {
-  readonly mixed: MixedOperation;
-  credit: number;
-  count: number;
-}
-
-function entryOf(mixed: MixedOperation): Entry {
-  return { mixed, credit: 0, count: 0 };
 }

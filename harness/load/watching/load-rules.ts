@@ -13,7 +13,7 @@ import { NOTHING_WATCHED } from "../../report/load-watched.ts";
 import { quietMsOf } from "../../runner/rules/record-rules.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
 import { type Findings, gapOf, NO_FINDINGS, together } from "../judging/findings.ts";
-import type { RunningLoad } from "../shapes/running-load.ts";
+import type { PacedLoad } from "../shapes/running-load.ts";
 
 /** A rule may read whole tables, so the pause grows until the readings take this share of the time. */
 const PAUSE_MS_MIN = 2_000;
@@ -33,7 +33,7 @@ export interface Unsettled {
 }
 
 /** Reads until the load stops. A fault may make a reading fail, so only the last one must succeed. */
-export async function watchRules({ stage, signal }: RunningLoad): Promise<void> {
+export async function watchRules({ stage, signal }: PacedLoad): Promise<void> {
   const { rules } = stage.state;
   try {
     while (rules !== undefined) {
@@ -47,7 +47,7 @@ export async function watchRules({ stage, signal }: RunningLoad): Promise<void> 
 }
 
 /** Null: the target file has no rules. */
-export async function lastRules(load: RunningLoad, isCut: boolean): Promise<RuleFindings | null> {
+export async function lastRules(load: PacedLoad, isCut: boolean): Promise<RuleFindings | null> {
   const { stage, deadline, faults, clients } = load;
   const { rules } = stage.state;
   if (rules === undefined) return null;

@@ -43,7 +43,7 @@ export function operationTable({ figures, load }: LoadReport): readonly (readonl
     const own = figures.byOperation?.[name];
     return own === undefined ? [] : [[name, ...cellsOf(own), failedSetupsText(own)]];
   });
-  return rows.length === 0 ? [] : [["operation", ...FIGURES_HEAD, ""], ...rows];
+  return rows.length === 0 ? [] : [[load.isOfJourneys ? "route" : "operation", ...FIGURES_HEAD, ""], ...rows];
 }
 
 function failedSetupsText({ failedSetups = 0 }: LoadFigures): string {
@@ -82,11 +82,11 @@ export function disruptionText({ label, atMs, recovery, recoveryMs }: Disruption
 }
 
 /** `waitedMs`: how long the command took. Default: the length of the traffic. */
-export function summaryText({ total, judged, violations }: LoadReport, waitedMs?: number): string {
+export function summaryText({ total, judged, violations, load }: LoadReport, waitedMs?: number): string {
   const lost = Math.max(0, ...violations.map(({ harm, count }) => (harm === "lost" ? count : 0)));
   const isBlind = !judged.hasGroundTruth && judged.duplicated === 0;
   const parts = [
-    `${countText(judged.operations)} operations checked`,
+    `${countText(judged.operations)} ${load.isOfJourneys ? "journeys" : "operations"} checked`,
     isBlind ? "no effect watched" : `${countText(judged.duplicated)} duplicated`,
     ...(lost > 0 ? [`${countText(lost)} lost`] : []),
     `${countText(total.requests)} requests`,

@@ -1,0 +1,171 @@
+/**
+ * The plays before a load. They find the constants that each user needs anew, measure what one user adds, prove that
+ * two users add twice as much, and learn what a repeat gets.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Chosen } from "../../detect/traffic/users/script.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
+import type { Transport } from "../traffic/transport.ts";
+import { isRead, type Journey, type JourneyStep } from "./journey.ts";
+import type { SumReader } from "./sum-reader.ts";
+import { growth, isSame, type Sums } from "./sums.ts";
+import { answerText, statusOf, User } from "./user.ts";
+
+/** Limit for the plays that try other constants for one step. */
+const TRIES_MAX = 16;
+/** After a write. What changes during this time is late work. */
+const PAUSE_MS = 30;
+/** A job that polls each second gets its turn. The longer silence is for plays that disagree. */
+export const QUIET_MS = { short: 1_200, long: 4_000 };
+const SETTLE_MS = 15_000;
+
+export interface Stop {
+  readonly step: JourneyStep;
+  readonly why: string;
+  /** It got its response, and wrote nothing. */
+  readonly isIdle?: true;
+}
+
+export class CleanPlays {
+  /** The sites that change after a response too, so that only a whole journey has a unit there. */
+  readonly late = new Set<string>();
+  /** The sites at which two users did not add twice as much as one. */
+  readonly uneven = new Set<string>();
+  quietMs = QUIET_MS.short;
+  readonly #reader: SumReader;
+  readonly #transport: Transport;
+  readonly #counts: (site: string) => boolean;
+  readonly #idle = new Set<JourneyStep>();
+
+  /** `counts`: is this site judged? */
+  constructor(reader: SumReader, transport: Transport, counts: (site: string) => boolean) {
+    this.#reader = reader;
+    this.#transport = transport;
+    this.#counts = counts;
+  }
+
+  /** Resolves to the steps that work for no new user. The journey loses those that are refused. */
+  async makeFresh(journey: Journey): Promise<readonly Stop[]> {
+    const left: Stop[] = [];
+    const reach = (stop?: Stop): number => (stop ? journey.steps.indexOf(stop.step) : Infinity);
+    const play = async () => (await this.#play(journey, 2)).stop;
+    for (let stop = await play(); stop !== undefined; ) {
+      let next: Stop | undefined = stop;
+      for (const constants of changesAt(journey.steps.slice(0, reach(stop) + 1))) {
+        for (const one of constants) one.isFresh = !one.isFresh;
+        next = await play();
+        if (reach(next) > reach(stop)) break;
+        for (const one of constants) one.isFresh = !one.isFresh;
+      }
+      if (reach(next) <= reach(stop)) {
+        left.push(stop);
+        if (stop.isIdle) this.#idle.add(stop.step);
+        else journey.steps = journey.steps.toSpliced(reach(stop), 1);
+        next = await play();
+      }
+      stop = next;
+    }
+    return left;
+  }
+
+  /** A step that promises nothing gets duplicates too, if its repeat is refused. */
+  async learnRepeats({ steps }: Journey): Promise<void> {
+    const isOpen = (step: JourneyStep): boolean =>
+      !step.repeat && (step.isOnce || (!isRead(step) && !step.answer && meantStatus(step.response) < 400));
+    // A repeat that runs again may spoil the rest of its play.
+    for (let open = Infinity; steps.some(isOpen) && steps.filter(isOpen).length < open; ) {
+      open = steps.filter(isOpen).length;
+      const user = new User(0);
+      for (const step of steps) {
+        const first = await user.play(step, this.#transport);
+        if (first.is !== "recorded") break;
+        if (!isOpen(step)) continue;
+        const before = await this.#reader.read();
+        const second = await user.send(step, this.#transport);
+        const adds = growth(before, await this.#reader.read());
+        step.repeat = { status: statusOf(second), adds };
+        step.isOnce ||= second.is === "refused";
+      }
+    }
+  }
+
+  /** Gives the journey and its steps their units. Resolves to the step at which a user stopped, if any. */
+  async measure(journey: Journey): Promise<Stop | undefined> {
+    const before = await this.settled();
+    const one = await this.#play(journey, 1, PAUSE_MS);
+    const between = await this.settled();
+    const two = await this.#play(journey, 2);
+    const both = growth(between, await this.settled());
+    if (one.stop ?? two.stop) return one.stop ?? two.stop;
+    journey.unit = growth(before, between);
+    const uneven = notTwice(journey.unit, both).filter(this.#counts);
+    if (uneven.length > 0 && this.quietMs < QUIET_MS.long) {
+      this.quietMs = QUIET_MS.long;
+      return this.measure(journey);
+    }
+    for (const site of uneven) this.uneven.add(site);
+    for (const [at, step] of journey.steps.entries()) {
+      step.unit = one.units[at] ?? step.unit;
+      for (const site of notTwice(step.unit, two.units[at] ?? step.unit)) this.late.add(site);
+    }
+    for (const site of this.#reader.sites.keys()) {
+      const prompt = one.units.reduce((sum, unit) => sum + (unit.get(site) ?? 0), 0);
+      if (!isSame(prompt, journey.unit.get(site))) this.late.add(site);
+    }
+    return undefined;
+  }
+
+  /** The sites at which one more user does not add its unit, from these sums on. */
+  async control(journey: Journey, from: Sums): Promise<readonly string[]> {
+    const { stop } = await this.#play(journey, 1);
+    return stop && !stop.isIdle ? [] : [...growth(journey.unit, growth(from, await this.settled())).keys()];
+  }
+
+  async settled(): Promise<Sums> {
+    return (await this.#reader.settled(this.quietMs, SETTLE_MS, this.#counts)).sums;
+  }
+
+  /** The users take each step in turn. So they meet in whatever they share, but in no race. */
+  async #play({ steps }: Journey, count: number, pauseMs = 0): Promise<{ units: readonly Sums[]; stop?: Stop }> {
+    const users = Array.from({ length: count }, (_, home) => new User(home));
+    const units: Sums[] = [];
+    let before = await this.#reader.read();
+    for (const step of steps) {
+      for (const user of users) {
+        const answer = await user.play(step, this.#transport);
+        if (answer.is !== "recorded") return { units, stop: { step, why: answerText(step, answer) } };
+      }
+      const after = await this.#reader.read();
+      // What changes during a read is the late work of an earlier request.
+      const unit = isRead(step) || step.awaited.length > 0 ? new Map() : growth(before, after);
+      if (this.#isIdle(step, unit)) return { units, stop: { step, why: "no longer adds its rows", isIdle: true } };
+      units.push(unit);
+      before = pauseMs > 0 && !isRead(step) ? await sleep(pauseMs).then(() => this.#reader.read()) : after;
+    }
+    return { units };
+  }
+
+  /** The service may take the request for a repeat of the recorded one. */
+  #isIdle(step: JourneyStep, unit: Sums): boolean {
+    const tables = step.script.method === "GET" || this.#idle.has(step) ? [] : step.inserts.filter(this.#counts);
+    return (
+      tables.length > 0 &&
+      ![...unit.keys()].some((site) => step.places.includes(this.#reader.sites.get(site)?.place ?? ""))
+    );
+  }
+}
+
+/** What may make the last step work: one of its constants, all of them, or one of an earlier step. */
+function changesAt(steps: readonly JourneyStep[]): readonly (readonly Chosen[])[] {
+  const [own = [], ...earlier] = steps.map(({ script }) => script.constants).reverse();
+  const together = [true, false].map((isFresh) => own.filter((one) => one.isFresh === isFresh));
+  const singles = (all: readonly Chosen[]) => all.map((one) => [one]);
+  return [...singles(own), ...together.filter(({ length }) => length > 1), ...singles(earlier.flat())].slice(
+    0,
+    TRIES_MAX,
+  );
+}
+
+function notTwice(one: Sums, two: Sums): readonly string[] {
+  return [...growth(new Map([...one].map(([site, amount]) => [site, 2 * amount])), two).keys()];
+}

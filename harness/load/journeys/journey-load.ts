@@ -1,0 +1,199 @@
+/** A load whose operations are whole journeys. It has the shapes, faults, and figures of any load, and is judged by sums. */
+import { Sender } from "../../bench/sender/sender.ts";
+import { counted } from "../../core/counted.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { grouped } from "../../core/grouped.ts";
+import { CallCuts } from "../../environment/dependencies/call-cuts.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import type { LoadReport } from "../../report/load-report.ts";
+import type { MeasuredLoad } from "../conclusion.ts";
+import { TIME_IS_OVER } from "../deadline.ts";
+import { FAULT_IDS, usesToxiproxy } from "../fault-list.ts";
+import { faultNotes } from "../fault-notes.ts";
+import { Meter } from "../figures/meter.ts";
+import { combinedViolations, gapOf } from "../judging/findings.ts";
+import { showTimeLeft } from "../live-line.ts";
+import { concluded, DONE, endOf, INTERRUPTED, runTraffic, unlessInterrupted } from "../load.ts";
+import { pacedLoad, randomFor } from "../load-parts.ts";
+import { faultGaps, measuredFigures } from "../measured-load.ts";
+import { type LoadOptions, possibleFaults } from "../ready-target.ts";
+import { untilIdle } from "../shapes/idle-service.ts";
+import type { PacedLoad } from "../shapes/running-load.ts";
+import { checkOperationsOf } from "../thresholds.ts";
+import type { Weights } from "../traffic/operation-mix.ts";
+import { Turns } from "../traffic/turns.ts";
+import { unmeasuredLoad } from "../unmeasured-load.ts";
+import { lastRules, withRules } from "../watching/load-rules.ts";
+import { type Journey, routesOf } from "./journey.ts";
+import { journeyAims } from "./journey-aims.ts";
+import { type ReadyJourneys, ranOutText, readyJourneys } from "./ready-journeys.ts";
+import type { Sums } from "./sums.ts";
+import { Users } from "./users.ts";
+import { type Verdict, verdictOf } from "./verdict.ts";
+
+/** The sums are read after the traffic, so no harm is known before. */
+const JUDGE = { progress: { duplicated: 0, hasViolations: false } };
+/** For the last reading, and for a clean play after it. */
+const RESERVED_SHARE = 0.2;
+
+/** `weights`: by the names of the journeys to play. */
+export function runJourneyLoad(target: Target, weights: Weights, options: LoadOptions): Promise<LoadReport> {
+  const chosen = Object.entries(target.file.journeys ?? {}).filter(([name]) => weights.get(name));
+  const base = unmeasuredLoad(
+    target,
+    chosen.map(([name]) => name),
+    options,
+  );
+  const file = { ...target.file, journeys: Object.fromEntries(chosen) };
+  return concluded(measure({ ...target, file }, weights, base, options), base, options);
+}
+
+async function measure(
+  target: Target,
+  weights: Weights,
+  base: MeasuredLoad,
+  options: LoadOptions,
+): Promise<MeasuredLoad> {
+  const { plan, signal, deadline, progress, metrics } = options;
+  const usesLinks = plan.faults === "all" || plan.faults.some(usesToxiproxy);
+  const onRecorded = (all: readonly Journey[]): void =>
+    checkOperationsOf([...plan.thresholds, ...plan.changeLimits], routesOf(all.flatMap(({ steps }) => steps)));
+  const ready = await unlessInterrupted(deadline, readyJourneys(target, { ...options, usesLinks, onRecorded }));
+  await using _ = {
+    [Symbol.asyncDispose]: async () =>
+      void (await deadline.within("shutdown", Promise.resolve(ready[Symbol.asyncDispose]()))),
+  };
+  using sender = new Sender(plan.timeoutMs);
+  const { stage, journeys } = ready;
+  const stop = new AbortController();
+  signal.throwIfAborted();
+  signal.addEventListener("abort", () => stop.abort(INTERRUPTED));
+  const load = journeyLoad(ready, weights, options, { sender, stop });
+  const { clients, meter } = load;
+  const shares = sharesOf(journeys, weights);
+  await stage.state.rules?.begin(signal);
+  const before = await ready.reader.read();
+  const idle = await unlessInterrupted(deadline, untilIdle(load));
+  if (idle.down !== null)
+    throw new Failure(
+      "not-ready",
+      redacted(clients.ranOut ? ranOutText(clients.ranOut) : `${idle.down}, expected a success`, stage.secrets),
+    );
+  if (metrics !== undefined) metrics.measures = { meter, operations: Object.keys(shares), judge: JUDGE };
+
+  const { stillDown, gap } = await runTraffic(load, { stop, judge: JUDGE, usualMs: idle.latencyMs, progress });
+  const verdict = await lastVerdict(ready, load, before, options);
+  const rules = await lastRules(load, gap !== null || stillDown !== null || stop.signal.reason !== DONE);
+  const findings = withRules(verdict.findings, rules);
+  const end = endOf(ready, stop.signal.reason, signal);
+  const { operations, duplicated, isEstimate, watched } = findings;
+  const shown = (texts: readonly string[]) => texts.map((text) => redacted(text, stage.secrets));
+  const gaps = [
+    ...ready.gaps,
+    ...(clients.ranOut ? [ranOutText(clients.ranOut)] : []),
+    ...(gap === null ? [] : [gap]),
+    ...findings.gaps,
+    ...faultGaps(load, end),
+  ];
+  const hasGroundTruth = watched.tables.length + watched.dependencies.length > 0;
+  progress.step("stopping");
+  return {
+    ...base,
+    ...end,
+    ...measuredFigures(load, performance.timeOrigin, {
+      ...findings,
+      violations: combinedViolations(findings.violations),
+    }),
+    notes: shown([...ready.notes, ...verdict.notes, ...(rules?.notes ?? []), ...notesOf(load)]),
+    load: { ...base.load, mix: { ...plan.mix, mismatches: 0 }, shares, isOfJourneys: true },
+    stillDown: end.ending === "done" && !clients.ranOut ? stillDown : null,
+    judged: { operations, duplicated, ...(isEstimate && { isEstimate }), hasGroundTruth, gaps: shown(gaps) },
+    watched,
+  };
+}
+
+type JourneyLoad = PacedLoad & { readonly clients: Users };
+
+function journeyLoad(
+  ready: ReadyJourneys,
+  weights: Weights,
+  options: LoadOptions,
+  { sender, stop }: { readonly sender: Sender; readonly stop: AbortController },
+): JourneyLoad {
+  const { stage, journeys } = ready;
+  const { plan } = options;
+  const aims = journeyAims(ready).filter(({ id }) => (plan.faults === "all" ? FAULT_IDS : plan.faults).includes(id));
+  const faults = possibleFaults(plan.faults, stage.running, aims);
+  const [meter, cuts] = [new Meter(), new CallCuts()];
+  if (stage.running.dependencies && aims.length > 0)
+    stage.running.dependencies.faults.decide = (call, position) => cuts.pass(call, position);
+  const sum = [...weights.values()].reduce((all, one) => all + one);
+  const turns = new Turns({
+    operations: journeys.map((journey) => ({ journey, share: (weights.get(journey.name) ?? 0) / sum })),
+  });
+  const random = randomFor(plan);
+  return {
+    ...pacedLoad({ stage, faults, aims, replicas: stage.running.urls.length }, options, { sender, stop, meter }),
+    measured: { target: stage.target, baseline: null },
+    clients: new Users({
+      nextJourney: () => turns.next().mixed.journey,
+      meter,
+      mix: plan.mix,
+      random,
+      now: stage.now,
+      stop,
+    }),
+    patientTransport: ready.transport,
+    cuts,
+  };
+}
+
+async function lastVerdict(
+  ready: ReadyJourneys,
+  { clients, faults }: JourneyLoad,
+  before: Sums,
+  { deadline, progress }: LoadOptions,
+): Promise<Verdict> {
+  using _ = showTimeLeft(progress, deadline, "judge", () => "judging: looking for late effects");
+  const leftMs = (): number => (1 - RESERVED_SHARE) * deadline.leftMs("judge");
+  const judging = clients
+    .settled()
+    .then(() => verdictOf(ready, { books: clients.books, before, hasFaults: faults.length > 0, leftMs }));
+  const unread = (why: string): Verdict => ({ findings: gapOf(`the stores had not been read ${why}`), notes: [] });
+  const verdict = await deadline.within("judge", judging).catch((error: unknown) => unread(`(${messageOf(error)})`));
+  return verdict === TIME_IS_OVER ? unread(deadline.when) : verdict;
+}
+
+/** Of all steps, by route. */
+function sharesOf(journeys: readonly Journey[], weights: Weights): Record<string, number> {
+  const all = journeys.flatMap(({ name, steps }) =>
+    steps.map(({ route }) => ({ route, weight: weights.get(name) ?? 0 })),
+  );
+  const sumOf = (some: typeof all): number => some.reduce((sum, { weight }) => sum + weight, 0);
+  return Object.fromEntries(
+    [...grouped(all, ({ route }) => route)].map(([route, own]) => [route, sumOf(own) / sumOf(all)]),
+  );
+}
+
+function notesOf(load: JourneyLoad): readonly string[] {
+  const {
+    clients: { books, refused },
+    plan,
+    faults,
+    stage,
+  } = load;
+  const stopped = books.sum("open") + books.sum("unsent");
+  const notes = [
+    ...[...refused.values()].map(
+      ({ step, why, count }) => `${counted(count, "user")} stopped at ${step.route}, which ${why}`,
+    ),
+    stopped > 0 &&
+      `${counted(stopped, "user")} stopped halfway. Each may hide a duplicate of its last request, or of a job`,
+    plan.mix.mismatches > 0 && "a journey sends no other payload under a used key: `idemproof run` does",
+    plan.shard.count > 1 &&
+      "each shard has started a service and stores of its own, so the rate is that of all copies together",
+    faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",
+  ];
+  return [...notes.filter((note) => note !== false), ...(stage.running.sandboxNotes?.() ?? []), ...faultNotes(load)];
+}

@@ -1,0 +1,61 @@
+/** Lets PostgreSQL add up its tables. The rows of a long load would not fit into memory. */
+import { isState } from "../../judge/restored/cell-senses.ts";
+import { type RestoredTable, readSchema } from "../../stores/postgres/restored-schema.ts";
+import { PostgresSession } from "../../stores/postgres/session.ts";
+import { isAmountName, type RowGroup } from "./sums.ts";
+
+const NUMBER = /^(smallint|integer|bigint|numeric|real|double)[^[]*$/;
+
+type Groups = ReadonlyMap<string, readonly RowGroup[]>;
+
+export class PostgresGroups implements AsyncDisposable {
+  readonly #url: string;
+  readonly #signal: AbortSignal;
+  #session: PostgresSession | undefined;
+  #tables: readonly RestoredTable[] | undefined;
+
+  constructor(url: string, signal: AbortSignal) {
+    this.#url = url;
+    this.#signal = signal;
+  }
+
+  /** By table, all from one moment. */
+  read(): Promise<Groups> {
+    // A fault may have ended the session.
+    return this.#read().catch(() => this[Symbol.asyncDispose]().then(() => this.#read()));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#session?.[Symbol.asyncDispose]();
+    this.#session = undefined;
+  }
+
+  async #read(): Promise<Groups> {
+    if (this.#session === undefined) {
+      this.#session = await PostgresSession.open(this.#url, { signal: this.#signal, name: "idemproof-sums" });
+      await this.#session.query("set jit = off; set statement_timeout = 0; set row_security = off");
+    }
+    this.#tables ??= (await readSchema(this.#session)).tables;
+    const queries = this.#tables.map(queryOf);
+    const text = `select to_json(array[${queries.map(({ sql }) => `(${sql})`)}]::json[]) as list`;
+    const list: (string[][] | null)[] = (await this.#session.query({ name: "sums", text })).rows[0].list;
+    return new Map(
+      queries.map(({ table, names }, at) => [
+        table,
+        (list[at] ?? []).map(([count, ...cells]) => ({
+          count: Number(count),
+          cells: Object.fromEntries(names.map((name, column) => [name, cells[column] ?? null])),
+        })),
+      ]),
+    );
+  }
+}
+
+function queryOf({ name: table, source, columns }: RestoredTable) {
+  const states = columns.filter(({ name, type }) => isState(name) && !/json|time/.test(type));
+  const amounts = columns.filter(({ name, type }) => NUMBER.test(type) && isAmountName(name));
+  const words = states.map(({ quoted }) => `case when ${quoted}::text ~* '^[a-z_ -]{1,32}$' then ${quoted}::text end`);
+  const cells = ["count(*)::text", ...words, ...amounts.map(({ quoted }) => `sum(${quoted}::numeric)::text`)];
+  const sql = `select json_agg(cells) from (select array[${cells}] as cells from ${source} group by ${words.join() || "()"}) as groups`;
+  return { table, names: [...states, ...amounts].map(({ name }) => name), sql };
+}

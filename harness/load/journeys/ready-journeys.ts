@@ -1,0 +1,151 @@
+/** Starts a target, and makes its journeys fit for many users. Nothing stands between the service and its stores. */
+import { devNull } from "node:os";
+import { join } from "node:path";
+import { Sender } from "../../bench/sender/sender.ts";
+import { Failure } from "../../core/fail.ts";
+import { type Backends, serversIn, urlOf } from "../../environment/backend.ts";
+import { Environment } from "../../environment/environment.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import { redacted, secretsOf } from "../../model/target/secrets.ts";
+import type { Target } from "../../model/target/target.ts";
+import { Journal } from "../../recording/journal.ts";
+import { makeLogs } from "../../recording/report-directory.ts";
+import { RestorableTarget } from "../../runner/checkpoints/restorable-target.ts";
+import type { Progress } from "../../runner/progress.ts";
+import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
+import { STORES } from "../../stores/list.ts";
+import { PLAIN_TIMEOUT_MS } from "../ready-target.ts";
+import { directTransport, type Transport } from "../traffic/transport.ts";
+import { CleanPlays, type Stop } from "./clean-plays.ts";
+import { isEffect } from "./effects.ts";
+import { isRead, type Journey } from "./journey.ts";
+import { type RecordedJourney, recordTwice } from "./record-twice.ts";
+import { SumReader, withoutStandIns } from "./sum-reader.ts";
+
+interface Options {
+  readonly backends?: Partial<Backends>;
+  readonly directory: string;
+  readonly signal: AbortSignal;
+  readonly progress: Progress;
+  readonly usesLinks: boolean;
+  /** Gets the journeys as they were recorded. It may throw, or shorten them. */
+  readonly onRecorded: (journeys: readonly Journey[]) => void;
+}
+
+export interface ReadyJourneys extends AsyncDisposable {
+  readonly stage: Stage;
+  readonly journeys: readonly Journey[];
+  readonly reader: SumReader;
+  readonly plays: CleanPlays;
+  /** With a long timeout, and past Toxiproxy. */
+  readonly transport: Transport;
+  /** What the recordings wrote. */
+  readonly changes: readonly StateChange[];
+  readonly isEffect: (site: string) => boolean;
+  /** Each makes the result inconclusive. */
+  readonly gaps: readonly string[];
+  readonly notes: readonly string[];
+}
+
+export async function readyJourneys(target: Target, options: Options): Promise<ReadyJourneys> {
+  const { backends = {}, signal, progress, usesLinks } = options;
+  const logs = join(options.directory, "logs");
+  await makeLogs(logs);
+  const secrets = secretsOf(target.file, serversIn(backends).flatMap(urlOf));
+  // After Ctrl-C the target must still run, so that its effects can be read.
+  const starting = new AbortController();
+  const abort = (): void => starting.abort(signal.reason);
+  signal.throwIfAborted();
+  signal.addEventListener("abort", abort);
+  const shared = { secrets, signal: starting.signal };
+  const settings = { logs, onStep: progress.step, stores: STORES, stage: "calm", usesLinks, isBench: true } as const;
+  const environment = await Environment.open(target, { ...backends, ...shared, ...settings });
+  const [journal, sender] = [new Journal(devNull), new Sender(PLAIN_TIMEOUT_MS)];
+  const opened: AsyncDisposable[] = [environment, journal];
+  const end = async (): Promise<void> => {
+    sender[Symbol.dispose]();
+    for (const one of opened) await one[Symbol.asyncDispose]();
+  };
+  try {
+    const running = (await environment.target.lateLinks?.open()) ?? environment.target;
+    const now = (): number => Math.round(performance.now() * 1000);
+    const stage = openStage({
+      ...shared,
+      name: "calm",
+      runId: newRunId(),
+      target,
+      running,
+      journal,
+      now,
+      timeoutMs: PLAIN_TIMEOUT_MS,
+    });
+    const { recorded, unread } = await recordAll(stage, progress);
+    options.onRecorded(recorded.map(({ journey }) => journey));
+    const reader = await SumReader.open(stage);
+    opened.unshift(reader);
+    const transport = directTransport(
+      sender,
+      running.urls.map((url, number) => ({ number, url })),
+    );
+    const learned = await learn(stage, recorded, { reader, transport }, progress);
+    signal.removeEventListener("abort", abort);
+    return { ...learned, gaps: [...learned.gaps, ...unread], stage, reader, transport, [Symbol.asyncDispose]: end };
+  } catch (error) {
+    await end();
+    throw error;
+  }
+}
+
+async function recordAll(stage: Stage, progress: Progress) {
+  await using target = await RestorableTarget.open(withoutStandIns(stage));
+  const recorded: RecordedJourney[] = [];
+  for (const one of Object.entries(stage.target.file.journeys ?? {})) {
+    progress.step(`recording ${one[0]} twice`);
+    if (recorded.length > 0) await target.restore(target.first, { restarts: true });
+    recorded.push(await recordTwice(stage, target, one));
+  }
+  return { recorded, unread: target.unrestored.map((one) => one.replace("not restored", "not counted")) };
+}
+
+async function learn(
+  { target: { file }, secrets }: Stage,
+  recorded: readonly RecordedJourney[],
+  { reader, transport }: Pick<ReadyJourneys, "reader" | "transport">,
+  progress: Progress,
+) {
+  const changes = recorded.flatMap((one) => one.changes);
+  const journeys = recorded.map(({ journey }) => journey).filter(({ steps }) => steps.length > 0);
+  const counts = (name: string): boolean => {
+    const site = reader.sites.get(name);
+    return site !== undefined && isEffect(site, { file, changes, steps: journeys.flatMap(({ steps }) => steps) });
+  };
+  const plays = new CleanPlays(reader, transport, counts);
+  const [gaps, notes] = [new Set<string>(), new Set(recorded.flatMap((one) => one.notes))];
+  const failure = (lines: readonly string[]) => new Failure("not-ready", redacted(lines.join("\n  "), secrets));
+  for (const journey of journeys) {
+    progress.step(`playing ${journey.name} with new users`);
+    for (const stop of await plays.makeFresh(journey))
+      (isRead(stop.step) || stop.step.answer === "untested" ? notes : gaps).add(leftOutText(journey, stop));
+    if (journey.steps.every(isRead))
+      throw failure([`journeys.${journey.name}: no request that writes works for a new user`, ...gaps]);
+    await plays.learnRepeats(journey);
+    progress.step(`measuring what one user of ${journey.name} adds`);
+    const stop = await plays.measure(journey);
+    if (stop) throw failure([`journeys.${journey.name}: ${ranOutText(stop)}`, ...gaps]);
+  }
+  return { journeys, plays, changes, isEffect: counts, gaps: [...gaps], notes: [...notes] };
+}
+
+export function ranOutText({ step, why }: Stop): string {
+  return `${step.route} worked for the first users, and then ${why}. Seed data has run out, or a limit was reached: add more in start.seed, or raise the limit in load.env`;
+}
+
+function leftOutText({ name }: Journey, { step, why, isIdle }: Stop): string {
+  const found = `${step.route} was ${isIdle ? "not judged" : "left out"}: for a new user it ${why}`;
+  if (isRead(step) || step.answer === "untested") return found;
+  const fix =
+    step.isSigned && !step.script.signer
+      ? "The secret of its signature is unknown: add `load: { env: { WEBHOOK_SECRET: <the secret> } }`"
+      : "If seed data has run out, add more in start.seed. If users share an object, let the test create its own";
+  return `${found}. ${fix}. To go without it: \`journeys.${name}.routes.${step.route}: untested\``;
+}

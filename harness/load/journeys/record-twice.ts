@@ -1,0 +1,135 @@
+/** Records each journey twice from the same state, and writes its script. */
+import { readFile } from "node:fs/promises";
+import { resolve } from "node:path";
+import { fieldText } from "../../core/field.ts";
+import { grouped } from "../../core/grouped.ts";
+import { leavesIn } from "../../detect/sample.ts";
+import { scriptOf } from "../../detect/traffic/users/script-writer.ts";
+import { isState } from "../../judge/restored/cell-senses.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
+import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
+import { type Checkpoint, holds } from "../../runner/checkpoints/checkpoint.ts";
+import type { RestorableTarget } from "../../runner/checkpoints/restorable-target.ts";
+import { type JourneyRequest, requestsOf } from "../../runner/journeys/journey-requests.ts";
+import { recordTest, TestFailure } from "../../runner/journeys/record-test.ts";
+import type { Stage } from "../../runner/stage.ts";
+import type { Journey, JourneyStep } from "./journey.ts";
+
+/** Each counter jumps by another multiple of this, so that an id shows which table it is from. */
+const SKIPPED_IDS = 1_000n;
+/** A shorter gap is the test's own work. */
+const WAIT_MS_MIN = 100;
+const LITERAL = /(?<=["'`=])[^\s"'`]{4,200}(?=["'`]|$)/gm;
+
+export interface RecordedJourney {
+  readonly journey: Journey;
+  readonly changes: readonly StateChange[];
+  readonly notes: readonly string[];
+}
+
+/** A request, and the first of the equal reads that it ends. */
+type Polled = JourneyRequest & { readonly first: JourneyRequest; readonly waitMs: number };
+
+export async function recordTwice(
+  stage: Stage,
+  target: RestorableTarget,
+  [name, file]: readonly [string, JourneyFile],
+): Promise<RecordedJourney> {
+  const notes = new Set<string>();
+  const record = async (): Promise<readonly Polled[]> => {
+    stage.running.dependencies?.forgetBefore(performance.now());
+    const recorded = await recordTest(stage, target, name, file, "none");
+    const all = requestsOf(recorded, file, target, "");
+    if (recorded.hasUpgrades) notes.add(`the messages of ${name} over WebSockets were not sent`);
+    for (const { outcome, route } of all) if (outcome === null) notes.add(`${route} was not sent: it is a stream`);
+    return withoutPolls(all.filter(({ outcome }) => outcome !== null));
+  };
+  const start = await target.checkpoint();
+  const others = grouped(await record(), ({ route }) => route);
+  await target.restore(withSkippedIds(start));
+  // The test may count on its ids, or the service keeps state in its memory.
+  const requests = await record().catch(async (error: unknown) => {
+    if (!(error instanceof TestFailure)) throw error;
+    await target.restore(start, { restarts: true });
+    return record();
+  });
+  const pairs = requests.map((one) => ({
+    ...one,
+    other: others.get(one.route)?.shift() ?? one,
+    atMs: one.before.atMs,
+    wasStored: (text: string) => holds(one.before, text),
+  }));
+  const script = scriptOf(pairs, requests.some(({ isSigned }) => isSigned) ? await textsOf(stage, file) : []);
+  const steps = pairs.flatMap((one, at) => (script[at] ? stepOf(one, one.other, script[at], file) : []));
+  const changes = requests.flatMap(({ before, after }) => target.changes(before, after));
+  return { journey: { name, steps, unit: new Map() }, changes, notes: [...notes] };
+}
+
+function withSkippedIds({ atMs, states }: Checkpoint): Checkpoint {
+  let skipped = 0n;
+  const skip = ([name, next]: [string, bigint]) => [name, next + SKIPPED_IDS * ++skipped] as const;
+  return { atMs, states: states.map((state) => ({ ...state, counters: new Map([...state.counters].map(skip)) })) };
+}
+
+function withoutPolls(all: readonly JourneyRequest[]): readonly Polled[] {
+  const textOf = ({ request }: JourneyRequest): string =>
+    JSON.stringify([request.method, request.path, request.headers]);
+  const kept: Polled[] = [];
+  for (const one of all) {
+    const last = kept.at(-1);
+    const isPoll = last !== undefined && one.request.method === "GET" && textOf(one) === textOf(last);
+    const waitMs = one.before.atMs - (last?.settled ?? one.before).atMs;
+    if (isPoll) kept.pop();
+    kept.push(isPoll ? { ...one, first: last.first, waitMs: last.waitMs } : { ...one, first: one, waitMs });
+  }
+  return kept;
+}
+
+function stepOf(one: Polled, other: Polled, script: JourneyStep["script"], { saved }: JourneyFile): JourneyStep {
+  const { route, response, answer, onceBy, key, isSigned, request } = one;
+  const wasSafe = answer === undefined && saved?.[plainRoute(route)]?.every((effect) => effect !== "runs-again");
+  const waitMs = Math.min(one.waitMs, other.waitMs);
+  const places = one.changes
+    .map(({ place }) => place)
+    .filter((place) => other.changes.some((it) => it.place === place));
+  return {
+    route,
+    script,
+    response,
+    answer,
+    keyHeaders: Object.entries(onceBy === "header" ? request.headers : {}).flatMap(([name, value]) =>
+      value.replaceAll('"', "") === key ? name : [],
+    ),
+    hasKey: onceBy !== undefined && key !== undefined,
+    isSigned,
+    places: [...new Set(places)],
+    inserts: places.filter((place) => one.changes.every((it) => it.place !== place || it.kind === "insert")),
+    waitMs: waitMs < WAIT_MS_MIN ? 0 : waitMs,
+    awaited: request.method === "GET" ? awaitedIn(one, other) : [],
+    isOnce: (onceBy !== undefined || wasSafe === true) && answer !== "untested" && meantStatus(response) < 400,
+    unit: new Map(),
+  };
+}
+
+/** A test that found the job done at its first look would have waited too. So a state counts even then. */
+function awaitedIn(one: Polled, other: Polled): JourneyStep["awaited"] {
+  const has = ({ response }: JourneyRequest, pointer: string, value: string) =>
+    fieldText(response.body.text, pointer) === value;
+  return leavesIn(one.response.body.text)
+    .map(({ pointer, value }) => [pointer, String(value)] as const)
+    .filter((field) => {
+      const hasChanged = !has(one.first, ...field) || !has(other.first, ...field);
+      return has(other, ...field) && (hasChanged || (isState(field[0]) && !/\/\d/.test(field[0])));
+    });
+}
+
+/** The values of the service's variables, and the quoted texts in the files that the command names. */
+async function textsOf({ target, running }: Stage, { command }: JourneyFile): Promise<readonly string[]> {
+  const folder = running.folder?.path ?? target.directory;
+  const names = command.split(/[\s"']+/).filter((word) => /\.\w+$/.test(word));
+  // Not every such word is a file.
+  const files = await Promise.all(names.map((name) => readFile(resolve(folder, name), "utf8").catch(() => "")));
+  const literals = [command.replaceAll(" ", "\n"), ...files].flatMap((text) => text.match(LITERAL) ?? []);
+  return [...new Set([...Object.values(target.file.start?.env ?? {}).map(String), ...literals])].filter(Boolean);
+}

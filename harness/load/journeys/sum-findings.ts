@@ -1,0 +1,125 @@
+/** Compares each sum with what the users were told. `harmsOf` decides. */
+import { senseOfTable } from "../../judge/footprints/usual-names.ts";
+import { harmsOf } from "../../judge/ledger/harm.ts";
+import type { Harm } from "../../model/target/harm.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import type { Books } from "./books.ts";
+import { isNamedIn } from "./effects.ts";
+import type { Journey, JourneyStep } from "./journey.ts";
+import { isSame, type Site, type Sums } from "./sums.ts";
+
+export interface Counted {
+  readonly file: Pick<TargetFile, "tables" | "dependencies" | "work">;
+  readonly journeys: readonly Journey[];
+  readonly books: Books;
+  /** Those that are judged. */
+  readonly sites: readonly Site[];
+  readonly late: ReadonlySet<string>;
+  readonly hasFaults: boolean;
+}
+
+export interface SumFinding {
+  readonly site: Site;
+  /** Undefined: requests move the sum in both directions, so its side does not tell a duplicate from a loss. */
+  readonly harm: Harm | undefined;
+  /** At least so many requests. */
+  readonly count: number;
+  readonly expected: string;
+  readonly actual: string;
+  /** Those that move the sum. */
+  readonly steps: readonly JourneyStep[];
+  /** Why it is no failure. A note does not change the result either. */
+  readonly excuse?: { readonly level: "note" | "gap"; readonly text: string } | undefined;
+}
+
+/** `grown`: since before the first user. */
+export function sumFindings(counted: Counted, grown: Sums): readonly SumFinding[] {
+  const all = counted.sites.flatMap((site) => findingAt(site, counted, grown.get(site.name) ?? 0) ?? []);
+  return all.map((one) => ({ ...one, excuse: excuseOf(one, all, counted, grown) }));
+}
+
+function findingAt(site: Site, { journeys, books, late }: Counted, found: number): SumFinding | undefined {
+  const { least, most } = books.dueAt(site.name, journeys, late.has(site.name));
+  if (isSame(found, least) || isSame(found, most)) return undefined;
+  const steps = journeys.flatMap((one) => one.steps).filter(({ unit }) => unit.has(site.name));
+  const units = [...steps, ...(late.has(site.name) ? journeys : [])].flatMap(({ unit }) => unit.get(site.name) ?? []);
+  const falls = units.every((unit) => unit < 0);
+  const [must, may, moved] = falls ? [-most, -least, -found] : [least, most, found];
+  const source = site.kind === "calls" ? "call" : "total";
+  const tally = { source, site: site.name, least: moved, most: moved, isProof: true, isMain: true } as const;
+  const [harm] = harmsOf({ told: "success", must, may, accepted: 0, tallies: [tally] });
+  // A request that was stopped halfway may leave any state, and its row is counted anyway.
+  if (harm === undefined || (site.kind === "state" && harm === "twice")) return undefined;
+  const isOneWay = falls || units.every((unit) => unit > 0);
+  const size = site.kind === "calls" && late.has(site.name) ? 1 : Math.max(...units.map(Math.abs));
+  return {
+    site,
+    harm: isOneWay ? harm : undefined,
+    count: Math.max(1, Math.round(Math.max(least - found, found - most) / size)),
+    expected: isSame(least, most) ? numberText(most) : `${numberText(least)} to ${numberText(most)}`,
+    actual: numberText(found),
+    steps: late.has(site.name) ? [] : steps,
+  };
+}
+
+function excuseOf(
+  finding: SumFinding,
+  all: readonly SumFinding[],
+  counted: Counted,
+  grown: Sums,
+): SumFinding["excuse"] {
+  const { site, harm, count, steps } = finding;
+  const { file, books, journeys, sites, late } = counted;
+  const note = (text: string) => ({ level: "note", text }) as const;
+  const gap = (text: string) => ({ level: "gap", text }) as const;
+  const own = steps.length > 0 ? steps : undefined;
+  const failed = books.sum("failed", own);
+  const isDisturbed = counted.hasFaults || failed > 0;
+  const { atMostOnce, preset, ignoresKeys } = file.dependencies?.[site.dependency ?? ""] ?? {};
+  const mayRepeat = atMostOnce === false || (atMostOnce === undefined && (preset === "smtp" || ignoresKeys));
+  const ignore = `If it is no effect, add \`tables.ignore: [${JSON.stringify(site.place)}]\``;
+  if (harm === "lost" && isNamedIn(file.tables?.sometimes, site)) return note("`tables.sometimes` allows that");
+  if (isDisturbed && (harm === "twice" ? mayRepeat : atMostOnce))
+    return note("That follows a fault, and the dependency takes no key");
+  if (harm !== "twice" && late.has(site.name) && file.work?.comesBackMs === undefined)
+    return gap("A job may still do that work: say in `work.comesBackMs` how long it may take");
+  if (isNamedIn(file.tables?.count, site)) return undefined;
+  const users = journeys.reduce((sum, one) => sum + books.finished(one), 0);
+  if (count > users / 2 && count > books.sum("repeats", own) + failed)
+    return gap(`No repeat explains so many, so a timer may change it. ${ignore}`);
+  if (site.kind !== "calls" && site.kind !== "amount" && senseOfTable(site.place) === "maybe-log")
+    return gap(`It may be a log. ${ignore}, or else name it in \`tables.count\``);
+  if (
+    harm !== "twice" &&
+    books.sum("open") + books.sum("unsent") >= count &&
+    (harm === undefined || site.kind === "state")
+  )
+    return gap("The service may have undone the work of users who stopped halfway: use a lower rate");
+  if (!isDisturbed) return undefined;
+  const amounts = sites.filter(({ kind, place }) => kind === "amount" && place === site.place);
+  const addsUp = amounts.length > 0 && !all.some((one) => one.site.kind === "amount");
+  if (site.kind === "rows" && harm === "twice" && addsUp && count <= 2 * failed)
+    return note("All amounts are right, so tries that failed were booked and reversed");
+  const undoing = [...grown.keys()].find(
+    (name) => name.endsWith(` at ${site.dependency}`) && journeys.every(({ unit }) => !unit.has(name)),
+  );
+  if (harm === "twice" && undoing) return gap(`${undoing} may have undone them: \`idemproof run\` decides that`);
+  const isPlain = site.kind === "calls" ? mayRepeat : amounts.length === 0 && !steps.some(({ hasKey }) => hasKey);
+  return isPlain && harm === "lost" && site.kind !== "state"
+    ? gap(`If a fault may lose it, add \`tables.sometimes: [${JSON.stringify(site.place)}]\``)
+    : undefined;
+}
+
+export function findingText({ site: { kind, name }, expected, actual }: SumFinding): string {
+  const found = {
+    rows: `${name} got ${actual} rows`,
+    state: `${actual} rows got ${name}`,
+    amount: `the sum of ${name} changed by ${actual}`,
+    calls: `${name} was executed ${actual} times`,
+  };
+  return `${found[kind]}, expected ${expected}`;
+}
+
+function numberText(value: number): string {
+  return (value + 0).toLocaleString("en", { maximumFractionDigits: 4 });
+}

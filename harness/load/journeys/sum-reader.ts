@@ -1,0 +1,114 @@
+/** Reads the sums of all stores, and counts the calls that the stand-ins have executed. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { RecentMap } from "../../core/recent-map.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import { routeLine, siteOf } from "../../model/run/outbound.ts";
+import { type OpenedStores, openStores } from "../../runner/checkpoints/open-stores.ts";
+import type { Stage } from "../../runner/stage.ts";
+import { PostgresGroups } from "./postgres-groups.ts";
+import { addTable, growth, type Site, type Sums } from "./sums.ts";
+
+/** The stand-ins keep their responses and objects for this long, so that the memory stays flat. */
+const REMEMBERED_MS = 120_000;
+const FORGET_EVERY_MS = 5_000;
+/** The keys alone are kept for longer. */
+const KEYS_MAX = 20_000;
+const LOOK_MS = 100;
+
+/** A stand-in that can be restored keeps every call, and a restorable broker every message. */
+export function withoutStandIns(stage: Stage): Stage {
+  const { dependencies: _, ...running } = stage.running;
+  return { ...stage, running: { ...running, processor: null, broker: null } };
+}
+
+export class SumReader implements AsyncDisposable {
+  /** All that any reading has had. */
+  readonly sites = new Map<string, Site>();
+  readonly #calls = new Map<string, number>();
+  readonly #refusals = new Set<string>();
+  readonly #keys = new RecentMap<string, true>(KEYS_MAX);
+  readonly #databases: readonly (readonly [string, PostgresGroups])[];
+  readonly #others: OpenedStores;
+  readonly #signal: AbortSignal;
+  readonly #timer: NodeJS.Timeout;
+
+  static async open(stage: Stage): Promise<SumReader> {
+    const { running } = withoutStandIns(stage);
+    const databases = Object.fromEntries(Object.entries(running.databases).filter((one) => !isPostgres(one)));
+    return new SumReader(stage, await openStores({ ...stage, running: { ...running, databases } }));
+  }
+
+  private constructor({ running: { databases, dependencies }, signal }: Stage, others: OpenedStores) {
+    this.#databases = Object.entries(databases)
+      .filter(isPostgres)
+      .map(([name, url]) => [name, new PostgresGroups(url, signal)]);
+    this.#others = others;
+    this.#signal = signal;
+    if (dependencies) dependencies.log.observer = { added() {}, refused() {}, ended: (call) => this.#count(call) };
+    const forget = () => dependencies?.forgetBefore(performance.now() - REMEMBERED_MS);
+    this.#timer = setInterval(forget, FORGET_EVERY_MS).unref();
+  }
+
+  /** The calls that no stand-in has served, in sentences. */
+  get refusals(): readonly string[] {
+    return [...this.#refusals];
+  }
+
+  async read(): Promise<Sums> {
+    this.#signal.throwIfAborted();
+    const sums = new Map<string, number>();
+    const add = (site: Site, amount: number): void => {
+      if (!sums.has(site.name)) this.sites.set(site.name, site);
+      sums.set(site.name, (sums.get(site.name) ?? 0) + amount);
+    };
+    const named = new Set<string>();
+    for (const [name, database] of this.#databases)
+      for (const [table, groups] of await database.read()) {
+        addTable(named.has(table) ? `${name}.${table}` : table, groups, add);
+        named.add(table);
+      }
+    for (const store of this.#others.stores)
+      for (const [table, { rows }] of (await store.read()).tables)
+        addTable(
+          table,
+          Array.from(rows.values(), (cells) => ({ cells, count: 1 })),
+          add,
+        );
+    return new Map([...sums, ...this.#calls]);
+  }
+
+  /** Reads until no site that `counts` has changed for `quietMs`, or until `withinMs` are over. */
+  async settled(quietMs: number, withinMs: number, counts: (site: string) => boolean) {
+    const from = performance.now();
+    let [sums, changedAt] = [await this.read(), performance.now()];
+    const isQuiet = (): boolean => performance.now() - changedAt >= quietMs;
+    for (let readMs = changedAt - from; !isQuiet() && performance.now() - from < withinMs; ) {
+      await sleep(Math.max(LOOK_MS, 3 * readMs));
+      const [before, at] = [sums, performance.now()];
+      sums = await this.read();
+      readMs = performance.now() - at;
+      if ([...growth(before, sums).keys()].some(counts)) changedAt = performance.now();
+    }
+    return { sums, isQuiet: isQuiet() };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#timer);
+    const all = [...this.#databases.map(([, one]) => one), ...this.#others.stores];
+    await Promise.allSettled(all.map((one) => one[Symbol.asyncDispose]()));
+  }
+
+  /** A stand-in executes a call again if it has forgotten the key, or if the target file does not declare it. */
+  #count(call: SeenCall): void {
+    const [name, key] = [siteOf(call), call.key ?? call.undeclaredKey];
+    if (call.result === "undeclared") this.#refusals.add(`the stand-in refused ${name}: add \`${routeLine(call)}\``);
+    if (call.result !== "executed" || call.noun === null || (key && this.#keys.get(`${name} ${key}`))) return;
+    if (key) this.#keys.set(`${name} ${key}`, true);
+    this.sites.set(name, { name, kind: "calls", place: name, dependency: call.dependency });
+    this.#calls.set(name, (this.#calls.get(name) ?? 0) + 1);
+  }
+}
+
+function isPostgres([, url]: readonly [string, string]): boolean {
+  return url.startsWith("postgres");
+}

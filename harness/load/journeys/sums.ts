@@ -1,0 +1,61 @@
+/** What the stores hold, as numbers that each user raises by the same amount: rows, amounts, states, and calls. */
+import { amountsIn, isState, recordsFailure } from "../../judge/restored/cell-senses.ts";
+import { isNumeric } from "../../model/run/state-changes.ts";
+import type { Row } from "../../model/run/store-state.ts";
+
+/** By the name of a site. One that is left out is 0. */
+export type Sums = ReadonlyMap<string, number>;
+
+export interface Site {
+  /** Such as `orders`, `wallets.balance`, `orders.status = paid`, or `POST /charges at stripe`. */
+  readonly name: string;
+  readonly kind: "rows" | "amount" | "state" | "calls";
+  readonly place: string;
+  readonly column?: string;
+  readonly dependency?: string;
+}
+
+/** Rows with the same states. Each amount of `cells` is their sum. */
+export interface RowGroup {
+  readonly cells: Row;
+  readonly count: number;
+}
+
+/** Sums of decimals are not exact. */
+const TOLERANCE = 1e-4;
+const STATE = /^[a-z_ -]{1,32}$/i;
+
+export function isSame(one = 0, other = 0): boolean {
+  return Math.abs(one - other) <= TOLERANCE + Math.abs(other) * 1e-10;
+}
+
+/** Without the sites that have not changed. */
+export function growth(from: Sums, to: Sums): Sums {
+  const all = [...new Map([...from, ...to]).keys()].map((at) => [at, (to.get(at) ?? 0) - (from.get(at) ?? 0)] as const);
+  return new Map(all.filter(([, amount]) => !isSame(amount)));
+}
+
+export function isAmountName(column: string): boolean {
+  return amountsIn({ place: "", kind: "insert", cells: { [column]: "1" } }, {}).length > 0;
+}
+
+/** A row that says that its try has failed is left out. */
+export function addTable(place: string, groups: Iterable<RowGroup>, add: (site: Site, amount: number) => void): void {
+  const kinds = new Map<string, Site["kind"] | null>();
+  const kindOf = (column: string) => {
+    if (!kinds.has(column)) kinds.set(column, isState(column) ? "state" : isAmountName(column) ? "amount" : null);
+    return kinds.get(column);
+  };
+  for (const { cells, count } of groups) {
+    const states = Object.entries(cells).filter(
+      ([column, value]) => kindOf(column) === "state" && STATE.test(value ?? ""),
+    );
+    for (const [column, value] of states)
+      add({ name: `${place}.${column} = ${value}`, kind: "state", place, column }, count);
+    if (recordsFailure({ place, kind: "insert", cells: Object.fromEntries(states) })) continue;
+    add({ name: place, kind: "rows", place }, count);
+    for (const [column, value] of Object.entries(cells))
+      if (kindOf(column) === "amount" && isNumeric(value))
+        add({ name: `${place}.${column}`, kind: "amount", place, column }, Number(value));
+  }
+}

@@ -1,0 +1,88 @@
+/** One virtual user: the values that are its own, and what each response means for it. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { fieldText } from "../../core/field.ts";
+import { requestFor, takeValues, type UserValues } from "../../detect/traffic/users/script.ts";
+import { isShed } from "../../model/run/shed-load.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
+import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
+import { readingOf } from "../../runner/checkpoints/readings.ts";
+import { keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
+import type { Transport } from "../traffic/transport.ts";
+import type { JourneyStep } from "./journey.ts";
+
+/** A user waits for a job for this long. Its pauses grow. */
+const POLL = { withinMs: 10_000, firstMs: 50, mostMs: 1_000 };
+const SHOWN_CHARACTERS = 160;
+
+export interface Answer {
+  readonly outcome: Outcome;
+  /** `recorded`: of the recorded kind. `early`: a read before the end of its job. `unsent`: it lacks a value. */
+  readonly is: "recorded" | "early" | "refused" | "unknown" | "unsent";
+}
+
+const UNSENT: Answer = { is: "unsent", outcome: { kind: "refused", reason: "no value" } };
+
+export class User {
+  readonly #values: UserValues = new Map();
+  readonly #home: number;
+
+  /** It stays at one replica, as a browser with a connection does. */
+  constructor(home: number) {
+    this.#home = home;
+  }
+
+  /** `away`: so many replicas from its own. */
+  async send(
+    step: JourneyStep,
+    transport: Transport,
+    away = 0,
+    change?: (one: HttpRequest) => HttpRequest,
+  ): Promise<Answer> {
+    const request = requestFor(step.script, this.#values);
+    if (request === null) return UNSENT;
+    const outcome = await transport(this.#home + away, () => change?.(request) ?? request);
+    const is = kindOf(step, outcome);
+    if (is === "recorded" && outcome.kind === "responded") takeValues(step.script, outcome, this.#values);
+    return { outcome, is };
+  }
+
+  /** Without duplicates and retries. */
+  async play(step: JourneyStep, transport: Transport): Promise<Answer> {
+    if (step.waitMs > 0) await sleep(step.waitMs);
+    return polled(() => this.send(step, transport));
+  }
+}
+
+export async function polled(send: () => Promise<Answer>, signal?: AbortSignal): Promise<Answer> {
+  const endAt = performance.now() + POLL.withinMs;
+  for (let ms = POLL.firstMs; ; ms = Math.min(1.5 * ms, POLL.mostMs)) {
+    const answer = await send();
+    if (answer.is !== "early" || performance.now() > endAt || signal?.aborted) return answer;
+    await sleep(ms);
+  }
+}
+
+function kindOf({ response, awaited }: JourneyStep, outcome: Outcome): Answer["is"] {
+  if (outcome.kind !== "responded") return "unknown";
+  if (isShed(outcome) && outcome.status !== response.status) return "unknown";
+  const reading = readingOf(outcome, response);
+  if (reading === "unknown") return awaited.length > 0 && outcome.status < 400 ? "early" : "unknown";
+  if (reading === "refusal") return awaited.length > 0 && outcome.status === 404 ? "early" : "refused";
+  if (meantStatus(response) >= 400 && meantStatus(outcome) < 400) return "refused";
+  return awaited.every(([pointer, value]) => fieldText(outcome.body.text, pointer) === value) ? "recorded" : "early";
+}
+
+export function statusOf({ outcome }: Answer): number {
+  return outcome.kind === "responded" ? meantStatus(outcome) : 0;
+}
+
+/** The caller redacts it. */
+export function answerText({ response }: JourneyStep, { is, outcome }: Answer): string {
+  if (is === "unsent") return "needs a value that no earlier response has given";
+  if (is === "early") return `did not show its recorded state within ${POLL.withinMs / 1000} s`;
+  if (outcome.kind !== "responded") return `got ${describe(outcome)}`;
+  keepSecretsOfOutcome(outcome);
+  const { text } = outcome.body;
+  const isShown = meantStatus(outcome) >= 400 && text.length <= SHOWN_CHARACTERS;
+  return `got ${outcome.status}${isShown ? ` ${text.trim()}` : ""} in place of the recorded ${response.status}`;
+}

@@ -1,0 +1,193 @@
+/** The virtual users of a load. Each plays a whole journey, and repeats only the requests that take effect once. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Random } from "../../core/random.ts";
+import { retryAfterMs } from "../../model/run/retry-policy.ts";
+import { isShed } from "../../model/run/shed-load.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import type { Meter } from "../figures/meter.ts";
+import type { StepTally } from "../figures/step-tally.ts";
+import type { Mix } from "../load-plan.ts";
+import { NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
+import type { LoadClients } from "../shapes/running-load.ts";
+import { BACKOFF_MS, RETRY_AFTER_MS_MAX } from "../traffic/clients.ts";
+import type { Transport } from "../traffic/transport.ts";
+import { Books } from "./books.ts";
+import type { Stop } from "./clean-plays.ts";
+import { isRead, type Journey, type JourneyStep } from "./journey.ts";
+import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
+
+/** Their waits outlast a fault. Each user who gives up makes the sums less exact. */
+const TRIES = 6;
+/** Such a refusal of a key may only mean that its first request is still at work. */
+const BUSY = [409, 423, 425];
+
+interface Parts {
+  readonly nextJourney: () => Journey;
+  readonly meter: Meter;
+  readonly mix: Mix;
+  readonly random: Random;
+  readonly now: () => Micros;
+  readonly stop: AbortController;
+}
+
+interface Visit {
+  readonly user: User;
+  readonly transport: Transport;
+  /** Null: it gets no duplicates and no retries, and counts in no figure. */
+  readonly tally: StepTally | null;
+  /** Of its first request. */
+  dueAt?: Micros | undefined;
+  /** How many requests it has sent for the present step. */
+  sent: number;
+  /** One of them got no response, and may still run. */
+  hasStray: boolean;
+  /** One of them may have taken effect. */
+  hasReached: boolean;
+  /** One of them got the recorded response. */
+  isDone: boolean;
+}
+
+export class Users implements LoadClients {
+  readonly books = new Books();
+  /** By step: the users who stopped although none of their requests there had failed. */
+  readonly refused = new Map<JourneyStep, Stop & { count: number }>();
+  /** Why the last plain user was refused. */
+  ranOut: Stop | undefined;
+  abandonedAt = Infinity;
+  readonly #parts: Parts;
+  #count = 0;
+  #active = 0;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  start(tally: StepTally, transport: Transport, dueAt?: Micros): void {
+    void this.play(tally, transport, dueAt);
+  }
+
+  async play(tally: StepTally, transport: Transport, dueAt?: Micros): Promise<void> {
+    const { meter, now, stop } = this.#parts;
+    meter.countStart(tally, "", now());
+    const last = await this.#visit({ user: new User(this.#count++), transport, tally, dueAt }).catch((error: unknown) =>
+      stop.abort(error),
+    );
+    if (last?.isWhole) meter.countSuccess("", now());
+  }
+
+  async sendPlain(transport: Transport, replica: number) {
+    const { isWhole, step, answer, latencyMs } = await this.#visit({ user: new User(replica), transport, tally: null });
+    const isRefused = !isWhole && answer.is !== "unknown" && answer.is !== "early";
+    this.ranOut = isRefused ? { step, why: answerText(step, answer) } : undefined;
+    const result = isWhole ? "success" : isRefused ? "refused" : "failed";
+    return { outcome: answer.outcome, result, marker: "", latencyMs } as const;
+  }
+
+  async settled(): Promise<void> {
+    while (this.#active > 0) await sleep(20);
+  }
+
+  finish(): Promise<void> {
+    return this.settled();
+  }
+
+  get unfinished(): OperationSpan {
+    return this.#active === 0 ? NO_OPERATIONS : { operations: this.#active, from: 0, until: this.#parts.now() };
+  }
+
+  async #visit(who: Pick<Visit, "user" | "transport" | "tally" | "dueAt">) {
+    const { now, stop, nextJourney } = this.#parts;
+    const [{ steps }, begunAt] = [nextJourney(), now()];
+    const visit: Visit = { ...who, sent: 0, hasStray: false, hasReached: false, isDone: false };
+    this.#active += 1;
+    try {
+      for (const [at, step] of steps.entries()) {
+        if (step.waitMs > 0) await sleep(step.waitMs);
+        const answer = await this.#take(step, visit);
+        const [isDone, next] = [answer.is === "recorded", steps[at + 1]];
+        this.books.of(step)[isDone ? "done" : visit.hasReached ? "open" : "unsent"] += 1;
+        // A stray request without a key may rightly run again after the next one.
+        const mayGoOn = !stop.signal.aborted && (!visit.hasStray || step.hasKey || isRead(step));
+        if (isDone && next && mayGoOn) continue;
+        if (isDone && next) this.books.of(next).unsent += 1;
+        const isWhole = isDone && !next;
+        if (!isWhole) this.abandonedAt = Math.min(this.abandonedAt, begunAt);
+        return { isWhole, step, answer, latencyMs: (now() - begunAt) / 1000 / (at + 1) };
+      }
+      throw new Error("a journey has a step");
+    } finally {
+      this.#active -= 1;
+    }
+  }
+
+  async #take(step: JourneyStep, visit: Visit): Promise<Answer> {
+    const { meter, now, stop } = this.#parts;
+    const { tally } = visit;
+    const extra = tally && step.isOnce ? this.#extraFor(step) : null;
+    [visit.sent, visit.hasStray, visit.hasReached, visit.isDone] = [0, false, false, false];
+    if (tally) tally.partOf(step.route).operations += 1;
+    const first = polled(() => this.#untilFinal(step, visit), stop.signal);
+    const second = extra === "duplicate" ? await this.#send(step, visit, 1) : undefined;
+    const own = await first;
+    const answer = second?.is === "recorded" ? second : own;
+    if (answer.is === "recorded") {
+      const present = meter.steps.at(-1);
+      if (tally && present && now() <= present.until) present.partOf(step.route).completed += 1;
+      if (extra === "retry") await this.#send(step, visit, 1);
+    } else if (tally && (answer.is === "early" || (answer.is === "refused" && visit.sent === 1))) {
+      const known = this.refused.get(step) ?? { step, why: answerText(step, answer), count: 0 };
+      this.refused.set(step, { ...known, count: known.count + 1 });
+    }
+    return answer;
+  }
+
+  /** Each step gets one of each kind at once, so that no luck decides a short load. */
+  #extraFor(step: JourneyStep): "duplicate" | "retry" | null {
+    const { duplicates, retries } = this.#parts.mix;
+    const draw = [0, duplicates][this.books.of(step).repeats] ?? this.#parts.random.next() * 100;
+    const kind = draw < duplicates ? "duplicate" : draw < duplicates + retries ? "retry" : null;
+    return kind ?? (draw === duplicates && duplicates > 0 ? "duplicate" : null);
+  }
+
+  async #untilFinal(step: JourneyStep, visit: Visit): Promise<Answer> {
+    const { random, stop } = this.#parts;
+    // Retries would keep the queue of a recovering service full.
+    const tries = visit.tally === null || visit.tally.kind === "recovery" ? 1 : TRIES;
+    for (let count = 1; ; count += 1) {
+      const answer = await this.#send(step, visit, count - 1);
+      const isBusy = step.hasKey && answer.is === "refused" && visit.sent > 1 && BUSY.includes(statusOf(answer));
+      const mayRetry = step.isOnce || isRead(step) || !visit.hasReached;
+      if ((answer.is !== "unknown" && !isBusy) || !mayRetry || count === tries || visit.isDone) return answer;
+      const waitMs = Math.max(BACKOFF_MS * 2 ** (count - 1) * (1 - random.next() / 2), retryAfterMs(answer.outcome));
+      if (waitMs > RETRY_AFTER_MS_MAX) return answer;
+      await sleep(waitMs, undefined, { signal: stop.signal }).catch(() => undefined);
+      if (stop.signal.aborted || visit.isDone) return answer;
+    }
+  }
+
+  async #send(step: JourneyStep, visit: Visit, away: number): Promise<Answer> {
+    const { meter, now } = this.#parts;
+    const { user, transport, tally, dueAt: from = now() } = visit;
+    const counts = this.books.of(step);
+    const probe = tally && visit.sent === 0 ? meter.recovery?.probe(now()) : undefined;
+    visit.dueAt = undefined;
+    if (visit.sent++ > 0 && step.isOnce) counts.repeats += 1;
+    meter.inFlight += 1;
+    const answer = await user.send(step, transport, away);
+    meter.inFlight -= 1;
+    const [{ outcome, is }, status, at] = [answer, statusOf(answer), now()];
+    const hasFailed = is === "unknown" && (status === 0 || status >= 500 || isShed(outcome));
+    visit.isDone ||= is === "recorded";
+    visit.hasStray ||= outcome.kind === "indeterminate";
+    visit.hasReached ||= outcome.kind !== "refused";
+    if (hasFailed) counts.failed += 1;
+    if (outcome.kind === "refused") meter.noteRefusal(outcome.reason);
+    const isOfRepeat = visit.sent > 1 && (status === step.repeat?.status || BUSY.includes(status));
+    const [isError, wasShed] = [hasFailed || (is === "refused" && !isOfRepeat), hasFailed && isShed(outcome)];
+    probe?.(!hasFailed, at - from);
+    if (tally === null || is === "unsent") return answer;
+    meter.countRequest(tally, step.route, at, at - from, isError, wasShed);
+    tally.partOf(step.route).countRequest(at - from, isError, wasShed);
+    return answer;
+  }
+}

@@ -1,0 +1,199 @@
+/** After the last user: waits for late work, and says what the sums show and what they cannot. */
+import { counted } from "../../core/counted.ts";
+import { grouped } from "../../core/grouped.ts";
+import { acknowledgedEffectExists } from "../../judge/invariants/acknowledged-effect-exists.ts";
+import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
+import type { LoadViolation } from "../../report/load-report.ts";
+import { type Findings, NO_FINDINGS } from "../judging/findings.ts";
+import type { Books } from "./books.ts";
+import { QUIET_MS } from "./clean-plays.ts";
+import { isRead, type JourneyStep, routesOf } from "./journey.ts";
+import type { ReadyJourneys } from "./ready-journeys.ts";
+import { findingText, type SumFinding, sumFindings } from "./sum-findings.ts";
+import { growth, type Site, type Sums } from "./sums.ts";
+
+/** A job that a fault has met may wait for its lease. */
+const AFTER_FAULT_MS = 15_000;
+const SHOWN_MAX = 4;
+
+interface Ended {
+  readonly books: Books;
+  readonly before: Sums;
+  readonly hasFaults: boolean;
+  readonly leftMs: () => number;
+}
+
+export interface Verdict {
+  readonly findings: Findings;
+  readonly notes: readonly string[];
+}
+
+export async function verdictOf(ready: ReadyJourneys, { books, before, hasFaults, leftMs }: Ended): Promise<Verdict> {
+  const { reader, plays, journeys, stage } = ready;
+  const { file } = stage.target;
+  const sites = judgedSites(ready);
+  const look = async (quietMs: number) => {
+    const end = await reader.settled(quietMs, leftMs(), (name) => sites.some((site) => site.name === name));
+    return {
+      ...end,
+      found: sumFindings({ file, journeys, books, sites, late: plays.late, hasFaults }, growth(before, end.sums)),
+    };
+  };
+  let end = await look(plays.quietMs);
+  const mayCome = end.found.some(({ harm, site }) => harm !== "twice" && plays.late.has(site.name));
+  const patienceMs = mayCome ? (file.work?.comesBackMs ?? (hasFaults ? AFTER_FAULT_MS : 0)) : 0;
+  if (end.found.length > 0) end = await look(Math.max(QUIET_MS.long, patienceMs));
+  // A service may rightly do something else for its later users, such as put them on a waiting list.
+  const changed = new Set<string>();
+  for (const journey of end.isQuiet && end.found.some(({ excuse }) => !excuse) ? journeys : [])
+    for (const site of await plays.control(journey, await reader.read())) changed.add(site);
+  const found = end.found.map((one): SumFinding => {
+    const text = !end.isQuiet
+      ? one.harm !== "twice" && "The service was still at work"
+      : changed.has(one.site.name) &&
+        "A user now adds another amount there than before the load: seed data may have run out";
+    return text ? { ...one, excuse: { level: "gap", text } } : one;
+  });
+  const excused = (level: string) =>
+    found.flatMap((one) => (one.excuse?.level === level ? `${findingText(one)}. ${one.excuse.text}` : []));
+  const violations = violationsOf(
+    found.filter(({ excuse }) => !excuse),
+    ready,
+  );
+  const stopped = books.sum("open") + books.sum("unsent");
+  const limits = limitsOf(ready, sites);
+  const findings: Findings = {
+    ...NO_FINDINGS,
+    operations: journeys.reduce((sum, one) => sum + books.finished(one), stopped),
+    duplicated: violations.find(({ harm }) => harm === "twice")?.count ?? 0,
+    ...(violations.length > 0 && { isEstimate: true }),
+    violations,
+    gaps: [
+      ...excused("gap"),
+      ...limits.gaps,
+      ...(end.isQuiet ? [] : ["the service had not ended its work when the time was over"]),
+    ],
+    watched: limits.watched,
+  };
+  return { findings, notes: excused("note") };
+}
+
+/** The length of a queue, or the count of a passing state, says nothing about effects. */
+function judgedSites({ reader, plays, journeys, isEffect }: ReadyJourneys): readonly Site[] {
+  return [...reader.sites.values()].filter(({ name, kind }) => {
+    const units = journeys.flatMap(({ steps }) => steps.flatMap(({ unit }) => unit.get(name) ?? []));
+    const isLasting = journeys.some(({ unit }) => unit.has(name));
+    if (!isEffect(name) || plays.uneven.has(name)) return false;
+    if (kind === "state") return isLasting && units.every((unit) => unit > 0);
+    return isLasting || (units.length > 0 && (kind === "amount" || !plays.late.has(name)));
+  });
+}
+
+function limitsOf({ reader, plays, journeys, stage }: ReadyJourneys, sites: readonly Site[]) {
+  const steps = journeys.flatMap((one) => one.steps).filter((one) => !isRead(one));
+  const places = new Set(sites.map(({ place }) => place));
+  const written = journeys.flatMap(({ unit }) =>
+    [...unit.keys()].flatMap((name) => reader.sites.get(name)?.place ?? []),
+  );
+  const isCounted = ({ unit }: JourneyStep): boolean => sites.some(({ name }) => unit.has(name));
+  const without = (has: (step: JourneyStep) => boolean, among: readonly JourneyStep[]) =>
+    routesOf(among).filter((route) => !steps.some((one) => one.route === route && has(one)));
+  // A running total differs for each user, but its rows are counted.
+  const uneven = grouped(plays.uneven, (name) => sites.some((one) => one.name === reader.sites.get(name)?.place));
+  const list = (text: string, names: readonly string[] = []) =>
+    names.length === 0 ? [] : [`${text}: ${[...new Set(names)].join(", ")}`];
+  const notTwice = "not counted, because two users did not add twice as much as one";
+  const { effects, totals } = stage.target.file;
+  return {
+    gaps: [
+      ...reader.refusals,
+      ...list(notTwice, uneven.get(false)).map(
+        (text) => `${text}. Let the test create its own objects, or name these in \`tables.ignore\``,
+      ),
+      ...(sites.length === 0 ? ["the users changed no row, amount, or call that can be counted"] : []),
+      ...(steps.some(({ isOnce }) => isOnce)
+        ? []
+        : ["no route promises to take effect once, so none got a duplicate: write `once` in `routes`"]),
+    ],
+    watched: {
+      tables: [...new Set(sites.flatMap(({ kind, place }) => (kind === "calls" ? [] : place)))].sort(),
+      dependencies: [...new Set(sites.flatMap(({ dependency }) => dependency ?? []))],
+      queries: [],
+      omitted: [
+        ...list(
+          "not counted, as logs, caches, records of keys, or by `tables.ignore`",
+          written.filter((one) => !places.has(one) && !plays.uneven.has(one)),
+        ),
+        ...list(notTwice, uneven.get(true)),
+        ...list(
+          "no duplicates, because a repeat may run again",
+          without(
+            ({ isOnce }) => isOnce,
+            steps.filter((one) => one.places.length > 0),
+          ),
+        ),
+        ...list(
+          "no counted effect before the response",
+          without(
+            isCounted,
+            steps.filter(({ isOnce }) => isOnce),
+          ),
+        ),
+        ...list(
+          "not read in a journey",
+          Object.entries({
+            "`effects`": effects,
+            "`totals`": totals,
+            "the messages in RabbitMQ": stage.running.broker,
+            "the calls at ${processor}": stage.running.processor,
+          }).flatMap(([name, given]) => (given ? name : [])),
+        ),
+      ],
+    },
+  };
+}
+
+/** One for each harm. A sum without a direction joins the worst one. */
+function violationsOf(found: readonly SumFinding[], ready: ReadyJourneys): readonly LoadViolation[] {
+  const worst = (["twice", "lost"] as const).find((harm) => found.some((one) => one.harm === harm));
+  return [...grouped(found, ({ harm }) => harm ?? worst)].map(([harm, own]) => {
+    const [{ expected, actual }] = own;
+    const { id, statement } = harm === "lost" ? acknowledgedEffectExists : atMostOneEffect;
+    const more = own.length > SHOWN_MAX ? `; and ${counted(own.length - SHOWN_MAX, "other sum")}` : "";
+    return {
+      invariant: id,
+      statement,
+      kind: harm === undefined ? "wrong-total" : harm === "lost" ? "missing-effect" : "extra-effect",
+      ...(harm && { harm }),
+      count: Math.max(...own.map((one) => (one.harm === harm ? one.count : 0))),
+      atMs: ready.stage.now() / 1000,
+      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${causeOf(own)}`,
+      expected,
+      actual,
+      key: null,
+      attempts: [],
+      history: null,
+      page: null,
+    };
+  });
+}
+
+/** A sum names no request. The routes that move the most of the wrong sums are the suspects. */
+function causeOf(found: readonly SumFinding[]): string {
+  const again = found.flatMap(({ steps, site }) =>
+    steps.filter((one) => one.isOnce && one.repeat?.adds.has(site.name)),
+  );
+  const all = [
+    ...grouped(
+      found.flatMap(({ steps }) => steps),
+      (step) => step,
+    ).values(),
+  ];
+  const most = Math.max(...all.map(({ length }) => length));
+  const routes = routesOf(again.length > 0 ? again : all.filter(({ length }) => length === most).flat());
+  const cause =
+    again.length > 0
+      ? `A repeat of ${routes.join(" and of ")} runs again`
+      : `That is the work of ${routes.join(" or ") || "a job"}`;
+  return `${cause}. \`idemproof run${routes.length === 1 ? ` --route '${routes[0]}'` : ""}\` looks for the steps and a repair`;
+}
