@@ -23,10 +23,10 @@ import type { BenchReport } from "../report/bench-report.ts";
 import { readGroundTruth } from "../runner/last-reading.ts";
 import { unlessOverdue } from "../runner/wind-down.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
-import { finishedReport, type MeasuredTarget } from "./finished-report.ts";
+import { finishedReport, judgedBy, type MeasuredTarget } from "./finished-report.ts";
 import { type Generated, generate } from "./generator.ts";
 import { withKeyHolders } from "./key-holders.ts";
-import { type MeasuredOperation, measuredOperationOf } from "./measured-operation.ts";
+import { measuredOperationOf } from "./measured-operation.ts";
 import { blocksIn, type ScheduledRequest, scheduleOf } from "./schedule.ts";
 import { Sender } from "./sender/sender.ts";
 import { TargetBench } from "./target-bench.ts";
@@ -41,7 +41,7 @@ export async function bench(
 ): Promise<BenchReport> {
   const { signal } = options;
   const operations = targets.map((target) => measuredOperationOf(target, options.choices));
-  checkNames(operations);
+  checkNames(targets);
   const schedule = scheduleOf(
     operations.flatMap(({ classes }, target) => classes.map((name) => ({ target, class: name }))),
     options.load,
@@ -84,14 +84,15 @@ export async function bench(
     const judgement = judge(recorded, invariants, shown("judging"));
     const { measurements } = loadTarget;
     const planned = loaded.planned[index] ?? [];
-    measured.push({ operation, planned, measurements, exactCosts, storage, cleanup, history, judgement });
+    const judged = { ...judgedBy(judgement, operation), history, check: options.checkCommand(history) };
+    measured.push({ operation, planned, measurements, exactCosts, storage, cleanup, judged });
   }
   const durationMs = Math.round(now() / 1000);
   return finishedReport(measured, loaded.generated, blocksIn(schedule), { ...options, startedAt, durationMs });
 }
 
-function checkNames(operations: readonly MeasuredOperation[]): void {
-  const names = operations.map(({ target }) => target.file.name);
+export function checkNames(targets: readonly Target[]): void {
+  const names = targets.map(({ file }) => file.name);
   const repeated = names.find((name, index) => names.indexOf(name) !== index);
   if (repeated !== undefined) {
     throw new Failure("usage", `expected a different name for each target, found two with the name ${repeated}`);

@@ -27,9 +27,10 @@ export interface MeasuredTarget {
   readonly storage: MeasuredStorage;
   /** Null without `--expired`. */
   readonly cleanup: MeasuredCleanup | null;
-  /** Path of its history, relative to the report's directory. */
-  readonly history: string;
-  readonly judgement: Judgement;
+  readonly judged: Pick<
+    BenchTarget,
+    "verdict" | "reasons" | "violations" | "attempts" | "history" | "check" | "booksNote" | "rules"
+  >;
 }
 
 export interface ReportOptions extends LoadLimits {
@@ -37,8 +38,6 @@ export interface ReportOptions extends LoadLimits {
   readonly thresholds: readonly Threshold[];
   readonly version: string;
   readonly command: string;
-  /** The `idemproof check` command for a history. */
-  readonly checkCommand: (history: string) => string;
   readonly startedAt: Date;
   readonly durationMs: number;
 }
@@ -83,35 +82,42 @@ export function finishedReport(
 }
 
 function targetReportOf(measured: MeasuredTarget, blocks: number, options: ReportOptions): BenchTarget {
-  const { load, volume, checkCommand } = options;
-  const { operation, judgement, exactCosts, history } = measured;
+  const { load, volume } = options;
+  const { operation, judged, exactCosts } = measured;
   const { file, contract } = operation.target;
   const classes = BENCH_CLASSES.map((name) => classReportOf(name, measured, blocks, load.seed));
   const again = classes.find((one) => one.class === "again")?.figures.find(({ quantile }) => quantile === "p50");
-  const rules = judgement.history.run?.rules;
   const { difference = null } = again ?? {};
   return {
     target: file.name,
     operation: operation.name,
     contract: contract.id,
     comparedWith: operation.comparedWith,
-    verdict: judgement.result,
-    reasons: [...judgement.reasons, ...judgement.scenarios.flatMap(({ reasons }) => reasons)],
-    violations: violationsIn(judgement),
-    attempts: judgement.history.attempts,
-    history,
-    check: checkCommand(history),
-    booksNote:
-      file.effects === undefined
-        ? `${file.name} has no \`effects\` in its target file, so effects were not checked`
-        : null,
-    ...(rules && { rules: [...rules] }),
+    ...judged,
     againHoldsZero: difference === null ? null : difference.low <= 0 && difference.high >= 0,
     classes,
     timeline: benchTimelineOf(measured.planned, measured.measurements, operation.comparedWith),
     costsNote: exactCosts.note,
     ...storageReportOf(measured.storage, volume),
     ...cleanupReportOf(measured.cleanup),
+  };
+}
+
+export function judgedBy(
+  judgement: Judgement,
+  { target: { file } }: MeasuredOperation,
+): Omit<MeasuredTarget["judged"], "history" | "check"> {
+  const rules = judgement.history.run?.rules;
+  return {
+    verdict: judgement.result,
+    reasons: [...judgement.reasons, ...judgement.scenarios.flatMap(({ reasons }) => reasons)],
+    violations: violationsIn(judgement),
+    attempts: judgement.history.attempts,
+    booksNote:
+      file.effects === undefined
+        ? `${file.name} has no \`effects\` in its target file, so effects were not checked`
+        : null,
+    ...(rules && { rules: [...rules] }),
   };
 }
 

@@ -49,10 +49,23 @@ export async function generate(
 ): Promise<Generated> {
   const [first] = targets;
   if (first === undefined) throw new Error("a load needs a target");
-  const { now } = first.stage;
+  const sending: Sending = { sender: options.sender, holdersInFlight: new Set(), shedHolders: new Set() };
+  return generateWith(starts, first.stage, options, (start, intended) => {
+    const target = targets[start.target];
+    if (target === undefined) throw new Error("every start has a target");
+    return send(target, start, intended, sending);
+  });
+}
+
+/** `sendOne` gets the time at which the request should have started. */
+export async function generateWith<Planned extends Pick<Start, "at">>(
+  starts: readonly Planned[],
+  { now, signal }: Pick<LoadTarget["stage"], "now" | "signal">,
+  options: Omit<GeneratorOptions, "sender">,
+  sendOne: (start: Planned, intended: Micros) => Promise<void>,
+): Promise<Generated> {
   const lateness = newHistogram();
   const pending = new Set<Promise<void>>();
-  const sending: Sending = { sender: options.sender, holdersInFlight: new Set(), shedHolders: new Set() };
   const began = now();
   let failure: { readonly error: unknown } | null = null;
   let started = 0;
@@ -65,13 +78,12 @@ export async function generate(
     loopClock(now),
     (index, late) => {
       const start = starts[index];
-      const target = targets[start?.target ?? -1];
-      if (start === undefined || target === undefined) throw new Error("every start has a target");
+      if (start === undefined) throw new Error("every time has a start");
       isOverrun = pending.size >= options.inFlightMax;
       if (failure !== null || options.signal.aborted || isOverrun) return false;
       lateness.recordValue(Math.max(1, Math.round(late)));
       options.onStart(index);
-      const request = send(target, start, began + start.at, sending)
+      const request = sendOne(start, began + start.at)
         .catch((error: unknown) => {
           failure ??= { error };
         })
@@ -84,7 +96,7 @@ export async function generate(
       return true;
     },
   );
-  await unlessOverdue(Promise.all(pending), first.stage.signal);
+  await unlessOverdue(Promise.all(pending), signal);
   // For example, the history cannot be written any more.
   if (failure !== null) throw (failure as { error: unknown }).error;
   return {
@@ -139,7 +151,7 @@ async function send(target: LoadTarget, { request, holder }: Start, intended: Mi
   const latency = outcome.kind === "responded" ? at - intended : Math.max(at - intended, stage.timeoutMs * 1000);
   const hasWaitedForHolder = wasHeld && !holdersInFlight.has(holder);
   const foundKeyFree = holder !== null && !hasWaitedForHolder;
-  if (isCounted) count(measurement, request.block, { outcome, intended, at, latency, belongs, foundKeyFree });
+  if (isCounted) countResult(measurement, request.block, { outcome, intended, at, latency, belongs, foundKeyFree });
 }
 
 interface Result {
@@ -155,7 +167,7 @@ interface Result {
 }
 
 /** Refusals and timeouts are samples too. Dropping them would hide the worst latencies. */
-function count(measurement: ClassMeasurement, block: number, result: Result): void {
+export function countResult(measurement: ClassMeasurement, block: number, result: Result): void {
   const { outcome, intended, at, latency, belongs, foundKeyFree } = result;
   // A contract may name 429 or 503 as its response to a conflict. That is not shed load.
   const wasShed = !belongs && isShed(outcome);

@@ -31,7 +31,7 @@ import { type MeasuredStorage, measureStorage } from "./storage.ts";
 import { Traffic } from "./traffic.ts";
 
 /** What an earlier bench may have left: its figures must not be taken for this one's. */
-const REPORT_FILES = [
+export const REPORT_FILES = [
   "bench.html",
   "bench.json",
   "bench.md",
@@ -113,13 +113,7 @@ export class TargetBench implements AsyncDisposable {
   /** Checks that the target is ready, measures exact costs and storage, and makes keys for the first replays. */
   async prepare(options: BenchOptions): Promise<void> {
     const { stage, loadTarget, operation } = this;
-    for (const { store, url } of mainDatabases(stage.running.databases)) {
-      if (store.isDurable === undefined || (await store.isDurable(url))) continue;
-      throw new Failure(
-        "not-ready",
-        "the database runs with fsync off, so commits cost nothing and the figures would be too good: switch fsync on",
-      );
-    }
+    await checkDurable(stage);
     await stage.state.rules?.begin(stage.signal);
     stage.journal.record({ type: "run", format: 1, at: stage.now(), run: this.#facts(options) });
     await this.#checkRequests();
@@ -196,6 +190,16 @@ export class TargetBench implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await stoppedBesideReports(this.#environment, this.stage.signal)[Symbol.asyncDispose]();
     await this.stage.journal[Symbol.asyncDispose]();
+  }
+}
+
+export async function checkDurable(stage: Stage): Promise<void> {
+  for (const { store, url } of mainDatabases(stage.running.databases)) {
+    if (store.isDurable === undefined || (await store.isDurable(url))) continue;
+    throw new Failure(
+      "not-ready",
+      "the database runs with fsync off, so commits cost nothing and the figures would be too good: switch fsync on",
+    );
   }
 }
 

@@ -112,7 +112,7 @@ const benchTarget = z.strictObject({
     }),
   ),
   attempts: z.int(),
-  /** The path of the history, relative to this report. */
+  /** The path of the history, relative to this report. Empty for a route of a journey, which has none. */
   history: z.string(),
   /** The command that lists every violation with its attempts. Run it in the folder where the bench was started. */
   check: z.string(),

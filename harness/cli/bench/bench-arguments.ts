@@ -18,6 +18,7 @@ export interface BenchArguments extends EnvironmentChoices {
   readonly retention?: number;
   readonly expired?: number;
   readonly operation?: string;
+  readonly route?: string;
   readonly aa?: boolean;
   readonly threshold?: readonly string[];
   readonly lateness: number;
@@ -55,6 +56,12 @@ export function addBenchOptions(command: Command): Command {
       upTo(SEED_MAX, 0),
     )
     .option("--operation <name>", "the operation to measure (default: the first one of each target file)")
+    .addOption(
+      new Option(
+        "--route <route>",
+        "the route of a journey to measure, such as 'POST /orders' (default without operations: the first one with a key)",
+      ).conflicts(["operation", "expired"]),
+    )
     .option("--aa", "check the method: measure the comparison class twice, which must show no difference")
     .option(
       "--lateness <time>",
@@ -112,6 +119,7 @@ export function argumentsAgain(paths: readonly string[], options: BenchArguments
     ...(retention === undefined ? [] : ["--retention", `${retention}d`]),
     ...(expired === undefined ? [] : ["--expired", String(expired)]),
     ...(operation === undefined ? [] : ["--operation", operation]),
+    ...(options.route === undefined ? [] : ["--route", options.route]),
     ...(aa ? ["--aa"] : []),
     ...threshold.flatMap((text) => ["--threshold", text]),
     ...(options.timeout === TIMEOUT_MS ? [] : ["--timeout", String(options.timeout)]),

@@ -5,6 +5,7 @@ import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { backendsOf } from "../../api/backends.ts";
 import { checkHosts } from "../../api/hosts.ts";
+import { startedForLoad } from "../../api/load/load-target.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { version } from "../../api/package.ts";
 import { checkHasKeys } from "../../api/part-scenarios.ts";
@@ -12,6 +13,7 @@ import { SEED_MAX } from "../../api/run-size.ts";
 import { saveThenShow } from "../../api/save-then-show.ts";
 import { partsAt } from "../../api/target-parts.ts";
 import { bench } from "../../bench/bench.ts";
+import type { BenchOptions } from "../../bench/bench-options.ts";
 import { thresholdOf } from "../../bench/threshold.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
@@ -21,7 +23,6 @@ import type { DescribedTarget, Target } from "../../model/target/target.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
 import { benchWithoutPass } from "../../report/without-pass.ts";
-import { withOperations } from "../derived-operations.ts";
 import { interruption } from "../interruption.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
 import { progressOn } from "../output/progress.ts";
@@ -40,12 +41,7 @@ export function benchCommand(): Command {
 
 async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
   const thresholds = (options.threshold ?? []).map(thresholdOf);
-  const targets: DescribedTarget[] = [];
-  for (const path of paths.length > 0 ? paths : [undefined]) {
-    const [{ target }] = await withOperations(await partsAt(path), path, options);
-    targets.push(target);
-  }
-  for (const target of targets) checkHasKeys(target, "bench");
+  const targets = await targetsAt(paths, options);
   for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
   if (options.expired !== undefined) checkFill(targets);
   const progress = progressOn(process.stderr);
@@ -53,7 +49,7 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   const seed = options.seed ?? randomInt(SEED_MAX);
-  const measured = await bench(targets, invariants, {
+  const settings: BenchOptions = {
     load: { rate: options.rate, durationMs: options.duration * 1000, pace: options.pace, seed },
     volume: volumeIn(options),
     expired: options.expired ?? null,
@@ -68,7 +64,11 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     checkCommand: (history) => `${ownCommand("check")} ${shellWord(relative(process.cwd(), join(directory, history)))}`,
     signal,
     progress,
-  }).finally(progress.end);
+  };
+  const measuring = targets.some(({ file }) => file.journeys)
+    ? (await import("../../load/journeys/route-bench.ts")).benchRoute(targets, options.route, settings)
+    : bench(targets, invariants, settings);
+  const measured = await measuring.finally(progress.end);
   const report = await saveThenShow(measured, {
     signal,
     withoutPass: benchWithoutPass,
@@ -77,6 +77,32 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   });
   await writeJobSummary(benchMarkdown(report));
   return exitCodeOf(report.result);
+}
+
+/** All are measured in one way: by their journeys with `--route` or if one has nothing else, or else by their operations. */
+async function targetsAt(
+  paths: readonly string[],
+  { route, operation }: BenchArguments,
+): Promise<readonly DescribedTarget[]> {
+  const files = [];
+  for (const path of paths.length > 0 ? paths : [undefined]) files.push(await partsAt(path));
+  const isOfRoutes = route !== undefined || files.some(([{ target }]) => target.file.journeys);
+  if (isOfRoutes && operation !== undefined)
+    throw new Failure(
+      "usage",
+      "--operation: found a target file with only journeys, expected --route, such as --route 'POST /orders'",
+    );
+  return files.map((parts) => {
+    const { target } = (isOfRoutes && parts.find((one) => one.target.file.journeys)) || parts[0];
+    if (target.file.journeys) return startedForLoad(target);
+    if (isOfRoutes)
+      throw new Failure(
+        "usage",
+        `${target.file.name}: found no \`journeys\`, expected them in each file to measure a route. For an operation, use --operation`,
+      );
+    checkHasKeys(target, "bench");
+    return target;
+  });
 }
 
 function checkFill(targets: readonly Target[]): void {

@@ -68,7 +68,6 @@ export async function readyJourneys(target: Target, options: Options): Promise<R
   };
   try {
     const running = (await environment.target.lateLinks?.open()) ?? environment.target;
-    const now = (): number => Math.round(performance.now() * 1000);
     const stage = openStage({
       ...shared,
       name: "calm",
@@ -94,6 +93,11 @@ export async function readyJourneys(target: Target, options: Options): Promise<R
     await end();
     throw error;
   }
+}
+
+/** In microseconds. The targets of one bench share it. */
+export function now(): number {
+  return Math.round(performance.now() * 1000);
 }
 
 async function recordAll(stage: Stage, progress: Progress) {

@@ -1,4 +1,5 @@
 /** The virtual users of a load. Each plays a whole journey, and repeats only the requests that take effect once. */
+import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../core/random.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
@@ -60,6 +61,7 @@ export class Users implements LoadClients {
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    setMaxListeners(0, parts.stop.signal);
   }
 
   start(tally: StepTally, transport: Transport, dueAt?: Micros): void {

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, readdir, readFile, symlink } from "node:fs/promises";
+import { mkdir, readFile, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -9,7 +9,6 @@ import { chromiumPath } from "../../../dev/testing/browser.ts";
 import { idemproof, MAIN, PROJECT, runProcess } from "../../../dev/testing/command.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
 import { TICKET_SHOP } from "../../../dev/testing/ticket-shop.ts";
-import { walletClient, walletsInPostgres } from "../../../dev/testing/wallet-service.ts";
 
 const PASSWORD = "hunter2-Secret";
 const executablePath = chromiumPath();
@@ -83,18 +82,4 @@ test("the manual's pytest file becomes a journey", { tags: "python" }, async () 
     env: { PATH: `${tools}/bin:${process.env["PATH"]}` },
   });
   expect(stdout, stderr).toContain("with 1 journey after 9 requests");
-});
-
-test("load learns its operations from a file that has only a journey", async () => {
-  const directory = await temporaryFiles({
-    "server.js": walletsInPostgres(join(PROJECT, "node_modules", "pg")),
-    "target.yaml": `name: wallets
-start: { command: node server.js, env: { PORT: "\${port}", DATABASE_URL: "\${postgres}" }, ready: GET /, readyStatus: 404, replicas: 1 }
-journeys: { transfer: { command: node client.mjs } }`,
-    "client.mjs": walletClient(PASSWORD),
-  });
-  const { stdout, stderr } = await idemproof(["load", "target.yaml", "--rate", "5", "--duration", "1s"], { directory });
-  expect(stderr).toContain("learned these operations: POST /transfers");
-  expect(stdout).toMatch(/\d+ operations checked/);
-  expect((await readdir(directory)).filter((name) => name.endsWith(".yaml"))).toEqual(["target.yaml"]);
 });

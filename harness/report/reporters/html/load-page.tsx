@@ -33,7 +33,7 @@ export function loadPage(given: LoadReport): string {
   const reasons = violations.length === 0 ? report.reasons : report.judged.gaps;
   const links = {
     violations: violations.length > 0 && "Violations",
-    operations: report.figures.byOperation !== undefined && "Operations",
+    operations: report.figures.byOperation !== undefined && (report.load.isOfJourneys ? "Routes" : "Operations"),
     thresholds: thresholds.length > 0 && "Thresholds",
     baseline: report.baseline !== undefined && "Baseline",
     recovery: disruptions.length > 0 && "Recovery",
@@ -101,7 +101,7 @@ function Charts({ report }: { report: LoadReport }): VNode {
   return (
     <div class="next charts">
       <div>
-        <h2>Operations per second</h2>
+        <h2>{`${report.load.isOfJourneys ? "Journeys" : "Operations"} per second`}</h2>
         <RateChart report={report} />
         <h2>Latency</h2>
         <LatencyChart report={report} />

@@ -1,4 +1,5 @@
 /** The tables of load.html: thresholds, steps, shards, and totals. */
+
 import type { VNode } from "preact";
 import type { LoadFigures, LoadReport, LoadStep } from "../../load-report.ts";
 import { isLate } from "../../load-steps.ts";
@@ -7,6 +8,7 @@ import { counted } from "../counted.ts";
 import { percentText, rateText } from "../load-words.ts";
 import { clockText, durationText } from "./chart-axis.ts";
 import { RATE_KINDS } from "./load-limit.ts";
+import { RouteChart } from "./load-routes.tsx";
 import { hasViolation } from "./load-slices.ts";
 import { latencyText, STEP_NAMES, shareText } from "./load-texts.ts";
 import { RequestChart } from "./load-time-charts.tsx";
@@ -47,7 +49,8 @@ function cellsOf(figures: LoadFigures): string[] {
   ];
 }
 
-export function Operations({ report: { figures, load } }: Props): VNode | null {
+export function Operations({ report }: Props): VNode | null {
+  const { figures, load } = report;
   const rows = Object.entries(load.shares ?? {}).flatMap(([name, share]) => {
     const own = figures.byOperation?.[name];
     if (own === undefined) return [];
@@ -55,6 +58,20 @@ export function Operations({ report: { figures, load } }: Props): VNode | null {
   });
   if (rows.length === 0) return null;
   const head = ["operation", "share", "started", ...FIGURES_HEAD, "failed setups"];
+  if (load.isOfJourneys)
+    return (
+      <section id="operations">
+        <h2>Routes</h2>
+        <p>{`These figures cover ${scopeOf(load)}. Elsewhere on this page, an operation is the whole journey of one user.`}</p>
+        <RouteChart report={report} />
+        <Figures
+          label="Routes"
+          head={["route", ...head.slice(1, -1)]}
+          rows={rows.map((row) => row.slice(0, -1))}
+          textColumns={1}
+        />
+      </section>
+    );
   return (
     <section id="operations">
       <h2>Operations</h2>
