@@ -15,6 +15,8 @@ export interface Trace {
   readonly isAlone?: true;
   /** The stores of the service that can have no store proxy, such as `SQLite`. Left out: none. */
   readonly unseen?: readonly string[];
+  /** The service has more than one SQL database, so a transaction may be unable to hold two of its writes. */
+  readonly hasSeveralDatabases?: true;
   readonly logs: readonly TracedLog[];
 }
 

@@ -13,7 +13,7 @@ import { passageOf } from "./key-steps.ts";
 import { provingAttempts, triggerOf } from "./proof.ts";
 import type { Evidence, Repair } from "./repair.ts";
 import { commitWritesTogether } from "./repairs/footprints.ts";
-import { repairsFor } from "./repairs/list.ts";
+import { allRepairs, repairsFor } from "./repairs/list.ts";
 import { keyMoveOf } from "./repairs/stores.ts";
 import { statementFacts, statementsOf } from "./statements.ts";
 import { talliesOf } from "./tallies.ts";
@@ -30,6 +30,8 @@ export interface Diagnosis extends Evidence {
   readonly mayBeChance?: boolean;
   /** Only for a trial: the harm is in the work after the response. */
   readonly isOfJob?: boolean;
+  /** Only for a trial: the repairs whose precondition its statements do not show. */
+  readonly ruledOut?: readonly Repair[];
   /** Only for a trial: the statement that let a second request past the key, and how. */
   readonly gap?: string | undefined;
 }
@@ -65,6 +67,7 @@ function diagnosisOf(incident: Incident): Diagnosis {
       mayBeChance: false,
       isOfJob: isOfJob(incident),
       gap: gapOf(incident),
+      ruledOut: allRepairs.filter(({ precondition }) => precondition?.(incident) === false),
       ...triggerOfRecipe(recipe, ofTrial),
     };
   const around = found.repair === null ? incident.faults : faultsAround(history, attempts);
@@ -103,10 +106,13 @@ function provenRepair(incident: Incident): Pick<Diagnosis, keyof Evidence | "rep
   for (const repair of repairsFor(incident.invariant)) {
     if (incident.recipe !== null && !fits(incident.recipe, repair.recipe)) continue;
     const evidence = repair.evidence(incident);
-    if (evidence === null) continue;
+    if (evidence === null || repair.precondition?.(incident) === false) continue;
     const facts = [...statementFacts(incident, evidence.text ? undefined : repair.statement), ...evidence.facts];
     const move = repair.needsKeyBesideEffect && keyMoveOf(incident);
-    const text = move && { text: `${evidence.text ?? repair.text} ${move}` };
+    const text = move && {
+      text: `${evidence.text ?? repair.text} ${move.text}`,
+      ...(move.first && { title: `${move.first}, then ${repair.title}` }),
+    };
     return { ...evidence, ...text, facts, repair, hasStatements: statementsOf(incident).length > 0 };
   }
   return null;

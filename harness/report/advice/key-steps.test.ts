@@ -301,3 +301,29 @@ test.each([
   const incident = incidentWith(steps, ({ text }) => (text === guard ? { reads: ["orders"] } : {}));
   expect(blindGuardOf(incident, incident.first, incident.last) !== undefined).toBe(isBlind);
 });
+
+test.each([
+  ["misses its key", 1, created(2), true],
+  ["finds its key", 0, created(2), false],
+  ["is told that it is a duplicate", 1, answer(201, { duplicate: true }), false],
+])("a retry that %s and repeats its effect is called unrecognised only if it was", (_, rows, response, isMissed) => {
+  const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).attempt({}, 30, 50, response).books(TWICE);
+  const advice = adviceFor(sketch, [
+    [2, 0, ORDER, 1],
+    [3, 0, CLAIM, 1],
+    [32, 0, ORDER, 1],
+    [33, 0, CLAIM, rows],
+  ]);
+  expect(advice?.id === "recognise-retries").toBe(isMissed);
+});
+
+test.each([
+  ["postgres", "commit the key and the effect in one transaction"],
+  ["redis", "move the key to postgres, then commit the key and the effect in one transaction"],
+  ["mysql", "let a repeated execution find the effect of the first one"],
+])("with the effect in postgres and the key in %s, the advice is to %s", (database, title) => {
+  const events = eventsOf(failed().books(TWICE), [], [1, 2, 3]);
+  for (const write of events.flatMap((one) => (one.type === "run" && one.run.endpoints["create"]?.writes) || []))
+    Object.assign(write, { database: write.hasKey ? database : "postgres" });
+  expect(toldCauses(reportOf(judge(historyOf(events), invariants)))[0]?.lead.advice?.title).toBe(title);
+});

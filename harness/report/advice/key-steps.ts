@@ -13,7 +13,7 @@ import { tableOf, writesOf } from "./statements.ts";
 const UNIQUE_VIOLATION = /^error (23505|1062)\b/;
 const ANTI_JOIN = /\bnot (exists|in) ?\(\s*select\b/;
 
-type Statement = Deed<TracedStatement>;
+export type Statement = Deed<TracedStatement>;
 
 export interface Passage {
   /**
@@ -143,12 +143,12 @@ function committedInOrder({ history, violation }: Incident, loser: Recorded): re
 }
 
 /** Says whether a statement is one with which a fault-free request writes its effect. */
-function effectTest(incident: Incident): (deed: Statement) => boolean {
+export function effectTest(incident: Incident): (deed: Statement) => boolean {
   const effects = writesOf(incident).filter(({ isEffect }) => isEffect);
   return (deed) => effects.some((one) => isLike(deed, one));
 }
 
-function statementsBy({ history }: Incident, requests: readonly Recorded[]): readonly Statement[] {
+export function statementsBy({ history }: Incident, requests: readonly Recorded[]): readonly Statement[] {
   return deedsOf(history, history.trace?.steps ?? [], history.attempts)
     .filter(isStatement)
     .filter(({ makers }) => makers.length > 0 && makers.every((one) => requests.includes(one)));

@@ -22,14 +22,19 @@ export function withExperiment(finding: Finding, history: RunHistory, diagnose: 
   const [failure] = recipe.violations;
   const found = diagnose(trial, failure, recipe);
   // Some facts take more requests than the smallest recipe has.
-  const {
+  const mayStay =
+    finding.repair !== null && fits(recipe, finding.repair.recipe) && !found.ruledOut?.includes(finding.repair);
+  const { repair, facts, text, title, hasStatements = false } = found.repair === null && mayStay ? finding : found;
+  const { rival: _, text: __, title: ___, ...original } = finding;
+  const proved = {
+    ...original,
+    ...found,
     repair,
     facts,
-    text,
-    hasStatements = false,
-  } = found.repair === null && finding.repair !== null && fits(recipe, finding.repair.recipe) ? finding : found;
-  const { rival: _, text: __, ...original } = finding;
-  const proved = { ...original, ...found, repair, facts, hasStatements, ...(text && { text }) };
+    hasStatements,
+    ...(text && { text }),
+    ...(title && { title }),
+  };
   const shown = { ...proved, ...failure, scenario: recipe.trial };
   return { ...proved, attempts: finding.attempts, experiment: { recipe, trial, shown } };
 }

@@ -23,6 +23,8 @@ export interface Repair {
   readonly requires: string;
   /** A failure that was minimised gets this repair only with such a recipe. Default: with any. */
   readonly recipe?: RecipeNeeds;
+  /** From preconditions.ts. It must hold in the trial too, if the facts come from the scenario. */
+  readonly precondition?: (incident: Incident) => boolean;
   /** This defect also produces the facts of these repairs, so their violations join its cause. */
   readonly explains?: readonly Repair[];
   /** Null: the history lacks one of the facts. */

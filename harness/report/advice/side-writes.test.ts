@@ -107,14 +107,13 @@ test("a request that is refused for its key and leaves only another write must s
   );
 });
 
-test("without statements, the counts show that a failed request left its job", () => {
-  const adviceWith = (jobs: number) => adviceFor(crashed(), { orders: 1, jobs, parcels: 2 }, 1, false);
-  expect(adviceWith(2)).toEqual([expect.stringContaining("has one effect, but it wrote jobs again")]);
-  expect(adviceWith(1)).toEqual(["no advice"]);
+test("without statements, counts alone advise no transaction", () => {
+  expect(adviceFor(crashed(), { orders: 1, jobs: 2, parcels: 2 }, 1, false)).toEqual(["no advice"]);
+  expect(causesFor(crashed(), { jobs: 1 }, 1, false)[0]?.lead.advice?.id).toBe("resume-after-failure");
 });
 
 test("an operation that has only one of its other writes is said to have that one", () => {
-  const [lead] = causesFor(crashed(), { jobs: 1 }, 1, false).map((cause) => cause.lead);
+  const [lead] = causesFor(crashed(), { jobs: 1 }, 1).map((cause) => cause.lead);
   expect(lead?.message).toContain("0 effects of it in orders, although it changed jobs");
   expect(lead?.advice?.id).toBe("commit-writes-together");
   expect(causesFor(crashed(), {}, 1, false)[0]?.lead.advice?.id).toBe("resume-after-failure");

@@ -78,10 +78,15 @@ export async function recordTraces(stage: Stage): Promise<void> {
 }
 
 /** What the store proxies can see. */
-export function storesOf({ running, target }: Stage): Pick<Trace, "hasStatements" | "unseen"> {
+export function storesOf({ running, target }: Stage): Pick<Trace, "hasStatements" | "unseen" | "hasSeveralDatabases"> {
   const hasSqlite = running.controls.sqlite !== undefined || sqliteFileOf(target.file)?.isGuess === false;
   const unseen = [...(hasSqlite ? ["SQLite"] : []), ...(running.unknownStores ?? [])];
-  return { hasStatements: running.storeProxies.length > 0, ...(unseen.length > 0 && { unseen }) };
+  const databases = Object.keys(running.databases).filter((name) => !name.startsWith("redis"));
+  return {
+    hasStatements: running.storeProxies.length > 0,
+    ...(unseen.length > 0 && { unseen }),
+    ...(databases.length > 1 && { hasSeveralDatabases: true }),
+  };
 }
 
 function startRecording(stage: Stage): Recording {

@@ -3,6 +3,7 @@
 import { otherWritesOf } from "../../../judge/ledger/words.ts";
 import { hasUnknownOutcome } from "../attempts.ts";
 import { effectsFact } from "../executions.ts";
+import { fitsOneTransaction } from "../preconditions.ts";
 import type { Repair } from "../repair.ts";
 import { talliesOf } from "../tallies.ts";
 import { failedAndSkipped, retryFact } from "./interruptions.ts";
@@ -18,6 +19,7 @@ export const commitWritesTogether: Repair = {
     "a request got a 5xx or no response, its retry got a success, and one of its writes is missing from the database that has the others",
   needsKeyBesideEffect: true,
   recipe: { with: ["fault"] },
+  precondition: fitsOneTransaction,
   evidence(incident) {
     const { invariant, violation, first, successes, effects, history } = incident;
     const [retry] = successes;

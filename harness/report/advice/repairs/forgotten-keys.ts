@@ -10,6 +10,7 @@ import { isFineWithout } from "../experiment.ts";
 import { destroysState, faultWords, triggerOfFault } from "../faults.ts";
 import type { Incident } from "../incident.ts";
 import { tracesNoKey } from "../key-steps.ts";
+import { missesRetry } from "../preconditions.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { writesNoKey } from "../statements.ts";
 import { talliesOf } from "../tallies.ts";
@@ -172,6 +173,7 @@ export const recogniseRetries: Repair = {
     "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed; or a retry added to a total, and no write has the key",
   recipe: { without: ["fault", "overlap", "other-request", "other-key", "second-replica", "wait"] },
   explains: [...SYMPTOMS, comparePayloads],
+  precondition: missesRetry,
   evidence(incident) {
     if (incident.invariant === "totals-count-once") return addedWithoutKey(incident);
     const { successes, effects, controls, first } = incident;

@@ -10,6 +10,7 @@ import { destroysState, faultWords, isDuring, triggerOfFault } from "../faults.t
 import type { Incident } from "../incident.ts";
 import { isOfJob } from "../ingredients.ts";
 import { passageOf, storedTooEarly } from "../key-steps.ts";
+import { staysInOneDatabase } from "../preconditions.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { lockOf, quoted, repeatedWriteOf } from "../statements.ts";
 import { keyCommitOf } from "../transactions.ts";
@@ -52,6 +53,7 @@ export const commitKeyWithEffect: Repair = {
   requires:
     "key and effect do not match, and the statements or the key’s record show that they commit separately, and the effect is not a file",
   explains: [findEarlierEffect, resumeAfterFailure, surviveDisconnect],
+  precondition: staysInOneDatabase,
   evidence(incident) {
     const {
       violation,

@@ -5,6 +5,7 @@ import { hasSucceeded, symptomOf } from "../../keyless-symptom.ts";
 import { overlap } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import { blindGuardOf } from "../key-steps.ts";
+import { fitsOneTransaction, readsWithoutLock } from "../preconditions.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { quoted } from "../statements.ts";
 import { evidenceOf, isInOneDatabase, isSequence, trialsOf, wrongMeasures } from "./related.ts";
@@ -15,6 +16,7 @@ export const guardTheWrite: Repair = {
   code: "update invoices set state = 'paid' where id = $1 and state = 'open'\n-- go on only if this changed a row",
   text: "Two requests can both pass a check before either one writes. Put the check into the update, and go on only if it changed a row. Or lock a row that both need (`for update`) before you check. Or let a unique constraint refuse the second row.",
   requires: "overlapping requests had too many effects or winners without a fault, and no sequence of them had",
+  precondition: readsWithoutLock,
   evidence: byOverlap("twice"),
 };
 
@@ -24,6 +26,7 @@ export const claimEachItem: Repair = {
   code: "select … from notices where state = 'due' for update skip locked\n-- do the work and mark the item in this transaction",
   text: "Two runs can list the same item before either has marked it. Claim each item before its work: with `for update skip locked` in the transaction that marks it, or with a conditional update. A lock helps only if every job that handles these items takes it.",
   requires: "overlapping runs had too many effects without a fault, and runs one after another had not",
+  precondition: readsWithoutLock,
   evidence: byOverlap("twice"),
 };
 
@@ -33,6 +36,7 @@ export const updateInPlace: Repair = {
   code: "update accounts set balance = balance - $2 where id = $1 and balance >= $2",
   text: "If two requests read a number and each writes its own result, the later write erases the earlier one. Add or subtract in the update itself, or read the row with `for update`.",
   requires: "overlapping requests were accepted, and a number changed less than it does in each sequence of them",
+  precondition: readsWithoutLock,
   evidence(incident) {
     const isSmaller = ({ trial, group, tallies }: RelatedEntry): boolean =>
       tallies.some(
@@ -67,6 +71,7 @@ export const commitStateWithEffect: Repair = {
   text: "If the two commit apart, a fault between them leaves one without the other. The next try then repeats the effect, or skips it.",
   requires:
     "a try was stopped by a kill or a refused write, after the next try a table has an effect twice or lacks one, and all tables are in one database",
+  precondition: fitsOneTransaction,
   evidence(incident) {
     const entry = faultedAlone(incident);
     const [first] = entry?.use.attempts ?? [];

@@ -1,12 +1,9 @@
-/** Repairs that ask for exactly what the violation found missing. The violation is their only fact. */
-import { name } from "../../../judge/evidence/responses.ts";
-import { hasUnknownOutcome } from "../attempts.ts";
 import { fits } from "../experiment.ts";
 import type { Incident } from "../incident.ts";
 import { isOfJob } from "../ingredients.ts";
 import { possibleExecutions, provingAttempts } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
-import { headOf, quoted, repeatedWriteOf, writesOf } from "../statements.ts";
+import { headOf, quoted, repeatedWriteOf } from "../statements.ts";
 import { talliesOf } from "../tallies.ts";
 import { writtenTooEarly } from "../transactions.ts";
 import { ownGuardOf, siteOutside } from "./stores.ts";
@@ -34,8 +31,6 @@ function repeatedOrLeft(incident: Incident): Evidence | null {
     const fact = `A request commits ${quoted(headOf(early))} separately, before its effect. It stays if the effect does not follow.`;
     return { facts: [fact], attempts: provingAttempts(incident) };
   }
-  const left = leftByFailure(incident);
-  if (left !== undefined) return { facts: [left], attempts: provingAttempts(incident) };
   if (faults.length === 0 && hasOnlySideWrite(incident))
     return { facts: [`${violation.message}.`], attempts: provingAttempts(incident) };
   if (violation.harm !== "twice" || faults.length > 0 || (recipe && !fits(recipe, { without: ["fault"] }))) return null;
@@ -44,18 +39,6 @@ function repeatedOrLeft(incident: Incident): Evidence | null {
   const write = isOfJob(incident) ? undefined : repeatedWriteOf(incident);
   const fact = write === undefined ? `${violation.message}.` : `A duplicate ran ${quoted(write)} again.`;
   return { facts: [fact], attempts: possibleExecutions(incident) };
-}
-
-/** Without statements, only the counts show that a failed request left one of its writes. */
-function leftByFailure(incident: Incident): string | undefined {
-  const { history, first, violation } = incident;
-  if (violation.harm !== "twice" || !hasUnknownOutcome(first) || writesOf(incident).length > 0) return undefined;
-  const tallies = talliesOf(history, first);
-  if (!tallies.some(({ isMain, least }) => isMain && least === 1)) return undefined;
-  const left = tallies.find(({ least, isLate, amounts }) => least > 1 && !isLate && amounts?.expected !== "0");
-  return (
-    left && `${name(first)} failed. With its retry, the operation has one effect, but it wrote ${left.site} again.`
-  );
 }
 
 /** A request was refused because another one has its key. It left a write, but not the main one. */

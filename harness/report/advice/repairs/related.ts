@@ -2,6 +2,7 @@
 import { oldStateOf, type RelatedEntry, relatedEntriesOf } from "../../../judge/ledger/related-entries.ts";
 import type { RelatedMeasure } from "../../../model/run/related.ts";
 import type { Incident } from "../incident.ts";
+import { fitsOneTransaction, readsWithoutLock } from "../preconditions.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { areInOneDatabase } from "./stores.ts";
 
@@ -14,6 +15,7 @@ export const lockTheObject: Repair = {
   code: "update orders set status = 'paid' where id = $1 and status = 'pending'\n-- fulfil only if this changed a row, in the same transaction",
   text: "Both handlers can read the old state before either one writes. A lock helps only if all of them take it.",
   requires: "messages about one fact took effect twice when they overlapped, and once in every sequence",
+  precondition: readsWithoutLock,
   evidence(incident) {
     const { entry, group } = trialsOf(incident);
     const isTwice = ({ harms }: RelatedEntry): boolean => harms.includes("twice");
@@ -62,6 +64,7 @@ export const acknowledgeAfterCommit: Repair = {
   text: "A sender delivers a message again only until it gets a 2xx. If the id and the effect commit apart, a fault between them loses the effect or repeats it.",
   requires:
     "a message lost its effect, or repeated a write, when its handler met a fault, and one database holds the wrong writes",
+  precondition: fitsOneTransaction,
   evidence(incident) {
     const { entry } = trialsOf(incident);
     const fault = entry?.trial.fault;

@@ -48,15 +48,18 @@ export function ownGuardOf(incident: Incident, site: string): string {
 }
 
 /** What it takes before one transaction can hold the key and the effect. Undefined: nothing, as far as is known. */
-export function keyMoveOf(incident: Incident): string | undefined {
+export function keyMoveOf(incident: Incident): { readonly text: string; readonly first?: string } | undefined {
   const writes = writesOf(incident);
   const effect = writes.find(({ isEffect }) => isEffect);
   const [keys, ...others] = writes.filter(({ hasKey }) => hasKey).map((one) => storeOfWrite(incident, one));
   if (effect === undefined || keys === undefined) return undefined;
   const store = storeOfWrite(incident, effect);
   if ([keys, ...others].includes(store))
-    return store === REDIS ? "In Redis, one script takes the place of the transaction." : undefined;
-  return `The key is in ${keys} and the effect in ${store}, and no transaction spans both. So first keep the key in ${store}.`;
+    return store === REDIS ? { text: "In Redis, one script takes the place of the transaction." } : undefined;
+  return {
+    first: `move the key to ${store}`,
+    text: `The key is in ${keys} and the effect in ${store}, and no transaction spans both. So first keep the key in ${store}.`,
+  };
 }
 
 function sitesOf(tallies: readonly Tally[]): readonly string[] {

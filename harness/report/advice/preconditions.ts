@@ -1,0 +1,71 @@
+/** What the recorded statements must show before a repair may say how they should change. */
+import { parseJson } from "../../core/json.ts";
+import { isSuccess } from "../../judge/evidence/responses.ts";
+import { isFunction, isLasting, rowsOf, takesLock } from "../trace/timeline.ts";
+import { bodyOf, isBefore, statusOf } from "./attempts.ts";
+import type { Incident } from "./incident.ts";
+import { effectTest, type Statement, statementsBy } from "./key-steps.ts";
+import { wrongSitesOf } from "./repairs/stores.ts";
+import { statementsOf, tableOf, writesOf } from "./statements.ts";
+
+/** The key, the effect, and the wrong writes do not lie in two SQL databases. */
+export function staysInOneDatabase(incident: Incident): boolean {
+  const writes = writesOf(incident);
+  if (writes.length === 0) return !incident.history.trace?.hasSeveralDatabases;
+  const wrong = wrongSitesOf(incident).flatMap((site) => site.split(/[./]/));
+  const databases = writes
+    .filter((one) => one.hasKey || one.isEffect || wrong.includes(tableOf(one)?.split(".").at(-1) ?? ""))
+    .flatMap(({ database }) => (database === undefined || database.startsWith("redis") ? [] : database));
+  return new Set(databases).size <= 1;
+}
+
+/** Counts alone do not show that one transaction can hold the writes. */
+export function fitsOneTransaction(incident: Incident): boolean {
+  return statementsOf(incident).length > 0 && staysInOneDatabase(incident);
+}
+
+/** The retry was treated as a new request: it got a like response, found no earlier work, and committed a write again. */
+export function missesRetry(incident: Incident): boolean {
+  const { history, first, successes } = incident;
+  const retry = successes.findLast((one) => isBefore(first, one));
+  if (retry === undefined || !isSuccess(history, first)) return true;
+  if (statusOf(first) !== statusOf(retry) || fieldsOf(bodyOf(first)) !== fieldsOf(bodyOf(retry))) return false;
+  const [before, again] = [statementsBy(incident, [first]), statementsBy(incident, [retry])];
+  if (!isWhole(incident) || !before.some(isLasting)) return true;
+  const twinOf = ({ step }: Statement) => again.find((one) => one.step.text === step.text);
+  const isRepeated = (one: Statement): boolean =>
+    again.some((other) => other.step.text === one.step.text && isLasting(other));
+  const firstUse = before.find(({ step }) => step.hasKey && step.reads.length + step.writes.length > 0);
+  if (firstUse && isEmpty(firstUse) !== isEmpty(twinOf(firstUse) ?? firstUse)) return false;
+  const effects = before.filter(isLasting).filter(effectTest(incident));
+  return (effects.length > 0 ? effects : before).some(isRepeated);
+}
+
+/** A request or a job reads without a lock what one of them changes. A function may do both. */
+export function readsWithoutLock(incident: Incident): boolean {
+  const steps = incident.history.trace?.steps.filter((step) => step.type === "statement") ?? [];
+  if (!isWhole(incident) || steps.length === 0) return true;
+  const written = steps.flatMap(({ writes }) => writes);
+  return steps.some(
+    (step) =>
+      isFunction(step) ||
+      (!takesLock(step.text) &&
+        /^(?!update|insert|delete)|\bselect\b/.test(step.text) &&
+        step.reads.some((one) => written.includes(one))),
+  );
+}
+
+/** Without a whole trace, the controls of the experiment decide alone. */
+function isWhole({ history: { trace } }: Incident): boolean {
+  return trace?.hasStatements === true && !trace.isCut && trace.unseen === undefined;
+}
+
+function isEmpty({ step }: Statement): boolean {
+  return step.hasFailed === true || rowsOf(step) === 0;
+}
+
+/** The names of the outermost fields of a JSON object. */
+function fieldsOf(body: string): string {
+  const json = parseJson(body);
+  return typeof json === "object" && json !== null && !Array.isArray(json) ? Object.keys(json).sort().join() : "";
+}
