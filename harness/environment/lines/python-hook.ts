@@ -28,7 +28,7 @@ def origin():
             continue
         name = os.path.abspath(name)
         # Below an event loop or a server lies only the line that started the program.
-        if name.endswith(("/asyncio/events.py", "/asyncio/runners.py", "/socketserver.py")):
+        if name.endswith(("/asyncio/events.py", "/asyncio/runners.py", "/socketserver.py", "/current_thread_executor.py")):
             break
         if frame.f_code.co_name == "<module>" and frame.f_back is None:
             break

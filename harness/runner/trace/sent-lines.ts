@@ -19,6 +19,8 @@ export interface Sent {
 /** The text of a statement may stand just before its call, or in the next lines. */
 const NEAR_LINES = { before: 1, after: 3 };
 const OPENING_CHARACTERS = { least: 4, most: 40 };
+/** A middleware hands the request on. If no line of the project follows, a library has the handler. */
+const HANDS_ON = /(?<![\w.])next(\.handle)?\(\)|\b(get_response|call_next)\(|\bapp\((scope|environ)\b/;
 
 export class SentLines {
   readonly #root: string;
@@ -36,6 +38,9 @@ export class SentLines {
     const all = notes.flatMap((note) => this.#textsOf(note).map((one) => ({ ...one, source: note.frames })));
     for (const one of all) this.#seen.set(JSON.stringify(one), one);
     return all.map((one) => {
+      const [inner] = one.source;
+      if (inner && HANDS_ON.test(this.#linesOf(inner.file)[inner.line - 1] ?? "") && !this.#quotes(inner, one.text))
+        return { ...one, source: [] };
       const lines = withoutDetours(this.#withoutWrappers(one));
       const source = [...grouped(lines, lineText).values()].map(([first]) => first);
       // A build may have made the file in the copy only.
@@ -54,14 +59,16 @@ export class SentLines {
 
   /** Begins at the line that has the text. Without one, it skips the lines that send what their callers give them. */
   #withoutWrappers({ text, source }: Sent): Source {
-    const [start = ""] = text.replace(/^[A-Z]+ /, "").split(/[?$…]/);
-    const opening = bare(start).slice(0, OPENING_CHARACTERS.most);
-    const quoting = source.findIndex(
-      (one) => opening.length >= OPENING_CHARACTERS.least && this.#near(one).includes(opening),
-    );
+    const quoting = source.findIndex((one) => this.#quotes(one, text));
     return source.slice(
       quoting >= 0 ? quoting : source.findIndex((one, at) => at === source.length - 1 || !this.#isWrapper(one, at)),
     );
+  }
+
+  #quotes(line: SourceLine, text: string): boolean {
+    const [start = ""] = text.replace(/^[A-Z]+ /, "").split(/[?$…]/);
+    const opening = bare(start).slice(0, OPENING_CHARACTERS.most);
+    return opening.length >= OPENING_CHARACTERS.least && this.#near(line).includes(opening);
   }
 
   #isWrapper(line: SourceLine, depth: number): boolean {
