@@ -18,6 +18,7 @@ import { repeatsOf } from "./repeats.ts";
 
 /** Each repeat starts a database and a target. */
 const TIMES_MAX = 1_000;
+const TIMES = 10;
 
 interface Options extends GivenAgain, EnvironmentChoices {
   readonly times: number;
@@ -26,27 +27,31 @@ interface Options extends GivenAgain, EnvironmentChoices {
   readonly allowHost?: readonly string[];
 }
 
+type Given = Omit<Options, "times"> & Partial<Pick<Options, "times">>;
+
 export function replayCommand(): Command {
   const command = new Command("replay")
     .argument("<report>", "a report.json of an earlier run")
     .argument("<violation>", "the id of a violation in it, such as at-most-one-effect.1");
   return addEnvironmentOptions(command)
-    .option("--times <number>", "how many times to run it", upTo(TIMES_MAX), 10)
+    .option("--times <number>", `how many times to run it (default: ${TIMES}, or 1 for a journey)`, upTo(TIMES_MAX))
     .option("--report-dir <path>", "a folder for each run's history and reports", folderPath, "reports/latest/replay")
     .option("--json", "print JSON")
     .option("--allow-host <host>", "allow tests of this host outside this machine (repeatable)", several)
     .option("--header <line>", "for a run with --url: its headers again, 'name: value' (repeatable)", collect)
     .option("--url <url>", "for a run with --url: where the target is now (repeatable)", several)
     .option("--body <text>", "for a run with --url: its body again, if it contained a secret")
-    .action(async (path: string, id: string, options: Options) => {
+    .action(async (path: string, id: string, options: Given) => {
       process.exitCode = await replayViolation(path, id, options);
     });
 }
 
-async function replayViolation(path: string, id: string, options: Options): Promise<number> {
-  const { url, body, header } = options;
+async function replayViolation(path: string, id: string, given: Given): Promise<number> {
+  const { url, body, header } = given;
   const again = { ...(url && { url }), ...(body !== undefined && { body }), ...(header && { header }) };
   const replay = await recordedViolation(path, id, again);
+  // A journey plays each wrong trial twice by itself, and all trials of its route follow one that holds.
+  const options = { ...given, times: given.times ?? (replay.violation.route ? 1 : TIMES) };
   const signal = interruption();
   await using _ = await ReportDirectory.claim(resolve(options.reportDir));
   if (!options.json) process.stdout.write(headOf(replay));

@@ -19,7 +19,8 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   if (history.ending !== "done") reasons.push(endingReason(history));
   if (history.damage.length > 0) reasons.push(`parts of the history could not be read: ${history.damage[0]}`);
   if (scenarios.length > 0 && scenarios.every(({ result }) => result === "skip")) {
-    reasons.push("every scenario was skipped");
+    const isOutOfTime = history.scenarios.some(({ scenario }) => scenario.skipKind === "no-time");
+    reasons.push(isOutOfTime ? "the time of --budget was over before a test had ended" : "every scenario was skipped");
   }
   reasons.push(...unexploredReasons(history));
   const bailed = history.scenarios.filter(({ scenario }) => scenario.skipKind === "bail").length;

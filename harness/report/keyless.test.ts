@@ -123,8 +123,7 @@ test.each(Object.keys(CAUSES))("no format speaks of a client's key or of a contr
 test("a pass has no row for the harms of keys, and names the checks that it could add", async () => {
   const { brief } = await judged("guarded");
   expect(brief).not.toContain("not checked");
-  expect(brief).toMatch(/^writes of pay/m);
-  expect(brief).toMatch(/1\. .* rules: .*\n.*2\. .* race: .*\n.*3\. .* idemproof load .*\nPASS {2}1 invariant holds,/);
+  expect(brief).toMatch(/not tested: .* rules: .*\n.* race: .*\n.* idemproof load .*\nPASS {2}1 invariant holds,/);
 });
 
 test('an untrue "done" cannot be permitted by ignoring a column', async () => {
@@ -150,7 +149,7 @@ test("no read is marked if several could be the check", async () => {
 });
 
 test("the written tables come first among the watched ones", async () => {
-  expect((await judged("many-reads")).brief).toMatch(/^watched the tables oscar_accounts_/m);
+  expect((await judged("many-reads")).brief).toMatch(/Watched the tables oscar_accounts_/m);
 });
 
 test("an open question does not keep a rule from holding, but an early end does", async () => {

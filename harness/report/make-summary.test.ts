@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { reportOnRecord } from "../dev/testing/reports-on-record.ts";
 import type { ControlResult } from "../model/run/proof.ts";
 import { summaryOf } from "./make-summary.ts";
-import { briefReport } from "./reporters/terminal-brief.ts";
+import { terminalReport } from "./reporters/terminal.ts";
 
 const passed = reportOnRecord("pass");
 const OPTIONS = { color: false, callerHeaders: {} };
 
 function marksWith(...results: readonly (readonly [ControlResult, ControlResult])[]): string {
   const proof = results.map(([second, missing], index) => ({ operation: "pay", name: `t${index}`, second, missing }));
-  const text = briefReport({ ...passed, proof, summary: summaryOf(passed, { found: [], proof }) }, OPTIONS);
+  const text = terminalReport({ ...passed, proof, summary: summaryOf(passed, { found: [], proof }) }, OPTIONS);
   return [...text.matchAll(/^ {2}(.) (?:duplicate|lost) effects +(none found|not proved)/gm)]
     .map(([, mark]) => mark)
     .join("");
@@ -29,6 +29,6 @@ test("a run that --bail has cut short gives no tick", () => {
 });
 
 test("a run that passes only by its known failures says that its ticks have no proof", () => {
-  const text = briefReport({ ...passed, verdict: "fail", known: { result: "pass", new: [], fixed: [] } }, OPTIONS);
+  const text = terminalReport({ ...passed, verdict: "fail", known: { result: "pass", new: [], fixed: [] } }, OPTIONS);
   expect(text).toMatch(/lost effects +none found; not proved where a failure is known/);
 });

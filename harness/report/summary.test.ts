@@ -95,7 +95,7 @@ test("with --fail-on-limits, a documented limit is a failure in every format", (
     .events()
     .map((event) => (event.type === "run" ? { ...event, run: { ...event.run, limits } } : event));
   const tolerated = reportOf(judge(historyOf(events), invariants));
-  expect(printed(tolerated)).toMatch(/! duplicate effects.*^PASS/ms);
+  expect(printed(tolerated)).toMatch(/documented limit.*^PASS/ms);
   expect(junitReport(tolerated)).not.toContain("<failure");
   const report: Report = { ...tolerated, failsOnLimits: true };
   expect(printed(report)).toMatch(/✗ duplicate effects.*--fail-on-limits is set\nFAIL/s);
@@ -107,7 +107,7 @@ test("with --fail-on-limits, a documented limit is a failure in every format", (
 test("a pass prints every open question in full, however many there are, and has no tick for its harm", () => {
   const judgement = withTables({ warnings: Array.from({ length: 12 }, (_, index) => question(`usage${index}`)) });
   const report = reportOf(judgement);
-  expect(printed(report)).toMatch(/\? duplicate effects +undecided: usage0.*✓ lost effects.*^PASS/ms);
+  expect(printed(report)).toMatch(/^ {2}\? POST .*a question is open.*^PASS/ms);
   expect(guideOf(report)).toMatch(/A retry never executes the operation again\.$/m);
   expect(htmlReport(report, [])).toContain("a question is open</h1>");
   expect(disagreementsIn(judgement)).toEqual([]);
@@ -127,7 +127,7 @@ test("every format names each store that was not watched, and the writes that we
   for (const text of [printed(report), markdownReport(report), htmlReport(report, []), junitReport(report)]) {
     for (const line of omitted) expect(text).toContain(line);
     expect(text).toContain(
-      "not judged: jobs (its changes do not follow the requests); views (not the same for each request)",
+      "not judged: jobs (it also changes without a request); views (not the same for each request)",
     );
   }
 });

@@ -13,9 +13,15 @@ const check = (name: string, ...args: string[]) =>
   command("check", join(FIXTURES, "format-1", name, "history.ndjson"), "--report-dir", "out", ...args);
 const written = (name: string): Promise<string> => readFile(join(directory, "out", name), "utf8");
 
-test("a pass shows each harm and its report, and --verbose has the lists and the same summary", async () => {
+test("a pass shows each route and its report, and --verbose has the lists and the same summary", async () => {
   const { stdout } = await check("pass");
-  expect(stdout).toContain("✓ duplicate effects   none found");
+  expect(stdout).toMatch(/^ {2}✓ POST /m);
+  expect(
+    stdout
+      .trimEnd()
+      .split("\n")
+      .filter((line) => !line.startsWith("  ✓")).length,
+  ).toBeLessThanOrEqual(10);
   expect(stdout).toMatch(/\nreport: out\/report.html\nPASS {2}\d+ invariants hold, .* s\n$/);
   expect(stdout).not.toContain("\nInvariants\n");
   const verbose = await check("pass", "--verbose");

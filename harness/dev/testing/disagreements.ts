@@ -67,9 +67,9 @@ function isFound({ scenarios }: Judgement, harm: Harm): boolean {
     .some((violation) => violation.harm === harm);
 }
 
-function ofExitCode({ verdict }: Report, { brief, junit }: Views): readonly Claim[] {
+function ofExitCode({ verdict }: Report, { verbose, junit }: Views): readonly Claim[] {
   const code = exitCodeOf(verdict);
-  const hasCross = Object.values(LABELS).some((label) => markIn(brief, label) === "✗");
+  const hasCross = Object.values(LABELS).some((label) => markIn(verbose, label) === "✗");
   return [
     ["the summary has a cross exactly if the exit code is 1", hasCross === (code === 1)],
     ["JUnit has a failure exactly if the exit code is 1", junit.includes("<failure") === (code === 1)],
@@ -79,12 +79,12 @@ function ofExitCode({ verdict }: Report, { brief, junit }: Views): readonly Clai
 
 function ofFormats({ brief, verbose, markdown, html, junit }: Views): readonly Claim[] {
   return Object.values(LABELS).flatMap((label): readonly Claim[] => {
-    const mark = markIn(brief, label);
+    const mark = markIn(verbose, label);
     const inMarkdown = MARKDOWN_MARKS[new RegExp(`^\\| (\\S+) ${label} `, "m").exec(markdown)?.[1] ?? ""];
     const inJunit = new RegExp(`name="no ${label}"[^>]*>\\s*<(failure|error|skipped)`).exec(junit)?.[1];
     const junitMarks = inJunit === undefined ? ["✓", "!", undefined] : inJunit === "failure" ? ["✗"] : ["?", "–"];
     return [
-      [`--verbose agrees on ${label}`, markIn(verbose, label) === mark],
+      [`the short report agrees on ${label}`, (markIn(brief, label) ?? mark) === mark],
       [`HTML agrees on ${label}`, markIn(html, label) === mark],
       [`Markdown agrees on ${label}`, inMarkdown === mark],
       [`JUnit agrees on ${label}`, junitMarks.includes(mark)],
@@ -92,13 +92,13 @@ function ofFormats({ brief, verbose, markdown, html, junit }: Views): readonly C
   });
 }
 
-function ofHarm(harm: Harm, judgement: Judgement, report: Report, { brief }: Views): readonly Claim[] {
+function ofHarm(harm: Harm, judgement: Judgement, report: Report, { verbose }: Views): readonly Claim[] {
   const label = LABELS[harm];
-  const mark = markIn(brief, label);
+  const mark = markIn(verbose, label);
   const isOpen = report.weakEvidence?.some(({ name, harms }) => name !== undefined && harms?.includes(harm));
-  const isBlind = (harm === "twice" || harm === "lost") && brief.includes("judged responses only");
+  const isBlind = (harm === "twice" || harm === "lost") && verbose.includes("judged responses only");
   const cell = columnOf({ name: "run", versions: {}, judgement, report }).cells[harm]?.state;
-  const isSaid = new RegExp(`^  . ${label} .*found in`, "m").test(brief);
+  const isSaid = new RegExp(`^  . ${label} .*found in`, "m").test(verbose);
   return [
     [`the summary finds ${label} exactly if a violation has that harm`, isSaid === isFound(judgement, harm)],
     [`${label} have no tick if they were found`, !isSaid || mark !== "✓"],
@@ -108,8 +108,8 @@ function ofHarm(harm: Harm, judgement: Judgement, report: Report, { brief }: Vie
   ];
 }
 
-function ofKeys(judgement: Judgement, { brief, html }: Views): readonly Claim[] {
-  const [, line, duplicated, lost] = /^keys: (.*?(\d+) duplicated, (\d+) lost.*)$/m.exec(brief) ?? [];
+function ofKeys(judgement: Judgement, { verbose, html }: Views): readonly Claim[] {
+  const [, line, duplicated, lost] = /^keys: (.*?(\d+) duplicated, (\d+) lost.*)$/m.exec(verbose) ?? [];
   if (line === undefined) return [];
   return [
     ["HTML has the keys of the terminal", html.includes(line)],
@@ -120,12 +120,12 @@ function ofKeys(judgement: Judgement, { brief, html }: Views): readonly Claim[] 
   ];
 }
 
-function ofGuide({ history }: Judgement, report: Report, { brief }: Views): readonly Claim[] {
+function ofGuide({ history }: Judgement, report: Report, { verbose }: Views): readonly Claim[] {
   // The guide verifies the statement only after this scenario, which a sketch does not have.
   const scenarios = [...report.scenarios, { id: "duplicates-at-once", verdict: "pass" as const }];
   const guide = clientGuide({ name: "run", operations: {} }, history.run?.contract ?? strict, { ...report, scenarios });
   const [, said] = /A retry never executes the operation again\.(?: (.))?/.exec(guide) ?? [];
-  const mark = markIn(brief, LABELS.twice);
+  const mark = markIn(verbose, LABELS.twice);
   return [
     ["the retry guide verifies that no retry executes again only under a tick", said !== "✓" || mark === "✓"],
     ["the retry guide has a cross for duplicates that were found", (mark !== "✗" && mark !== "!") || said === "✗"],

@@ -343,7 +343,7 @@ test("the question about a flood of mails offers a marker in each steady text of
   const flood = { ...MAIL, noun: "mail", key: null, result: "executed" } as const;
   const mails = Array.from({ length: 200 }, (_, at) => ({ ...flood, at }));
   const [question] = callQuestions(judged(sketch, mails, { sites: [], markers: { create: 2 } }).run);
-  expect(question?.message).toContain("200 calls that could not be matched to an operation, after only 2 operations");
+  expect(question?.message).toContain("found 200 calls, after only 2 operations");
   expect(question?.choices.map(({ line }) => line)).toEqual([
     'operations.create.request.body.mail.subject: "Winter sale ${operation}"',
   ]);

@@ -65,7 +65,7 @@ function unbalanced(history: RunHistory, untied: readonly UntiedCalls[]): readon
     return {
       name,
       harms: [isTooFew ? "lost" : "twice"],
-      message: `${name} executed ${counted(count, "call")} that could not be matched to an operation, ${why}. ${HOW_TO_TIE}`,
+      message: `cannot tell which request sent each call to ${name}: found ${counted(count, "call")}, ${why}. ${HOW_TO_TIE}`,
       choices: [...markerChoices(history, call), ...(isTooFew ? [optionalChoice(call)] : safeChoices(call))],
     };
   });

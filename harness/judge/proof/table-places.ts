@@ -94,9 +94,11 @@ function excusesOf(
       if (isSeenJob) return always("a job, whose work is judged");
       return always(isTemporary ? "it expires, as a cache does" : "a log of requests");
     case "background":
-      return always(traits.has("shared-folder") ? SHARED : "its changes do not follow the requests");
+      return always(traits.has("shared-folder") ? SHARED : "it also changes without a request");
     case "key record":
-      return always(records.includes(baseNameOf(table)) ? "the key records of the file" : "it holds the key");
+      return always(
+        records.includes(baseNameOf(table)) ? "the key records of the file" : "ignored: it stores the idempotency keys",
+      );
     default:
       if (traits.has("shared-file")) return { missing: SHARED, "wrong-amount": SHARED };
       if (isOptional) return { missing: "allowed by the file", "wrong-amount": "allowed by the file" };

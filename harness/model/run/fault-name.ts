@@ -4,7 +4,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   delay: "a delay",
   throw: "an injected error",
   hang: "a hang",
-  processor: "a fault of the called provider",
+  processor: "a failed call to a provider",
   "lost-holder": "a lost request",
   "held-statement": "a held statement",
   "pause-replica": "a freeze of the process",

@@ -3,5 +3,5 @@ export function contractText(id: string): string {
   // Each receiver has its own place for the id, even if its file has no `contract`.
   return id
     .replace(/^(webhook|queue\S*) with its own key$/, "$1")
-    .replace(/ with its own .*/, " and the promises of the target file");
+    .replace(/ with its own .*/, ", adjusted by the target file");
 }

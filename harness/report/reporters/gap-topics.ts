@@ -85,7 +85,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
         : undefined,
   },
   "no-comes-back": {
-    topic: "that a job comes back after a fault",
+    topic: "the recovery of a job after a fault",
     fix: "work.comesBackMs: 5s, and start the worker with a shorter lease",
     entry: "work.comesBackMs",
     rank: RANKS.seen,

@@ -41,13 +41,14 @@ payments, 1 row       would fail     would fail
 wallets.balance       would fail     would fail
 audit_log, 1 row      ignored by the file
 `;
-  for (const print of [briefReport, terminalReport])
-    expect(print({ ...reportOnRecord("pass"), proof }, OPTIONS)).toContain(table);
+  expect(terminalReport({ ...reportOnRecord("pass"), proof }, OPTIONS)).toContain(table);
 });
 
 test.each(["pass", "inconclusive"] as const)("every format of a run that ends as %s shows the proof", (verdict) => {
   const proof = [rowOf("mails", { second: "asks", missing: "passes" }), rowOf("stock", { missing: "untried" })];
-  for (const text of formatsOf({ ...reportOnRecord(verdict), proof }))
+  const [brief, ...whole] = formatsOf({ ...reportOnRecord(verdict), proof });
+  expect(brief).toContain("a wrong write to mails, stock may go unnoticed");
+  for (const text of whole)
     expect(text).toMatch(/writes of pay.*mails.*would ask.*\? would pass.*stock.*would fail.*\? not tried/s);
 });
 

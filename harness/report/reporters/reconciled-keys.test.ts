@@ -6,14 +6,12 @@ import { htmlReport } from "./html/report-page.tsx";
 import { junitReport } from "./junit.ts";
 import { markdownReport } from "./markdown.ts";
 import { terminalReport } from "./terminal.ts";
-import { briefReport } from "./terminal-brief.ts";
 
 const CLAIM = /took effect (exactly )?once|had one effect|\b0 (duplicated|lost)/;
 const OPTIONS = { color: false, callerHeaders: {} };
 const passed = reportOnRecord("pass");
 const summary = passed.summary ?? expect.fail();
 const formatsOf = (report: Report): string[] => [
-  briefReport(report, OPTIONS),
   terminalReport(report, OPTIONS),
   markdownReport(report),
   junitReport(report),

@@ -29,7 +29,7 @@ export interface Remark {
 }
 
 const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[] = [
-  // A pass has 22 lines. Return one remark for the whole run, not one for each scenario.
+  // A pass has ten lines. Return one remark for the whole run, not one for each scenario.
   searchRemarks,
   repeatRemarks,
   loadRemarks,
@@ -51,7 +51,7 @@ const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[]
 ];
 
 /** The roles of writes that no check counts. */
-const UNJUDGED = { background: "its changes do not follow the requests", varies: "not the same for each request" };
+const UNJUDGED = { background: "it also changes without a request", varies: "not the same for each request" };
 const UNJUDGED_NAMES_MAX = 4;
 
 /** One short line. If it leaves names out, a detail has all of them. */

@@ -17,12 +17,11 @@ const formatsOf = (report: Report): string[] => [
   htmlReport(report, []),
 ];
 
-test("a pass has at most 22 lines however much it has to say, and counts what it leaves out", () => {
+test("a pass has at most ten lines however much it has to say, and counts what it leaves out", () => {
   const notes = Array.from({ length: 40 }, (_, index) => `remark ${index}\nmore`);
   const lines = linesOf({ ...passed, notes, weakEvidence: notes.map((message) => ({ message, choices: [] })) });
-  expect(lines.length).toBeLessThanOrEqual(22);
-  const shown = lines.filter((line) => line.startsWith("note:"));
-  expect(shown.at(-1)).toContain(`and ${40 - shown.length} more`);
+  expect(lines.length).toBeLessThanOrEqual(10);
+  expect(lines.join("\n")).toMatch(/^warning: remark 0.*^note: remark 0.*\(and \d\d more: --verbose\)\nreport: /ms);
 });
 
 test("every format says what was watched, what was not, and how to settle a warning", () => {
@@ -94,5 +93,5 @@ test("a receiver of webhooks gets only hints that its target file can use", () =
   expect(terminalReport(receiver, OPTIONS)).toMatch(/does not apply to this service: .*checks of client requests/);
   const unchecked = { state: "unchecked" as const, scenarios: [], questions: [] };
   const summary = passed.summary && { ...passed.summary, "wrong-answer": unchecked };
-  expect(briefReport({ ...receiver, summary }, OPTIONS)).toMatch(/wrong responses +does not apply/);
+  expect(terminalReport({ ...receiver, summary }, OPTIONS)).toMatch(/wrong responses +does not apply/);
 });

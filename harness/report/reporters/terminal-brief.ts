@@ -1,91 +1,115 @@
 /** The default report for the terminal. A failure starts with its headline, and a pass fits on one screen. */
 import pc from "picocolors";
+import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import { isJourneyRun } from "../report-parts.ts";
+import { counted } from "./counted.ts";
+import { fewNames } from "./few-names.ts";
 import { gapsOf } from "./gaps.ts";
 import { knownLines, resultOf } from "./known-text.ts";
+import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
-import { proofOfRun } from "./proof-table.ts";
-import { briefProofLines } from "./proof-terminal.ts";
+import { isUnproved, proofOfRun } from "./proof-table.ts";
 import { type Remark, remarksOf, remarkText } from "./remarks.ts";
 import { notesOfRoutes, routeCounts } from "./route-rows.ts";
-import { skipCountLines } from "./skip-counts.ts";
+import { summaryRows } from "./summary-rows.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
-import { journeyLines, obstacleLines, routeLines } from "./terminal-routes.ts";
+import { obstacleLines, routeLines } from "./terminal-routes.ts";
 import type { Colors } from "./terminal-style.ts";
 import {
   harmLines,
   inconclusiveReason,
   keyLines,
-  nextStepLines,
   openQuestionLines,
   summaryLines,
   titleLine,
 } from "./terminal-summary.ts";
-import { toldCauses } from "./told-causes.ts";
+import { sentence, toldCauses } from "./told-causes.ts";
 import { watchedText } from "./watched-text.ts";
 
-/** A pass then fits on one screen. Only its routes, proof, open questions, and unwatched stores make it longer. */
-const LINES_MAX = 22;
+/** Beside its routes and its open questions. */
+const PASS_LINES_MAX = 10;
 /** Further causes get one line each. */
 const CAUSES_IN_FULL_MAX = 3;
-/** Limit for each list, such as the notes. Only a pass also has a limit as a whole. */
-const LIST_LINES_MAX = 6;
+/** For a run that does not pass. */
+const REMARK_LINES_MAX = 12;
+
+type Lines = readonly string[];
 
 export function briefReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const result = options.result ?? resultOf(report);
-  const routes = routeLines(report, colors);
-  const top = [...failureLines(report, options, colors), titleLine(report, colors), ...routes];
+  const head = [
+    ...failureLines(report, options, colors),
+    titleLine(report, colors),
+    ...routeLines(report, colors),
+    coverageLine(report),
+    ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
+    ...(result === "pass" || report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
+  ];
   const end = [
+    ...obstacleLines(report).map(colors.yellow),
     ...(options.page === undefined ? [] : [`report: ${options.page}`]),
     ...summaryLines(report, result, options, colors),
   ];
-  if (isJourneyRun(report)) return `${[...top, ...journeyLines(report, colors), ...end].join("\n")}\n`;
-  const gaps = gapsOf(report);
-  const remarks = (kind: Remark["kind"]): string[] =>
+  const room =
+    result === "pass" ? PASS_LINES_MAX + (report.routes?.length ?? 0) - head.length - end.length : REMARK_LINES_MAX;
+  const remarks = fewOf(remarkLists(report, result, options, colors), room, colors);
+  return `${[...head, ...remarks, ...openQuestionLines(report, colors), ...end].join("\n")}\n`;
+}
+
+function coverageLine(report: Report): string {
+  if (!isJourneyRun(report) && !report.routes?.length) return watchedText(report);
+  const trials = isJourneyRun(report) ? report.invariants.reduce((sum, { checked }) => sum + checked, 0) : 0;
+  return `${routeCounts(report)}. ${sentence(watchedText(report))}${trials > 0 ? ` (${counted(trials, "trial")})` : ""}`;
+}
+
+/** The most important list comes first. */
+function remarkLists(
+  report: Report,
+  result: Report["verdict"],
+  options: TerminalOptions,
+  colors: Colors,
+): readonly Lines[] {
+  const remarks = (...kinds: readonly Remark["kind"][]): Lines =>
     remarksOf(report)
-      .filter((one) => one.kind === kind)
+      .filter(({ kind }) => kinds.includes(kind))
       .map(remarkText);
-  const proof = briefProofLines(proofOfRun(report), colors);
-  const head = [
-    ...top,
-    ...(routes.length > 0 ? [routeCounts(report)] : []),
-    ...harmLines(report, colors),
-    watchedText(report),
-    ...remarks("unwatched"),
-    ...(report.reconciliation.reason === null
-      ? keyLines(report, colors).slice(0, result === "pass" ? 1 : undefined)
-      : []),
-    ...proof,
-    ...openQuestionLines(report, colors),
-  ];
-  const tail = [
-    ...(result === "fail" ? [] : skipCountLines(report).map((line) => colors.dim(`${line} (--verbose names them)`))),
-    ...(result === "fail" ? [] : nextStepLines(report, options, colors)),
-    ...end,
-  ];
+  const noted = (note: string): string => `${colors.yellow("note:")} ${note}`;
+  // The rows of a journey say these things for each route.
+  const ofOperations = (lines: Lines): Lines => (isJourneyRun(report) ? [] : lines);
   const tolerated = toldCauses(report).filter(({ isAdvice, isKnown }) => isAdvice || isKnown);
   // The summary prints the first reason itself.
-  const inconclusive = gaps.inconclusive.slice(inconclusiveReason(report, result).length);
-  const lists: readonly List[] = [
-    {
-      lines: [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors)],
-      share: 2,
-    },
-    { lines: [...knownLines(report), ...obstacleLines(report)], share: 1 },
-    { lines: inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`), share: 1 },
-    { lines: remarks("warning").map(colors.yellow), share: 4 },
-    { lines: [...remarks("partial"), ...remarks("coverage")], share: 2 },
-    { lines: [...report.notes, ...notesOfRoutes(report)].map((note) => `${colors.yellow("note:")} ${note}`), share: 1 },
+  const inconclusive = gapsOf(report).inconclusive.slice(inconclusiveReason(report, result).length);
+  const steps = result === "fail" ? [] : nextSteps(report, options.isNarrowed);
+  return [
+    unwatchedLines(report),
+    knownLines(report),
+    [...ofOperations(tolerated.map((cause) => causeLine(cause, options, colors))), ...limitLines(report, colors)],
+    ofOperations(inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`)),
+    result === "fail" ? [] : unprovedLines(report),
+    remarks("warning").map(colors.yellow),
+    report.notes.map(noted),
+    remarks("partial", "coverage"),
+    notesOfRoutes(report).map(noted),
+    ofOperations(steps.map((step) => `not tested: ${step}`)),
   ];
-  const room =
-    result === "pass"
-      ? LINES_MAX + proof.length + (routes.length && routes.length + 1) - head.length - tail.length
-      : Infinity;
-  return `${[...head, ...fitted(lists, room, colors), ...tail].join("\n")}\n`;
+}
+
+/** What the summary by harm and the proof add to the table of routes. */
+function unprovedLines(report: Report): Lines {
+  const harms = summaryRows(report).filter(
+    ({ id, state }) => state === "skip" && ["twice", "lost", "rules"].includes(id),
+  );
+  const places = proofOfRun(report).flatMap(({ rows }) => rows.filter(isUnproved).map(({ name }) => name));
+  return [
+    ...(places.length > 0
+      ? [`partly checked: a wrong write to ${fewNames([...new Set(places)])} may go unnoticed`]
+      : []),
+    ...(report.verdict === "pass" ? harms.map(({ label, text }) => `${label}: ${text}`) : []),
+  ];
 }
 
 function failureLines(report: Report, options: TerminalOptions, colors: Colors): readonly string[] {
@@ -99,21 +123,20 @@ function failureLines(report: Report, options: TerminalOptions, colors: Colors):
   ];
 }
 
-interface List {
-  readonly lines: readonly string[];
-  /** Its weight when the available lines are divided among the lists. */
-  readonly share: number;
+/** One line, so that no limit hides a store. Of the texts with one label, it has the first. */
+function unwatchedLines(report: Report): Lines {
+  const texts = remarksOf(report).flatMap(({ kind, text }) => (kind === "unwatched" ? text : []));
+  const few = [...grouped(texts, (text) => /^not \w+:/.exec(text)?.[0] ?? text).values()].map(([first, ...others]) =>
+    others.length === 0 ? first : `${first} (and ${others.length} more)`,
+  );
+  return few.length === 0 ? [] : [remarkText({ kind: "unwatched", text: few.join("; ") })];
 }
 
-/** Every list keeps its first line. A list that is cut says how many lines are missing. */
-function fitted(lists: readonly List[], room: number, colors: Colors): readonly string[] {
-  const kept = lists
-    .flatMap((list) => list.lines.slice(0, LIST_LINES_MAX).map((_, index) => ({ list, rank: index / list.share })))
-    .sort((one, other) => one.rank - other.rank)
-    .filter(({ rank }, place) => rank === 0 || place < room);
-  return lists.flatMap((list) => {
-    const shown = list.lines.slice(0, kept.filter((one) => one.list === list).length);
-    const more = list.lines.length - shown.length;
-    return more === 0 ? shown : shown.with(-1, `${shown.at(-1)}  ${colors.dim(`(and ${more} more: --verbose)`)}`);
-  });
+/** The lists take turns. The last line says how many are left out. */
+function fewOf(lists: readonly Lines[], room: number, colors: Colors): Lines {
+  const all = lists.flatMap((lines) => lines.map((line, turn) => ({ line, turn })));
+  const kept = all.toSorted((one, other) => one.turn - other.turn).slice(0, Math.max(1, room));
+  const lines = all.filter((one) => kept.includes(one)).map(({ line }) => line);
+  const more = all.length - lines.length;
+  return more === 0 ? lines : lines.with(-1, `${lines.at(-1)}  ${colors.dim(`(and ${more} more: --verbose)`)}`);
 }

@@ -97,7 +97,12 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
     const few = report.scenarios.filter((scenario) => scenario.verdict === verdict).length;
     return few === 0 ? [] : [`; ${few} of ${report.scenarios.length} scenarios ${VERDICT_WORDS[verdict]}`];
   });
-  const known = broken.length > violated ? `; ${broken.length - violated} known to be violated` : "";
+  const known =
+    broken.length === violated
+      ? ""
+      : violated > 0
+        ? `; ${broken.length - violated} known to be violated`
+        : `; no new failure, ${report.causes?.length ?? broken.length} known`;
   const scope = isResponsesOnly(report) && report.ending !== "interrupted" ? "; judged responses only" : "";
   const figures = `${counts}${open.join("")}${known}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
   const byLimit: readonly string[] =

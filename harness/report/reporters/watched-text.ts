@@ -59,7 +59,9 @@ export function namedPlaces({ tables: all, dependencies, queries }: ReturnType<t
   const [tables, files] = tablesAndFiles(all);
   return [
     ...(tables.length > 0 ? [`the table${tables.length > 1 ? "s" : ""} ${fewNames(tables, TABLES_NAMED_MAX)}`] : []),
-    ...(files.length > 0 ? [`the files ${fewNames(files, TABLES_NAMED_MAX)}`] : []),
+    ...(files.length > 0
+      ? [files.length > TABLES_NAMED_MAX ? `${files.length} files` : `the files ${files.join(", ")}`]
+      : []),
     ...(dependencies.length > 0 ? [`calls to ${dependencies.join(", ")}`] : []),
     ...queries.map((name) => `the ${name} query`),
   ];
