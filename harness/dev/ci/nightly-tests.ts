@@ -219,8 +219,8 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ],
   ],
   "harness/dev/docs/guides.long": [
-    ["api", "clients", "interleavings", "promises", "sandbox", "setup", "starting", "webhooks"].map(guide),
-    ["ci", "dependencies", "effects", "faults", "journeys", "keyless", "load", "stripe"].map(guide),
+    ["clients", "dependencies", "interleavings", "promises", "starting", "webhooks"].map(guide),
+    ["ci", "effects", "fix", "journeys", "keyless", "load"].map(guide),
     ...["bench", "jobs", "shards"].map(guide),
   ],
   "harness/environment/killed.long": [

@@ -1,12 +1,15 @@
-/** The reference of the contract: each promise, and what the published profiles say of it. */
+/** The reference of the contract: each promise, and its value in the two usual profiles. */
 import { promiseFields, promisesOf } from "../../cli/output/promises.ts";
 import { contracts } from "../../contracts/list.ts";
 import { contractSchema } from "../../model/target/contract.ts";
 import { type Form, formOf } from "../../target-file/form.ts";
-import { allowedBy, code, sentence, text } from "./markdown.ts";
+import { allowedBy, code, table, text } from "./markdown.ts";
 
 const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm or a server error fails a run. A response is a
 status, or a status with [an error code](promises.md#error-codes-and-final-refusals).`;
+
+/** `init` starts from the first, and a file without a contract gets the second. */
+const USUAL_PROFILES = ["neutral", "strict"];
 
 export function contractPage(): string {
   const { properties = {} } = formOf(contractSchema);
@@ -14,36 +17,28 @@ export function contractPage(): string {
   return [
     "# What a contract can promise",
     INTRODUCTION,
+    table(
+      ["key", "value", "meaning", ...USUAL_PROFILES.map(code)],
+      promises.flatMap((name) => rowsOf(name, properties[name] ?? {})),
+    ),
     "## The published profiles",
+    "`npx idemproof list contracts` prints the promises of each.",
     ...[...new Set(contracts.map(({ asOf }) => asOf))].map(profilesOf),
-    ...promises.map((name) => sectionOf(name, properties[name] ?? {})),
   ].join("\n\n");
 }
 
 /** Of one promise, or of a group of them. */
-function sectionOf(name: string, form: Form): string {
+function rowsOf(name: string, form: Form): readonly (readonly string[])[] {
   const fields = Object.entries(form.properties ?? {});
-  if (fields.length === 0) return promiseOf("##", name, form);
-  const promises = fields.map(([inner, field]) => promiseOf("###", `${name}.${inner}`, field));
-  return [`## ${code(name)}`, sentence(form.description), ...promises].join("\n\n");
+  const values = USUAL_PROFILES.map((id) => valueIn(id, name));
+  const row = [code(name), fields.length > 0 ? "a map" : allowedBy(form), text(form.description ?? ""), ...values];
+  return [row, ...fields.flatMap(([inner, field]) => rowsOf(`${name}.${inner}`, field))];
 }
 
-function promiseOf(level: string, name: string, form: Form): string {
-  const meaning = `${sentence(form.description)} Value: ${allowedBy(form)}.`;
-  return [`${level} ${code(name)}`, meaning, saidOf(name)].join("\n\n");
-}
-
-/** The profiles that say the same are listed together, except the largest group. */
-function saidOf(name: string): string {
-  const profiles = new Map<string, string[]>();
-  for (const contract of contracts) {
-    const [, value = ""] = promiseFields(promisesOf(contract)).find(([field]) => field === name) ?? [];
-    profiles.set(value, [...(profiles.get(value) ?? []), code(contract.id)]);
-  }
-  const [usual = ""] = [...profiles].sort(([, one], [, other]) => other.length - one.length)[0] ?? [];
-  profiles.delete(usual);
-  const lines = [...profiles].map(([value, ids]) => `- ${code(value)}: ${ids.join(", ")}`);
-  return [...lines, `- ${code(usual)}: all others`].join("\n");
+function valueIn(profile: string, name: string): string {
+  const fields = contracts.filter(({ id }) => id === profile).flatMap((one) => promiseFields(promisesOf(one)));
+  const [, value] = fields.find(([field]) => field === name) ?? [];
+  return value === undefined ? "–" : code(value);
 }
 
 /** The profiles that were read on one day share a list. */

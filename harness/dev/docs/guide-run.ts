@@ -25,10 +25,9 @@ const ENV = {
 };
 const INSTALLED = {
   idemproof: ".",
+  fastify: "node_modules/fastify",
   pg: "node_modules/pg",
-  vitest: "node_modules/vitest",
   ".bin/idemproof": "dist/harness/cli/main.js",
-  ".bin/vitest": "node_modules/vitest/vitest.mjs",
 };
 
 /** Returns the output of each `bash` block. A guide that names `DATABASE_URL` as the reader's own gets a database. */

@@ -12,7 +12,7 @@ test.each(pages)("$path is up to date", async ({ path, text }) => {
 });
 
 test.each(pages)("$path says what each of its entries means", ({ text }) => {
-  const withoutMeaning = text.split("\n").filter((line) => line === "." || line.endsWith("|  |"));
+  const withoutMeaning = text.split("\n").filter((line) => line === "." || line.includes("|  |"));
   expect(withoutMeaning).toEqual([]);
 });
 

@@ -7,6 +7,7 @@ import { loadScenarios } from "../../api/scenarios.ts";
 import { clientsPage } from "./clients.ts";
 import { contractPage } from "./contract.ts";
 import { invariantsPage } from "./invariants.ts";
+import { optionsPage } from "./options.ts";
 import { scenariosPage } from "./scenarios.ts";
 import { targetFilePage } from "./target-file.ts";
 import { TOLERANCES_SOURCE, tolerancesPage } from "./tolerances.ts";
@@ -19,6 +20,7 @@ export interface Page {
 
 export async function referencePages(): Promise<readonly Page[]> {
   return [
+    page("docs/reference/options.md", "the help of harness/cli", await optionsPage()),
     page("docs/reference/target-file.md", "harness/model/target/target.ts", targetFilePage()),
     page("docs/reference/contracts.md", "harness/model/target/contract.ts and harness/contracts", contractPage()),
     page(

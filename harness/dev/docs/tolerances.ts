@@ -10,12 +10,15 @@ export const TOLERANCES_SOURCE = "harness/model/run/tolerances.ts";
 const INTRODUCTION = `# Tolerances
 
 A server error or a timeout fails a run, unless one of these explanations has evidence. \`--verbose\` counts them under \`errors excused\`.
-The limits follow, with times in milliseconds.`;
+The limits that a service meets follow, with times in milliseconds. \`${TOLERANCES_SOURCE}\` also has the internal margins.`;
+
+const PUBLISHED = /^(Faults|Recovery|Slow machines|Repeats|Leases, retention, and clocks|Retries)\n/;
 
 export function tolerancesPage(): string {
   const [, ...sections] = readFileSync(join(packageRoot, TOLERANCES_SOURCE), "utf8").split(/^\/\/ /m);
+  const limits = sections.filter((one) => PUBLISHED.test(one)).map(section);
   const excuses = Object.entries(EXCUSES).map(([id, rule]) => [code(id), withLinks(rule)]);
-  return [INTRODUCTION, table(["Explanation", "Evidence and bound"], excuses), ...sections.map(section)].join("\n\n");
+  return [INTRODUCTION, table(["Explanation", "Evidence and bound"], excuses), ...limits].join("\n\n");
 }
 
 /** A rule may link to a page of the manual. */
