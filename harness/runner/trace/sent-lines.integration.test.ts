@@ -80,7 +80,9 @@ test("generated code, a middleware, a compiled await, and the start of a library
       shop.use((next) => next());
       shop.poll();
       function adopt(value) { return new Promise((resolve) => resolve(value)); }
-      adopt(shop.lazy("/lazy"));`,
+      adopt(shop.lazy("/lazy"));
+      const send = (path) => shop.call(path);
+      send("/wrapped");`,
   });
   await using reaper = new Reaper();
   expect(await sentBy(reaper, directory, "node app.cjs", {})).toEqual([
@@ -88,5 +90,6 @@ test("generated code, a middleware, a compiled await, and the start of a library
     "GET /handler: ",
     "GET /lazy: ",
     "GET /poll: ",
+    "GET /wrapped: app.cjs:8",
   ]);
 });

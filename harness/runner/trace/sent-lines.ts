@@ -59,16 +59,18 @@ export class SentLines {
 
   /** Begins at the line that has the text. Without one, it skips the lines that send what their callers give them. */
   #withoutWrappers({ text, source }: Sent): Source {
-    const quoting = source.findIndex((one) => this.#quotes(one, text));
+    // A wrapper may stand just above the line that has the text.
+    const exact = source.findIndex((one) => this.#quotes(one, text, { before: 0, after: 0 }));
+    const quoting = exact >= 0 ? exact : source.findIndex((one) => this.#quotes(one, text));
     return source.slice(
       quoting >= 0 ? quoting : source.findIndex((one, at) => at === source.length - 1 || !this.#isWrapper(one, at)),
     );
   }
 
-  #quotes(line: SourceLine, text: string): boolean {
+  #quotes(line: SourceLine, text: string, reach = NEAR_LINES): boolean {
     const [start = ""] = text.replace(/^[A-Z]+ /, "").split(/[?$…]/);
     const opening = bare(start).slice(0, OPENING_CHARACTERS.most);
-    return opening.length >= OPENING_CHARACTERS.least && this.#near(line).includes(opening);
+    return opening.length >= OPENING_CHARACTERS.least && this.#near(line, reach).includes(opening);
   }
 
   #isWrapper(line: SourceLine, depth: number): boolean {
@@ -78,10 +80,10 @@ export class SentLines {
     return others.some((other) => !other.some(({ text }) => first.some((one) => one.text === text)));
   }
 
-  #near({ file, line }: SourceLine): string {
+  #near({ file, line }: SourceLine, reach: typeof NEAR_LINES): string {
     return bare(
       this.#linesOf(file)
-        .slice(Math.max(0, line - 1 - NEAR_LINES.before), line + NEAR_LINES.after)
+        .slice(Math.max(0, line - 1 - reach.before), line + reach.after)
         .join(""),
     );
   }

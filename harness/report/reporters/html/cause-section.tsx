@@ -28,7 +28,7 @@ type Heading = "h2" | "h3";
 
 const COMMANDS: Readonly<Record<string, string>> = {
   debug: "Debug it in a running service",
-  replay: "See it fail again, ten times",
+  replay: "See it fail again",
   rerun: "See it fail again, from the same seed",
 };
 
