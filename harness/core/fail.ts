@@ -25,15 +25,28 @@ export interface ServiceTrouble {
   readonly isLate?: boolean;
 }
 
+/** Code decides by these, and not by the message. */
+interface FailureFacts {
+  readonly service?: ServiceTrouble | undefined;
+  /** The command of `start` that has failed, such as `install`. Default: that of its cause. */
+  readonly step?: string | undefined;
+  /** The response that a plain request got in place of a success, and the start of the message that says so. */
+  readonly refusal?: { readonly status: number; readonly words: string } | undefined;
+}
+
 export class Failure extends Error {
   readonly code: FailureCode;
   readonly service: ServiceTrouble | undefined;
+  readonly step: FailureFacts["step"];
+  readonly refusal: FailureFacts["refusal"];
 
-  constructor(code: FailureCode, message: string, options?: ErrorOptions & { service?: ServiceTrouble | undefined }) {
+  constructor(code: FailureCode, message: string, options?: ErrorOptions & FailureFacts) {
     super(withUserPaths(message), options);
     this.name = "Failure";
     this.code = code;
     this.service = options?.service;
+    this.step = options?.step ?? (options?.cause instanceof Failure ? options.cause.step : undefined);
+    this.refusal = options?.refusal;
   }
 }
 

@@ -38,6 +38,6 @@ export async function runStep(
     "not-ready",
     `start.${step} (${redacted(command, secrets)}) ${how}; its last lines:\n${await lastLines(log)}${fixLine(likelyFix(await endOfLog(log)))}`,
     // An installation uses no store, and a step that hangs would hang for as long again.
-    { service: step === "install" || exit === null ? undefined : { at: "step" } },
+    { step, service: step === "install" || exit === null ? undefined : { at: "step" } },
   );
 }

@@ -19,13 +19,13 @@ import type { PlaceProof } from "../model/run/proof.ts";
 import { isRestored } from "../model/run/related.ts";
 import type { Reason, Repeat } from "../model/run/repeat.ts";
 import { CLOCK_SET_MS_MAX } from "../model/run/tolerances.ts";
+import { isWorkFault } from "../model/run/work.ts";
 import type { Limit } from "../model/target/harm.ts";
 import { invariantsOfRun, untestedOrder } from "./applicable.ts";
 import { abandonedNotes } from "./evidence/abandoned-keys.ts";
 import { endedNotes } from "./evidence/ended-replicas.ts";
 import { type Excuse, excusedCounts } from "./evidence/excuses.ts";
 import { hasFailedRead } from "./evidence/failed-read.ts";
-import { lockAdvice } from "./evidence/outlasted-lease.ts";
 import { refusalNotes } from "./evidence/refusals.ts";
 import { tellsReplays } from "./evidence/relevance.ts";
 import { situationsOf } from "./evidence/situation.ts";
@@ -33,7 +33,8 @@ import { type Exhaustion, exhaustionReasons, refusalsOfNewOperations, withoutExh
 import { despiteFailedRestart } from "./failed-restart.ts";
 import { withFootprints } from "./footprints/footprints.ts";
 import { refundNotes } from "./invariants/failure-is-refunded.ts";
-import { awaitedWorkIn, isOfWork, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
+import { awaitedWorkIn, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
+import { lockAdvice } from "./ledger/outlasted-lease.ts";
 import { type Doubt, doubtsIn, withQuestions } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
@@ -274,10 +275,12 @@ function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
 /** Notes faults that missed their phase because the target's reconciler finished the operation first. */
 function forestalledNotes({ scenario, forestalledFaults }: History): readonly string[] {
   // A job that goes another way leaves nothing to do. If most do, the scenario is inconclusive.
-  const [first, ...others] = forestalledFaults.filter((words) => !isOfWork(words));
+  const [first, ...others] = forestalledFaults.filter(({ fault }) => !isWorkFault(fault));
   if (first === undefined) return [];
   const why = "the target's own background recovery finished the operation first";
-  return [`${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first}`];
+  return [
+    `${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first.words}`,
+  ];
 }
 
 /**

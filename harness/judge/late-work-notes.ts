@@ -1,11 +1,10 @@
 /** What a scenario says about work that is missing and not called lost. */
 
 import { counted } from "../core/counted.ts";
-import { faultName } from "../model/run/fault-name.ts";
 import type { History } from "../model/run/history.ts";
 import type { Reason } from "../model/run/repeat.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
-import { isWorkFault, WORK_FAULTS } from "../model/run/work.ts";
+import { isWorkFault } from "../model/run/work.ts";
 import type { Absence } from "./evidence/late-call-absence.ts";
 import { missingLateCalls } from "./evidence/missing-late-calls.ts";
 import { isInLastTry } from "./evidence/tries.ts";
@@ -64,7 +63,7 @@ export function lateWorkReasons(history: History): readonly Reason[] {
   const open = openWorkIn(history);
   const since = scenario.repeats?.at(-1)?.at ?? -Infinity;
   const fired = faults.filter(({ fault, from }) => isWorkFault(fault) && from >= since).length;
-  const missed = forestalledFaults.filter(isOfWork).length;
+  const missed = forestalledFaults.filter(({ fault }) => isWorkFault(fault)).length;
   return [
     ...(open > 0
       ? [
@@ -75,11 +74,6 @@ export function lateWorkReasons(history: History): readonly Reason[] {
       ? [`${missed} of ${missed + fired} faults never fired, because no worker reached their step`]
       : []),
   ].map((text) => ({ text, remedy: "run-again" }));
-}
-
-/** `words`: a fault that did not fire. They begin with its name. */
-export function isOfWork(words: string): boolean {
-  return WORK_FAULTS.some((id) => words.startsWith(faultName(id)));
 }
 
 function inDoubt(history: History, why: WorkDoubt): readonly Entry[] {

@@ -3,6 +3,7 @@
 import { counted } from "../core/counted.ts";
 import type { RunHistory } from "../model/run/history.ts";
 import type { Result } from "../model/run/invariant.ts";
+import { olderSkipExplores } from "../model/run/older-files.ts";
 import { undecidedReasons } from "./ledger/questions.ts";
 import { undeclaredCallReasons } from "./undeclared-calls.ts";
 import { type JudgedWork, workReasons } from "./work-questions.ts";
@@ -38,12 +39,9 @@ export function runReasons(history: RunHistory, scenarios: readonly Judged[]): s
   return reasons;
 }
 
-/** Older histories show only by this reason that they come from `explore`. */
-const NO_TIME_TO_EXPLORE = "no time was left (--budget)";
-
 /** Faults in jobs do not replace the interleavings. A shard may have got only those faults, so its merge decides. */
 function unexploredReasons({ run, scenarios }: RunHistory): readonly string[] {
-  const explores = run?.explores ?? scenarios.some(({ scenario }) => scenario.skipped === NO_TIME_TO_EXPLORE);
+  const explores = run?.explores ?? scenarios.some(({ scenario }) => olderSkipExplores(scenario.skipped));
   if (!explores || run?.shard !== undefined || scenarios.some(({ interleavings }) => interleavings.length > 0))
     return [];
   const why = scenarios.find(({ scenario }) => scenario.skipped !== null)?.scenario.skipped;

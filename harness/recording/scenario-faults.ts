@@ -11,7 +11,7 @@ export class ScenarioFaults {
   /** Faults that wait for their phase, in words, by id. */
   readonly #armed = new Map<string, string>();
   #missed: string[] = [];
-  #forestalled: string[] = [];
+  forestalled: { readonly fault: string; readonly words: string }[] = [];
   /** In words. */
   absent: string[] = [];
   impossible: History["impossibleFault"];
@@ -30,7 +30,8 @@ export class ScenarioFaults {
       case "forestalled":
         this.#armed.delete(id);
         if (event.isAbsent) this.absent.push(wordsFor(event));
-        else (event.state === "missed" ? this.#missed : this.#forestalled).push(wordsFor(event));
+        else if (event.state === "missed") this.#missed.push(wordsFor(event));
+        else this.forestalled.push({ fault: event.fault, words: wordsFor(event) });
         return;
       case "impossible":
         this.impossible = { at: event.at, reason: event.struck ?? `${wordsFor(event)} found nothing to act on` };
@@ -54,7 +55,7 @@ export class ScenarioFaults {
   beginAgain(): void {
     this.#armed.clear();
     this.#missed = [];
-    this.#forestalled = [];
+    this.forestalled = [];
     this.absent = [];
     this.impossible = undefined;
   }
@@ -62,11 +63,6 @@ export class ScenarioFaults {
   /** In words. */
   get missed(): readonly string[] {
     return [...this.#missed, ...this.#armed.values()];
-  }
-
-  /** In words. */
-  get forestalled(): readonly string[] {
-    return this.#forestalled;
   }
 
   #heal(id: string, { at: until, struck, connections }: FaultEvent): void {

@@ -35,14 +35,15 @@ export interface WatchedCalls {
 export function watchedCalls(history: RunHistory): WatchedCalls {
   const { run, scenarios } = history;
   const processor = run?.books.downstream ? ["processor"] : [];
-  const questions = callQuestions(history).map((one) => ({ ...one, choices: [...one.choices] }));
+  const asked = callQuestions(history);
+  const questions = asked.map(({ isOfUntied: _, ...one }) => ({ ...one, choices: [...one.choices] }));
   if (run?.dependencies === undefined) return { dependencies: processor, omitted: [], warnings: questions };
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
   const called = new Set(environments.flatMap((one) => one.called));
   const calls = environments.flatMap((one) => one.calls);
   const declared = Object.keys(run.dependencies);
   const silent = environments.length === 0 ? [] : declared.filter((name) => !called.has(name));
-  const unmatched = questions.flatMap(({ name, message }) => (message.endsWith(HOW_TO_TIE) ? name : []));
+  const unmatched = asked.flatMap(({ name, isOfUntied }) => (isOfUntied ? name : []));
   return {
     dependencies: [...processor, ...declared.filter((name) => called.has(name))],
     omitted: silent.map(uncalledText),

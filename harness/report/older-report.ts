@@ -1,7 +1,7 @@
 /** Gives the report of an earlier release the fields that views decide by. */
-import { olderEnding, olderSkipKind, olderViolationFields } from "../model/run/older-files.ts";
+import { olderEnding, olderMeasure, olderSkipKind, olderViolationFields } from "../model/run/older-files.ts";
 import { type Seen, summaryOf } from "./make-summary.ts";
-import type { Report } from "./report.ts";
+import type { Report, ReportedViolation } from "./report.ts";
 
 export function upToDate(report: Report): Report {
   if (report.summary !== undefined || report.starts !== undefined) return report;
@@ -16,6 +16,10 @@ export function upToDate(report: Report): Report {
     invariants,
   };
   return { ...whole, summary: summaryOf(whole, { found: foundIn(whole) }) };
+}
+
+export function measureOf({ measure, expected }: ReportedViolation): NonNullable<ReportedViolation["measure"]> {
+  return measure ?? olderMeasure(expected);
 }
 
 function withSkipKind<Check extends Pick<Report["scenarios"][number], "verdict" | "reasons">>(check: Check): Check {

@@ -36,6 +36,7 @@ export function reportedViolation(
     invariant,
     kind: found.kind,
     ...(found.count !== undefined && { count: found.count }),
+    ...(found.measure !== undefined && { measure: found.measure }),
     ...(found.header !== undefined && { header: found.header }),
     ...(found.rule !== undefined && { rule: found.rule }),
     ...(found.durationMs !== undefined && { durationMs: found.durationMs }),

@@ -173,7 +173,7 @@ test("a fault that the target's own reconciler forestalled is reported, and caus
     }
     const [history] = (await readHistory(path)).scenarios;
     expect(history?.missedFaults).toEqual([]);
-    expect(history?.forestalledFaults).toEqual([expect.stringContaining("claimed of tested/struck")]);
+    expect(history?.forestalledFaults).toMatchObject([{ words: expect.stringContaining("claimed of tested/struck") }]);
   } finally {
     await rm(directory, { recursive: true });
   }

@@ -87,14 +87,14 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
   const [, cause = failure] = causesOf(failure);
   const text = cause.message.replace(/\nlikely fix: .*/, "");
   if ("compose" in start) return null;
-  if (text.startsWith("start.install") || text.startsWith(NOT_SEEN)) return guessLead(cause, text, given, service);
+  if (cause.step === "install" || text.startsWith(NOT_SEEN)) return guessLead(cause, text, given, service);
   const port = otherPortOf(failure) ?? (cause.service?.replica === 0 ? takenPortIn(text) : undefined);
   if (port !== undefined) {
     const moves = portMoves(start, port, project.files);
     const changes = moves.map((one) => changed(given, one.title, one.start, "moves the port"));
     // A command may end at an argument that it does not know.
     const isUnsolved = (next: Failure) =>
-      causesOf(next).some((one) => one.service?.replica === 0 || one.message.startsWith("start.install"));
+      causesOf(next).some((one) => one.service?.replica === 0 || one.step === "install");
     return { subject: PORT, changes, isUnsolved };
   }
   const [, status, refusal = ""] = /\bgot ([45]\d\d) (.*), expected a 2xx/.exec(text) ?? [];
@@ -138,9 +138,9 @@ function guessLead(cause: Failure, text: string, given: Given, service: Service)
   // The service may need the variable, or may have named it by chance.
   const isUnsolved = (next: Failure) =>
     causesOf(next).some(
-      ({ message }) =>
+      ({ message, step }) =>
         message === cause.message ||
-        message.startsWith(`start.${subject} `) ||
+        step === subject ||
         (subject in env && namesVariable(withoutNotes(message), subject)),
     );
   return { subject: `guessed ${subject}`, changes, isUnsolved };

@@ -94,15 +94,15 @@ function isStopped(failure: Failure): boolean {
 }
 
 /** The user's own file stays as it is. */
-function mayChange({ message }: Failure, { place, own }: Given): boolean {
+function mayChange({ step }: Failure, { place, own }: Given): boolean {
   const isOwn = valueIn(own, ["start"]) !== undefined || valueIn(place, ["start", "compose"]) !== undefined;
-  return !isOwn && !message.startsWith("start.install");
+  return !isOwn && step !== "install";
 }
 
 function lead(subject: string, sign: RegExp, changesOf: () => readonly Change[]) {
   return (failure: Failure): readonly Lead[] => {
     const changes = sign.test(failure.message) ? changesOf() : [];
-    const isUnsolved = ({ message }: Failure) => sign.test(message) || message.startsWith("start.install");
+    const isUnsolved = ({ message, step }: Failure) => sign.test(message) || step === "install";
     return changes.length === 0 ? [] : [{ subject, changes, isUnsolved }];
   };
 }

@@ -38,7 +38,7 @@ export async function tryWithSeed(trial: Trial): Promise<Findings> {
   const installed = { ...trial, isInstalled: true };
   const funded = await tryWithRows(withSeed(installed, topUp));
   // The client of the database may be missing, or a constraint may forbid the change.
-  const isRefused = funded instanceof Failure && funded.message.startsWith("start.seed");
+  const isRefused = funded instanceof Failure && funded.step === "seed";
   if (!isRefused) return withNote(accepted(funded), TOPPED_UP);
   return withClientNote(accepted(await tryWithRows(installed)), funded, "top up the sample data for a run");
 }

@@ -54,8 +54,7 @@ export async function judged(target: ZooTarget, options: ZooRunOptions): Promise
 
 /** Turns the failure of a run into a reason, if this machine lacks a server or cannot install the target's packages. */
 export function asNotRun(id: string, error: unknown): NotRun {
-  const isLacking =
-    error instanceof Failure && (error.code === "unavailable" || error.message.startsWith("start.install "));
+  const isLacking = error instanceof Failure && (error.code === "unavailable" || error.step === "install");
   if (!isLacking) throw error;
   return { id, reason: error.message };
 }

@@ -90,13 +90,13 @@ export async function acceptedDraft(
   candidate: Candidate,
   keys: readonly KeyForm[],
 ): Promise<Draft> {
-  const problems: string[] = [];
+  const problems: Failure[] = [];
   const open = (sample: Sample) =>
     Client.open(traffic, draftTarget(given, sample, keys[0] ?? { placement: candidate.key }));
   async function* samples(): AsyncGenerator<Sample> {
     yield* candidate.samples;
     // The user's own setup stays as it is.
-    if (candidate.own === undefined && !/\bgot 40[13]\b/.test(problems[0] ?? ""))
+    if (candidate.own === undefined && !/\bgot 40[13]\b/.test(problems[0]?.message ?? ""))
       yield* withOtherValues(candidate.samples[0], open);
   }
   for await (const sample of samples()) {
@@ -104,10 +104,10 @@ export async function acceptedDraft(
       return await accepted(traffic, given, candidate, sample, keys);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
-      problems.push(error.message);
+      problems.push(error);
     }
   }
-  throw new Failure("not-ready", problems[0] ?? "");
+  throw new Failure("not-ready", problems[0]?.message ?? "", { refusal: problems[0]?.refusal });
 }
 
 async function accepted(
@@ -186,7 +186,8 @@ function refusedWith(refused: Exchange | undefined, hasWorked = false): never {
     status >= 300 && status < 400 && place !== undefined
       ? adviceOnRedirect(status, place)
       : adviceOn(status, refused?.shown, hasWorked);
-  throw new Failure("not-ready", `it got ${refused?.shown}, expected a 2xx: ${advice}`);
+  const words = `it got ${refused?.shown}, expected a 2xx`;
+  throw new Failure("not-ready", `${words}: ${advice}`, { refusal: { status, words } });
 }
 
 function adviceOnRedirect(status: number, place: string): string {

@@ -59,7 +59,8 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       seen.push(found);
     } catch (error) {
       if (!(error instanceof Failure) || error.code === "target-lost") throw error;
-      if (!candidate.isFurther && /^it got (?!40[13]\b|30[23]\b)/.test(error.message)) explored.onRefused?.(candidate);
+      const mayLackData = error.refusal !== undefined && ![401, 403, 302, 303].includes(error.refusal.status);
+      if (!candidate.isFurther && mayLackData) explored.onRefused?.(candidate);
       // The user's operation stays in the file, and would stop every run.
       if (candidate.own !== undefined)
         throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });

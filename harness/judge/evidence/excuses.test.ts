@@ -5,8 +5,8 @@ import { waitsForIdle } from "../../model/run/lock-wait.ts";
 import { historyOf } from "../../recording/history-builder.ts";
 import { duplicatesCauseNoServerError } from "../invariants/duplicates-cause-no-server-error.ts";
 import { everyKeyResolves } from "../invariants/every-key-resolves.ts";
+import { lockAdvice } from "../ledger/outlasted-lease.ts";
 import { excusesOf } from "./excuses.ts";
-import { lockAdvice } from "./outlasted-lease.ts";
 
 const timeout = { kind: "indeterminate", reason: "timeout" } as const;
 const fresh = (name: string | number, replica = 0) => ({ operation: `${name}`, key: `${name}`, replica });

@@ -1,9 +1,10 @@
-/** Counts the executions of each trial of a group. One execution is what the clean trials leave behind. */
+/** Tells the ledger how each trial of a group differs from what the clean trials leave behind. */
 import type { Question } from "../../model/run/footprint.ts";
 import { dependencyLine, routeListLine, safeLine } from "../../model/run/outbound.ts";
 import { echoesSetup, measureName, type RelatedTrial } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor, rowWordsOf } from "../../model/run/writes.ts";
+import { type Comparison, WEIGHTS } from "../ledger/harm.ts";
 import { waitsForLaterRun } from "./keyless-differences.ts";
 import type { Difference } from "./related-difference.ts";
 import type { GroupEvidence } from "./related-evidence.ts";
@@ -95,21 +96,20 @@ function tallyOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial)
   const source = measure.source === "read" || measure.source === "response" ? "query" : measure.source;
   const place = { source, site: evidence.siteOf(measure).name, isMain: false } as const;
   const difference = unallowedDifference(evidence, measure, trial);
-  if (difference === null) return { ...place, least: 1, most: 1, isProof: true };
-  const executions = executionsOf(evidence, measure, trial, difference);
-  const mayAwaitJob = executions === 0 && awaitsJob(evidence, trial);
-  if (executions === 0 && waitsForLaterRun(evidence, trial))
-    return { ...place, least: 0, most: Infinity, isProof: false };
-  if (mayAwaitJob && evidence.group.hasBackgroundWork) return { ...place, least: 0, most: Infinity, isProof: false };
+  if (difference === null) return { ...place, ...WEIGHTS.equal, isProof: true };
+  const comparison = comparisonOf(evidence, measure, trial, difference);
+  const isLacking = comparison === "lacking";
+  const mayAwaitJob = isLacking && awaitsJob(evidence, trial);
+  if ((isLacking && waitsForLaterRun(evidence, trial)) || (mayAwaitJob && evidence.group.hasBackgroundWork))
+    return { ...place, ...WEIGHTS.awaited, isProof: false };
   // An effect has two rows that differ. Only the owner knows whether that column makes them two things.
   const [asked = measure] = measure.isCounted ? (difference.columns ?? []) : [];
   // A job that looks seldom is not seen.
-  const mayBeClaimed = executions === 0 && trial.fault && evidence.kind === "scheduled" && !evidence.hasWaited;
-  const permit = mayBeClaimed ? LONG_CLAIM : mayAwaitJob ? SLOW_JOB : permitOf(evidence, measure, executions);
+  const mayBeClaimed = isLacking && trial.fault && evidence.kind === "scheduled" && !evidence.hasWaited;
+  const permit = mayBeClaimed ? LONG_CLAIM : mayAwaitJob ? SLOW_JOB : permitOf(evidence, measure, isLacking);
   return {
     ...place,
-    least: executions,
-    most: executions,
+    ...WEIGHTS[comparison],
     isProof: measure.isSometimes || isProof(evidence, measure, trial, difference),
     amounts: amountsOf(evidence, measure, trial, difference),
     choices: answersFor(evidence, asked),
@@ -152,13 +152,12 @@ function unallowedDifference(evidence: GroupEvidence, measure: Measure, trial: R
   return whole && measure.sizeIn(whole) !== 0 ? null : { due: least, needs: "answer" };
 }
 
-/** Too little counts as no execution, and too much counts as a further one. A state is either right or wrong. */
-function executionsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, found: Difference): number {
+/** A state has no surplus: it is either right or wrong. */
+function comparisonOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, found: Difference): Comparison {
   const [gain, unit] = [measure.sizeIn(trial), measure.sizeIn(found.due)];
   const isAgain = trial.sent.length > found.due.sent.length && (measure.kind !== "value" || trial.kind === "at-once");
   const isState = evidence.kind === "inOrder" && !evidence.sameFacts && trial.kind !== "clean" && !trial.fault;
-  if (gain <= unit || (isState && !isAgain && measure.source !== "call")) return 0;
-  return unit === 0 ? 2 : Math.ceil(gain / unit);
+  return gain <= unit || (isState && !isAgain && measure.source !== "call") ? "lacking" : "surplus";
 }
 
 function amountsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTrial, { due }: Difference) {
@@ -185,9 +184,9 @@ function amountsOf(evidence: GroupEvidence, measure: Measure, trial: RelatedTria
   };
 }
 
-function permitOf(evidence: GroupEvidence, measure: Measure, executions: number): string | undefined {
+function permitOf(evidence: GroupEvidence, measure: Measure, isLacking: boolean): string | undefined {
   if (measure.source !== "table")
     return measure.source === "read" ? answersFor(evidence, measure).at(-1)?.line : undefined;
-  const list = measure.isVarying && executions === 0 ? "sometimes" : "ignore";
+  const list = measure.isVarying && isLacking ? "sometimes" : "ignore";
   return lineFor(list, evidence.group.rules, measureName(evidence.siteOf(measure)));
 }

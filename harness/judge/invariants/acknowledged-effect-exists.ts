@@ -9,7 +9,7 @@ import { type Invariant, type Violation, verdictOf, violation, withoutGroundTrut
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { hasResponse, name } from "../evidence/responses.ts";
-import { isLost } from "../ledger/harm.ts";
+import { isLost, weighed } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 import { nounOf, otherWritesOf, placeOf, windowText } from "../ledger/words.ts";
 
@@ -43,9 +43,8 @@ function missing({ scenario }: History, { use, witnesses, must, tallies }: Entry
   const others = tally.source === "table" && !isUnderLoad(scenario) ? otherWritesOf(tallies) : [];
   const where = others.length === 0 ? place : `${tally.site}, although it changed ${others.join(" and ")}`;
   return violation(witnesses, {
-    kind: noun === "charge" ? "missing-charge" : noun === "call" ? "missing-call" : "missing-effect",
+    ...weighed(noun === "charge" ? "missing-charge" : noun === "call" ? "missing-call" : "missing-effect"),
     count: { noun, found: tally.most, due: must },
-    harm: "lost",
     message:
       `${use.reference} ${successIn(witnesses)}, but Idemproof found ` +
       `${counted(tally.most, noun)} of it in ${where}${windowText(tally)}`,
@@ -58,9 +57,8 @@ function missing({ scenario }: History, { use, witnesses, must, tallies }: Entry
 function missingLate({ use, witnesses }: Entry, tally: Tally, count: NonNullable<Tally["calls"]>): Violation {
   const { noun, found, due } = count;
   return violation(witnesses, {
-    kind: "missing-call",
+    ...weighed("missing-call"),
     count,
-    harm: "lost",
     message:
       `${use.reference} ${successIn(witnesses)}, but its work after the response ` +
       `made ${found} of ${counted(due, "call")} to ${tally.site}${windowText(tally)}`,
@@ -73,9 +71,8 @@ function missingLate({ use, witnesses }: Entry, tally: Tally, count: NonNullable
 function unstored({ use }: Entry, tally: Tally): Violation {
   const witnesses = use.attempts.filter(({ attempt }) => tally.unstored?.includes(attempt.id));
   return violation(witnesses, {
-    kind: "missing-effect",
+    ...weighed("missing-effect"),
     count: { noun: "effect", found: 0, due: 1 },
-    harm: "lost",
     message: `${use.reference} ${successIn(witnesses)}, but no row in ${tally.site} has the id of that response`,
     expected: "a row with the id of each success response",
     actual: `no row with this id in ${tally.site}`,

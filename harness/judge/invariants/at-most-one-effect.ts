@@ -15,7 +15,7 @@ import { sameBody } from "../../model/target/operation.ts";
 import { nothingRemembered } from "../evidence/reference-use.ts";
 import { hasResponse, isServerError, isSuccess, name, names, withinRetention } from "../evidence/responses.ts";
 import { isInLastTry } from "../evidence/tries.ts";
-import { isTwice } from "../ledger/harm.ts";
+import { isTwice, weighed } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
 import { severalPayloads } from "../ledger/several-payloads.ts";
 import { placeOf, windowText } from "../ledger/words.ts";
@@ -64,9 +64,8 @@ function perOperation(history: History, { use: { reference, attempts }, may }: E
   const found = tally.least;
   const named = mostRelevant(history, attempts).map(name).join(", ");
   return violation(attempts, {
-    kind: "extra-effect",
+    ...weighed("extra-effect"),
     count: { noun: "effect", found, due: may },
-    harm: "twice",
     message: `${found} effects of ${reference} after ${counted(attempts.length, "attempt")}: ${named}${windowText(tally)}`,
     expected: `at most ${counted(may, "effect")}`,
     actual: `${found} effects in ${placeOf(tally)}`,
@@ -78,8 +77,7 @@ function perResult(entry: Entry): readonly Violation[] {
   return tallies.map(({ least, site, attempts = [], amounts }) => {
     const successes = entry.use.attempts.filter(({ attempt }) => attempts.includes(attempt.id));
     return violation(successes, {
-      kind: "several-results",
-      harm: "twice",
+      ...weighed("several-results"),
       message: `${least} different results for the key ${successes[0]?.attempt.key}: ${names(successes)}. They differ in ${site}, which otherwise differs only between operations`,
       expected: amounts?.expected ?? "",
       actual: amounts?.found ?? "",
@@ -118,8 +116,7 @@ function perKey(
   found: number,
 ): Violation {
   return violation(attempts, {
-    harm: "twice",
-    kind: "several-payloads-executed",
+    ...weighed("several-payloads-executed"),
     markers: references,
     count: { noun: "effect", found, due: 1 },
     message: `${found} effects of ${references.join(" and ")}, which were all sent with the key ${key}: ${mostRelevant(history, attempts).map(name).join(", ")}`,

@@ -18,6 +18,7 @@ import {
   type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
+import { weighed } from "../ledger/harm.ts";
 
 export const distinctKeysStayDistinct = {
   id: "distinct-keys-stay-distinct",
@@ -98,8 +99,7 @@ function foreign(history: History, group: KeyGroup, references: ReadonlySet<stri
     const shown = wordsIn(text).find((word) => references.has(word) && !carries(recorded.attempt, word));
     if (shown === undefined || !showsResponseOf(history, recorded, shown)) continue;
     return violation([recorded], {
-      harm: "wrong-answer",
-      kind: "foreign-response",
+      ...weighed("foreign-response"),
       message:
         `${name(recorded)} was the only operation with the key ${group.key}, but its response shows another ` +
         `operation, ${shown}${sentWith(history, shown)}`,

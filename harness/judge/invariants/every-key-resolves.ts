@@ -22,10 +22,11 @@ import { isUnpromisedError } from "../evidence/errors.ts";
 import { explanationOf } from "../evidence/explanation.ts";
 import { type FaultReach, faultReach } from "../evidence/fault-reach.ts";
 import { jobOf } from "../evidence/jobs.ts";
-import { outlastedLeases } from "../evidence/outlasted-lease.ts";
 import { endpointOf, isConflict, isServerError, isSuccess, name } from "../evidence/responses.ts";
 import { throttledPermanently } from "../evidence/throttled.ts";
 import { isInLastTry } from "../evidence/tries.ts";
+import { weighed } from "../ledger/harm.ts";
+import { outlastedLeases } from "../ledger/outlasted-lease.ts";
 
 export const everyKeyResolves = {
   id: "every-key-resolves",
@@ -107,8 +108,7 @@ function endlessJobs(history: History): Violation[] {
     const { pending } = endpointOf(history, accepted);
     if (job?.ending !== "open" || job.attempts[0] !== accepted.attempt.id || pending === undefined) return [];
     return violation([accepted], {
-      harm: "stuck",
-      kind: "endless-job",
+      ...weighed("endless-job"),
       message:
         `${name(accepted)} led to the job ${job.path}, which was still unfinished ${pending.withinMs} ms after the ` +
         "last scenario and all other jobs had ended",
@@ -217,8 +217,7 @@ function reasonOf(history: History, last: Recorded): string {
 /** The rate limit has ended, but the key still gets the throttling response. */
 function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
-    harm: "fails-for-good",
-    kind: "endless-throttling",
+    ...weighed("endless-throttling"),
     message:
       `${name(last)}: this key was throttled ${tries.length} times although its client waited for Retry-After, ` +
       "while requests with new keys succeeded",
@@ -230,8 +229,7 @@ function keepsItsLimit(tries: readonly Recorded[], last: Recorded): Violation {
 /** The record never expires, so it does not matter how long the client retried. */
 function neverExpires(history: History, tries: readonly Recorded[], last: Recorded): Violation {
   return violation([tries[0] ?? last, last], {
-    harm: "stuck",
-    kind: "record-never-expires",
+    ...weighed("record-never-expires"),
     message:
       `${name(last)}: the key is still in progress and its record has no expiry, so it stays ` +
       `locked forever${reasonOf(history, last)}`,
@@ -250,8 +248,7 @@ function staysBlocked(history: History, outlook: Outlook): Violation {
       ? "every retry gets a server error, while requests with new keys succeed"
       : `the key is ${blockedText(lastsMs)}`;
   return violation([first, last], {
-    harm: isError ? "fails-for-good" : "stuck",
-    kind: fate === "fails" ? "endless-errors" : "claim-outlasts-client",
+    ...weighed(fate === "fails" ? "endless-errors" : "claim-outlasts-client", { retriesFail: isError }),
     ...(fate === "blocked" && lastsMs !== undefined && { durationMs: lastsMs }),
     message: `${name(last)}: ${found}${reasonOf(history, last)}; ${claimText(outlook)}`,
     expected: `a final response within ${spanText(CLAIM_MS_MAX)}`,
@@ -263,8 +260,7 @@ function accuse(history: History, first: Recorded, last: Recorded, waited: Micro
   const key = history.blockedKeys?.get(last.attempt.operation);
   const claim = key?.claim === undefined ? "" : `; ${claimText(key)}`;
   return violation([first, last], {
-    harm: isServerError(last) ? "fails-for-good" : "stuck",
-    kind: "no-final-response",
+    ...weighed("no-final-response", { retriesFail: isServerError(last) }),
     durationMs: limitMs,
     message:
       `${name(last)}: after ${seconds(waited)} of retries since ${first.attempt.id}, the key still has no final ` +

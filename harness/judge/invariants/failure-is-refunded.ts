@@ -14,6 +14,7 @@ import {
   type RefundState,
   refundAccounts,
 } from "../ledger/call-refunds.ts";
+import { weighed } from "../ledger/harm.ts";
 
 export const failureIsRefunded = {
   id: "failure-is-refunded",
@@ -60,8 +61,7 @@ function never(
   const rest = undos.length === 0 ? "never refunded" : `got only ${counted(undos.length, "refund")}`;
   const seconds = Math.round((history.outbound?.compensation?.waitedMs ?? 0) / 1000);
   return violation(attempts, {
-    harm: "wrong-answer",
-    kind: "never-refunded",
+    ...weighed("never-refunded"),
     count: { noun: "refund", found: undos.length, due },
     message: `${reference} was charged${often} by ${siteOf(charge)} and ${rest}. ${end}, and no refund came within ${seconds} s`,
     expected: undo ? `${counted(due, "call")} to ${siteOf(undo)}` : "a call that takes the charge back",
@@ -75,8 +75,7 @@ function never(
 function twice({ operation: { reference, attempts }, undoing, charges, undos, due }: RefundAccount): Violation {
   const often = undos.length === 2 ? "twice" : counted(undos.length, "time");
   return violation(attempts, {
-    harm: "twice",
-    kind: "refunded-twice",
+    ...weighed("refunded-twice"),
     count: { noun: "refund", found: undos.length, due },
     message: `${reference} was refunded ${often} by ${siteOf(undos[0] ?? undoing.charge)} for ${counted(charges.length, "charge")}, after ${counted(attempts.length, "attempt")}`,
     expected: counted(due, "refund"),
@@ -86,8 +85,7 @@ function twice({ operation: { reference, attempts }, undoing, charges, undos, du
 
 function odd({ account: { operation, undoing, undos }, found, usual }: OddRefund): Violation {
   return violation(operation.attempts, {
-    harm: "wrong-answer",
-    kind: "wrong-amount",
+    ...weighed("wrong-amount"),
     message: `${operation.reference} got back ${found} by ${siteOf(undos[0] ?? undoing.charge)}, and equal requests with an equal charge got back ${usual}`,
     expected: usual,
     actual: found,

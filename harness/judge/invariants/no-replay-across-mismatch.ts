@@ -29,6 +29,7 @@ import {
 } from "../evidence/responses.ts";
 import { showsSameResult } from "../evidence/same-result.ts";
 import { isToldApart } from "../evidence/told-apart.ts";
+import { weighed } from "../ledger/harm.ts";
 
 export const noReplayAcrossMismatch = {
   id: "no-replay-across-mismatch",
@@ -143,9 +144,8 @@ function isOwnersResponse(
 
 function wrongResponse(owner: RecordedResponse, other: RecordedResponse): Proof {
   return {
-    harm: "wrong-answer",
+    ...weighed("foreign-response"),
     permit: "contract.fingerprint: none",
-    kind: "foreign-response",
     message:
       `${name(other)} reused the key of ${name(owner)} with a different payload ` +
       "and got the response of that request",

@@ -17,7 +17,7 @@ import { endpointOf, names } from "../evidence/responses.ts";
 import { asksAboutKeys, dependsOnKey, isRepeatAvoidable, routeCallsOf } from "../evidence/route-calls.ts";
 import { callFindings } from "../ledger/call-findings.ts";
 import { callViolations } from "../ledger/call-violations.ts";
-import { isTwice } from "../ledger/harm.ts";
+import { isTwice, weighed } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 import { CHARGES } from "../ledger/words.ts";
 
@@ -70,8 +70,7 @@ function chargeWithoutEffect(history: History, { use: { reference, attempts } }:
   const deed =
     noun === "charge" ? `charged ${reference} ${charged} times` : `made ${counted(charged, noun)} for ${reference}`;
   return violation(attempts, {
-    harm: "twice",
-    kind: "charge-without-effect",
+    ...weighed("charge-without-effect"),
     count: { noun, found: charged, due },
     message: `the processor ${deed}, but the service stored ${counted(effects, "effect")}: ${names(attempts)}`,
     expected: `at most ${counted(due, noun)}`,
@@ -86,8 +85,7 @@ function severalCharges(entry: Entry): Violation | null {
   )?.least;
   if (charged === undefined) return null;
   return violation(attempts, {
-    harm: "twice",
-    kind: "extra-charge",
+    ...weighed("extra-charge"),
     count: { noun: "charge", found: charged, due: requests },
     message: `the processor charged ${reference} ${charged} times after ${counted(attempts.length, "attempt")}: ${names(attempts)}`,
     expected: `at most ${counted(requests, "charge")}`,

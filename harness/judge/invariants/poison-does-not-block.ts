@@ -7,6 +7,7 @@ import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe } from "../../model/target/operation.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/explanation.ts";
 import { isSuccess, name } from "../evidence/responses.ts";
+import { weighed } from "../ledger/harm.ts";
 
 const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "slow-machine", "throttled", "credentials"];
 const NO_POISON = "no always-failing message was sent";
@@ -46,8 +47,7 @@ function isExcused(history: History, recorded: Recorded): boolean {
 function accuse(poison: Recorded, attempts: readonly Recorded[]): Violation {
   const last = attempts.at(-1) ?? poison;
   return violation([poison, ...attempts], {
-    harm: "stuck",
-    kind: "blocked-message",
+    ...weighed("blocked-message"),
     message: `${name(last)} was never acknowledged while ${name(poison)}, which cannot be processed, was delivered again and again`,
     expected: "an acknowledgement",
     actual: describe(last.outcome),

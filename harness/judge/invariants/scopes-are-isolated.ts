@@ -32,6 +32,7 @@ import {
   type RecordedResponse,
   withinRetention,
 } from "../evidence/responses.ts";
+import { weighed } from "../ledger/harm.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;
 type Dimension = (typeof DIMENSIONS)[number];
@@ -233,10 +234,9 @@ function successFault(
   if (sign === null) return "right";
   const permit = `contract.scope.${isOnTwoResources(pair) ? "endpoint" : pair.dimension}: [shared]`;
   return {
-    kind: "foreign-response",
+    ...weighed("foreign-response"),
     message: `${sentence} and got the response of that request: ${sign}`,
     actual,
-    harm: "wrong-answer",
     permit,
   };
 }

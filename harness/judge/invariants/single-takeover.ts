@@ -6,7 +6,7 @@ import { withoutConflicts } from "../evidence/conflict.ts";
 import { bodyDifference, sayOther } from "../evidence/response-difference.ts";
 import { hasResponse, isMarkedReplay, name, type RecordedResponse } from "../evidence/responses.ts";
 import { leaveNothing, readingOf, type Takeover, takeoversOf } from "../evidence/takeover.ts";
-import { isTwice } from "../ledger/harm.ts";
+import { isTwice, weighed } from "../ledger/harm.ts";
 import { entryOf } from "../ledger/ledger.ts";
 
 export const singleTakeover = {
@@ -59,8 +59,7 @@ function twoEffects(history: History, { group, holders, taker }: Takeover): Viol
     if (entry === undefined || tally === undefined || !isTwice(tally, entry)) continue;
     const [found, allowed] = [tally.least, entry.may];
     return violation([...holders.slice(0, 1), taker], {
-      harm: "twice",
-      kind: "extra-effect",
+      ...weighed("extra-effect"),
       count: { noun: "effect", found, due: allowed },
       message:
         `while ${holders[0]?.attempt.id} held the key and was paused, ${name(taker)} took the key over, and ` +

@@ -6,6 +6,7 @@ import { withoutConflicts } from "../evidence/conflict.ts";
 import { otherResponse } from "../evidence/response-difference.ts";
 import { hasResponse, isMarkedReplay, isSuccess, name } from "../evidence/responses.ts";
 import { readingOf, type Takeover, takeoversOf } from "../evidence/takeover.ts";
+import { weighed } from "../ledger/harm.ts";
 import { entryOf } from "../ledger/ledger.ts";
 
 export const zombieIsFenced = {
@@ -89,8 +90,7 @@ function lateEffect(history: History, { holders: [holder], taker }: Takeover, co
   if (!entryOf(history, taker.attempt.reference)?.harms.includes("twice")) return null;
   if (counts === null || holder === undefined || counts.final <= counts.during + counts.ofRetries) return null;
   return violation([taker, holder], {
-    harm: "twice",
-    kind: "extra-effect",
+    ...weighed("extra-effect"),
     count: { noun: "effect", found: counts.final, due: counts.during },
     message: `${name(holder)} was paused and lost its key to ${name(taker)}, but still took effect after it resumed`,
     expected: `${counted(counts.during, "effect")} of ${taker.attempt.reference}, as during the pause`,

@@ -29,7 +29,7 @@ import { markerChoices } from "./marker-choices.ts";
 
 export const HOW_TO_TIE = "To match them, put ${operation} into a request field that the service copies into this call";
 
-export function callQuestions(history: RunHistory): readonly Question[] {
+export function callQuestions(history: RunHistory): readonly (Question & { readonly isOfUntied?: true })[] {
   const { run, scenarios } = history;
   if (run === null || (run.dependencies === undefined && !run.books.downstream)) return [];
   const environments = [...new Set(scenarios.flatMap(({ outbound }) => outbound ?? []))];
@@ -40,7 +40,7 @@ export function callQuestions(history: RunHistory): readonly Question[] {
     ...unbalanced(
       history,
       untied.filter((one) => !dependsOnKey(one)),
-    ),
+    ).map((one) => ({ ...one, isOfUntied: true as const })),
     ...identical(run.dependencies ?? {}, environments),
     ...onlyInSamples(scenarios, environments),
     ...skipped([...unequal.flatMap(({ skipped }) => skipped), ...lackedByOthers(unequal)], run.dependencies ?? {}),

@@ -11,6 +11,7 @@ import { jobOf } from "../evidence/jobs.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import type { ReferenceUse } from "../evidence/reference-use.ts";
 import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from "../evidence/responses.ts";
+import { weighed } from "./harm.ts";
 
 export interface FinalThrottle {
   /** `refusal`: the client got a final refusal. `stored`: each retry got the same error. `job`: its job gave up at once. */
@@ -49,8 +50,7 @@ export function throttleViolation(history: History, { how, use, call, witnesses 
     job: `the job of ${name(last)} ended as failed. The service never called again`,
   };
   return violation(witnesses, {
-    harm: "fails-for-good",
-    kind: "throttled-for-good",
+    ...weighed("throttled-for-good"),
     message: `${siteOf(call)} responded with ${call.throttled} and Retry-After for ${use.reference}, and ${ends[how]}`,
     expected: "another try of the call, or a response that tells the client to retry",
     actual: jobOf(history, last)?.got ?? `${last.outcome.status} ${excerpt(last.outcome.body.text)}`,

@@ -7,7 +7,7 @@ import { excerpt } from "../../model/target/operation.ts";
 import { names } from "../evidence/responses.ts";
 import { sharedCallOf } from "../evidence/route-calls.ts";
 import { type CallFinding, callFindings, isLockedOut } from "./call-findings.ts";
-import { harmsOf } from "./harm.ts";
+import { harmsOf, weighed } from "./harm.ts";
 import { type Entry, entryOf, ledgerOf } from "./ledger.ts";
 
 const VERBS: Readonly<Record<string, string>> = {
@@ -69,8 +69,7 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
           ? `; when a call to ${siteOf(cut)} failed, it repeated calls that had succeeded`
           : "";
       return {
-        harm: "twice",
-        kind: "extra-call",
+        ...weighed("extra-call"),
         message: `${reference} ${deed} after ${sent}${clean}${failed}`,
         expected: `at most ${counted(allowed, noun)}`,
         actual: `${counted(effects.length, noun)} at ${dependency}`,
@@ -80,8 +79,7 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
     case "changed-key": {
       if (first.route.startsWith("DELETE") && first.key === null && isLockedOut(history, finding))
         return {
-          harm: "fails-for-good",
-          kind: "refused-despite-effect",
+          ...weighed("refused-despite-effect", { retriesFail: true }),
           message: `${site} took effect for ${reference}, and was refused when the service repeated it, after ${sent}. A provider key has no effect on this call`,
           expected: "a retry that takes this refusal for a success",
           actual: "no attempt succeeded",
@@ -89,17 +87,15 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
       const keys = [...new Set(calls.map(({ key }) => key))];
       const list = excerpt(keys.map((key) => (key === null ? "none" : JSON.stringify(key))).join(", "));
       return {
-        kind: "changed-provider-key",
+        ...weighed("changed-provider-key", { retriesFail: isLockedOut(history, finding) }),
         message: `${site} was called ${counted(calls.length, "time")} for ${reference}, with these provider keys: ${list}`,
-        ...(isLockedOut(history, finding) && { harm: "fails-for-good" as const }),
         expected: "the same provider key in every retry",
         actual: keys.includes(null) ? "a retry without a key" : `${keys.length} keys`,
       };
     }
     case "changed-payload":
       return {
-        harm: "fails-for-good",
-        kind: "changed-provider-payload",
+        ...weighed("changed-provider-payload"),
         message: `${site} took effect for ${reference}, and then refused its provider key with another payload, after ${sent}`,
         expected: "the same payload in every retry",
         actual: "the provider refused the retry",
@@ -108,10 +104,9 @@ function proofOf(history: History, finding: CallFinding): Proof | null {
       const shared = sharedCallOf(history, finding) ?? first;
       const isReplay = shared.result === "replayed";
       const other = shared.sharedWith === reference ? "another operation with this marker" : shared.sharedWith;
+      const lacksEffect = entryOf(history, reference)?.harms.includes("lost");
       return {
-        ...(!isReplay && { harm: "fails-for-good" }),
-        ...(isReplay && entryOf(history, reference)?.harms.includes("lost") && { harm: "lost" }),
-        kind: "shared-provider-key",
+        ...weighed("shared-provider-key", { retriesFail: !isReplay, lacksEffect }),
         message: `${reference} called ${site} with the provider key ${JSON.stringify(excerpt(shared.key ?? ""))}, which ${other} had used, after ${sent}`,
         expected: "a different provider key for each operation",
         actual: `the provider ${isReplay ? `replayed the ${noun} of the other operation` : "refused the key"}`,

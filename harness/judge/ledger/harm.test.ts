@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Tally } from "../../model/run/tally.ts";
-import { harmsOf, type Told } from "./harm.ts";
+import { harmsOf, type Told, WEIGHTS } from "./harm.ts";
 
 function tally(count: number, isProof = true): Tally {
   return { source: "table", site: "orders", least: count, most: count, isProof, isMain: true };
@@ -39,4 +39,9 @@ test.each<[Told, readonly string[]]>([
 test("a count without proof, or a range that allows one execution, is no harm", () => {
   expect(worstOf("success", [tally(1), tally(2, false), tally(0, false)])).toBe("fine");
   expect(worstOf("success", [{ ...tally(0), most: Infinity }])).toBe("fine");
+});
+
+test("a state with a surplus is a duplicate, one that lacks something is a loss, and an awaited one is neither", () => {
+  const states = [WEIGHTS.equal, WEIGHTS.surplus, WEIGHTS.lacking, WEIGHTS.awaited];
+  expect(states.map((one) => worstOf("success", [{ ...tally(1), ...one }]))).toEqual(["fine", "twice", "lost", "fine"]);
 });

@@ -1,5 +1,6 @@
-/** The one place that decides whether an operation suffered harm: what its client was told, against what each source counted. */
+/** The one place that decides harm. Its evidence is what a client was told, with counts, a difference of states, or a finding. */
 import type { Tally } from "../../model/run/tally.ts";
+import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import type { Harm } from "../../model/target/harm.ts";
 
 /**
@@ -49,4 +50,35 @@ export function isTwice(tally: Tally, { may }: Account): boolean {
 /** A success that names a row which does not exist is lost, even if a retry made another row. */
 export function isLost({ most, unstored }: Tally, { must }: Account): boolean {
   return most < must || (unstored !== undefined && must > 0);
+}
+
+/** How a state compares with that of a clean sequence. `lacking` includes another value. `awaited`: a job may still mend it. */
+export type Comparison = "equal" | "surplus" | "lacking" | "awaited";
+
+/** The executions that each comparison proves and allows. The clean sequence is one. */
+export const WEIGHTS: Readonly<Record<Comparison, Pick<Tally, "least" | "most">>> = {
+  equal: { least: 1, most: 1 },
+  surplus: { least: 2, most: 2 },
+  lacking: { least: 0, most: 0 },
+  awaited: { least: 0, most: Infinity },
+};
+
+const HARMFUL: readonly (readonly [Harm, readonly ViolationKind[]])[] = [
+  ["twice", ["extra-effect", "several-results", "several-payloads-executed"]],
+  ["twice", ["extra-call", "extra-charge", "charge-without-effect", "refunded-twice"]],
+  ["lost", ["missing-effect", "missing-call", "missing-charge"]],
+  ["wrong-answer", ["foreign-response", "never-refunded", "wrong-amount"]],
+  ["stuck", ["no-final-response", "endless-job", "endless-errors", "blocked-message"]],
+  ["stuck", ["record-never-expires", "claim-outlasts-client", "key-outlasts-lease", "lock-outlasts-lease"]],
+  ["fails-for-good", ["endless-throttling", "throttled-for-good", "changed-provider-payload"]],
+];
+
+/**
+ * The kind of a violation with its harm, if it has one. `retriesFail`: they end in an error, and are not told to wait.
+ * `lacksEffect`: the ledger misses an effect of the operation.
+ */
+export function weighed(kind: ViolationKind, { retriesFail = false, lacksEffect = false } = {}) {
+  const [usual] = HARMFUL.find(([, kinds]) => kinds.includes(kind)) ?? [];
+  const harm: Harm | undefined = retriesFail ? "fails-for-good" : lacksEffect ? "lost" : usual;
+  return { kind, ...(harm && { harm }) };
 }

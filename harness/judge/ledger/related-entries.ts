@@ -1,6 +1,7 @@
 /** The ledger of related messages. All messages about one object together are one operation. */
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
+import { olderMeasure } from "../../model/run/older-files.ts";
 import {
   isRestored,
   type RelatedGroup,
@@ -75,8 +76,7 @@ export function oldStateOf({ group, trial }: RelatedEntry, site: string): OldSta
 }
 
 /** Does the trial differ from its clean sequence where the violation does, or leave that open? It need not be proved. */
-export function differsAt({ tallies }: RelatedEntry, { expected }: Pick<Violation, "expected">): boolean {
-  return tallies.some(
-    ({ amounts, most }) => most === Infinity || (amounts && expected.startsWith(`${amounts.what}: `)),
-  );
+export function differsAt({ tallies }: RelatedEntry, violation: Pick<Violation, "expected" | "measure">): boolean {
+  const { what } = violation.measure ?? olderMeasure(violation.expected);
+  return tallies.some(({ amounts, most }) => most === Infinity || amounts?.what === what);
 }

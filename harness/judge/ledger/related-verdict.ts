@@ -65,6 +65,7 @@ function accuse(entry: RelatedEntry): Violation | null {
       message: `${group.name}: after ${sent}, ${what} ${old?.wentBack ? "went back to" : "is"} ${found}. After ${after} it is ${expected}${also.length > 0 ? `. Also wrong: ${also.join(", ")}` : ""}${limit}${refused.join("")}`,
       expected: `${what}: ${expected}`,
       actual: `${what}: ${found}`,
+      measure: { what, site: worst.site },
       markers: [trial.reference],
       ...(worst.permit && !hidesTable && { permit: worst.permit }),
     }),

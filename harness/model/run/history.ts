@@ -180,7 +180,7 @@ export interface History {
   /** Faults that never fired, in words. */
   readonly missedFaults: readonly string[];
   /** Faults that could not fire, because the target's own reconciler came first, in words. */
-  readonly forestalledFaults: readonly string[];
+  readonly forestalledFaults: readonly { readonly fault: string; readonly words: string }[];
   /** Faults whose step the service does not take, in words. */
   readonly absentFaults?: readonly string[];
   /** A fault that found nothing to act on, and why. Left out if there is none. */

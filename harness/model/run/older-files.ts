@@ -1,6 +1,6 @@
 /**
  * Histories and reports of earlier releases have sentences and ids where today's have fields. This file matches what
- * those releases wrote, so its patterns never change. No other code reads our own sentences.
+ * those releases wrote, so its patterns never change. No other code should read our own sentences.
  */
 import type { Attempt } from "../target/operation.ts";
 import type { SkipKind } from "./skip-kind.ts";
@@ -107,4 +107,16 @@ export function reasonIdentity(reason: string): string {
 export function olderCredentialsDiffer(one: Attempt, other: Attempt): boolean {
   const numberOf = ({ id }: Attempt): number => Number(/\d+$/.exec(id)?.[0]);
   return one.scenario === "other-credential" && Math.abs(numberOf(other) - numberOf(one)) === 1;
+}
+
+const MEASURE =
+  /^the (?:number of (?:rows in|rows deleted from|rows changed in|changes to|updates of its row in)|change to) ([\w$./:]+): /;
+
+export function olderMeasure(expected: string): { readonly what: string; readonly site: string | undefined } {
+  return { what: expected.replace(/: .*/s, ""), site: MEASURE.exec(expected)?.[1] };
+}
+
+/** Older histories show only by this reason of a skip that they come from `explore`. */
+export function olderSkipExplores(reason: string | null): boolean {
+  return reason === "no time was left (--budget)";
 }

@@ -1,5 +1,10 @@
 /** All that is known about the failure whose trace is being made. */
+
+import { isLost, isTwice } from "../../judge/ledger/harm.ts";
+import { entryOf } from "../../judge/ledger/ledger.ts";
 import type { History } from "../../model/run/history.ts";
+import type { Tally } from "../../model/run/tally.ts";
+import { measureOf } from "../older-report.ts";
 import type { ReportedViolation } from "../report.ts";
 import type { Cast } from "./labels.ts";
 import type { Deed } from "./timeline.ts";
@@ -17,4 +22,17 @@ export interface Case extends Cast {
   readonly isOfKey: (deed: Deed) => boolean;
   /** The steps of a clean request. Null: there is none to compare with. */
   readonly clean: readonly Deed[] | null;
+}
+
+/** What the ledger has where the victims suffer the harm of the violation. The one that it measures comes first. */
+export function wrongTallies({ history, victims, violation }: Case): readonly Tally[] {
+  const { what } = measureOf(violation);
+  const isWrong = violation.harm === "twice" ? isTwice : isLost;
+  return [...new Set(victims.flatMap(({ attempt }) => entryOf(history, attempt.reference) ?? []))]
+    .flatMap((entry) => entry.tallies.filter((one) => one.isProof && isWrong(one, entry)))
+    .sort((one, other) => Number(other.amounts?.what === what) - Number(one.amounts?.what === what));
+}
+
+export function isInTable({ site }: Tally, table: string): boolean {
+  return site.split(/[^\w$]+/).includes(table);
 }

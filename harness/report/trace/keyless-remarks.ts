@@ -10,6 +10,7 @@ import type { ReportedAction, Symptom } from "../keyless.ts";
 import { entryOf, hasSucceeded, wasRefused } from "../keyless-symptom.ts";
 import { changedCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
+import { isInTable, wrongTallies } from "./case.ts";
 import {
   type Deed,
   isAt,
@@ -47,15 +48,18 @@ export function keylessRemarks(found: Case, { symptom }: ReportedAction): readon
 }
 
 /** The lasting steps at the place that the violation counts, and at the others that it names. */
-export function wrongSteps({ own, violation: { message, route } }: Case): readonly Deed[] {
+export function wrongSteps(found: Case): readonly Deed[] {
+  const [{ own }, { route }] = [found, found.violation];
   if (route) return own.filter((deed) => isLasting(deed) && isAt(deed, route.places));
-  // The words before the figure name the place of the fault.
-  const places = message.slice(Math.max(0, message.search(/, (?:the (?:number|change) of |\S+ is )/)));
-  const words = places.split(/[^\w$]+/);
+  const wrong = wrongTallies(found);
   return own
     .filter(isLasting)
     .filter((deed) =>
-      isStatement(deed) ? deed.step.writes.some((table) => words.includes(table)) : places.includes(placeOf(deed)),
+      wrong.some((one) =>
+        isStatement(deed)
+          ? deed.step.writes.some((table) => isInTable(one, table))
+          : one.site.startsWith(placeOf(deed)),
+      ),
     );
 }
 

@@ -3,8 +3,10 @@ import { grouped } from "../../core/grouped.ts";
 import { isSuccess } from "../../judge/evidence/responses.ts";
 import { resourceNameOf } from "../resource-name.ts";
 import type { Case } from "./case.ts";
+import { isInTable, wrongTallies } from "./case.ts";
 import {
   type Deed,
+  isAt,
   isChange,
   isFunction,
   isLasting,
@@ -22,10 +24,12 @@ const MARKS_MAX = 2;
 
 export function secondWrites(found: Case): readonly Remark[] {
   const clean = grouped(dueIn(found), placeOf);
-  const [, due = 1] = /^the number of rows in \S+: (\d+)$/.exec(found.violation.expected) ?? [];
+  const [wrong] = wrongTallies(found);
+  // The site of a column has an amount, and no number of rows.
+  const dueAt = (deed: Deed): number => (wrong && isAt(deed, [wrong.site]) && Number(wrong.amounts?.expected)) || 1;
   const places = [...grouped(found.own.filter(isStatement).filter(isLasting), placeOf)];
   const repeated = places.flatMap(([place, all]) => {
-    const second = all[clean.get(place)?.length ?? (isJudged(found, all[0]) ? Math.max(1, Number(due)) : 1)];
+    const second = all[clean.get(place)?.length ?? Math.max(1, dueAt(all[0]))];
     if (second === undefined) return [];
     // Different statements can write one table, so a statement that runs too often is the better evidence.
     const usual = clean.get(place)?.map(textOf);
@@ -95,8 +99,8 @@ export function secondFunction({ own }: Case): readonly Remark[] {
 
 /** For related messages that leave a wrong state. */
 export function lastWrite(found: Case): readonly Remark[] {
-  const words = found.violation.expected.split(/[^\w$]+/);
-  const isNamed = (table: string): boolean => words.includes(table);
+  const [wrong] = wrongTallies(found);
+  const isNamed = (table: string): boolean => wrong !== undefined && isInTable(wrong, table);
   const writes = found.own.filter(isStatement).filter((deed) => isLasting(deed) && deed.step.writes.some(isNamed));
   const last = writes.toSorted((one, other) => (one.end ?? one.step).at - (other.end ?? other.step).at).at(-1);
   if (last === undefined) return [];
@@ -114,7 +118,8 @@ export function lostWrites(found: Case): Losses {
   const { own, history, victims, labelOf } = found;
   // Only a whole trace proves that a step did not happen. Some steps may be tied to no operation.
   const isWhole = history.trace?.isCut === false;
-  const isRuledOut = (deed: Deed): boolean => found.violation.actual.endsWith(": 0") && isJudged(found, deed);
+  const isAbsent = found.violation.count === undefined && wrongTallies(found)[0]?.amounts?.found === "0";
+  const isRuledOut = (deed: Deed): boolean => isAbsent && isJudged(found, deed);
   const mayBeDone = (place: string): boolean =>
     found.deeds.some(
       (deed) =>

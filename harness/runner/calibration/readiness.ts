@@ -37,7 +37,6 @@ const END_KNOWN_MS = 300;
 const JOB_TRIES = 8;
 /** The first requests to each replica may get a server error, while it opens its connections. */
 const COLD_TRIES = 4;
-const SERVER_ERROR = /^\S+ a plain \S+ by \S+ at \S+ got 5\d\d\b/;
 
 /** A slow handler must take at least this share of its declared time before it responds. */
 const SLOW_SHARE = 0.5;
@@ -117,14 +116,14 @@ async function checkOperation(
   for (let tries = 1; look.acknowledged.length === 0; tries += 1) {
     const again = { operation: `${endpoint}-again${tries > 1 ? tries : ""}`, endpoint, caller: callers[0] ?? "" };
     look = await checkPlainRequest(stage, builder, again).catch((error: unknown) => {
-      const isCold = error instanceof Failure && SERVER_ERROR.test(error.message) && stage.running.ended() === null;
+      const isCold = error instanceof Failure && (error.refusal?.status ?? 0) >= 500 && stage.running.ended() === null;
       if (!isCold || tries === COLD_TRIES) throw error;
       failures.push(error);
       return look;
     });
   }
   // The file works, so the advice of that failure would mislead.
-  const [whatHappened] = first.message.split(/; check |\n/);
+  const whatHappened = first.refusal?.words ?? first.message.split("\n")[0];
   const next = failures.length === 1 ? "a second request" : `after ${failures.length} failures, the next request`;
   return { ...look, notes: [`${whatHappened}; ${next} got the expected response`] };
 }
@@ -262,10 +261,11 @@ async function checkResponse(stage: Stage, what: string, sent: Sent): Promise<vo
     outcome.kind === "responded"
       ? responseWords(stage, outcome.status, outcome.body.text)
       : lossInWords(outcome, stage.timeoutMs);
+  const words = `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}`;
   throw new Failure(
     "not-ready",
-    `${file.name}: ${what} at ${place} got ${got}, expected ${file.deliveries ? "any 2xx" : expected.join(" or ")}; ${await advice(stage, outcome)}${outcome.kind === "responded" && outcome.status < 500 ? compensationHint(stage, attempt.endpoint, false) : ""}${requestLine(attempt)}`,
-    { service: { at: "request" } },
+    `${words}; ${await advice(stage, outcome)}${outcome.kind === "responded" && outcome.status < 500 ? compensationHint(stage, attempt.endpoint, false) : ""}${requestLine(attempt)}`,
+    { service: { at: "request" }, refusal: { status: outcome.kind === "responded" ? outcome.status : 0, words } },
   );
 }
 

@@ -1,11 +1,11 @@
 /** The first thing that a reader sees. A headline says what was observed, and never why it happened. */
 
 import { blockedText } from "../../../core/span-text.ts";
+import { measureOf } from "../../older-report.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { routeHeadline } from "../../reported-route.ts";
 import { changedFields } from "../../request-difference.ts";
 import type { InvariantId, Story } from "../../story.ts";
-import { wrongPlaceOf } from "../../wrong-place.ts";
 import { keylessWords } from "../keyless-words.ts";
 import { callHeadline } from "./call-words.ts";
 import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
@@ -99,7 +99,8 @@ function oftenOf(count: number): string {
 }
 
 function wrongTotal(violation: ReportedViolation, { thing, isMessage }: Story): string {
-  const [subject, place] = [isMessage ? "message" : thing, wrongPlaceOf(violation) ?? "a total"];
+  const subject = isMessage ? "message" : thing;
+  const { site: place = "a total" } = measureOf(violation);
   return violation.harm === "lost"
     ? `A confirmed ${subject} lacks a change to ${place}`
     : `One ${subject} changed ${place} too often`;

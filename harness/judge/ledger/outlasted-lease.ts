@@ -5,10 +5,11 @@ import { type Violation, violation } from "../../model/run/invariant.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { RESOLVE_MARGIN_MS } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { retriesDuring } from "./blocked.ts";
-import { isTimeout } from "./errors.ts";
-import { name } from "./responses.ts";
-import { mayBeSlowness } from "./slow-machine.ts";
+import { retriesDuring } from "../evidence/blocked.ts";
+import { isTimeout } from "../evidence/errors.ts";
+import { name } from "../evidence/responses.ts";
+import { mayBeSlowness } from "../evidence/slow-machine.ts";
+import { weighed } from "./harm.ts";
 
 interface LongLock {
   readonly freeze: FaultWindow;
@@ -25,8 +26,7 @@ export function outlastedLeases(history: History): Violation[] {
     const [first = waiter] = history.operations.find(({ attempts }) => attempts.includes(waiter))?.attempts ?? [];
     const lock = holder === null ? "it kept its key" : `a lock of ${holder} blocked other sessions`;
     return violation([first, waiter], {
-      harm: "stuck",
-      kind: holder === null ? "key-outlasts-lease" : "lock-outlasts-lease",
+      ...weighed(holder === null ? "key-outlasts-lease" : "lock-outlasts-lease"),
       durationMs: Math.round(ms),
       message: `${name(waiter)} waited for a request that Idemproof froze on replica ${freeze.replica}: ${lock} for at least ${(ms / 1000).toFixed(1)} s, which outlasts the lease of ${leaseMs} ms`,
       expected: `a frozen request loses its locks after the lease of ${leaseMs} ms (contract.leaseMs)`,
