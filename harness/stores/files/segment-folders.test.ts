@@ -5,10 +5,11 @@ import { SegmentFolders } from "./segment-folders.ts";
 
 const CONTENTS: Record<string, string> = { pdf: "%PDF\0", txt: "paid\n" };
 
+/** The number 0 stands for a file of the project that was deleted. */
 function filesOf(names: string) {
   return new Map(
     names.split(" ").map((name) => {
-      const bytes = Buffer.from(CONTENTS[name.slice(-3)] ?? "\0");
+      const bytes = name.includes("/0.") ? null : Buffer.from(CONTENTS[name.slice(-3)] ?? "\0");
       return [name, { bytes, mode: 0, parts: partsOf(name, bytes) }];
     }),
   );
@@ -22,6 +23,7 @@ test.each([
     "x/2.toc x/2.seg x/1.pdf x/a.txt y/1.bin",
     ["x/*.pdf", "x/a.txt", "y/*.bin"],
   ],
+  ["an index that came with the project", "x/1.seg", "x/0.toc x/1.toc x/1.seg x/2.seg", []],
   ["files that are only added", "x/1.bin x/1.sig", "x/1.bin x/1.sig x/2.bin x/2.sig", ["x/*.bin", "x/*.sig"]],
   ["one file that is replaced", "x/1.bin", "x/2.bin", ["x/*.bin"]],
   ["a signed invoice that is replaced", "x/1.pdf x/1.sig", "x/2.pdf x/2.sig", ["x/*.pdf", "x/*.sig"]],

@@ -22,7 +22,11 @@ export class SegmentFolders {
   /** Only the service has written between the two. */
   learn(before: Files, now: Files): void {
     const added = patternsOnlyIn(now, before);
-    for (const replaced of patternsOnlyIn(before, now)) {
+    // A file that came with the project is listed only once it has changed.
+    const ofProject = [...now].flatMap(([name, { bytes }]) =>
+      bytes === null && !before.has(name) ? patternOf(name) : [],
+    );
+    for (const replaced of [...patternsOnlyIn(before, now), ...ofProject]) {
       const folder = posix.dirname(replaced);
       const beside = [...added].filter((one) => posix.dirname(one) === folder);
       if (added.has(replaced) && beside.length > 1) this.found.add(folder);
@@ -32,9 +36,7 @@ export class SegmentFolders {
   /** The tables of such files lose their rows when their folder is found, also in earlier checkpoints. */
   shown(tables: StoreState["tables"], files: Files): StoreState["tables"] {
     const all = [...files].flatMap(([name, file]) => file.parts.map(({ table }) => ({ name, file, table })));
-    const compared = new Set(
-      all.flatMap(({ file, table }) => (isOpaque(file) || file.bytes?.length === 0 ? [] : table)),
-    );
+    const compared = new Set(all.flatMap(({ file, table }) => (isOpaque(file) || !file.bytes?.length ? [] : table)));
     const names = new Map(all.map(({ table, name }) => [table, name]));
     return new Map(
       [...tables].map(([table, state]) => [
