@@ -56,7 +56,7 @@ export function aimsOf({ running, target }: Stage, watch: WatchSettings | null):
 /** What it is to hit, in words. */
 export function targetsOf(aim: Aim): readonly string[] {
   if ("writes" in aim) return aim.writes.map(writeText);
-  if ("calls" in aim) return aim.calls.map(callText);
+  if ("calls" in aim) return [...new Set(aim.calls.map(callText))];
   return ["worker" in aim ? aim.worker : `${aim.position} ${aim.site}`];
 }
 

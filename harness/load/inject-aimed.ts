@@ -62,7 +62,7 @@ export async function injectAimed(
     }
     note(hit);
     if (hit.length > 0 && aim.id === "call-reply-lost")
-      return { label: `the reply to ${counted(hit.length, "kind")} of call is lost` };
+      return { label: `the reply to ${counted(hit.length, "call")} is lost` };
     return hit.length === 0
       ? null
       : { label: `${counted(hit.length, "call")} of jobs ${hit.length === 1 ? "fails" : "fail"}` };

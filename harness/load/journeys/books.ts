@@ -35,6 +35,10 @@ export class Books {
     return [...steps].reduce((sum, step) => sum + this.of(step)[name], 0);
   }
 
+  get stopped(): number {
+    return this.sum("open") + this.sum("unsent");
+  }
+
   /** The users who have come to the end. */
   finished({ steps }: Journey): number {
     return this.sum("done", steps.slice(-1));

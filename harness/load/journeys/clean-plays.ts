@@ -27,7 +27,7 @@ export interface Stop {
 }
 
 export class CleanPlays {
-  /** The sites that change after a response too, so that only a whole journey has a unit there. */
+  /** The sites that a job changes, or the request of another user. Only a whole journey has a unit there. */
   readonly late = new Set<string>();
   /** The sites at which two users did not add twice as much as one. */
   readonly uneven = new Set<string>();
@@ -106,7 +106,8 @@ export class CleanPlays {
     for (const site of uneven) this.uneven.add(site);
     for (const [at, step] of journey.steps.entries()) {
       step.unit = one.units[at] ?? step.unit;
-      for (const site of notTwice(step.unit, two.units[at] ?? step.unit)) this.late.add(site);
+      for (const own of two.units.slice(2 * at, 2 * at + 2))
+        for (const site of growth(step.unit, own).keys()) this.late.add(site);
     }
     for (const site of this.#reader.sites.keys()) {
       const prompt = one.units.reduce((sum, unit) => sum + (unit.get(site) ?? 0), 0);
@@ -125,7 +126,7 @@ export class CleanPlays {
     return (await this.#reader.settled(this.quietMs, SETTLE_MS, this.#counts)).sums;
   }
 
-  /** The users take each step in turn. So they meet in whatever they share, but in no race. */
+  /** The users take each step in turn. So they meet in whatever they share, but in no race. Each request has a unit. */
   async #play({ steps }: Journey, count: number, pauseMs = 0): Promise<{ units: readonly Sums[]; stop?: Stop }> {
     const users = Array.from({ length: count }, (_, home) => new User(home));
     const units: Sums[] = [];
@@ -134,13 +135,15 @@ export class CleanPlays {
       for (const user of users) {
         const answer = await user.play(step, this.#transport);
         if (answer.is !== "recorded") return { units, stop: { step, why: answerText(step, answer) } };
+        const after = await this.#reader.read();
+        // What changes during a read is the late work of an earlier request.
+        const unit = isRead(step) ? new Map() : growth(before, after);
+        // A scheduled run of the first user leaves nothing for that of the second.
+        if (user === users[0] && this.#isIdle(step, unit))
+          return { units, stop: { step, why: "no longer adds its rows", isIdle: true } };
+        units.push(unit);
+        before = pauseMs > 0 && !isRead(step) ? await sleep(pauseMs).then(() => this.#reader.read()) : after;
       }
-      const after = await this.#reader.read();
-      // What changes during a read is the late work of an earlier request.
-      const unit = isRead(step) || step.awaited.length > 0 ? new Map() : growth(before, after);
-      if (this.#isIdle(step, unit)) return { units, stop: { step, why: "no longer adds its rows", isIdle: true } };
-      units.push(unit);
-      before = pauseMs > 0 && !isRead(step) ? await sleep(pauseMs).then(() => this.#reader.read()) : after;
     }
     return { units };
   }

@@ -2,16 +2,29 @@
 import { grouped } from "../../core/grouped.ts";
 import { isPattern } from "../../model/run/writes.ts";
 import type { Aim } from "../aimed-faults.ts";
-import { writeText } from "../write-kinds.ts";
+import { type SampledWrite, writeText } from "../write-kinds.ts";
+import type { JourneyStep } from "./journey.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
 
-export function journeyAims({ stage, changes, journeys, reader, plays }: ReadyJourneys): readonly Aim[] {
+/** The refused writes come last, because they take longest. */
+export function journeyAims(ready: ReadyJourneys): readonly Aim[] {
+  const { stage, journeys, reader, plays } = ready;
   const steps = journeys.flatMap((one) => one.steps).filter(({ isOnce }) => isOnce);
-  const calls = [...reader.sites.values()].flatMap(({ kind, name }) => (kind === "calls" ? name : []));
-  const [awaited, late] = [
-    calls.filter((site) => steps.some(({ unit }) => unit.has(site)) && !plays.late.has(site)),
-    calls.filter((site) => plays.late.has(site)),
+  const calls = [...reader.sites.values()].flatMap(({ kind, name }) => (kind === "calls" ? { site: name } : []));
+  const awaited = calls.filter(({ site }) => steps.some(({ unit }) => unit.has(site)) && !plays.late.has(site));
+  const late = calls.filter(({ site }) => plays.late.has(site));
+  const writes = stage.running.controls.database ? writesOf(steps, ready) : [];
+  return [
+    // Three times, because a user who stops halfway may hide one duplicate.
+    ...(awaited.length > 0 ? [{ id: "call-reply-lost", calls: [...awaited, ...awaited, ...awaited] } as const] : []),
+    ...(late.length > 0 ? [{ id: "job-call-failed", calls: late } as const] : []),
+    ...[...awaited.toReversed(), ...late].map(({ site }): Aim => ({ id: "kill-worker", site, position: "after" })),
+    ...(writes.length > 0 ? [{ id: "write-refused", writes } as const] : []),
   ];
+}
+
+/** Each kind of write, and one commit of each step. */
+function writesOf(steps: readonly JourneyStep[], { changes, isEffect }: ReadyJourneys): readonly SampledWrite[] {
   const all = changes
     .filter(
       ({ kind, place }) => kind !== "delete" && !isPattern(place) && steps.some(({ places }) => places.includes(place)),
@@ -20,11 +33,8 @@ export function journeyAims({ stage, changes, journeys, reader, plays }: ReadyJo
       const columns = was ? [...new Set(Object.keys(was).map((one) => one.replace(/\/.*/s, "")))] : null;
       return { table: place, columns, isCommit: false, count: 1, isOfJob: false };
     });
-  const writes = stage.running.controls.database ? [...grouped(all, writeText).values()].map(([first]) => first) : [];
-  return [
-    ...(awaited.length > 0 ? [{ id: "call-reply-lost", calls: awaited.map((site) => ({ site })) } as const] : []),
-    ...(late.length > 0 ? [{ id: "job-call-failed", calls: late.map((site) => ({ site })) } as const] : []),
-    ...(writes.length > 0 ? [{ id: "write-refused", writes } as const] : []),
-    ...[...awaited, ...late].map((site): Aim => ({ id: "kill-worker", site, position: "after" })),
-  ];
+  const commits = steps
+    .flatMap(({ places }) => all.findLast(({ table }) => places.includes(table) && isEffect(table)) ?? [])
+    .map((one) => ({ ...one, isCommit: true }));
+  return [...grouped([...all, ...commits], writeText).values()].map(([first]) => first);
 }

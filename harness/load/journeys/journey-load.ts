@@ -95,6 +95,10 @@ async function measure(
     ...(gap === null ? [] : [gap]),
     ...findings.gaps,
     ...faultGaps(load, end),
+    // A search overloads the service on purpose.
+    ...(plan.shape.mode !== "search" && clients.books.stopped > operations / 2 && operations > 0
+      ? ["most users stopped halfway, so the sums say little: lower the rate, or run the faults for longer"]
+      : []),
   ];
   const hasGroundTruth = watched.tables.length + watched.dependencies.length > 0;
   progress.step("stopping");
@@ -183,7 +187,7 @@ function notesOf(load: JourneyLoad): readonly string[] {
     faults,
     stage,
   } = load;
-  const stopped = books.sum("open") + books.sum("unsent");
+  const stopped = books.stopped;
   const notes = [
     ...[...refused.values()].map(
       ({ step, why, count }) => `${counted(count, "user")} stopped at ${step.route}, which ${why}`,

@@ -103,7 +103,8 @@ function stepOf(one: Polled, other: Polled, script: JourneyStep["script"], { sav
     ),
     hasKey: onceBy !== undefined && key !== undefined,
     isSigned,
-    places: [...new Set(places)],
+    // What changes while a test polls is the work of a job.
+    places: one.first.request === request && other.first.request === other.request ? [...new Set(places)] : [],
     inserts: places.filter((place) => one.changes.every((it) => it.place !== place || it.kind === "insert")),
     waitMs: waitMs < WAIT_MS_MIN ? 0 : waitMs,
     awaited: request.method === "GET" ? awaitedIn(one, other) : [],

@@ -89,11 +89,7 @@ function excuseOf(
     return gap(`No repeat explains so many, so a timer may change it. ${ignore}`);
   if (site.kind !== "calls" && site.kind !== "amount" && senseOfTable(site.place) === "maybe-log")
     return gap(`It may be a log. ${ignore}, or else name it in \`tables.count\``);
-  if (
-    harm !== "twice" &&
-    books.sum("open") + books.sum("unsent") >= count &&
-    (harm === undefined || site.kind === "state")
-  )
+  if (harm !== "twice" && books.stopped >= count && (harm === undefined || site.kind === "state"))
     return gap("The service may have undone the work of users who stopped halfway: use a lower rate");
   if (!isDisturbed) return undefined;
   const amounts = sites.filter(({ kind, place }) => kind === "amount" && place === site.place);

@@ -84,5 +84,9 @@ export function answerText({ response }: JourneyStep, { is, outcome }: Answer): 
   keepSecretsOfOutcome(outcome);
   const { text } = outcome.body;
   const isShown = meantStatus(outcome) >= 400 && text.length <= SHOWN_CHARACTERS;
-  return `got ${outcome.status}${isShown ? ` ${text.trim()}` : ""} in place of the recorded ${response.status}`;
+  const usual =
+    outcome.status === response.status
+      ? ", which is not the kind of response that was recorded"
+      : ` in place of the recorded ${response.status}`;
+  return `got ${outcome.status}${isShown ? ` ${text.trim()}` : ""}${usual}`;
 }

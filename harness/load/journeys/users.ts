@@ -21,6 +21,8 @@ import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
 const TRIES = 6;
 /** Such a refusal of a key may only mean that its first request is still at work. */
 const BUSY = [409, 423, 425];
+/** A service may have forgotten an older key. */
+const LAST_RETRIES = { count: 1_000, ageMicros: 180_000_000, withinMicros: 15_000_000 };
 
 interface Parts {
   readonly nextJourney: () => Journey;
@@ -56,6 +58,7 @@ export class Users implements LoadClients {
   ranOut: Stop | undefined;
   abandonedAt = Infinity;
   readonly #parts: Parts;
+  readonly #unresolved: { user: User; step: JourneyStep; next: JourneyStep | undefined; begunAt: Micros }[] = [];
   #count = 0;
   #active = 0;
 
@@ -89,8 +92,21 @@ export class Users implements LoadClients {
     while (this.#active > 0) await sleep(20);
   }
 
-  finish(): Promise<void> {
-    return this.settled();
+  /** Retries the latest keys without a final response. Each success makes the sums more exact. */
+  async finish(transport: Transport): Promise<void> {
+    const { now, stop } = this.#parts;
+    const endAt = now() + LAST_RETRIES.withinMicros;
+    this.#active += 1;
+    for (const { user, step, next, begunAt } of this.#unresolved.splice(0)) {
+      if (stop.signal.aborted || now() > endAt || now() - begunAt > LAST_RETRIES.ageMicros) continue;
+      const counts = this.books.of(step);
+      counts.repeats += 1;
+      if ((await user.send(step, transport)).is !== "recorded") continue;
+      counts.open -= 1;
+      counts.done += 1;
+      if (next) this.books.of(next).unsent += 1;
+    }
+    this.#active -= 1;
   }
 
   get unfinished(): OperationSpan {
@@ -112,6 +128,9 @@ export class Users implements LoadClients {
         const mayGoOn = !stop.signal.aborted && (!visit.hasStray || step.hasKey || isRead(step));
         if (isDone && next && mayGoOn) continue;
         if (isDone && next) this.books.of(next).unsent += 1;
+        if (!isDone && visit.hasReached && step.hasKey && step.isOnce)
+          this.#unresolved.push({ user: who.user, step, next, begunAt });
+        if (this.#unresolved.length > LAST_RETRIES.count) this.#unresolved.shift();
         const isWhole = isDone && !next;
         if (!isWhole) this.abandonedAt = Math.min(this.abandonedAt, begunAt);
         return { isWhole, step, answer, latencyMs: (now() - begunAt) / 1000 / (at + 1) };

@@ -13,7 +13,7 @@ import { findingText, type SumFinding, sumFindings } from "./sum-findings.ts";
 import { growth, type Site, type Sums } from "./sums.ts";
 
 /** A job that a fault has met may wait for its lease. */
-const AFTER_FAULT_MS = 15_000;
+const AFTER_FAULT_MS = 65_000;
 const SHOWN_MAX = 4;
 
 interface Ended {
@@ -40,18 +40,23 @@ export async function verdictOf(ready: ReadyJourneys, { books, before, hasFaults
     };
   };
   let end = await look(plays.quietMs);
-  const mayCome = end.found.some(({ harm, site }) => harm !== "twice" && plays.late.has(site.name));
-  const patienceMs = mayCome ? (file.work?.comesBackMs ?? (hasFaults ? AFTER_FAULT_MS : 0)) : 0;
-  if (end.found.length > 0) end = await look(Math.max(QUIET_MS.long, patienceMs));
+  const isCut = (file.work?.comesBackMs ?? 0) > leftMs();
+  const patienceEnd =
+    performance.now() + Math.min(file.work?.comesBackMs ?? (hasFaults ? AFTER_FAULT_MS : 0), leftMs());
+  const mayCome = (): boolean => end.found.some(({ harm, site }) => harm !== "twice" && plays.late.has(site.name));
+  while (mayCome() && performance.now() < patienceEnd) end = await look(plays.quietMs);
+  const isEarly = mayCome() && isCut;
+  if (end.found.length > 0) end = await look(QUIET_MS.long);
   // A service may rightly do something else for its later users, such as put them on a waiting list.
   const changed = new Set<string>();
   for (const journey of end.isQuiet && end.found.some(({ excuse }) => !excuse) ? journeys : [])
     for (const site of await plays.control(journey, await reader.read())) changed.add(site);
   const found = end.found.map((one): SumFinding => {
-    const text = !end.isQuiet
-      ? one.harm !== "twice" && "The service was still at work"
-      : changed.has(one.site.name) &&
-        "A user now adds another amount there than before the load: seed data may have run out";
+    const text =
+      !end.isQuiet || isEarly
+        ? one.harm !== "twice" && "The load had to end before that work was due"
+        : changed.has(one.site.name) &&
+          "A user now adds another amount there than before the load: seed data may have run out";
     return text ? { ...one, excuse: { level: "gap", text } } : one;
   });
   const excused = (level: string) =>
@@ -60,7 +65,7 @@ export async function verdictOf(ready: ReadyJourneys, { books, before, hasFaults
     found.filter(({ excuse }) => !excuse),
     ready,
   );
-  const stopped = books.sum("open") + books.sum("unsent");
+  const stopped = books.stopped;
   const limits = limitsOf(ready, sites);
   const findings: Findings = {
     ...NO_FINDINGS,

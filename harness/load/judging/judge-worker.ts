@@ -1,5 +1,5 @@
 /** The thread that judges a load. Reading effects and judging take long enough to make the generator late. */
-import { getPriority, setPriority } from "node:os";
+import { cpus, getPriority, setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Micros } from "../../model/target/operation.ts";
@@ -11,6 +11,7 @@ import { type JudgeSettings, WindowJudge } from "./window-judge.ts";
 const PAUSE_FACTOR = 4;
 const PAUSE_MS = { least: 10_000, most: 30_000, afterTraffic: 1_000 };
 const NICENESS = 5;
+const SPARE = { lookMs: 500, cores: 0.3 };
 
 // On Linux a priority belongs to one thread. Elsewhere it would slow the generator down too.
 const usualPriority = getPriority();
@@ -55,7 +56,8 @@ async function work(): Promise<void> {
   await judge.begin(received.firstMarker);
   tell({ type: "ready" });
   for (let pauseMs = PAUSE_MS.least; ; ) {
-    if (received.lastMarker === undefined) await pause(judge.ending === null ? pauseMs : PAUSE_MS.afterTraffic);
+    if (received.lastMarker === undefined)
+      await (judge.ending === null ? giveWay(pauseMs) : pause(PAUSE_MS.afterTraffic));
     const { lastMarker } = received;
     for (const [window, at] of closed.splice(0)) judge.add(window, at);
     if (lastMarker !== undefined) return tell({ type: "finished", findings: await judge.finish(lastMarker) });
@@ -64,6 +66,17 @@ async function work(): Promise<void> {
     const reason = judge.reasonToStop;
     if (reason !== null) tell({ type: "overwhelmed", reason });
     pauseMs = Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.least, PAUSE_FACTOR * (performance.now() - from)));
+  }
+}
+
+/** What is judged on a spare core during the traffic need not be judged after it. */
+async function giveWay(ms: number): Promise<void> {
+  if (!judge.readsNothing) return pause(ms);
+  const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  for (let left = ms; left > 0 && judge.ending === null && received.lastMarker === undefined; left -= SPARE.lookMs) {
+    const before = idleMs();
+    await pause(SPARE.lookMs);
+    if (idleMs() - before >= SPARE.cores * SPARE.lookMs) return;
   }
 }
 

@@ -101,6 +101,18 @@ export class WindowJudge implements AsyncDisposable {
     this.#windows.add(new JudgedWindow(this.#settings.directory, number, closedAt));
   }
 
+  /** It has only the responses. So no effect can come late, and judging costs the service nothing. */
+  get readsNothing(): boolean {
+    const { sources } = this.#settings;
+    return (
+      !this.#watch?.tables &&
+      !this.#watch?.calls &&
+      !sources.file.effects &&
+      !sources.file.totals &&
+      sources.processorUrl === null
+    );
+  }
+
   /** Why the traffic must end, or null. */
   get reasonToStop(): string | null {
     if (this.ending !== null) return null;
@@ -212,6 +224,7 @@ export class WindowJudge implements AsyncDisposable {
       failures = result === "unreadable" ? failures + 1 : 0;
       if (failures === FAILURES_MAX)
         return { quietMs: null, doubt: patienceMs > 0 ? "the wait for late calls ended early" : null };
+      if (this.readsNothing) return { quietMs: 0, doubt: null };
       if (result === "changed") changedAt = performance.now();
       const { at = Infinity, isHurried = false } = this.ending ?? {};
       const hasTime = (at - this.now()) / 1000 > 2 * (performance.now() - from + BETWEEN_READINGS_MS) + CONCLUDE_MS;

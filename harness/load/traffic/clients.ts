@@ -141,9 +141,15 @@ export class Clients {
     if (!operation.hasSucceeded || draw >= duplicates + retries + mismatches) return;
     const kind = draw < duplicates + retries ? "plain" : "mismatch";
     if (kind === "mismatch" && !operation.canMismatch) return;
-    if (!(await this.#wait(operation, this.#waits.next() * LATE_MS_MAX))) return;
+    if (!(await this.#wait(operation, this.#waits.next() * this.#lateMsMax(operation)))) return;
     await operation.send(transport, kind);
     if (kind === "plain") await followUps?.sendAgain();
+  }
+
+  /** A closed loop waits for its clients after each step, so their last requests come within the step. */
+  #lateMsMax({ step }: Operation): number {
+    if (step?.kind !== "warm-up" && step?.kind !== "with-keys") return LATE_MS_MAX;
+    return Math.max(0, Math.min(LATE_MS_MAX, (step.until - this.#parts.stage.now()) / 1000));
   }
 
   async #untilFinal(operation: Operation, transport: Transport, dueAt: Micros | undefined): Promise<void> {

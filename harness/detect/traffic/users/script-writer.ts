@@ -158,7 +158,12 @@ class ScriptWriter {
     const step = this.#steps.length;
     const [reply, otherReply] = [replyOf(response), replyOf(other.response)];
     const later = this.#slots.slice(step + 1).flat();
-    const offers = [...offersIn(reply), ...pageOffers(reply, later)].filter(({ value }) => !this.#sent.has(value));
+    const whole = offersIn(reply);
+    const wanted = later.filter(({ value }) => !whole.some((one) => one.value === value));
+    // JSON is searched as a page too, because a field may hold a link with the value.
+    const offers = [...whole, ...pageOffers({ ...reply, body: `>${reply.body}` }, wanted)].filter(
+      ({ value }) => !this.#sent.has(value),
+    );
     for (const { source, value: raw } of offers)
       for (const isDecoded of /[%&]/.test(raw) ? [false, true] : [false]) {
         const taken = { step, source, isDecoded };

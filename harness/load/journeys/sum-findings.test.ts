@@ -1,0 +1,62 @@
+import { expect, test } from "vitest";
+import { loadThresholdOf } from "../thresholds.ts";
+import { Books, type StepCounts } from "./books.ts";
+import type { JourneyStep } from "./journey.ts";
+import { type Counted, sumFindings } from "./sum-findings.ts";
+import type { Site } from "./sums.ts";
+
+const SITES: readonly Site[] = [
+  { name: "orders", kind: "rows", place: "orders" },
+  { name: "stock", kind: "amount", place: "products", column: "stock" },
+  { name: "mails", kind: "calls", place: "mails", dependency: "mail" },
+];
+const RIGHT = { orders: 100, stock: -200, mails: 100 };
+
+/** 100 users have ordered two items each, and a job sends the mail. */
+function found(sums: Partial<typeof RIGHT>, counts: Partial<StepCounts> = {}, more: Partial<Counted> = {}) {
+  const unit = new Map(Object.entries({ orders: 1, stock: -2 }));
+  const step = { script: { method: "POST" }, hasKey: true, unit } as unknown as JourneyStep;
+  const books = new Books();
+  Object.assign(books.of(step), { done: 100, repeats: 7, ...counts });
+  const journeys = [{ name: "smoke", steps: [step], unit: new Map([...unit, ["mails", 1]]) }];
+  const counted = { file: {}, journeys, books, sites: SITES, late: new Set(["mails"]), hasFaults: false, ...more };
+  return sumFindings(counted, new Map(Object.entries({ ...RIGHT, ...sums }))).map(
+    ({ site, harm, count, excuse }) => `${site.name} ${harm} ${count} ${excuse?.level ?? "fails"}`,
+  );
+}
+
+test("one unit too many or too few fails, also in a sum that falls", () => {
+  expect(found({})).toEqual([]);
+  expect(found({ orders: 101, stock: -204, mails: 101 })).toEqual([
+    "orders twice 1 fails",
+    "stock twice 2 fails",
+    "mails twice 1 fails",
+  ]);
+  expect(found({ orders: 99, stock: -198 })).toEqual(["orders lost 1 fails", "stock lost 1 fails"]);
+});
+
+test("a request without a final response may have taken effect once, and no more", () => {
+  expect(found({}, { open: 1 })).toEqual([]);
+  expect(found({ orders: 101, stock: -202, mails: 101 }, { open: 1 })).toEqual([]);
+  expect(found({ orders: 102 }, { open: 1 })).toEqual(["orders twice 1 fails"]);
+});
+
+test("the run of another user may do the work of one who stopped before its own", () => {
+  expect(found({ orders: 101 }, { unsent: 1 }, { late: new Set(["orders"]) })).toEqual([]);
+  expect(found({ orders: 101 }, { unsent: 1 })).toEqual(["orders twice 1 fails"]);
+});
+
+test("missing work of a job fails only if the file says when it is due", () => {
+  expect(found({ mails: 99 })).toEqual(["mails lost 1 gap"]);
+  expect(found({ mails: 99 }, {}, { file: { work: { comesBackMs: 1 } } })).toEqual(["mails lost 1 fails"]);
+});
+
+test("a difference that every user has is no duplicate, unless as many requests were repeated", () => {
+  expect(found({ orders: 200 })).toEqual(["orders twice 100 gap"]);
+  expect(found({ orders: 200 }, { repeats: 100 })).toEqual(["orders twice 100 fails"]);
+});
+
+test("a threshold names a route as people write it", () => {
+  for (const route of ["POST /orders/:id/ship", "post /orders/{orderId}/ship "])
+    expect(loadThresholdOf(`${route}: p99 < 1s`)).toMatchObject({ operation: "POST /orders/:id/ship", limit: 1e6 });
+});
