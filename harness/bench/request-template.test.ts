@@ -12,7 +12,11 @@ import { parseTarget } from "../target-file/target-file.ts";
 import { RequestTemplate } from "./request-template.ts";
 
 const RUN_ID = "ip00000000";
-const REQUEST = { method: "POST", path: "/orders/${operation}", body: { amount: 1, reference: "${operation}" } };
+const REQUEST = {
+  method: "POST",
+  path: "/orders/${operation}",
+  body: { amount: 1, reference: "${operation}", invoice: "${number}" },
+};
 const FILE = targetSchema.parse({
   name: "orders",
   urls: ["http://localhost"],

@@ -3,6 +3,7 @@
  * built as a scenario builds it, and cut into pieces at its names. All others are filled in, because building a request
  * takes longer than sending it.
  */
+import { filledPath } from "../model/target/payload-format.ts";
 import type { BuiltAttempt } from "../runner/sending/attempt-builder.ts";
 import type { OperationNames } from "../runner/sending/operation-names.ts";
 import type { LoadRequest } from "./sender/load-request.ts";
@@ -26,11 +27,14 @@ export class RequestTemplate {
   readonly #namedHeaders: readonly { readonly index: number; readonly value: TextTemplate }[];
   readonly #body: TextTemplate;
   readonly #text: TextTemplate;
+  /** `${number}` is a hash, which most requests can spare. */
+  readonly #hasNumber: boolean;
 
   /** `names`: those of `built`. */
   constructor(built: BuiltAttempt, names: OperationNames) {
     const { attempt, request } = built;
-    const texts = textsOf(attempt.id, names);
+    this.#hasNumber = JSON.stringify(request).includes(numberOf(names));
+    const texts = textsOf(attempt.id, names, this.#hasNumber);
     this.#built = built;
     this.#path = new TextTemplate(request.path, texts);
     this.#headers = Object.entries(request.headers).flat();
@@ -43,7 +47,7 @@ export class RequestTemplate {
 
   fill(id: string, names: OperationNames): LoadAttempt {
     const { attempt, request, sign } = this.#built;
-    const texts = textsOf(id, names);
+    const texts = textsOf(id, names, this.#hasNumber);
     const headers = this.#headers.slice();
     for (const { index, value } of this.#namedHeaders) headers[index] = value.fill(texts);
     const key = attempt.key === null ? null : names.uuid;
@@ -63,8 +67,13 @@ export class RequestTemplate {
 }
 
 /** Ids and operations are short and may be part of another text, so that they are looked for with their quotes. */
-function textsOf(id: string, { operation, reference, uuid }: OperationNames): readonly string[] {
-  return [`"${id}"`, `"${operation}"`, reference, uuid];
+function textsOf(id: string, names: OperationNames, hasNumber: boolean): readonly string[] {
+  const texts = [`"${id}"`, `"${names.operation}"`, names.reference, names.uuid];
+  return hasNumber ? [...texts, numberOf(names)] : texts;
+}
+
+function numberOf({ reference }: OperationNames): string {
+  return filledPath("${number}", { operation: reference });
 }
 
 /** A text with gaps where names belong. */
