@@ -20,7 +20,7 @@ export function isEffect(site: Site, { file: { tables }, changes, steps }: Known
   const sense = senseOfColumn(column);
   // Any other number of a new row may be a time or a position, and the row itself is counted.
   const isMoved = sense === "none" && own.some(({ was }) => Number.isFinite(Number(was?.[column] ?? Number.NaN)));
-  if (kind === "amount" && sense !== "quantity" && !isMoved) return false;
+  if (kind === "amount" && sense !== "quantity" && !isMoved) return tables?.count?.includes(site.name) ?? false;
   if (isNamedIn(tables?.count, site)) return true;
   if (own.some(({ expires }) => expires) || steps.some((step) => isOfEachTry(step, place))) return false;
   const isRecord =

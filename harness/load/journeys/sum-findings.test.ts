@@ -51,8 +51,9 @@ test("missing work of a job fails only if the file says when it is due", () => {
   expect(found({ mails: 99 }, {}, { file: { work: { comesBackMs: 1 } } })).toEqual(["mails lost 1 fails"]);
 });
 
-test("a difference that every user has is no duplicate, unless as many requests were repeated", () => {
+test("a timer may have added a row for each user or removed old ones, unless as many requests were repeated", () => {
   expect(found({ orders: 200 })).toEqual(["orders twice 100 gap"]);
+  expect(found({ orders: 80 })).toEqual(["orders lost 20 gap"]);
   expect(found({ orders: 200 }, { repeats: 100 })).toEqual(["orders twice 100 fails"]);
 });
 

@@ -85,7 +85,9 @@ function excuseOf(
     return gap("A job may still do that work: say in `work.comesBackMs` how long it may take");
   if (isNamedIn(file.tables?.count, site)) return undefined;
   const users = journeys.reduce((sum, one) => sum + books.finished(one), 0);
-  if (count > users / 2 && count > books.sum("repeats", own) + failed)
+  const isUnexplained = (one: SumFinding): boolean => one.count > books.sum("repeats", own) + failed;
+  const isPurged = all.some((one) => one.site.name === site.place && one.harm === "lost" && isUnexplained(one));
+  if ((count > users / 2 && isUnexplained(finding)) || (isPurged && site.kind !== "calls"))
     return gap(`No repeat explains so many, so a timer may change it. ${ignore}`);
   if (site.kind !== "calls" && site.kind !== "amount" && senseOfTable(site.place) === "maybe-log")
     return gap(`It may be a log. ${ignore}, or else name it in \`tables.count\``);

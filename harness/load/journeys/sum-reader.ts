@@ -6,7 +6,7 @@ import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import { type OpenedStores, openStores } from "../../runner/checkpoints/open-stores.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { PostgresGroups } from "./postgres-groups.ts";
-import { addTable, growth, type Site, type Sums } from "./sums.ts";
+import { addTable, growth, type RowGroup, type Site, type Sums } from "./sums.ts";
 
 /** The stand-ins keep their responses and objects for this long, so that the memory stays flat. */
 const REMEMBERED_MS = 120_000;
@@ -24,6 +24,8 @@ export function withoutStandIns(stage: Stage): Stage {
 export class SumReader implements AsyncDisposable {
   /** All that any reading has had. */
   readonly sites = new Map<string, Site>();
+  /** Also the empty ones. */
+  readonly tables = new Set<string>();
   readonly #calls = new Map<string, number>();
   readonly #refusals = new Set<string>();
   readonly #keys = new RecentMap<string, true>(KEYS_MAX);
@@ -62,18 +64,15 @@ export class SumReader implements AsyncDisposable {
       sums.set(site.name, (sums.get(site.name) ?? 0) + amount);
     };
     const named = new Set<string>();
+    const addAll = (table: string, groups: Iterable<RowGroup>): void => {
+      named.add(table);
+      this.tables.add(table);
+      addTable(table, groups, add);
+    };
     for (const [name, database] of this.#databases)
-      for (const [table, groups] of await database.read()) {
-        addTable(named.has(table) ? `${name}.${table}` : table, groups, add);
-        named.add(table);
-      }
+      for (const [table, groups] of await database.read()) addAll(named.has(table) ? `${name}.${table}` : table, groups);
     for (const store of this.#others.stores)
-      for (const [table, { rows }] of (await store.read()).tables)
-        addTable(
-          table,
-          Array.from(rows.values(), (cells) => ({ cells, count: 1 })),
-          add,
-        );
+      for (const [table, { rows }] of (await store.read()).tables) addAll(table, Array.from(rows.values(), (cells) => ({ cells, count: 1 })));
     return new Map([...sums, ...this.#calls]);
   }
 

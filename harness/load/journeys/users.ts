@@ -57,6 +57,7 @@ export class Users implements LoadClients {
   /** Why the last plain user was refused. */
   ranOut: Stop | undefined;
   abandonedAt = Infinity;
+  usualMs = Infinity;
   readonly #parts: Parts;
   readonly #unresolved: { user: User; step: JourneyStep; next: JourneyStep | undefined; begunAt: Micros }[] = [];
   #count = 0;
@@ -132,6 +133,7 @@ export class Users implements LoadClients {
           this.#unresolved.push({ user: who.user, step, next, begunAt });
         if (this.#unresolved.length > LAST_RETRIES.count) this.#unresolved.shift();
         const isWhole = isDone && !next;
+        if (isWhole) this.usualMs = Math.min(this.usualMs, (now() - begunAt) / 1000);
         if (!isWhole) this.abandonedAt = Math.min(this.abandonedAt, begunAt);
         return { isWhole, step, answer, latencyMs: (now() - begunAt) / 1000 / (at + 1) };
       }

@@ -1,4 +1,5 @@
 /** After the last user: waits for late work, and says what the sums show and what they cannot. */
+import { isListed, isPattern } from "../../model/run/writes.ts";
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import { acknowledgedEffectExists } from "../../judge/invariants/acknowledged-effect-exists.ts";
@@ -94,7 +95,7 @@ function judgedSites({ reader, plays, journeys, isEffect }: ReadyJourneys): read
   });
 }
 
-function limitsOf({ reader, plays, journeys, stage }: ReadyJourneys, sites: readonly Site[]) {
+function limitsOf({ changes, reader, plays, journeys, stage }: ReadyJourneys, sites: readonly Site[]) {
   const steps = journeys.flatMap((one) => one.steps).filter((one) => !isRead(one));
   const places = new Set(sites.map(({ place }) => place));
   const written = journeys.flatMap(({ unit }) =>
@@ -108,10 +109,14 @@ function limitsOf({ reader, plays, journeys, stage }: ReadyJourneys, sites: read
   const list = (text: string, names: readonly string[] = []) =>
     names.length === 0 ? [] : [`${text}: ${[...new Set(names)].join(", ")}`];
   const notTwice = "not counted, because two users did not add twice as much as one";
+  const unread = changes
+    .filter(({ place, expires }) => !expires && !reader.tables.has(place) && !isPattern(place))
+    .flatMap(({ place }) => (isListed(stage.target.file.tables?.ignore ?? [], { table: place }) ? [] : place));
   const { effects, totals } = stage.target.file;
   return {
     gaps: [
       ...reader.refusals,
+      ...list("not counted, because a load cannot read them", unread),
       ...list(notTwice, uneven.get(false)).map(
         (text) => `${text}. Let the test create its own objects, or name these in \`tables.ignore\``,
       ),
@@ -126,7 +131,7 @@ function limitsOf({ reader, plays, journeys, stage }: ReadyJourneys, sites: read
       queries: [],
       omitted: [
         ...list(
-          "not counted, as logs, caches, records of keys, or by `tables.ignore`",
+          "not counted, because they look like logs, caches, or records, or are in `tables.ignore`",
           written.filter((one) => !places.has(one) && !plays.uneven.has(one)),
         ),
         ...list(notTwice, uneven.get(true)),

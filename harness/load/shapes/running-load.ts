@@ -19,6 +19,8 @@ export interface LoadClients extends Pick<Clients, "start" | "settled" | "finish
     transport: Transport,
     replica: number,
   ): Promise<Sent & { readonly marker: string; readonly latencyMs?: number }>;
+  /** For operations with several requests: how long one takes at the idle service. */
+  readonly usualMs?: number;
   /** For operations with several requests: as `start`, but it resolves after the last one. */
   play?(step: StepTally, transport: Transport): Promise<void>;
 }
