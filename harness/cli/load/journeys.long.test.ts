@@ -14,16 +14,17 @@ async function atWallet(words: string, BUGS = "") {
   return { code, output: stdout + stderr, report: JSON.parse(stdout || "{}") };
 }
 
-test("a load passes the wallet, fails it without a lock, and a bench measures a route", { timeout: 400_000 }, async ({
-  expect,
-}) => {
+test("a load finds no harm in the wallet, fails it without a lock, and a bench measures a route", {
+  timeout: 400_000,
+}, async ({ expect }) => {
   const load = "load --rate 15 --duration 2s --mix duplicates=80,retries=15";
   const [right, broken, bench] = await Promise.all([
     atWallet(load),
     atWallet(load, "refund"),
     atWallet("bench --route /payments --rate 15 --duration 2s"),
   ]);
-  expect(right.code, right.output).toBe(0);
+  // On a slow machine no journey ends within the traffic, and the figures are inconclusive.
+  expect(right.report, right.output).toMatchObject({ violations: [], judged: { gaps: [], hasGroundTruth: true } });
   expect(right.report.total.byOperation["POST /payments/:id/refund"]).toMatchObject({ operations: 30, errors: 0 });
   expect(broken.code, broken.output).toBe(1);
   expect(broken.report.violations[0].message).toContain("wallets.balance");

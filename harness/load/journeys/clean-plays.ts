@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Chosen } from "../../detect/traffic/users/script.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Transport } from "../traffic/transport.ts";
-import { isRead, type Journey, type JourneyStep } from "./journey.ts";
+import { isRead, type Journey, type JourneyStep, lacksSecret } from "./journey.ts";
 import type { SumReader } from "./sum-reader.ts";
 import { growth, isSame, type Sums } from "./sums.ts";
 import { answerText, statusOf, User } from "./user.ts";
@@ -24,6 +24,7 @@ export interface Stop {
   readonly why: string;
   /** It got its response, and wrote nothing. */
   readonly isIdle?: true;
+  readonly lacksValue?: boolean;
 }
 
 export class CleanPlays {
@@ -51,7 +52,9 @@ export class CleanPlays {
     const play = async () => (await this.#play(journey, 2)).stop;
     for (let stop = await play(); stop !== undefined; ) {
       let next: Stop | undefined = stop;
-      for (const constants of changesAt(journey.steps.slice(0, reach(stop) + 1))) {
+      // Each play uses up seed data.
+      const isHopeless = (stop.lacksValue && left.length > 0) || lacksSecret(stop.step);
+      for (const constants of isHopeless ? [] : changesAt(journey.steps.slice(0, reach(stop) + 1))) {
         for (const one of constants) one.isFresh = !one.isFresh;
         next = await play();
         if (reach(next) > reach(stop)) break;
@@ -134,7 +137,8 @@ export class CleanPlays {
     for (const step of steps) {
       for (const user of users) {
         const answer = await user.play(step, this.#transport);
-        if (answer.is !== "recorded") return { units, stop: { step, why: answerText(step, answer) } };
+        if (answer.is !== "recorded")
+          return { units, stop: { step, why: answerText(step, answer), lacksValue: answer.is === "unsent" } };
         const after = await this.#reader.read();
         // What changes during a read is the late work of an earlier request.
         const unit = isRead(step) ? new Map() : growth(before, after);

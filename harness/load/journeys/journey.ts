@@ -44,3 +44,7 @@ export function isRead({ script, places }: JourneyStep): boolean {
 export function routesOf(steps: readonly JourneyStep[]): readonly string[] {
   return [...new Set(steps.map(({ route }) => route))];
 }
+
+export function lacksSecret({ isSigned, script }: JourneyStep): boolean {
+  return isSigned && script.signer === undefined;
+}

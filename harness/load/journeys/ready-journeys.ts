@@ -18,7 +18,7 @@ import { PLAIN_TIMEOUT_MS } from "../ready-target.ts";
 import { directTransport, type Transport } from "../traffic/transport.ts";
 import { CleanPlays, type Stop } from "./clean-plays.ts";
 import { isEffect } from "./effects.ts";
-import { isRead, type Journey } from "./journey.ts";
+import { isRead, type Journey, lacksSecret } from "./journey.ts";
 import { type RecordedJourney, recordTwice } from "./record-twice.ts";
 import { SumReader, withoutStandIns } from "./sum-reader.ts";
 
@@ -144,12 +144,11 @@ export function ranOutText({ step, why }: Stop): string {
   return `${step.route} worked for the first users, and then ${why}. Seed data has run out, or a limit was reached: add more in start.seed, or raise the limit in load.env`;
 }
 
-function leftOutText({ name }: Journey, { step, why, isIdle }: Stop): string {
+function leftOutText({ name }: Journey, { step, why, isIdle, lacksValue }: Stop): string {
   const found = `${step.route} was ${isIdle ? "not judged" : "left out"}: for a new user it ${why}`;
   if (isRead(step) || step.answer === "untested") return found;
-  const fix =
-    step.isSigned && !step.script.signer
-      ? "The secret of its signature is unknown: add `load: { env: { WEBHOOK_SECRET: <the secret> } }`"
-      : "If seed data has run out, add more in start.seed. If users share an object, let the test create its own";
-  return `${found}. ${fix}. To go without it: \`journeys.${name}.routes.${step.route}: untested\``;
+  const fix = lacksSecret(step)
+    ? "The secret of its signature is unknown: add `load: { env: { WEBHOOK_SECRET: <the secret> } }`"
+    : "If seed data has run out, add more in start.seed. If users share an object, let the test create its own";
+  return `${found}. ${lacksValue ? "" : `${fix}. `}To go without it: \`journeys.${name}.routes.${step.route}: untested\``;
 }

@@ -70,9 +70,14 @@ export class SumReader implements AsyncDisposable {
       addTable(table, groups, add);
     };
     for (const [name, database] of this.#databases)
-      for (const [table, groups] of await database.read()) addAll(named.has(table) ? `${name}.${table}` : table, groups);
+      for (const [table, groups] of await database.read())
+        addAll(named.has(table) ? `${name}.${table}` : table, groups);
     for (const store of this.#others.stores)
-      for (const [table, { rows }] of (await store.read()).tables) addAll(table, Array.from(rows.values(), (cells) => ({ cells, count: 1 })));
+      for (const [table, { rows }] of (await store.read()).tables)
+        addAll(
+          table,
+          Array.from(rows.values(), (cells) => ({ cells, count: 1 })),
+        );
     return new Map([...sums, ...this.#calls]);
   }
 

@@ -1,9 +1,10 @@
 /** After the last user: waits for late work, and says what the sums show and what they cannot. */
-import { isListed, isPattern } from "../../model/run/writes.ts";
+
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
 import { acknowledgedEffectExists } from "../../judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
+import { isListed, isPattern } from "../../model/run/writes.ts";
 import type { LoadViolation } from "../../report/load-report.ts";
 import { type Findings, NO_FINDINGS } from "../judging/findings.ts";
 import type { Books } from "./books.ts";

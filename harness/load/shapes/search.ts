@@ -26,7 +26,10 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
     rates: [rate, rate],
   });
   const trial: Trial = async (rate, kind) => {
-    const neededMs = Math.min(TRIAL_MS_MAX, Math.max((OPERATIONS_MIN / rate) * 1000, LATENCIES_MIN * (clients.usualMs ?? usualMs)));
+    const neededMs = Math.min(
+      TRIAL_MS_MAX,
+      Math.max((OPERATIONS_MIN / rate) * 1000, LATENCIES_MIN * (clients.usualMs ?? usualMs)),
+    );
     const durationMs = Math.max(kind === "confirm" ? confirmMs : TRIAL_MS[kind], neededMs);
     const step = await runOpenStep(load, flat(kind === "confirm" ? kind : "search", rate, durationMs));
     await clients.settled();
