@@ -62,7 +62,8 @@ export class DeliveryWatch {
     const channel = this.#channel(number);
     if (type === FRAME.method) {
       const method = methodOf(payload);
-      if (method !== null) this.#follow(number, channel, method);
+      // From the broker, these two confirm what the consumer has published on the same channel.
+      if (method !== null && method.name !== "ack" && method.name !== "reject") this.#follow(number, channel, method);
       channel.coming?.frames.push(frame);
       return channel.coming === null ? [frame] : [];
     }
