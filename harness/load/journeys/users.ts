@@ -60,6 +60,7 @@ export class Users implements LoadClients {
   usualMs = Infinity;
   readonly #parts: Parts;
   readonly #unresolved: { user: User; step: JourneyStep; next: JourneyStep | undefined; begunAt: Micros }[] = [];
+  readonly #turns = new Map<JourneyStep, number>();
   #count = 0;
   #active = 0;
 
@@ -167,9 +168,10 @@ export class Users implements LoadClients {
   /** Each step gets one of each kind at once, so that no luck decides a short load. */
   #extraFor(step: JourneyStep): "duplicate" | "retry" | null {
     const { duplicates, retries } = this.#parts.mix;
-    const draw = [0, duplicates][this.books.of(step).repeats] ?? this.#parts.random.next() * 100;
-    const kind = draw < duplicates ? "duplicate" : draw < duplicates + retries ? "retry" : null;
-    return kind ?? (draw === duplicates && duplicates > 0 ? "duplicate" : null);
+    const turn = this.#turns.get(step) ?? 0;
+    this.#turns.set(step, turn + 1);
+    const draw = [0, duplicates][turn] ?? this.#parts.random.next() * 100;
+    return draw < duplicates ? "duplicate" : draw < duplicates + retries ? "retry" : null;
   }
 
   async #untilFinal(step: JourneyStep, visit: Visit): Promise<Answer> {
