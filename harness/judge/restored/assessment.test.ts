@@ -116,6 +116,15 @@ describe("a race", () => {
     expect(lost("claimed", [{ ...paid, place: "orders" }])).toBe("failure");
   });
 
+  test.each([
+    ["DELETE /files/:id", "note"],
+    ["POST /codes/redeem", "failure"],
+  ])("two users who both succeed on %s and remove one row are a %s", (route, level) => {
+    const removed: StateChange[] = [{ place: "files", kind: "delete", row: "1", cells: {} }];
+    const pair = group({ "A200 B404": removed, "B200 A404": removed }, { ...REFUSES, route });
+    expect(levelOf(pair, played("A200 B200", removed, { sent: [route, `${route} as another user`] }))).toBe(level);
+  });
+
   test("keeps a server error for the duplicate visible", () => {
     expect(levelOf(group(clean, KEYED), played("A201 A500", clean.A201))).toBe("note");
   });

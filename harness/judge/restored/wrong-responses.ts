@@ -22,7 +22,7 @@ export function wrongResponseIn(comparison: Comparison, isRight: boolean, isExpl
   if (trial.kind === "variation") return replayOfOtherRequest(comparison);
   const hasSuccess = trial.end.responses.some(({ reading }) => reading === "success");
   if (trial.fault && !hasSuccess) return lastingRefusal(comparison, isRight);
-  if (!isExplained) return tooManySuccesses();
+  if (!isExplained) return tooManySuccesses(comparison, isRight);
   return isRight ? (otherResults(comparison) ?? serverError(comparison)) : null;
 }
 
@@ -72,9 +72,11 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
   };
 }
 
-function tooManySuccesses(): WrongResponse {
+function tooManySuccesses({ group: { restored }, trial }: Comparison, isRight: boolean): WrongResponse {
+  // Two clients that delete one thing both have what they asked for.
+  const areDeletes = restored.route.startsWith("DELETE ") && trial.sent.every((one) => one.includes(restored.route));
   return {
-    level: "failure",
+    level: isRight && areDeletes ? "note" : "failure",
     kind: "extra-effect",
     told: "success",
     executions: 2,
