@@ -21,7 +21,7 @@ import { mapIn } from "../../target-file/file-value.ts";
 import { interruption } from "../interruption.ts";
 import type { Dialog } from "./init-dialog.ts";
 import type { InitOptions } from "./init-options.ts";
-import { blockNotes } from "./init-sandbox.ts";
+import { allowedIn, blockNotes, namedMocks } from "./init-sandbox.ts";
 
 export type DatabaseCheck = NonNullable<EnvironmentOptions["beforeData"]>;
 type Started = Parameters<DatabaseCheck>[0];
@@ -31,8 +31,9 @@ interface Setting {
   readonly dialog: Dialog;
   /** The folder of the project. */
   readonly directory: string;
-  /** `init` has offered PostgreSQL to a project that has no driver for SQL. */
-  readonly isSqlUnlikely: boolean;
+  /** `init` added `DATABASE_URL` on its own. */
+  readonly isPostgresAssumed: boolean;
+  readonly hasSqlDriver: boolean;
 }
 
 export const NOT_SEEN =
@@ -48,13 +49,17 @@ const OR_SKIP =
   "If it has no database, or connects to that of the run only at its first request, add --skip-database-check";
 
 /** For all starts of one `init`. It passes at once after it has passed once. */
-export function databaseCheck(given: Given, { options, dialog, directory, isSqlUnlikely }: Setting): DatabaseCheck {
+export function databaseCheck(given: Given, setting: Setting): DatabaseCheck {
+  const { options, dialog, directory, isPostgresAssumed, hasSqlDriver } = setting;
   const { migrate, prepare, ready, compose, env, sandbox } = mapIn(given.place, ["start"]);
   // A compose stack reaches only its own stores.
   let hasPassed = options.skipDatabaseCheck === true || compose !== undefined;
   const variables = JSON.stringify(env ?? {});
   // `DATABASE_URL` may hold the address of MongoDB.
-  const lacksSql = isSqlUnlikely || (variables.includes(MONGO.port) && !/\$\{(postgres|mysql)/.test(variables));
+  const lacksSql =
+    (isPostgresAssumed && !hasSqlDriver) || (variables.includes(MONGO.port) && !/\$\{(postgres|mysql)/.test(variables));
+  const allowsOnlyMocks = Boolean(sandbox) && allowedIn(sandbox).every((one) => namedMocks(options).includes(one));
+  const isConfined = async () => allowsOnlyMocks && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
   return async (started) => {
     const isRunning = started.urls.length > 0;
     // Without a migration, `prepare` may be the step that creates the tables.
@@ -68,7 +73,9 @@ export function databaseCheck(given: Given, { options, dialog, directory, isSqlU
     for (const ms of isRunning ? WAITS_MS : []) hasPassed ||= await sleep(ms, null, { signal }).then(isSeen);
     // Many clients of Redis and MongoDB connect at their first command, and the sandbox keeps them from any other server.
     const mayBeLate = lacksSql && ["${redis", MONGO.port].some((one) => variables.includes(one)) && sandbox === true;
-    hasPassed ||= isRunning && mayBeLate && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
+    hasPassed ||= isRunning && mayBeLate && (await isConfined());
+    // A project may have drivers for several stores and use only Redis. The sandbox blocks any other database.
+    hasPassed ||= isPostgresAssumed && (await isConfined()) && (await usesRedis(started, signal));
     if (hasPassed) return;
     const found = isRunning
       ? NOT_SEEN
@@ -101,6 +108,12 @@ async function usesStore({ databases, names }: Started, isSqlUnlikely: boolean, 
       !MONGO.ownFiles.test(path) &&
       (isDatabaseFile(path) || (isSqlUnlikely && !/log/i.test(basename(path)))),
   );
+}
+
+async function usesRedis({ databases }: Started, signal: AbortSignal): Promise<boolean> {
+  for (const { store, url } of databasesIn(STORES, databases))
+    if (store.id === "redis" && (await store.isInUse(url, signal))) return true;
+  return false;
 }
 
 /** The trial looks for a ready check again, with more hints. */

@@ -13,7 +13,7 @@ import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "./init-options.ts";
 import type { PartialFile } from "./init-partial.ts";
 import type { Service } from "./init-project.ts";
-import { sandboxOf } from "./init-sandbox.ts";
+import { allowedIn, openingNote, sandboxOf } from "./init-sandbox.ts";
 
 /** Real applications on a busy machine need more than the default. A replica that ends is noticed at once. */
 const READY_MS = 120_000;
@@ -33,6 +33,7 @@ const REASONS = {
   "start/files/postgres-port.cjs": "replaces the usual port of PostgreSQL",
 };
 
+const PARTLY_OPEN = "commands can reach these. Only install can reach your other servers and files";
 const RAISES_LIMIT = "raises the rate limit in a copy, because a run sends many requests";
 const ASSUMED = "an empty database for each run, in case the service uses one";
 /** In a draft, this line is still a guess of `init`, and not the user's. */
@@ -111,6 +112,9 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
     place: { start, ...(Object.keys(dependencies).length > 0 && { dependencies }) },
     reasons: {
       ...REASONS,
+      ...(allowedIn(plain.sandbox).length > 0 && {
+        "start/sandbox": openingNote(options, own["sandbox"]) ?? PARTLY_OPEN,
+      }),
       ...Object.fromEntries(ofLimit.map((name) => [`start/files/${name}`, RAISES_LIMIT])),
       ...("DATABASE_URL" in given && { "start/env/DATABASE_URL": "given" }),
       ...(isPostgresAssumed && { "start/env/DATABASE_URL": ASSUMED }),

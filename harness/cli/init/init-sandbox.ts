@@ -18,24 +18,34 @@ const WITH_INIT =
 /** A guess at why the service failed, at the end of a first line. */
 const GUESS = /(got 5\d\d\b.*, expected a 2xx): .*/;
 
-/**
- * The value of `start.sandbox`. `own`: that of a partial file. A mock on this machine that an option names is allowed.
- * An origin is no mock: the developer's own server runs there.
- */
-export function sandboxOf({ allow = [], env = [], start = "" }: InitOptions, own: unknown): unknown {
+/** The value of `start.sandbox`. `own`: that of a partial file. */
+export function sandboxOf(options: InitOptions, own: unknown): unknown {
+  const { allow = [] } = options;
   const wrong = allow.find((entry) => allowedBy(entry) === null);
   if (wrong !== undefined) {
     const expected = "an address with a port such as localhost:9080, or a path with a slash such as ./test.db";
     throw new Failure("usage", `--allow: found ${wrong || "nothing"}, expected ${expected}`);
   }
+  const added = [...allow, ...namedMocks(options)];
+  return added.length === 0 ? own || true : { ...mapIn(own, []), allow: [...new Set([...allowedIn(own), ...added])] };
+}
+
+/** The addresses on this machine in `--env` and `--start`. An origin is no mock: the developer's own server runs there. */
+export function namedMocks({ env = [], start = "" }: InitOptions): readonly string[] {
   const called = [...env, ...start.split(/\s+/)].filter(
     (word) => !isShownAddress(upperName(/^([\w-]+)=/.exec(word)?.[1] ?? "")),
   );
-  const mocks = [...called.join(" ").matchAll(MOCK_URL)]
+  return [...called.join(" ").matchAll(MOCK_URL)]
     .map(([, address = ""]) => address)
     .filter((address) => isLoopback(address.replaceAll(/:\d+$|[[\]]/g, "")));
-  const added = [...allow, ...mocks];
-  return added.length === 0 ? own || true : { ...mapIn(own, []), allow: [...new Set([...allowedIn(own), ...added])] };
+}
+
+/** Says what the sandbox allows although the user has not asked for it. */
+export function openingNote(options: InitOptions, own: unknown): string | undefined {
+  const asked = [...(options.allow ?? []), ...allowedIn(own)];
+  const opened = [...new Set(namedMocks(options))].filter((one) => !asked.includes(one));
+  if (opened.length === 0) return undefined;
+  return `the sandbox is open to ${opened.join(" and ")}, which --env or --start names. Tests may change data there, so remove each address that is not a mock from start.sandbox.allow`;
 }
 
 export function allowedIn(sandbox: unknown): readonly string[] {

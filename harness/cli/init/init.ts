@@ -143,8 +143,8 @@ async function init(words: Arguments, service: Service | null, session: Session)
   if (isAtOrigin && asked.candidates[0]) checkOrigin(given.name, origin, asked.candidates[0].line, options);
   if (service !== null) await confirmStart(given, service, drafted, { ...session, partial });
   const files = service?.project.files ?? new ProjectFiles(".");
-  const isSqlUnlikely = isPostgresAssumed && sqlKindOf(service?.project.stack?.libraries ?? "") === null;
-  const check = databaseCheck(given, { options, dialog, directory: files.directory, isSqlUnlikely });
+  const hasSqlDriver = sqlKindOf(service?.project.stack?.libraries ?? "") !== null;
+  const check = databaseCheck(given, { options, dialog, directory: files.directory, isPostgresAssumed, hasSqlDriver });
   const started = { drafted, files, check, isTried, isPostgresAssumed };
   const attempt = (one: Given, from: Arguments) => {
     if (payloads.length > 0) return initDeliveries(one, payloads, route, { ...session, files, check, isTried });

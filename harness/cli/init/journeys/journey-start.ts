@@ -31,8 +31,8 @@ export async function withJourneys(
   if (problem !== undefined) throw await output.failure(new Failure("usage", problem), given, drafted);
   await confirmStart(given, service, drafted, { options, output, dialog, partial });
   const { files, stack } = service.project;
-  const isSqlUnlikely = isPostgresAssumed && sqlKindOf(stack?.libraries ?? "") === null;
-  const check = databaseCheck(given, { options, dialog, directory: files.directory, isSqlUnlikely });
+  const hasSqlDriver = sqlKindOf(stack?.libraries ?? "") !== null;
+  const check = databaseCheck(given, { options, dialog, directory: files.directory, isPostgresAssumed, hasSqlDriver });
   const session = { options, output, files, check, isPostgresAssumed };
   const attempt = async (one: Given): Promise<Summary | string> => {
     const notes = [...service.notes, ...(one.notes ?? [])];
