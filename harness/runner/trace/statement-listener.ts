@@ -21,6 +21,11 @@ const SHAPES_TRANSACTION = /^(savepoint|rollback)\b|\bisolation level\b(?= [rs])
 /** The parts of a key of Redis that differ from one operation to the next. */
 const VALUE_IN_KEY = /[\w-]*\d[\w-]*|[\w-]{24,}/g;
 
+/** A long word of a command, in which the proxy has replaced the digits with `?`. It may be Base64. */
+const LONG_WORD = /[\w?+/=%-]{12,}/g;
+/** A name has few capitals, and numbers only between its words. */
+const LOOKS_RANDOM = /[a-zA-Z]\?+[a-zA-Z]|[a-zA-Z?]{24}|^(?=.*[a-z])(?:[^A-Z]*[A-Z]){5}/;
+
 interface Connection {
   readonly number: number;
   transaction: number;
@@ -133,10 +138,15 @@ export function described(
 ) {
   // The store proxy reads MySQL's `insert ignore` as a plain `insert`.
   const whole = /^\s*insert\s+ignore\b/i.test(identity) ? text.replace(/^insert into/, "insert ignore into") : text;
-  const clean = redact(whole).slice(0, READ_CHARACTERS_MAX);
+  const plain = redact(whole).slice(0, READ_CHARACTERS_MAX);
+  const clean = namesKeys ? withoutTokens(plain) : plain;
   const shown = (names: readonly string[]) =>
     namesKeys
-      ? [...new Set(names.map((name) => redact(name).replace(VALUE_IN_KEY, "?").slice(0, KEY_CHARACTERS_MAX)))]
+      ? [
+          ...new Set(
+            names.map((name) => withoutTokens(redact(name).replace(VALUE_IN_KEY, "?")).slice(0, KEY_CHARACTERS_MAX)),
+          ),
+        ]
       : names;
   // The text of a command lacks a long key altogether.
   const [key] = namesKeys ? shown([...writes, ...reads]) : [];
@@ -144,6 +154,11 @@ export function described(
     key === undefined ? clean : clean.replace(/^(?!eval|fcall)(\w+) \?(?= |$)/, (_, name) => `${name} ${key}`);
   const short = shortStatement(named, TEXT_CHARACTERS.wanted, TEXT_CHARACTERS.most);
   return { text: short, kind, reads: shown(reads), writes: shown(writes) };
+}
+
+/** A session id is a credential, and the run does not know those that no response has shown. */
+function withoutTokens(text: string): string {
+  return text.replace(LONG_WORD, (word) => (LOOKS_RANDOM.test(word) ? "?" : word));
 }
 
 function isTold({ kind, text, namesKeys, waitsInStore }: Statement): boolean {
