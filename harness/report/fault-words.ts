@@ -1,14 +1,17 @@
 /** An injected fault in words that need no manual. */
 import { faultName } from "../model/run/fault-name.ts";
 import type { FaultWindow, History } from "../model/run/history.ts";
+import type { TracedStep } from "../model/run/trace.ts";
 
 type Fault = Pick<FaultWindow, "fault" | "replica" | "link" | "phase" | "struck">;
 
-/** Such as "a kill of the process at replica 0 (after `insert into orders`)". */
-export function faultWords({ fault, replica, link, phase, struck }: Fault): string {
+/** Such as "a kill of the process at replica 0 (after `insert into orders`)". `steps`: those since it fired. */
+export function faultWords({ fault, replica, link, phase, struck }: Fault, steps: readonly TracedStep[] = []): string {
+  const refused = steps.find((step) => step.type === "statement" && step.hasFailed);
+  const isRead = fault === "write-refused" && refused?.type === "statement" && refused.kind === "read";
   const place = struck ?? (phase === null ? null : phaseWords(phase));
   return [
-    faultName(fault),
+    isRead ? "a read that the database refuses" : faultName(fault),
     ...(link === null ? [] : [`on the ${link} link`]),
     ...(replica === null ? [] : [`at replica ${replica}`]),
     ...(place === null ? [] : [`(${place})`]),

@@ -72,7 +72,7 @@ function adviceOf({
 }: Finding): Pick<ReportedViolation, "trigger" | "faults" | "advice"> {
   return {
     trigger,
-    faults: [...new Set(faults.map(faultWords))].slice(0, FAULTS_LISTED_MAX),
+    faults: [...new Set(faults.map((one) => faultWords(one)))].slice(0, FAULTS_LISTED_MAX),
     ...(repair && {
       advice: {
         id: repair.id,

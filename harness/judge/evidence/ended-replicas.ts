@@ -3,7 +3,7 @@ import type { History } from "../../model/run/history.ts";
 
 /** The same words for each scenario, so that a report has them once. */
 const NOTE =
-  'a replica ended because of a fault and was started again. Handle lost connections in the service, so that its other requests survive (node-postgres: `pool.on("error", …)`, and `client.on("error", …)` for each connection)';
+  "a replica ended because of a fault and was started again. Handle errors of statements and of connections in the service, so that its other requests survive";
 
 export function endedNotes({ faults }: History): readonly string[] {
   return faults.some(({ fault }) => fault === "replica-ended") ? [NOTE] : [];

@@ -4,6 +4,7 @@ import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import type { Trace, TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { historyOf } from "../../recording/history-builder.ts";
+import { faultWords } from "../fault-words.ts";
 import { reportOf } from "../make-report.ts";
 import type { ReportedViolation } from "../report.ts";
 import { traceLines } from "../reporters/trace-text.ts";
@@ -500,4 +501,11 @@ test.each([
   const steps = [sql(4, INSERT, "INSERT 0 1"), sql(34, INSERT, "INSERT 0 1"), ...later];
   const sketch = twice(0, 30).attempt({ operation: "other", reference: "other", key: "other" }, 80, 100);
   expect(linesOf(withSteps(sketch, steps, true)).includes("more steps than a trace keeps")).toBe(isSaid);
+});
+
+test("a refused statement is called a read or a write by what has failed", () => {
+  const fault = { fault: "write-refused", replica: null, link: null, phase: null };
+  const after = (text: string) =>
+    faultWords(fault, [sql(1, LOOK, "SELECT 0"), sql(2, text, "error", { hasFailed: true })]);
+  expect([LOOK, INSERT].map(after)).toEqual(["a read that the database refuses", "a write that the database refuses"]);
 });

@@ -28,8 +28,10 @@ export function rowOf(entry: Entry, cast: Case, shown: readonly Recorded[]): Tra
       return { kind: "request", by: cast.labelOf(entry.request), ...requestWords(entry.request, cast, shown) };
     case "response":
       return { kind: "response", by: cast.labelOf(entry.request), ...responseWords(entry.request, cast, shown) };
-    case "fault":
-      return { kind: "fault", by: "", text: withTrueVictim(faultWords(entry.fault), cast.history) };
+    case "fault": {
+      const steps = cast.deeds.map(({ step }) => step).filter(({ endedAt }) => (endedAt ?? 0) >= entry.fault.from);
+      return { kind: "fault", by: "", text: withTrueVictim(faultWords(entry.fault, steps), cast.history) };
+    }
     case "healed":
       return { kind: "fault", by: "", text: "the fault ends" };
     case "missing":
