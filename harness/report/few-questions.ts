@@ -7,6 +7,9 @@ import { isQuestion, singleQuestions, type Warning } from "./reporters/questions
 
 const QUESTIONS_MAX = 5;
 
+/** The column in the question about a route. */
+const REPEATED_COLUMN = /^a repeat of .*? runs again: (?!there is |a )(.+?) is .*, not /;
+
 type Topic = readonly [Warning, ...Warning[]];
 
 /** The most important question comes first, and the other warnings come last. The result may be joined again. */
@@ -15,13 +18,20 @@ export function withFewQuestions(warnings: readonly Warning[], watched: Report["
   const isOfBackground = ({ name }: Warning): number =>
     Number(footprints.some((one) => one.name === name && one.role === "background"));
   const ranked = singleQuestions(warnings).toSorted((one, other) => isOfBackground(one) - isOfBackground(other));
-  let topics: readonly Topic[] = [...grouped(ranked, (one) => subjectOf(one, tables)).values()];
+  let topics: readonly Topic[] = [
+    ...grouped(ranked, (one) => columnOfRoute(one, ranked) ?? subjectOf(one, tables)).values(),
+  ];
   while (topics.length > QUESTIONS_MAX) topics = withOneFewer(topics);
   return [...topics.map(joinedQuestion), ...warnings.filter((one) => !isQuestion(one))];
 }
 
 function isAboutTable({ choices }: Warning): boolean {
   return choices.some(({ line }) => line.startsWith("tables."));
+}
+
+/** One line answers all questions about a route, so they stay with its first one. */
+function columnOfRoute({ name }: Warning, all: readonly Warning[]): string | undefined {
+  return REPEATED_COLUMN.exec(all.find((one) => one.name === name)?.message ?? "")?.[1];
 }
 
 /** The table of a column. Other places stand for themselves. */
@@ -44,7 +54,11 @@ function joinedQuestion(topic: Topic): Warning {
   const [first] = topic;
   if (topic.length === 1) return first;
   const others = [...new Set(topic.map(({ name }) => name))].slice(1);
-  const more = `. Also undecided: ${others.join(", ")}. If they differ, put each name into the line that fits it`;
+  const isOfRoutes = settingsOf(topic).every((line) => /^"?journeys\./.test(line));
+  const how = isOfRoutes
+    ? "Choose one line for each route"
+    : "If they differ, put each name into the line that fits it";
+  const more = `. Also undecided: ${others.join(", ")}. ${how}`;
   return {
     ...first,
     harms: HARM_IDS.filter((harm) => topic.some(({ harms }) => harms?.includes(harm))),

@@ -3,6 +3,8 @@
 import { z } from "zod";
 import { reportedSource } from "./reported-trace.ts";
 
+export const UNREACHED = "not tested: no journey reaches it";
+
 export const reportedRoute = z.strictObject({
   route: z.string().describe("The method and the path, such as `POST /orders/:id/ship`"),
   result: z

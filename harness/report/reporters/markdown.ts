@@ -17,7 +17,7 @@ import { proofOfRun } from "./proof-table.ts";
 import { questionsOf } from "./questions.ts";
 import { countsLabel, countsText, knownText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
-import { notesOfRoutes, routeRows } from "./route-rows.ts";
+import { allNotes, foldedRoutes } from "./route-rows.ts";
 import { shownFailure } from "./shown-failure.ts";
 import { skipCountLines } from "./skip-counts.ts";
 import { summaryRows } from "./summary-rows.ts";
@@ -46,7 +46,7 @@ export function markdownReport(given: Report): string {
     ...remarksOf(report)
       .map(remarkText)
       .map((line) => `- ${cell(line)}`),
-    ...[...report.notes, ...notesOfRoutes(report)].map((note) => `- note: ${cell(note)}`),
+    ...allNotes(report).map((note) => `- note: ${cell(note)}`),
     "",
     ...textsFromParts(report, (part) => race(part.race)).flatMap((line) => [cell(line), ""]),
     ...keys(report),
@@ -78,8 +78,11 @@ function titleOf(report: Report): string {
 }
 
 function routes(report: Report): string[] {
-  const rows = routeRows(report).map(({ mark, route, text }) => `| ${MARKS[mark]} ${cell(route)} | ${cell(text)} |`);
-  return rows.length === 0 ? [] : ["| Route | A repeat |", "| --- | --- |", ...rows, ""];
+  const { rows: shown, folded } = foldedRoutes(report);
+  const rest =
+    folded === undefined ? [] : [`| ${MARKS.skip} ${cell(folded)} | not tested. The HTML and JSON reports list all |`];
+  const rows = shown.map(({ mark, route, text }) => `| ${MARKS[mark]} ${cell(route)} | ${cell(text)} |`);
+  return rows.length === 0 ? [] : ["| Route | A repeat |", "| --- | --- |", ...rows, ...rest, ""];
 }
 
 function summary(report: Report): string[] {

@@ -1,7 +1,8 @@
 /** The table of routes in words. Every format prints these rows. */
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
-import type { ReportedRoute } from "../reported-route.ts";
+import { type ReportedRoute, UNREACHED } from "../reported-route.ts";
+import { fewNames } from "./few-names.ts";
 import { isKnown } from "./told-causes.ts";
 
 export interface RouteRow {
@@ -23,6 +24,12 @@ const REPEATS = {
   "runs-again": "runs again",
 };
 
+/** More rows of this kind would bury the results. */
+const UNREACHED_ROWS_MAX = 5;
+const UNREACHED_NAMES_MAX = 3;
+/** A report keeps only the text of a note. */
+const SERVER_ERROR = /a request gets (5\d\d|no response) without a fault/;
+
 export function routeRows(report: Report): readonly RouteRow[] {
   const fresh = report.invariants.flatMap(({ violations }) => violations.filter((one) => !isKnown(report, one)));
   return (report.routes ?? []).map((one) => {
@@ -39,8 +46,34 @@ export function routeRows(report: Report): readonly RouteRow[] {
   });
 }
 
-export function notesOfRoutes({ routes = [] }: Report): readonly string[] {
-  return routes.flatMap(({ notes = [] }) => notes);
+export interface ShownRoutes {
+  readonly rows: readonly RouteRow[];
+  /** One line instead of the rows of many routes that no journey reaches. */
+  readonly folded?: string;
+}
+
+export function foldedRoutes(report: Report): ShownRoutes {
+  const rows = routeRows(report);
+  const names = rows.filter(({ text }) => text === UNREACHED).map(({ route }) => route);
+  if (names.length <= UNREACHED_ROWS_MAX) return { rows };
+  return {
+    rows: rows.filter(({ text }) => text !== UNREACHED),
+    folded: `no journey reaches ${names.length} routes: ${fewNames(names, UNREACHED_NAMES_MAX)}`,
+  };
+}
+
+export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | "others", readonly string[]> {
+  const all = routes.flatMap(({ notes = [] }) => notes);
+  return {
+    serverErrors: all.filter((one) => SERVER_ERROR.test(one)),
+    others: all.filter((one) => !SERVER_ERROR.test(one)),
+  };
+}
+
+/** A server error comes first, because it may be a lost request. */
+export function allNotes(report: Report): readonly string[] {
+  const { serverErrors, others } = notesOfRoutes(report);
+  return [...serverErrors, ...report.notes, ...others];
 }
 
 /** Such as `14 routes: 1 failed, 13 passed`. */

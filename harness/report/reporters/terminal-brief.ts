@@ -11,7 +11,7 @@ import { nextSteps } from "./next-steps.ts";
 import { printable } from "./printable.ts";
 import { isUnproved, proofOfRun } from "./proof-table.ts";
 import { type Remark, remarksOf, remarkText } from "./remarks.ts";
-import { notesOfRoutes, routeCounts } from "./route-rows.ts";
+import { foldedRoutes, notesOfRoutes, routeCounts } from "./route-rows.ts";
 import { summaryRows } from "./summary-rows.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { causeLine, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
@@ -41,10 +41,11 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const result = options.result ?? resultOf(report);
+  const routes = foldedRoutes(report);
   const head = [
     ...failureLines(report, options, colors),
     titleLine(report, colors),
-    ...routeLines(report, colors),
+    ...routeLines(routes, colors),
     coverageLine(report),
     ...(result === "pass" || isJourneyRun(report) ? [] : harmLines(report, colors)),
     ...(result === "pass" || report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
@@ -54,8 +55,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ...(options.page === undefined ? [] : [`report: ${options.page}`]),
     ...summaryLines(report, result, options, colors),
   ];
-  const room =
-    result === "pass" ? PASS_LINES_MAX + (report.routes?.length ?? 0) - head.length - end.length : REMARK_LINES_MAX;
+  const room = result === "pass" ? PASS_LINES_MAX + routes.rows.length - head.length - end.length : REMARK_LINES_MAX;
   const remarks = fewOf(remarkLists(report, result, options, colors), room, colors);
   return `${[...head, ...remarks, ...openQuestionLines(report, colors), ...end].join("\n")}\n`;
 }
@@ -84,8 +84,10 @@ function remarkLists(
   // The summary prints the first reason itself.
   const inconclusive = gapsOf(report).inconclusive.slice(inconclusiveReason(report, result).length);
   const steps = result === "fail" ? [] : nextSteps(report, options.isNarrowed);
+  const { serverErrors, others } = notesOfRoutes(report);
   return [
     unwatchedLines(report),
+    serverErrors.map(noted),
     knownLines(report),
     [...ofOperations(tolerated.map((cause) => causeLine(cause, options, colors))), ...limitLines(report, colors)],
     ofOperations(inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`)),
@@ -93,7 +95,7 @@ function remarkLists(
     remarks("warning").map(colors.yellow),
     report.notes.map(noted),
     remarks("partial", "coverage"),
-    notesOfRoutes(report).map(noted),
+    others.map(noted),
     ofOperations(steps.map((step) => `not tested: ${step}`)),
   ];
 }

@@ -1,14 +1,13 @@
 /** The table of routes for the terminal, and what kept a run from finishing them. */
 
 import type { Report } from "../report.ts";
-import { routeRows } from "./route-rows.ts";
+import type { ShownRoutes } from "./route-rows.ts";
 import { type Colors, mark } from "./terminal-style.ts";
 
 /** One long path must not push the other rows off the screen. */
 const PATH_CHARACTERS_MAX = 48;
 
-export function routeLines(report: Report, colors: Colors): readonly string[] {
-  const rows = routeRows(report);
+export function routeLines({ rows, folded }: ShownRoutes, colors: Colors): readonly string[] {
   if (rows.length === 0) return [];
   const methods = Math.max(...rows.map(({ method }) => method.length));
   const paths = Math.min(PATH_CHARACTERS_MAX, Math.max(...rows.map(({ path }) => path.length)));
@@ -17,6 +16,7 @@ export function routeLines(report: Report, colors: Colors): readonly string[] {
     ...rows.map(
       (row) => `  ${mark(row.mark, colors)} ${row.method.padEnd(methods)} ${row.path.padEnd(paths)}  ${row.text}`,
     ),
+    ...(folded === undefined ? [] : [`  ${mark("skip", colors)} ${folded}  ${colors.dim("(--verbose lists all)")}`]),
   ];
 }
 

@@ -12,7 +12,7 @@ import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
 import { proofLines } from "./proof-terminal.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
-import { notesOfRoutes } from "./route-rows.ts";
+import { allNotes, routeRows } from "./route-rows.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { obstacleLines, routeLines } from "./terminal-routes.ts";
 import { type Colors, mark } from "./terminal-style.ts";
@@ -52,11 +52,11 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
 }
 
 function head(report: Report, colors: Colors): string[] {
-  const notes = [...report.notes, ...notesOfRoutes(report)];
+  const notes = allNotes(report);
   const lines = [
     titleLine(report, colors),
     watchedText(report),
-    ...routeLines(report, colors),
+    ...routeLines({ rows: routeRows(report) }, colors),
     ...obstacleLines(report),
   ];
   lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));

@@ -10,7 +10,7 @@ import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { plainRoute } from "../../model/target/journeys.ts";
 import { routesBeside } from "../../model/target/untested.ts";
 import type { Report } from "../report.ts";
-import type { ReportedRoute } from "../reported-route.ts";
+import { type ReportedRoute, UNREACHED } from "../reported-route.ts";
 import { operationRows } from "./operation-rows.ts";
 
 const WORST_FIRST = ["fail", "inconclusive", "pass", "skip"];
@@ -36,7 +36,7 @@ function unreachedRows(groups: readonly RestoredGroup[], listed: readonly string
     .filter(
       (route) => others.every((one) => one.includes(route)) && !listed.map(plainRoute).includes(plainRoute(route)),
     )
-    .map((route) => ({ route, result: "skip", reason: "not tested: no journey reaches it", operations: [] }));
+    .map((route) => ({ route, result: "skip", reason: UNREACHED, operations: [] }));
 }
 
 /** The rows of one route become one, with the worst result. */

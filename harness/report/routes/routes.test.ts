@@ -152,3 +152,25 @@ test("a race is blamed on a read only if that takes no lock", () => {
   expect(after("select * from orders")?.advice?.id).toBe("guard-the-write");
   expect(after("select * from orders for update")).not.toHaveProperty("advice");
 });
+
+test("many routes that no journey reaches are one line in the short views", () => {
+  const reportWith = (length: number) =>
+    reportOfRoutes([{ ...PAY, unreached: Array.from({ length }, (_, index) => `POST /r${index}`) }]);
+  const report = reportWith(30);
+  for (const view of [briefReport(report, PLAIN), markdownReport(report)]) {
+    expect(view).toContain("no journey reaches 30 routes: POST /r0");
+    expect(view).not.toContain("/r29");
+  }
+  for (const view of [terminalReport(report, PLAIN), htmlReport(report, [])]) expect(view).toContain("/r29");
+  expect(briefReport(reportWith(5), PLAIN).match(/no journey reaches it/g)).toHaveLength(5);
+});
+
+test("a server error in a race is the first note", () => {
+  const others = Array.from({ length: 14 }, (_, index): RouteSketch => ({ route: `POST /r${index}`, isUnsaved: true }));
+  const report = {
+    ...reportOfRoutes([...others, { ...PAY, statuses: [201, 500], trial: RACE.trial }]),
+    notes: ["of the run"],
+  };
+  for (const view of [briefReport(report, PLAIN), terminalReport(report, PLAIN), markdownReport(report)])
+    expect(/note: .*/.exec(view)?.[0]).toContain("gets 500");
+});
