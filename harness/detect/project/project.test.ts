@@ -510,3 +510,20 @@ test.each([
     expect(valueAt(await proposed(files), "/beside/worker")).toBe(worker);
   },
 );
+
+test.each([
+  ["background", "worker.js", "", undefined],
+  ["worker", "mails.js", "", undefined],
+  ["mails", "mails.js", "setInterval(send, 100);", undefined],
+  ["tables", "tables.js", "", "npm run tables"],
+])(
+  "the script %s with %s, which creates a table, is the migration only if it ends",
+  async (name, file, more, migrate) => {
+    const found = await proposed({
+      "package.json": manifest(["express", "pg"], { start: "node server.js", [name]: `node ${file}` }),
+      "server.js": "app.listen(process.env.PORT);",
+      [file]: `pool.query("create table mails ()"); ${more}`,
+    });
+    expect(valueAt(found, "/migrate")).toBe(migrate);
+  },
+);

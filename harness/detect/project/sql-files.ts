@@ -14,6 +14,11 @@ const RUNS_THEM =
   /create table|["'`/][\w*.-]+\.sql\b|go:embed|AutoMigrate|migrate\.New|goose\.Up|create_all|synchronize: *true/i;
 /** Such code is a part of the service. */
 const SERVES = /\.(listen|post)\(|\bexports?\b|\b(FastAPI|Starlette|Flask|serve_forever|Celery|Worker)\(/;
+/** A worker may create its tables too, but it never ends. */
+const WORKER_PATH =
+  /(^|\/)(?![^/]*(init|setup|create|schema|migrat))([^/]*[_.-])?(worker|consumer|relay|scheduler)s?(\/(index|main))?\.\w+$/;
+const LOOPS = /\bsetInterval\(|\bwhile ?\(?true\b|\bfor ?\(;;\)/i;
+const ENDS = /\b(break|return|clearInterval)\b/;
 /** goose and dbmate keep both directions in one file. */
 const DOWN = "goose Down|migrate:down|migrate Down";
 /** Such a line would lead the others away from the database of the run. */
@@ -116,6 +121,7 @@ export function schemaScript({ sources }: ProjectFiles, ending: RegExp): SourceF
     const isScript = ending.test(path) && /^[\w-]+$/.test(stem) && !/migrations?\/|versions\//.test(path);
     const isRun = !path.endsWith(".py") || /^(if __name__|with |\w[\w.]*\()/m.test(text);
     if (!isScript || !isRun || !/create table|create_all\(|schema\.sql/i.test(text) || SERVES.test(text)) return false;
+    if (WORKER_PATH.test(path) || (LOOPS.test(text) && !ENDS.test(text))) return false;
     const loading = new RegExp(
       `\\b(import|from|require)\\b.*\\b${stem === "index" ? basename(dirname(path)) : stem}\\b`,
     );
