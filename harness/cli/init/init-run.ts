@@ -16,6 +16,7 @@ import type { Judgement } from "../../judge/judge.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { removedAtEnd } from "../../recording/removed-at-end.ts";
+import { runAll, type ScenarioWatch } from "../../runner/running-order.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/yaml-source.ts";
@@ -77,6 +78,7 @@ export async function judged(
   choices: EngineChoices,
   signal: AbortSignal,
   scenarios: readonly Scenario[],
+  watch?: ScenarioWatch,
 ): Promise<Judgement> {
   const progress = progressOn(process.stderr);
   const directory = await mkdtemp(join(tmpdir(), "idemproof-init-"));
@@ -90,7 +92,8 @@ export async function judged(
       { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
       setting,
     );
-    return await run(target, scenarios, invariants, { ...options, isPlain: true });
+    const play: typeof runAll = (stages, all, size) => runAll(stages, all, size, progress, undefined, watch);
+    return await run(target, scenarios, invariants, { ...options, isPlain: true, ...(watch && { play }) });
   } finally {
     progress.end();
   }

@@ -58,3 +58,40 @@ journeys: { smoke: { command: "echo $((6 * 7)) apples; ${end}", timeoutMs: ${mes
   expect([code, await readFile(join(directory, "target.yaml"), "utf8")], stderr).toEqual([2, text]);
   expect(stderr).toMatch(new RegExp(`${message}.*42 apples`, "s"));
 });
+
+test("a test that fails right after a guessed response gets the call and the key to edit", {
+  timeout: 120_000,
+}, async () => {
+  const directory = await temporaryFiles(PROJECT);
+  const args = [...INIT, "--env", "DATABASE_URL=", "--record-command"];
+  const after = async (end: string) => (await idemproof([...args, `node client.mjs; ${end}`], { directory })).stderr;
+  expect(await after("exit 1")).toMatch(/had called POST \/mails at provider, .* dependencies\.provider\.respond/);
+  expect(await after("curl -s -d a $IDEMPROOF_URL; exit 1")).toMatch(/expected 0\. Before that, POST \/ got 401\n/);
+});
+
+test("a service that has a driver for SQL and uses only Redis is surveyed step by step", {
+  tags: ["linux", "redis"],
+  timeout: 120_000,
+}, async () => {
+  const directory = await temporaryFiles({
+    "package.json": '{ "dependencies": { "pg": "8" } }',
+    "server.js": `
+if (process.argv[2] === "sql") require("pg");
+const redis = require("node:net").connect(new URL(process.env.REDIS_URL).port, "127.0.0.1");
+require("node:http").createServer(({ method }, response) => {
+  if (method === "GET") return response.end();
+  redis.once("data", () => response.end("{}")).write("*2\\r\\n$4\\r\\nINCR\\r\\n$6\\r\\norders\\r\\n");
+}).listen(process.env.PORT, "127.0.0.1");`,
+  });
+  const start = ["--start", "node server.js", "--env", "REDIS_URL=${redis}", "--ready", "GET /"];
+  // This test fails if the file names its snapshot during the survey, at which init may be interrupted.
+  const command = `curl -s -d a $IDEMPROOF_URL && ! grep -s 'routes[.]yaml' ${directory}/target.yaml`;
+  const { code, stdout, stderr } = await idemproof(
+    ["init", "--yes", "--verbose", ...start, "--record-command", command],
+    { directory },
+  );
+  expect(code, stderr).toBe(0);
+  expect(stderr).toContain("Journey: 1 request recorded");
+  expect(stdout).toContain("what a repeat does on 1 route");
+  expect(await readFile(join(directory, "target.yaml"), "utf8")).not.toContain("postgres");
+});

@@ -20,6 +20,7 @@ import type { Output } from "../init-output.ts";
 import { NOTHING_SEEN, type Summary } from "../init-summary.ts";
 import { withStart } from "../init-trial.ts";
 import { withAnsweredCalls } from "../init-unanswered.ts";
+import { withGuessedCall } from "./guessed-call.ts";
 import { initSnapshots, withSnapshotNames } from "./init-snapshots.ts";
 import { runTest } from "./test-run.ts";
 
@@ -60,9 +61,12 @@ export async function initJourneys(
     requests += proof.requests.length;
     notes.push(...proof.notes);
   }
-  const text = journeysText(withSnapshotNames(proof.given), known, { on: proof.on, untested }, output.ownText);
-  await output.save(text);
+  const textOf = (given: Given) => journeysText(given, known, { on: proof.on, untested }, output.ownText);
+  const text = textOf(withSnapshotNames(proof.given));
+  // The survey may be interrupted, so the file names its snapshots only when they exist.
+  await output.save(textOf(proof.given));
   notes.push(...(await initSnapshots(text, proof.given, session.options)));
+  await output.save(text);
   return { ...NOTHING_SEEN, file: output.path, journeys, requests, notes };
 }
 
@@ -78,7 +82,10 @@ async function proved(given: Given, name: string, session: JourneySession): Prom
     progress.step(`running the journey ${name}`);
     const found = ready ? {} : await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(files));
     const calls = running.dependencies?.log.calls ?? [];
-    const requests = await withAnsweredCalls(given, calls, runTest(name, journey, running, signal), () => true);
+    const test = runTest(name, journey, running, signal).catch((error: unknown) => {
+      throw withGuessedCall(error, given, calls);
+    });
+    const requests = await withAnsweredCalls(given, calls, test, () => true);
     // The call of a job may come after the end of the test.
     const hasKeys = (one: string): boolean =>
       calls.some(({ dependency, undeclaredKey }) => dependency === one && undeclaredKey !== undefined) ||

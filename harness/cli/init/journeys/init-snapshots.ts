@@ -8,12 +8,19 @@ import type { Given } from "../../../detect/proposal/proposal.ts";
 import { routeQuestions } from "../../../judge/restored/route-notes.ts";
 import type { RestoredGroup } from "../../../model/run/related.ts";
 import { snapshotNameOf } from "../../../model/target/journeys.ts";
+import type { ScenarioWatch } from "../../../runner/running-order.ts";
 import { mapIn, valueIn } from "../../../target-file/file-value.ts";
 import { parseTarget } from "../../../target-file/target-file.ts";
 import { YamlSource } from "../../../target-file/yaml-source.ts";
 import { interruption } from "../../interruption.ts";
 import { databaseOf, type InitOptions } from "../init-options.ts";
 import { asStarted, judged, notATarget } from "../init-run.ts";
+
+/** A journey reports its steps only if it is watched. A survey has no failures to report. */
+const ONLY_PROGRESS: ScenarioWatch = {
+  after: async () => undefined,
+  groupsOf: () => ({ harmIn: () => "none", fail: () => undefined }),
+};
 
 /** A journey of the user stays as it is. A run finds its snapshot by the default name. */
 export function withSnapshotNames(given: Given): Given {
@@ -32,7 +39,7 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
   try {
     const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
-    const groups = routeGroupsOf(await judged(target, choices, signal, scenarios));
+    const groups = routeGroupsOf(await judged(target, choices, signal, scenarios, ONLY_PROGRESS));
     signal.throwIfAborted();
     return [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, false))];
   } catch (error) {

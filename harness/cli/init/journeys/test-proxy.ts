@@ -9,15 +9,16 @@ export interface TestProxy extends AsyncDisposable {
   readonly requests: readonly Recorded[];
 }
 
-/** Its requests have only their lines and their responses. */
+/** Its requests have only their lines, their times, and their responses. */
 export async function openRecorder(service: URL, port: number): Promise<TestProxy> {
   const requests: Recorded[] = [];
   const recorder = await Recorder.open(service, port, async ({ method, path, headers, body }, send) => {
     keepSecretsOf({ headers, url: path, body });
+    const atMs = performance.timeOrigin + performance.now();
     const outcome = await send();
     if (outcome !== null) keepSecretsOfOutcome(outcome);
     const reply = outcome?.kind === "responded" ? { ...outcome, body: outcome.body.text } : undefined;
-    requests.push(recorded({ method, url: path, headers: [], body: "", reply }));
+    requests.push({ ...recorded({ method, url: path, headers: [], body: "", reply }), atMs });
   });
   return {
     url: recorder.url.origin,
