@@ -108,9 +108,11 @@ export class CleanPlays implements PlaySetting {
   }
 
   async lookBeforeJobs(play: Play): Promise<void> {
+    // A queue may have no rows, and a state before its jobs would then equal one that has lost them.
+    const isDone = await this.target.jobs.untilDone();
     await this.target.settle(this.quietMs);
     const changes = await play.look();
-    if (this.target.gate.worker === undefined) play.end.beforeJobs = changes;
+    if (isDone && this.target.gate.worker === undefined) play.end.beforeJobs = changes;
   }
 
   /** Does the main request still do what it did at first? */
@@ -121,6 +123,7 @@ export class CleanPlays implements PlaySetting {
       (one) => one.send([this.main.name], replica),
       options,
     );
+    await this.target.jobs.untilDone();
     await this.target.settle(this.quietMs);
     let isEqual = false;
     const isOver = async (): Promise<boolean> => {

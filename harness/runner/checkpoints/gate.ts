@@ -16,6 +16,7 @@ import {
   StatementWatch,
   shortName,
 } from "../../store-proxy/statement-watch.ts";
+import { queueKeyOf } from "../../stores/list.ts";
 import { placeWrittenBy } from "../related/handler-fault.ts";
 import { ANY_TABLE, type Polls, tablesOf } from "./polls.ts";
 import { until } from "./until.ts";
@@ -26,6 +27,8 @@ const JOB_QUIET_MS = { afterLastStep: 20, elsewhere: 400 };
 const STUCK_MS = 2_000;
 /** Limit for a poll that waits until the job of another process has ended. */
 const TURN_MS = 500;
+/** Ends the name of a command with which a worker keeps the books of its queue. */
+const OF_QUEUE = " of the queue";
 
 /** A replica, or the name of a worker. */
 export type Process = number | string;
@@ -55,10 +58,12 @@ export class Gate implements Disposable {
   worker: Process | undefined;
   /** No request has come yet. */
   isUnasked = false;
-  /** A worker waits in a store for its jobs. Its queue retries them by timers that no stored time shows. */
-  hasQueue = false;
+  /** How often a worker has begun to wait in a store for a job. */
+  waitsForJobs = 0;
   readonly readTables = new Set<string>();
   readonly #polls: Polls;
+  /** The workers of a queue. They may begin a job before its request has a response. */
+  readonly #consumers: Set<Process>;
   readonly #stop: () => void;
   readonly #flights = new Map<HeldSession | SeenCall, Flight>();
   /** The last table that each open transaction has changed, and all of them. */
@@ -76,7 +81,8 @@ export class Gate implements Disposable {
   #requests = 0;
   #activeAt = performance.now();
 
-  constructor({ storeProxies, workers, dependencies }: RunningTarget, polls: Polls) {
+  constructor({ storeProxies, workers, dependencies, broker }: RunningTarget, polls: Polls) {
+    this.#consumers = new Set(broker ? workers?.all.map(({ name }) => name) : []);
     this.#polls = polls;
     const beside = (workers?.all ?? []).flatMap(({ name, proxy }) => (proxy ? { name, proxy } : []));
     const processOf = ({ replica }: Passing): Process => beside[replica - storeProxies.length]?.name ?? replica;
@@ -101,6 +107,11 @@ export class Gate implements Disposable {
       stop();
       if (dependencies) dependencies.faults.decide = undefined;
     };
+  }
+
+  /** Such a queue retries its jobs by timers in the memory of a worker. */
+  get hasQueue(): boolean {
+    return this.waitsForJobs > 0;
   }
 
   get silentMs(): number {
@@ -180,8 +191,11 @@ export class Gate implements Disposable {
 
   async #beforeStatement(passing: Passing, process: Process): Promise<Action> {
     const { session, statement } = passing.step;
-    this.hasQueue ||= statement.waitsInStore === true;
-    if (statement.waitsInStore) return "go";
+    if (statement.waitsInStore) {
+      this.waitsForJobs += 1;
+      if (typeof process === "string") this.#consumers.add(process);
+      return "go";
+    }
     const isPoll = this.#polls.has(pollNameOf(passing));
     const mayWait = !this.#locking.has(session) && statement.kind !== "commit" && statement.kind !== "rollback";
     // Two processes that take one job by chance would make a duplicate look normal. A trial arranges that race.
@@ -193,7 +207,11 @@ export class Gate implements Disposable {
     }
     // The key in a command differs from one play to the next.
     const name = statement.namesKeys ? statement.text.replace(/(sha)? .*/s, "") : passing.name;
-    return this.#begin(session, process, isPoll ? undefined : name);
+    const isOfQueue =
+      this.#consumers.has(process) &&
+      statement.namesKeys &&
+      [...statement.reads, ...statement.writes].some((key) => queueKeyOf(key, "") !== null);
+    return this.#begin(session, process, isPoll ? undefined : isOfQueue ? name + OF_QUEUE : name);
   }
 
   #isTurnOf(process: Process): boolean {
@@ -285,9 +303,16 @@ export class Gate implements Disposable {
     this.touch();
   }
 
-  #hear({ statement }: Flight, point: HandlerPoint, tables: readonly string[], commits: HeardPoint["commits"]): void {
+  #hear(
+    { statement, process }: Flight,
+    point: HandlerPoint,
+    tables: readonly string[],
+    commits: HeardPoint["commits"],
+  ): void {
     if (statement === undefined) return;
-    const isLate = this.#requests === 0 || this.worker !== undefined;
+    const isLate = this.#requests === 0 || this.worker !== undefined || this.#consumers.has(process);
+    // Celery and RQ lose a job between the pop and their own note of it. No code of the service can change that.
+    if (statement.name.endsWith(OF_QUEUE) && !this.heard.some(({ at }) => at.isLate)) return;
     const nth =
       this.heard.filter(({ at }) => at.kind === point.kind && at.place === point.place && Boolean(at.isLate) === isLate)
         .length + 1;

@@ -37,6 +37,7 @@ export async function playToTheEnd(play: Play, ending: Ending): Promise<TrialRev
   };
   const look = async (leastMs = 0): Promise<TrialReview> => {
     const from = performance.now();
+    await target.jobs.untilDone(play.end.isInJob || kind === "fault");
     await target.settle(quietMs);
     const isOver = async (): Promise<boolean> => {
       if (!target.isSettled(quietMs)) return false;
@@ -74,8 +75,8 @@ export async function playToTheEnd(play: Play, ending: Ending): Promise<TrialRev
   if (kind !== "fault" && (review.hasSurplus || !isWrong(review) || kind === "variation")) return review;
   // Only a poll or a retry can notice an age. No proxy hears the polls of SQLite, so they get real time.
   const unheardMs = isSecondPlay && kind === "fault" && tools.stage.running.controls.sqlite ? POLL_MS_MAX : 0;
-  if (target.polls.size === 0 && unheardMs === 0 && play.open.length === 0 && !ending.comesAgain("failure"))
-    return review;
+  const mayNotice = target.polls.size > 0 || unheardMs > 0 || play.open.length > 0 || ending.comesAgain("failure");
+  if (!mayNotice && !(await target.jobs.areOpen())) return review;
   for (const ms of [Math.min(AGES_MS.lease, patienceMs), play.open.length > 0 ? patienceMs : AGES_MS.job]) {
     if (review.level === "right" || (!isSecondPlay && ending.isKnown(review))) break;
     await target.age(play.base, ms - (play.end.agedMs ?? 0));

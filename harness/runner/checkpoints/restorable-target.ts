@@ -10,6 +10,7 @@ import { Gate } from "./gate.ts";
 import { maskedChanges } from "./masked-changes.ts";
 import { openStores } from "./open-stores.ts";
 import { ANY_TABLE, Polls } from "./polls.ts";
+import { QueueJobs } from "./queue-jobs.ts";
 import { withShiftedTimes } from "./stored-times.ts";
 import { until } from "./until.ts";
 
@@ -23,6 +24,8 @@ const LISTEN_MS = { least: 1_200, most: 2_400 };
 const SETTLE_MS = 5_000;
 /** A later time is a date that the service has computed, and no lease. */
 const LEASE_MS_MAX = 25 * 3_600_000;
+/** Limit for a worker to ask for a job again after its start. */
+const WORKER_START_MS = 20_000;
 const SKIPPED_IDS = 1_000n;
 
 export interface RestoreOptions {
@@ -36,6 +39,7 @@ export interface RestoreOptions {
 
 export class RestorableTarget implements AsyncDisposable {
   readonly polls = new Polls();
+  readonly jobs = new QueueJobs(() => this.checkpoint());
   readonly gate: Gate;
   /** It grows with the clean plays, also with those of other environments. */
   varying: Record<string, "value" | "write"> = {};
@@ -75,6 +79,11 @@ export class RestorableTarget implements AsyncDisposable {
     return this.#opened.unrestored;
   }
 
+  /** What is restored but not compared, in sentences. */
+  get uncompared(): readonly string[] {
+    return this.#opened.uncompared;
+  }
+
   /** Learns the polls, and what changes without a request. Resolves to the latter. */
   async listen(): Promise<readonly string[]> {
     const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
@@ -93,7 +102,9 @@ export class RestorableTarget implements AsyncDisposable {
   }
 
   async checkpoint(): Promise<Checkpoint> {
-    return { atMs: Date.now(), states: await settleAll(this.#opened.stores.map((store) => store.read())) };
+    const checkpoint = { atMs: Date.now(), states: await settleAll(this.#opened.stores.map((store) => store.read())) };
+    this.jobs.note(checkpoint);
+    return checkpoint;
   }
 
   changes(from: Checkpoint, to: Checkpoint): readonly StateChange[] {
@@ -130,6 +141,7 @@ export class RestorableTarget implements AsyncDisposable {
     await this.gate.paused(QUIET_MS, write).catch(() => undefined);
     this.polls.wrote([ANY_TABLE]);
     this.polls.disturb();
+    if (this.gate.hasQueue && (await this.jobs.areOpen())) await this.#wakeQueues();
   }
 
   /** Waits for a silence, and for the polls of at most this period. */
@@ -158,6 +170,20 @@ export class RestorableTarget implements AsyncDisposable {
     this.#endWatch?.();
     this.gate[Symbol.dispose]();
     await Promise.allSettled([this.#locks, ...this.#opened.stores].map((one) => one[Symbol.asyncDispose]()));
+  }
+
+  /** A worker looks for stalled and delayed jobs by a timer in its memory, and at its start. */
+  async #wakeQueues(): Promise<void> {
+    const { workers } = this.#stage.running;
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.gate.asking(async () => {
+      if (names.length === 0) return this.#restart(async () => undefined);
+      await settleAll(names.map((name) => workers?.kill(name)));
+      const before = this.gate.waitsForJobs;
+      await settleAll(names.map((name) => workers?.untilBack(name)));
+      await until(() => this.gate.waitsForJobs > before, WORKER_START_MS);
+    });
+    await this.jobs.untilNone();
   }
 
   /** A service may read its stores into memory when it starts, so they are written first. */

@@ -12,6 +12,7 @@ import { healerOf } from "./healing.ts";
 import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { isWrong, PATIENT_POLL_MS_MAX, playToTheEnd } from "./play-end.ts";
 import { takeSteps } from "./play-steps.ts";
+import { jobsIn } from "./queue-jobs.ts";
 import { conditionsOf } from "./race-conditions.ts";
 import type { RestoreOptions } from "./restorable-target.ts";
 
@@ -162,6 +163,7 @@ export class RestoredRun {
     const { play } = second;
     const { target, tools } = this.plays;
     const ended = await target.checkpoint();
+    const jobs = jobsIn(ended);
     const mayRecover = plan.kind === "fault" && !second.review.hasSurplus && !tools.stage.target.file.work?.comesBackMs;
     const slowPoll =
       mayRecover &&
@@ -170,7 +172,8 @@ export class RestoredRun {
         PATIENT_POLL_MS_MAX,
       );
     if (slowPoll) play.end.slowPoll = redacted(shortName(slowPoll), tools.stage.secrets);
-    else if (mayRecover && play.end.isInJob && target.gate.hasQueue) play.end.slowPoll = "the retry of the queue";
+    else if (mayRecover && play.end.isInJob && (jobs ? jobs !== "none" : target.gate.hasQueue))
+      play.end.slowPoll = "the retry of the queue";
     // The trial may have ended a session that only the memory of the service held.
     await this.control();
     const review = await this.#reviewInFull(second);

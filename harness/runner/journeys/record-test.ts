@@ -7,7 +7,6 @@ import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/o
 import { redacted } from "../../model/target/secrets.ts";
 import { asLogin } from "../../model/target/tokens.ts";
 import { type Checkpoint, changedRows } from "../checkpoints/checkpoint.ts";
-import { jobsIn, untilJobsEnd } from "../checkpoints/queue-jobs.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../checkpoints/restorable-target.ts";
 import { epochMsOf, TIME } from "../checkpoints/stored-times.ts";
 import { until } from "../checkpoints/until.ts";
@@ -15,6 +14,7 @@ import { keepSecretsOf, keepSecretsOfOutcome } from "../sending/recorded-secrets
 import type { Stage } from "../stage.ts";
 import { wholeBodyOf } from "./exact-request.ts";
 import { type Around, Recorder } from "./recorder.ts";
+import { seenQueues, type Work } from "./seen-jobs.ts";
 
 const HANGS_AFTER_MS = 60_000;
 /** Limit for a test that sends requests without end, in times of the limit for a silence. */
@@ -66,7 +66,7 @@ export async function recordTest(
   const [service] = running.urls;
   if (service === undefined || running.commands === undefined)
     throw new TestFailure("usage", "a journey needs `start`");
-  const exchanges: Exchanged[] = [];
+  const exchanges: (Exchanged & Work)[] = [];
   const endFileWatch = await running.containerFiles?.watch();
   await using recorder = await Recorder.open(
     service,
@@ -102,10 +102,11 @@ export async function recordTest(
   }
   await target.settle(Math.max(END_TIMES * PAUSES_MS.short, PAUSES_MS[pauses]), POLL_MS_MAX);
   await endFileWatch?.();
+  for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
   return { exchanges, end: await target.checkpoint(), hasUpgrades: recorder.hasUpgrades };
 }
 
-function withCheckpoints(target: RestorableTarget, exchanges: Exchanged[], pauseMs: number): Around {
+function withCheckpoints(target: RestorableTarget, exchanges: (Exchanged & Work)[], pauseMs: number): Around {
   const { gate } = target;
   /** A route that had no late work gets no pause the next time. */
   const prompt = new Set<string>();
@@ -136,12 +137,12 @@ function withCheckpoints(target: RestorableTarget, exchanges: Exchanged[], pause
     const route = `${request.method} ${withoutIds(request.path)} ${way}`;
     // The method only says where a pause is worth its time. Work that follows a GET is found without one.
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
-    if (mayWork && jobsIn(before) !== "due" && jobsIn(responded) === "due")
-      await untilJobsEnd(() => target.checkpoint());
+    if (mayWork) await target.jobs.untilDone();
     if (mayWork) await target.settle(prompt.has(route) ? QUIET_MS : pauseMs, POLL_MS_MAX);
     if (mayWork) gate.noteEndOfJob();
     const settled = mayWork ? await target.checkpoint() : responded;
     if (changedRows(responded, settled).length === 0) prompt.add(route);
-    exchanges.push({ request, outcome, tookMs, before, responded, settled, way, reads });
+    const ofJobs = gate.heard.flatMap(({ at }) => (at.isLate && at.kind !== "read" ? (at.place ?? []) : []));
+    exchanges.push({ request, outcome, tookMs, before, responded, settled, way, reads, ofJobs });
   };
 }

@@ -33,7 +33,7 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
     tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),
-    omitted: [...group.omitted, ...journey.omitted],
+    omitted: [...group.omitted, ...journey.omitted, ...journey.target.uncompared],
     obstacles: [...obstacles].map((one) => redacted(one, secrets)),
   };
 }

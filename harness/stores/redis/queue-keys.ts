@@ -14,7 +14,7 @@ const BULL_OWN = new RegExp(
 /** Celery and Kombu, Sidekiq, and RQ. Their jobs are the items of a list. */
 const OTHERS_OWN = new RegExp(
   "(^|[:_])(_kombu\\.|unacked(_index|_mutex)?$|celery-task(set)?-meta-|chord-unlock-)|\\.celery\\.pidbox|" +
-    "^(stat:(processed|failed)|queues$|processes$|j\\||h\\|)|^rq:(?!queue:)",
+    "^(stat:(processed|failed)|queues$|processes$|j\\||h\\|)|^rq:(?!queue:)|^rq:.*:intermediate:first_seen:",
 );
 const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
 
