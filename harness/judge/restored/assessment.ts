@@ -40,7 +40,7 @@ export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialRe
   const sequences = sequencesFor(group, trial);
   const found = assess(group, trial);
   if (found === undefined)
-    return { level: "failure", sites: [], hasSurplus: true, isFinal: false, sequences, nearest: [] };
+    return { level: "failure", sites: [], places: [], hasSurplus: true, isFinal: false, sequences, nearest: [] };
   const level = levelOf(found);
   const worst = found.differences.filter((one) => one.level === level).map(({ difference }) => difference);
   const sites = worst.map(
@@ -49,6 +49,7 @@ export function reviewTrial(group: RestoredGroup, trial: RestoredTrial): TrialRe
   return {
     level,
     sites: [...new Set([...sites, ...(found.response?.level === level ? [found.response.kind] : [])])].sort(),
+    places: [...new Set(worst.map(({ change }) => change.place))],
     hasSurplus: worst.some(isSurplus),
     isFinal:
       level === "failure" &&

@@ -13,8 +13,7 @@ const FAILED = /^\w*(fail|declin|cancel|error|refus|reject|duplicate|ignor|skip|
 /** It counts or describes tries, or sorts rows. `locked_balance` does not. */
 export function isBookkeeping(column: string): boolean {
   const name = snakeCased(column);
-  const isQuantity = name.split("_").some((word) => senseOfColumn(word) === "quantity");
-  return !isQuantity && (OF_ATTEMPTS.test(name) || OF_ORDER.test(name));
+  return !isQuantity(name) && (OF_ATTEMPTS.test(name) || OF_ORDER.test(name));
 }
 
 export function isState(column: string): boolean {
@@ -38,9 +37,21 @@ export function isCountOfRequests(difference: StateDifference): boolean {
   return isByOne && /^num_|(^|_)(count|counter|views|seq|sequence|number)$/.test(snakeCased(difference.column ?? ""));
 }
 
+/** It grows by one, as a count or a serial number does, and has no name of a quantity. */
+export function isTally(difference: StateDifference): boolean {
+  const isOneMore = difference.side === "other" && Number(difference.found) - Number(difference.due) === 1;
+  return isOneMore && !isQuantity(`${difference.change.place}_${difference.column}`);
+}
+
 /** The row says itself that it had no effect, as a payment with the status `failed` does. */
 export function recordsFailure({ cells }: StateChange): boolean {
   return Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
+}
+
+function isQuantity(name: string): boolean {
+  return snakeCased(name)
+    .split(/[\W_]/)
+    .some((word) => senseOfColumn(word) === "quantity");
 }
 
 function isAmount(column: string, value: string | null): boolean {

@@ -11,7 +11,7 @@ import {
   siteOfDifference,
 } from "../../model/run/state-changes.ts";
 import { reviewTrial } from "./assessment.ts";
-import { isCountOfRequests, isOtherAmount } from "./cell-senses.ts";
+import { isCountOfRequests, isOtherAmount, isTally } from "./cell-senses.ts";
 import { cleanOf } from "./right-ends.ts";
 import { assessmentsOf, isWrong, routeLineOf } from "./route-tallies.ts";
 import { isListedIn, isRecordBesideEffect } from "./weight.ts";
@@ -51,7 +51,10 @@ export function questionedRepeat(group: RestoredGroup): StateDifference | undefi
   return differencesBetween(twice.end.changes, once.end.changes, restored.varying)
     .filter((one) => !isListedIn(rules.ignore, one) && !isRecordBesideEffect(group, one))
     .find(
-      (one) => one.change.kind === "call" || (isOtherAmount(one) && !isCountOfRequests(one)) || restored.isScheduled,
+      (one) =>
+        one.change.kind === "call" ||
+        (isOtherAmount(one) && !isCountOfRequests(one) && !isTally(one)) ||
+        restored.isScheduled,
     );
 }
 

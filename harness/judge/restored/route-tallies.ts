@@ -6,6 +6,7 @@ import { type StateDifference, siteOfDifference, valueInWords } from "../../mode
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
 import type { RouteAnswer } from "../../model/target/journeys.ts";
+import { WEIGHTS } from "../ledger/harm.ts";
 import { type Assessment, assess, isSurplus, levelOf, type WeighedDifference } from "./assessment.ts";
 
 const known = new WeakMap<RestoredGroup, ReadonlyMap<RestoredTrial, Assessment>>();
@@ -67,12 +68,10 @@ function tallyOf(group: RestoredGroup, trial: RestoredTrial, clean: RestoredTria
   const { difference, level } = weighed;
   // Beside a sequence that did nothing, what is there is a part of one execution.
   const isPart = trial.fault !== undefined && clean.sent.length === 0;
-  const executions = isSurplus(difference) && !isPart ? 2 : 0;
   return {
     source: difference.change.kind === "call" ? "call" : "table",
     site: siteOfDifference(difference),
-    least: executions,
-    most: executions,
+    ...WEIGHTS[isSurplus(difference) && !isPart ? "surplus" : "lacking"],
     isProof: level === "failure",
     isMain: false,
     amounts: { ...amountsOf(difference, trial, clean), sent: trial.words, after: clean.words },

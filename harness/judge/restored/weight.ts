@@ -60,7 +60,11 @@ export function isRecordBesideEffect(group: RestoredGroup, difference: StateDiff
     (!isOtherAmount(difference) ||
       isCountOfRequests(difference) ||
       (change.expires && isOfEachTry(group, change.place)));
-  if (change.kind === "call" || !(isPassing || isNamedAsRecord(change.place))) return false;
+  const { ofEachRequest = [] } = group.restored;
+  const isOfEachRequest =
+    [change.place, siteOfDifference(difference)].some((site) => ofEachRequest.includes(site)) &&
+    senseOfTable(change.place) !== "effect";
+  if (change.kind === "call" || !(isPassing || isOfEachRequest || isNamedAsRecord(change.place))) return false;
   const columns = column === undefined ? amountsIn(change, group.restored.varying) : [column];
   // A stored request or response has its amounts inside a document.
   if (columns.some((one) => !one.includes("/") && senseOfColumn(one) === "quantity")) return false;
@@ -70,7 +74,10 @@ export function isRecordBesideEffect(group: RestoredGroup, difference: StateDiff
   const isSafe = (group.restored.repeat?.effect ?? "runs-again") !== "runs-again";
   const isGuarded = isSafe && !isPassing && changes.every(({ kind }) => kind !== "delete");
   const needsOtherWrite = !isKeyless || group.restored.wasSafe || mayBeHold || isGuarded;
-  return !needsOtherWrite || changes.some(({ place, expires }) => !expires && !isNamedAsRecord(place));
+  return (
+    !needsOtherWrite ||
+    changes.some(({ place, expires }) => !expires && !isNamedAsRecord(place) && place !== change.place)
+  );
 }
 
 /** A request that writes nothing else exists to change that number, whatever its name is. */

@@ -37,6 +37,8 @@ export interface RestoredRoute {
   readonly varying: Varying;
   /** The tables that the journey writes, and that none of its statements reads. */
   readonly unread: readonly string[];
+  /** The tables and columns that the service writes for any request, even for one that it refuses. */
+  readonly ofEachRequest?: readonly string[];
   /** The routes of dependencies without keys, and whether a fault may `repeat` or `lose` a call there. */
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
 }
@@ -84,6 +86,8 @@ export interface TrialReview {
   readonly level: "right" | "note" | "question" | "failure";
   /** What is wrong at that level. Trials with one cause tend to have the same. */
   readonly sites: readonly string[];
+  /** The tables and routes of those sites. */
+  readonly places: readonly string[];
   /** Something is there too often, so waiting is unlikely to cure it. */
   readonly hasSurplus: boolean;
   /** Only calls are there too often. No wait can take them back. */

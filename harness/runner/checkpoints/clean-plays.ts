@@ -1,4 +1,5 @@
 /** The clean sequences of one group on its checkpoints. They show what is right, and that a restore still works. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { RestoredTrial } from "../../model/run/related.ts";
 import {
   differencesBetween,
@@ -132,7 +133,24 @@ export class CleanPlays implements PlaySetting {
       isEqual = [changes, beforeJobs].some((due) => this.target.isEqual(found, due));
       return isEqual || isSettled;
     };
-    return play.open.length === 0 && (await until(isOver, 3 * (this.quietMs + POLL_MS_MAX), LOOK_EVERY_MS)) && isEqual;
+    if (play.open.length > 0) return false;
+    await until(isOver, 3 * (this.quietMs + POLL_MS_MAX), LOOK_EVERY_MS);
+    // Another replica may only have a cold cache.
+    if (isEqual || replica > 0) return isEqual;
+    const { noise, varying, isLastResort } = this.target;
+    const differences = () => differencesBetween(play.end.changes, changes, varying);
+    noise.noteTimers(differences());
+    noise.leaveOut(differences(), changes, isLastResort);
+    return differences().length === 0;
+  }
+
+  /** Call it after a control. What changes from then on, at places that no request writes, is the work of timers. */
+  async listenForTimers(ms: number): Promise<void> {
+    const { target } = this;
+    const before = await target.checkpoint();
+    await sleep(ms, undefined, { signal: this.tools.stage.signal });
+    const changes = target.changes(before, await target.checkpoint()).filter((one) => target.noise.mayBeOfTimer(one));
+    target.noise.noteTimers(differencesBetween(changes, [], {}));
   }
 
   /** What two equal plays write differently is not compared. A state is never random. */

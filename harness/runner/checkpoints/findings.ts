@@ -6,11 +6,18 @@ import { membersIn } from "../../plan/trial-steps.ts";
 /** One cause leaves many different states. So many are confirmed for each kind of trial. */
 const FAILURES_MAX = 3;
 
+interface FailedPlan {
+  readonly plan: TrialPlan;
+  /** A client has waited until it gave up. */
+  readonly isSlow: boolean;
+  stillFails(): boolean;
+}
+
 export class Findings {
   /** The numbers of effects after which an error has ended the request as a kill would. */
   readonly stops = new Set<number>();
   readonly #known: { readonly family: string; readonly review: TrialReview }[] = [];
-  readonly #failures: { readonly plan: TrialPlan; readonly isSlow: boolean }[] = [];
+  #failures: FailedPlan[] = [];
 
   /** An earlier trial of its family has ended like this. */
   has(plan: TrialPlan, { level, sites }: TrialReview): boolean {
@@ -23,9 +30,17 @@ export class Findings {
     this.#known.push({ family: familyOf(plan), review });
   }
 
-  /** `isSlow`: a client has waited until it gave up. */
-  addFailure(plan: TrialPlan, isSlow: boolean): void {
-    this.#failures.push({ plan, isSlow });
+  addFailure(failure: FailedPlan): void {
+    this.#failures.push(failure);
+  }
+
+  /** Later plays may show that a failure was noise. True: there was one, so the trials that it has saved are due. */
+  dropExplained(): boolean {
+    const { length } = this.#failures;
+    this.#failures = this.#failures.filter((one) => one.stillFails());
+    if (this.#failures.length === length) return false;
+    this.#known.length = 0;
+    return true;
   }
 
   hasFailedLike(plan: TrialPlan): boolean {

@@ -49,11 +49,14 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs }: Recording):
   // Two plays within one second can agree on a text with a time in it.
   for (const end of ends.filter((one) => isAlike(plays, changes, one)))
     plays.learnVarying(changes, end, (one) => one.side === "other" && Boolean(one.found?.startsWith("[")));
-  const isWhole = target.isEqual(changes, whole);
   const isPart = ends.some((end) => end.length > 0 && [changes, first.atOnce].some((one) => target.isEqual(one, end)));
+  for (const other of [second.play.end.changes, ...(isPart ? [] : [whole])])
+    target.noise.leaveOut(differencesBetween(changes, other, target.varying), changes, target.isLastResort);
+  const isWhole = target.isEqual(changes, whole);
   if (!isWhole && !isPart) return differs(plays, "the recording", changes, whole);
   if (!target.isEqual(second.play.end.changes, changes))
     return differs(plays, "another one", second.play.end.changes, changes);
+  target.noise.noteSteady(changes.filter(({ place }) => second.play.end.changes.some((one) => one.place === place)));
   const pauseMs = Math.max(first.pauseMs, second.pauseMs);
   plays.quietMs = pauseMs === 0 ? QUIET_MS : MARGIN.times * pauseMs + MARGIN.ms;
   const beforeJobs = first.play.end.beforeJobs ?? second.play.end.beforeJobs;

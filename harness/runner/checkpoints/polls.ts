@@ -85,7 +85,8 @@ export class Polls {
     const isIdle = isUnasked || (gapMs >= PERIOD_MS_MIN && last?.epoch === this.#epoch);
     if (isIdle && !this.has(name))
       this.#polls.set(name, {
-        tables: tablesOf(statement),
+        // A heartbeat finds no work, so no play waits for it.
+        tables: /^(publish|ping)\b/.test(statement.text) ? [] : tablesOf(statement),
         idleResults: new Set(),
         periodMs: Infinity,
         gapsMs: [],

@@ -5,9 +5,11 @@ import type { LockWaits } from "../../environment/lock-waits.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
 import type { StoreState } from "../../model/run/store-state.ts";
 import type { Stage } from "../stage.ts";
+import { rulesOf } from "../tables/table-rules.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 import { Gate } from "./gate.ts";
 import { maskedChanges } from "./masked-changes.ts";
+import { Noise } from "./noise.ts";
 import { openStores } from "./open-stores.ts";
 import { ANY_TABLE, Polls } from "./polls.ts";
 import { QueueJobs } from "./queue-jobs.ts";
@@ -41,8 +43,10 @@ export class RestorableTarget implements AsyncDisposable {
   readonly polls = new Polls();
   readonly jobs = new QueueJobs(() => this.checkpoint());
   readonly gate: Gate;
-  /** It grows with the clean plays, also with those of other environments. */
-  varying: Record<string, "value" | "write"> = {};
+  /** The environments of a journey share it. */
+  noise: Noise;
+  /** Neither a restart nor a new recording has made each route play clean. */
+  isLastResort = false;
   /** A restart has not cured a control on this recording, so the next one would not either. */
   isRestartUseless = false;
   /** The times that requests name. They stay as they are. */
@@ -67,11 +71,16 @@ export class RestorableTarget implements AsyncDisposable {
   ) {
     this.#stage = stage;
     this.#opened = opened;
+    this.noise = new Noise(rulesOf(stage.target.file).ignore);
     this.#locks = locks;
     this.first = first;
     this.gate = new Gate(stage.running, this.polls);
     // A race may end a process too, and its client then has no response.
     this.#endWatch = stage.running.supervision?.follow({ isDisturbed: () => true, ended() {}, returned() {} });
+  }
+
+  get varying(): Noise["varying"] {
+    return this.noise.varying;
   }
 
   /** The stores that no checkpoint holds, in sentences. */
@@ -196,8 +205,10 @@ export class RestorableTarget implements AsyncDisposable {
         ...names.map((name) => workers?.kill(name)),
       ]);
       await meanwhile();
+      // As at the first start: replicas that change the schema at the same time may collide.
+      await controls.restart?.(0);
       await settleAll([
-        ...urls.map((_, replica) => controls.restart?.(replica)),
+        ...urls.slice(1).map((_, index) => controls.restart?.(index + 1)),
         ...names.map((name) => workers?.untilBack(name)),
       ]);
     });

@@ -18,6 +18,7 @@ import type { RestoreOptions } from "./restorable-target.ts";
 
 /** A burst can miss its race. */
 const SECOND_PLAYS = { burst: 8, other: 2 };
+const TIMER_TIMES = 4;
 
 type Facts = Omit<RestoredRoute, "onceBy" | "varying">;
 
@@ -137,7 +138,8 @@ export class RestoredRun {
     findings.add(plan, second.review);
     if (isWrong(second.review) || second.play.end.healedBy) findings.add(plan, review);
     if (second.review.level === "failure") {
-      findings.addFailure(plan, second.play.isHanging);
+      const stillFails = (): boolean => this.#review(second.play).level === "failure";
+      findings.addFailure({ plan, isSlow: second.play.isHanging, stillFails });
       stage.trialWatch?.fail(this.record());
     }
     return second;
@@ -176,6 +178,10 @@ export class RestoredRun {
       play.end.slowPoll = "the retry of the queue";
     // The trial may have ended a session that only the memory of the service held.
     await this.control();
+    // A timer that has hit both plays is unlikely to have a much longer period than they took.
+    const places = play.end.changes.flatMap((one) => (target.noise.mayBeOfTimer(one) ? one.place : []));
+    if (second.review.places.length > 0 && second.review.places.every((place) => places.includes(place)))
+      await this.plays.listenForTimers(Math.min(TIMER_TIMES * (ended.atMs - play.base.atMs), PATIENT_POLL_MS_MAX));
     const review = await this.#reviewInFull(second);
     if (!isWrong(review)) return;
     const healedBy =

@@ -18,6 +18,13 @@ export class Agenda {
     return done;
   }
 
+  /** True: a route needs its phases again, because a failure that ended them was noise. */
+  reopen(): boolean {
+    const routes = [...this.#findings].filter(([, findings]) => findings.dropExplained());
+    for (const [route] of routes) this.doneOn(route).clear();
+    return routes.length > 0;
+  }
+
   findingsOf(route: string): Findings {
     const findings = this.#findings.get(route) ?? new Findings();
     this.#findings.set(route, findings);

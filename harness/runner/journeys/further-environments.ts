@@ -64,7 +64,7 @@ export class FurtherEnvironments {
   async #help(tools: TrialTools, onReady: () => void): Promise<void> {
     const first = this.#first;
     await using target = await RestorableTarget.open(tools.stage);
-    target.varying = first.target.varying;
+    target.noise = first.target.noise;
     using traces = new TrialTraces(tools.stage);
     await target.listen();
     traces.endIdleTime();

@@ -17,6 +17,7 @@ import { type JourneyRoute, laterThan } from "./journey-route.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { PHASES } from "./phases.ts";
 import { type Pauses, type RecordedTest, recordTest, TestFailure } from "./record-test.ts";
+import { requestRecordsIn } from "./request-records.ts";
 import { compareWithSnapshot } from "./saved-repeats.ts";
 
 /** Limit for the recordings of one run. Each further one must have helped a route. */
@@ -38,6 +39,7 @@ export class JourneyRun {
   /** The routes of the first recording are known. */
   #isSurveyed = false;
   #start: Checkpoint | undefined;
+  #requestRecords: readonly string[] | undefined;
   #pauses: Pauses = "short";
 
   constructor(tools: TrialTools, target: RestorableTarget, name: string, file: JourneyFile, agenda = new Agenda()) {
@@ -69,11 +71,15 @@ export class JourneyRun {
       this.#isSurveyed = true;
       return new PhaseRunner(this, some, isQuick).run(PHASES);
     };
+    const isReopened = ({ run }: JourneyRoute): boolean =>
+      !run.facts.notTested && this.agenda.doneOn(run.name).size < PHASES.length;
     for (let recordings = 1; ; recordings += 1) {
       const doneBefore = this.agenda.doneCount;
       await runPhases(routes);
       await runPhases(await this.withRestarts(routes));
-      const open = [...this.routes.values()].filter(isOpen).map(({ request }) => request.name);
+      const open = [...this.routes.values()]
+        .filter((one) => isOpen(one) || isReopened(one))
+        .map(({ request }) => request.name);
       if (
         open.length === 0 ||
         recordings === RECORDINGS_MAX ||
@@ -82,6 +88,7 @@ export class JourneyRun {
         return;
       // A token or a signature may have expired. Or late work has landed in the checkpoint of the next request.
       if (this.#pauses === "short" && open.some((name) => this.agenda.doneOn(name).size === 0)) this.#pauses = "long";
+      this.target.isLastResort = true;
       routes = await this.record(({ name }) => open.includes(name)).catch((error: unknown) =>
         error instanceof TestFailure ? [] : Promise.reject(error),
       );
@@ -94,6 +101,7 @@ export class JourneyRun {
     this.#pauses = first.#pauses;
     const all = await this.#recordRequests();
     await until(() => first.#isSurveyed || signal.aborted, Infinity);
+    this.#requestRecords = first.#requestRecords;
     const routes = await this.#routesAmong(all, ({ name, shape }) => {
       const { request, run } = first.routes.get(name) ?? {};
       return (
@@ -136,8 +144,9 @@ export class JourneyRun {
 
   async #routesAmong(all: readonly JourneyRequest[], isWanted: Choice): Promise<readonly JourneyRoute[]> {
     const routes: JourneyRoute[] = [];
-    for (const writer of await findWriters(this.tools, this.target, all, isWanted))
-      routes.push(await this.#routeOf(writer, all));
+    const writers = await findWriters(this.tools, this.target, all, isWanted);
+    this.#requestRecords ??= await requestRecordsIn(this.tools, this.target, all);
+    for (const writer of writers) routes.push(await this.#routeOf(writer, all));
     return routes;
   }
 
@@ -186,6 +195,7 @@ export class JourneyRun {
       ...(isPage(request) && { isPage: true as const }),
       ...(problem !== undefined && { notTested: problem }),
       unread: [...new Set(changes.flatMap(({ place, kind }) => (kind === "insert" && isUnread(place) ? place : [])))],
+      ofEachRequest: this.#requestRecords ?? [],
       faultMay: Object.fromEntries(faultMay),
     };
     const run = new RestoredRun(plays, facts, this.agenda.findingsOf(request.name));

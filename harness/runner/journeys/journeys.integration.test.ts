@@ -166,3 +166,50 @@ test("a write to an SQLite file of the project gets its fault, also behind a rat
   const messages = (await report()).invariants.flatMap(({ violations }) => violations.map(({ message }) => message));
   expect(messages).toEqual([expect.stringMatching(/a refused write to orders, the number of new rows in orders is 0/)]);
 });
+
+/** It notes each request in `trail`. With SCRAPS, each also leaves a random number of files. */
+const NOISY = `import { mkdirSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+createServer(({ method, url, headers }, response) => {
+  if (method === "GET") return response.end();
+  const save = (folder, name = crypto.randomUUID()) => {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(folder + "/" + name, "x");
+  };
+  if (!process.env.SCRAPS) save("trail");
+  else for (let left = Math.random() * 60; left > 0; left--) save("scraps");
+  if (url.includes("/", 1)) return response.writeHead(404).end("{}");
+  save(url.slice(1), url === "/refunds" ? undefined : headers["idempotency-key"]);
+  response.end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+function noisy(routes: readonly string[], env = {}) {
+  const start = {
+    command: "exec node server.mjs",
+    env: { PORT: "${port}", ...env },
+    ready: "GET /",
+    replicas: 1,
+    sandbox: true,
+  };
+  const script = routes.map((one, at) => `await post("/${one}", {}, { "idempotency-key": "key-${at}" });`).join("");
+  return run(
+    { name: "broken-refunds", start, journeys: { smoke: { command: "node smoke.mjs" } } },
+    { "server.mjs": NOISY, "smoke.mjs": POST + script },
+  );
+}
+
+test("what a request to no route writes too is no effect, and hides no defect", async () => {
+  const { output, routes } = await noisy(["orders", "invoices", "parcels", "refunds"]);
+  expect(await routes(), output).toEqual({
+    "POST /orders": "pass",
+    "POST /invoices": "pass",
+    "POST /parcels": "pass",
+    "POST /refunds": "fail",
+  });
+});
+
+test("a place that equal plays write differently is named, and the rest of the route is tested", async () => {
+  const { output, routes } = await noisy(["refunds"], { SCRAPS: "1" });
+  expect(await routes(), output).toEqual({ "POST /refunds": "fail" });
+  expect(output).toContain('tables.ignore: ["file:scraps/*"]');
+});

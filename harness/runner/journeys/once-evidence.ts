@@ -13,6 +13,8 @@ const KEY = /idempoten|dedup|repeatability.request/;
 const KEY_FIELD = /(^|_)(request|operation|op|mutation|message|submission|command|client_[a-z]+)_(id|key|token|uuid)$/;
 const EVENT_HEADER = /(event|webhook|delivery|message|svix)-(id|uuid)$|-delivery$/;
 const SIGNATURE = /signature|hmac|-sig$/;
+/** Elsewhere a signature in a field may be that of a link or a login. */
+const SIGNED_ROUTE = /hook|notif|\bipn\b/i;
 const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|worker|relay|poll|sync|process)s?($|_)/;
 
 export interface OnceEvidence {
@@ -33,7 +35,9 @@ export function onceEvidenceOf({ request, outcome, before, settled }: Exchanged,
   const field = (name: RegExp) =>
     fields.find(([one, value]) => name.test(one) && value && !holds(before, JSON.stringify(value)))?.[1];
   const ifStored = (value: string | undefined) => (value && holds(settled, value) ? value : undefined);
-  const isSigned = header(SIGNATURE) !== undefined;
+  const isSigned =
+    header(SIGNATURE) !== undefined ||
+    (SIGNED_ROUTE.test(route) && fields.some(([name]) => /^(sign|signature|hmac)$/.test(name)));
   const hasType = fields.some(([name]) => /^(type|event|event_type|topic)$/.test(name));
   const event =
     header(EVENT_HEADER) ?? field(/^(event|delivery|notification)_id$/) ?? (hasType ? field(/^id$/) : undefined);

@@ -33,7 +33,7 @@ export class PhaseRunner {
     const { busy } = this.#agenda;
     for (;;) {
       const open = phases.flatMap((phase) => this.#lacking(phase).map((route) => ({ phase, route })));
-      if (open.length === 0) return;
+      if (open.length === 0 && !this.#agenda.reopen()) return;
       const next = open.find(({ route }) => !busy.has(route.run.name));
       if (next === undefined) await sleep(LOOK_EVERY_MS);
       else {

@@ -22,6 +22,12 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
     .filter(({ result }) => result === "undeclared")
     .map((call) => `the stand-in refused ${siteOf(call)}: add \`${routeLine(call)}\``);
   const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared]);
+  const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
+  if (unsteady.length > 0)
+    obstacles.add(
+      `equal plays write some places differently, so these were not compared. If they hold no effect, add \`tables.ignore: ${JSON.stringify([...group.rules.ignore, ...unsteady])}\``,
+    );
+  const timed = ofTimers.length > 0 ? [`not compared, because a timer writes them: ${ofTimers.join(", ")}`] : [];
   const [first] = journey.routes.keys();
   const sent = all.map(({ request }) => `${request.method} ${request.path}`);
   const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);
@@ -33,7 +39,7 @@ export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhol
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
     tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),
-    omitted: [...group.omitted, ...journey.omitted, ...journey.target.uncompared],
+    omitted: [...group.omitted, ...timed, ...journey.omitted, ...journey.target.uncompared],
     obstacles: [...obstacles].map((one) => redacted(one, secrets)),
   };
 }

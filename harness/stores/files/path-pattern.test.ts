@@ -8,6 +8,7 @@ test.each([
   ["exports/1767000000000-report.tar.gz", "exports/*.tar.gz"],
   ["mail/ip0a1b2c3d-0123456789abcdef.eml", "mail/*.eml"],
   ["blobs/ab/3f/abcdef0123456789abcdef0123456789", "blobs/*/*/*"],
+  ["sessions/a/c/ac0123456789abcdef0123456789", "sessions/*/*/*"],
   ["audio/ab-VxStGXR8_Z5jdHi6B.mp3", "audio/*.mp3"],
   ["users/42/avatar.png", "users/*/avatar.png"],
   ["logs/app-2026-12-29.log", "logs/app-*.log"],

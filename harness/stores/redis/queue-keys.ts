@@ -19,8 +19,8 @@ const OTHERS_OWN = new RegExp(
 const JOB_LIST = /^(celery|queue:.+|rq:queue:.+)$/;
 
 /** Redis removes such a key with its last job. Celery's workers also hold the jobs that are to run later. */
-const DUE_JOBS = /^\{?bull.*:(wait|active|prioritized)$|(^|[:_])unacked$|^rq:wip:/;
-const DELAYED_JOBS = /^\{?bull.*:delayed$|^rq:scheduled:|^(retry|schedule)$/;
+const DUE_JOBS = /^\{?bull.*:(wait|active|prioritized)$|(^|[:_])unacked$|^rq:wip:|^asynq:.*:(pending|active)$/;
+const DELAYED_JOBS = /^\{?bull.*:delayed$|^rq:scheduled:|^(retry|schedule)$|^asynq:.*:(retry|scheduled)$/;
 
 /** Undefined: no known queue has any of these keys. */
 export function jobStateOf(keys: readonly (readonly [key: string, type: string])[]): JobState | undefined {
@@ -36,6 +36,7 @@ export function jobStateOf(keys: readonly (readonly [key: string, type: string])
 /** Null: no known queue has this key. */
 export function queueKeyOf(key: string, type: string): QueueKey | null {
   if (/^\{?bull(mq)?\}?:/.test(key)) return type === "hash" && !BULL_OWN.test(key) ? "job" : "bookkeeping";
+  if (key.startsWith("asynq:")) return key.includes("}:t:") ? "job" : "bookkeeping";
   if (OTHERS_OWN.test(key)) return "bookkeeping";
   return type === "list" && JOB_LIST.test(key) ? "job" : null;
 }
