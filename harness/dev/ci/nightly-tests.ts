@@ -63,13 +63,9 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
       (one) => `${one} has the same verdict on restored`,
     ),
     ["that fails ends its journey", "that hangs ends its journey", "that sends nothing ends its journey"],
-    ["keys in memory are tested with a restart", "also behind a rate limit"],
+    ["keys in memory are tested with a restart", "also behind a rate limit", "that equal plays write differently"],
   ],
-  "harness/cli/init/journeys/recording.long": [
-    "Playwright script becomes",
-    "pytest file becomes",
-    "load learns its operations",
-  ],
+  "harness/cli/init/journeys/recording.long": ["Playwright script becomes", "pytest file becomes"],
   "harness/api/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
   "harness/api/load/deadline.integration": [

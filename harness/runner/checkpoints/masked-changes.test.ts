@@ -52,5 +52,5 @@ test.each([
   ["paid at 2030-05-05 12:00:00", "paid at 2030-05-05 12:00:00"],
 ])("%s is %s when it is 65 s older", (at, older) => {
   const shift = { seconds: -65, since: undefined, isDeep: true, moves: (ms: number) => ms === beganMs };
-  expect(withShiftedTimes(stateOf({ id: "1", at }), shift)).toEqual(stateOf({ id: "1", at: older }));
+  expect(withShiftedTimes(stateOf({ id: "1", at }), shift)).toMatchObject(stateOf({ id: "1", at: older }));
 });

@@ -7,15 +7,17 @@ const EXTENSIONS = /(?:\.(?:[a-z]{1,7}|[a-z][a-z0-9]{2}))*$/i;
 const PREFIX = /^\.?(?:[a-z]+[-_.=])*(?:[a-z]*[g-z][a-z]*(?=\d+$))?/;
 /** Such an id need not have a digit, and may have a `-` anywhere. */
 const MIXED_CASE_ID = /^(?=(?:.*?[a-z][A-Z]){2})(?=.*[A-Z]{2})[\w-]{12,}$/;
-/** A folder for the first characters of a hash. */
-const SHARD = /^(?!db)[0-9a-f]{1,2}$/;
+/** A folder for the first two characters of a hash. */
+const SHARD = /^(?!db)[0-9a-f]{2}$/;
+/** Two folders for the first two characters of an id. */
+const LETTER_SHARDS = /(?<=^|\/)(\w)\/(\w)\/(?=\1\2[^/]{14,}$)/;
 /** So many ids in a folder show that a word of their length is an id too. */
 const SIBLINGS_MIN = 3;
 const ID_CHARACTERS_MIN = 8;
 
 /** `path`: relative, with `/`. */
 export function patternOf(path: string): string {
-  const steps = path.split("/");
+  const steps = path.replace(LETTER_SHARDS, "*/*/").split("/");
   return steps.map((step, index) => (index < steps.length - 1 && SHARD.test(step) ? "*" : starred(step))).join("/");
 }
 
