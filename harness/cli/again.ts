@@ -20,7 +20,8 @@ import { PART_NAMES } from "../report/whole.ts";
 import { debugFailure } from "./again-keep.ts";
 import { interruption } from "./interruption.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
-import { collect, several, upTo } from "./options/options.ts";
+import { upTo } from "./options/options.ts";
+import { collect, several } from "./options/repeatable-options.ts";
 import { hasColor } from "./output/color.ts";
 import { repeatsOf } from "./repeats.ts";
 

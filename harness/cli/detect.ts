@@ -15,7 +15,7 @@ import { type Traffic, trafficTo } from "../detect/traffic.ts";
 import type { Target } from "../model/target/target.ts";
 import { firstLook } from "./first-look.ts";
 import { addDatabaseOption } from "./options/environment-options.ts";
-import { several } from "./options/options.ts";
+import { several } from "./options/repeatable-options.ts";
 
 interface Options extends EnvironmentChoices {
   readonly allowHost?: readonly string[];

@@ -13,7 +13,8 @@ import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { interleavingTitle } from "../report/reporters/interleaving-text.ts";
 import { interruption } from "./interruption.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
-import { collect, folderPath, several, upTo } from "./options/options.ts";
+import { folderPath, upTo } from "./options/options.ts";
+import { collect, several } from "./options/repeatable-options.ts";
 import { repeatsOf } from "./repeats.ts";
 
 /** Each repeat starts a database and a target. */

@@ -4,6 +4,7 @@ import type { HttpRequest } from "../model/target/operation.ts";
 import { type AccountRequest, loginRequest, signUpRequest } from "./openapi/accounts.ts";
 import type { Write } from "./openapi/operations.ts";
 import { leavesIn, nameAt, ranked, type Written } from "./sample.ts";
+import { TEST_PASSWORD } from "./test-values.ts";
 import { sendCounted, type Traffic } from "./traffic.ts";
 
 export interface SignedUp {
@@ -14,8 +15,6 @@ export interface SignedUp {
 
 /** The second one lets a run check that callers do not share keys. */
 const USERS = ["alice", "bob"];
-/** It meets the usual rules for passwords. */
-export const TEST_PASSWORD = "Idemproof-test-1!";
 const TOKEN = /^(access_?token|token|jwt|access|auth_?token|id_?token)$/i;
 
 /** Null: the service has no such operations, or refuses them. */

@@ -6,7 +6,8 @@ import { PACES, type Pace } from "../../report/bench-report.ts";
 import type { Volume } from "../../report/storage-report.ts";
 import { typedMs, upToMs } from "../options/duration.ts";
 import { addDatabaseOption } from "../options/environment-options.ts";
-import { collect, folderPath, several, upTo } from "../options/options.ts";
+import { folderPath, upTo } from "../options/options.ts";
+import { collect, several } from "../options/repeatable-options.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
 
 export interface BenchArguments extends EnvironmentChoices {

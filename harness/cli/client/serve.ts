@@ -10,7 +10,7 @@ import { isResponseFault, RESPONSE_FAULTS, type ResponseFault } from "../../mode
 import { readClient } from "../../target-file/client-file.ts";
 import { expectSignal, interruption } from "../interruption.ts";
 import { upToMs } from "../options/duration.ts";
-import { several } from "../options/options.ts";
+import { several } from "../options/repeatable-options.ts";
 import { addServerOptions, type ServerOptions } from "./client-options.ts";
 
 interface Options extends ServerOptions {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { TEST_SECRET } from "../../detect/project/env-values.ts";
 import { projectAt, startOf } from "../../detect/project/project.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { NOT_SEEN } from "./init-database-check.ts";

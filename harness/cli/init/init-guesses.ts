@@ -1,6 +1,6 @@
 /** Takes back a guess of `init` that has made a start fail: a variable, a step, or the command. */
 import { ENTERS_COPY } from "../../detect/project/edited-copy.ts";
-import { NO_HOST, TEST_SECRET, upperName } from "../../detect/project/env-values.ts";
+import { NO_HOST, upperName } from "../../detect/project/env-values.ts";
 import { BROKER } from "../../detect/project/kafka-broker.ts";
 import { KEEPS_CALLS_OFF, partyOf } from "../../detect/project/outside-keys.ts";
 import { readVariables } from "../../detect/project/read-variables.ts";
@@ -10,6 +10,7 @@ import { sqlKindOf } from "../../detect/project/stack.ts";
 import { isShownAddress, type Variable } from "../../detect/project/variables.ts";
 import type { Given } from "../../detect/proposal/proposal.ts";
 import type { Written } from "../../detect/sample.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { NOT_SEEN } from "./init-database-check.ts";

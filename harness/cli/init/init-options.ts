@@ -5,7 +5,7 @@ import { type Backend, EMBEDDED } from "../../environment/backend.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import { SQL_SCHEMES, storeAt } from "../../stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
-import { collect, several } from "../options/options.ts";
+import { collect, several } from "../options/repeatable-options.ts";
 
 export interface InitOptions {
   readonly request?: readonly string[];

@@ -1,9 +1,10 @@
 import { createHmac } from "node:crypto";
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
-import { TEST_SECRET, testSecretOf } from "../../detect/project/env-values.ts";
+import { testSecretOf } from "../../detect/project/env-values.ts";
 import { ownTokens } from "../../detect/project/own-token.ts";
 import { projectAt } from "../../detect/project/project.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { secretLeads } from "./init-secrets.ts";

@@ -1,11 +1,11 @@
 /** What a failure suggests about the service's own secrets: one is too short, or the key of its callers is not set. */
 import type { Failure } from "../../core/fail.ts";
 import { comparedVariables, longerSecrets } from "../../detect/project/asked-for.ts";
-import { TEST_SECRET } from "../../detect/project/env-values.ts";
 import type { Project } from "../../detect/project/project.ts";
 import type { Variable } from "../../detect/project/variables.ts";
 import { callersOf, type Given } from "../../detect/proposal/proposal.ts";
 import type { Sample, Written } from "../../detect/sample.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { type Change, causesOf, changed, type Lead } from "./init-lead.ts";
 

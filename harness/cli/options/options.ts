@@ -43,13 +43,3 @@ export function folderPath(text: string): string {
   if (text.trim() === "") throw new InvalidArgumentError("Expected the path of a folder.");
   return text;
 }
-
-/** For options that are repeatable, or take several values separated by commas. */
-export function several(value: string, before: readonly string[] | undefined): readonly string[] {
-  return [...(before ?? []), ...value.split(",").filter((part) => part !== "")];
-}
-
-/** Like `several`, for values that may contain commas. */
-export function collect(value: string, before: readonly string[] | undefined): readonly string[] {
-  return [...(before ?? []), value];
-}

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import { isLasting } from "../openapi/setup-plan.ts";
+import { isLasting } from "../lasting-resources.ts";
 import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "../proposal/draft.ts";
 import { issuedKeysOf } from "../proposal/issued-key.ts";
 import { contentOf } from "../proposal/key-need.ts";

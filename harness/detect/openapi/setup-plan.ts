@@ -6,6 +6,7 @@ import { parseJson, stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { fieldsOf, keyword } from "../../environment/openapi/schema.ts";
 import { isLikelyKey } from "../key-place.ts";
+import { isLasting } from "../lasting-resources.ts";
 import {
   isMap,
   leavesIn,
@@ -22,9 +23,6 @@ import { isDestructive, onlyReads } from "./meaning.ts";
 import { successOf, type Write } from "./operations.ts";
 import { requestFor } from "./request.ts";
 
-/** Operations do not use these up, so one for each caller is enough. */
-const LASTING =
-  /(account|customer|user|flow|product|project|organi[sz]ation|tenant|wallet|ledger|merchant|workspace|app|application|region|queue|channel|topic|plan)_id$/;
 /** A second request with the same value may be refused. */
 const UNIQUE = /^(name|slug|handle|username|reference|external_?id|sku|email|owner(_?(id|name))?)$/i;
 /** The sides of a transfer, which name an account without saying so. */
@@ -68,11 +66,6 @@ export function withSetup(write: Write, body: string, options: PlanOptions): Sam
   if (steps.size === 0) return null;
   const isShared = !/\$\{(?!key\})/.test(sample.path) && [...steps.keys()].every(isLasting);
   return { ...sample, [isShared ? "setup" : "ownSetup"]: Object.fromEntries(steps) };
-}
-
-/** `step`: such as `account_id`. */
-export function isLasting(step: string): boolean {
-  return LASTING.test(step.replace(/(_id)?$/, "_id"));
 }
 
 /** For each operation that creates a resource: a setup that ends with it. The lasting resources come last. */

@@ -2,7 +2,8 @@
 import { valuesFor } from "../field-values.ts";
 import { isCredentialHeader, isKeyHeader } from "../key-place.ts";
 import type { Written } from "../sample.ts";
-import { madeUpValue, TEST_SECRET, testSecretOf, upperName } from "./env-values.ts";
+import { TEST_SECRET } from "../test-values.ts";
+import { madeUpValue, testSecretOf, upperName } from "./env-values.ts";
 import type { Project } from "./project.ts";
 import { readVariables } from "./read-variables.ts";
 import { sqlKindOf } from "./stack.ts";

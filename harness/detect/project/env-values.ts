@@ -1,7 +1,6 @@
 /** Which values of an env file `init` may copy, and what it writes instead of the others. */
+import { TEST_SECRET } from "../test-values.ts";
 
-/** 32 characters, which also suits a key for AES-256. */
-export const TEST_SECRET = "idemproof-test-secret-0123456789";
 /** No resolver knows this name (RFC 2606). */
 export const NO_HOST = "unset.invalid";
 /** For a value whose shape says nothing. */

@@ -1,5 +1,7 @@
 /** Any value of the key for a third party may make the service call that party. Without a sandbox, the call leaves the machine. */
-import { TEST_SECRET, upperName } from "./env-values.ts";
+
+import { TEST_SECRET } from "../test-values.ts";
+import { upperName } from "./env-values.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { readVariables } from "./read-variables.ts";
 import { isCallingKey, type Variable } from "./variables.ts";

@@ -1,7 +1,7 @@
 /** A service that compares a header with a variable accepts the value that `init` gave that variable. */
 import type { Headers } from "../../model/target/operation.ts";
 import type { Written } from "../sample.ts";
-import { TEST_SECRET } from "./env-values.ts";
+import { TEST_SECRET } from "../test-values.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { OWN_KEY } from "./variables.ts";
 

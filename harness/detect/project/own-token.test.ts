@@ -1,7 +1,8 @@
 import { createHmac } from "node:crypto";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { ownTokens, TEST_USER_ID } from "./own-token.ts";
+import { TEST_USER_ID } from "../test-values.ts";
+import { ownTokens } from "./own-token.ts";
 import { projectAt } from "./project.ts";
 
 const FILES = {

@@ -4,7 +4,8 @@ import { parseJson } from "../../core/json.ts";
 import { SECRET_SHAPE } from "../../model/target/message-secrets.ts";
 import { isCredentialHeader } from "../key-place.ts";
 import { isMap, type Sample, type Written } from "../sample.ts";
-import { namesSecret, TEST_SECRET, testSecretOf, upperName } from "./env-values.ts";
+import { TEST_SECRET, TEST_USER_ID } from "../test-values.ts";
+import { namesSecret, testSecretOf, upperName } from "./env-values.ts";
 import type { Project } from "./project.ts";
 import { readVariables } from "./read-variables.ts";
 import type { Variable } from "./variables.ts";
@@ -17,7 +18,6 @@ export interface OwnToken {
   readonly hasRecordedClaims: boolean;
 }
 
-export const TEST_USER_ID = "11111111-1111-4111-8111-111111111111";
 const LIBRARY = /jwt|jose|jsonwebtoken/i;
 const SIGNS = /JWT\w*_(SECRET|KEY)|TOKEN_SECRET|AUTH_SECRET|^SECRET(_KEY)?$/;
 const JWT = /^((?:[A-Za-z]+ )?)(eyJ[\w-]+)\.(eyJ[\w-]+)\.[\w-]*$/;

@@ -7,7 +7,8 @@ import type { Written } from "../sample.ts";
 import { documentedRequests } from "./documented-requests.ts";
 import { keyHeadersOf } from "./own-key.ts";
 import { guardOf, missingExtension, projectAt, projectsIn, startOf } from "./project.ts";
-import { documentOf, routesIn } from "./routes.ts";
+import { documentOf } from "./route-document.ts";
+import { routesIn } from "./routes.ts";
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,7 +1,6 @@
-/** Finds the POST routes in the code of a service without an OpenAPI document, and writes them as such a document. */
+/** Finds the POST routes in the code of a service without an OpenAPI document. */
 import { isKeyField, isLikelyKey } from "../key-place.ts";
-import { ranked, type Written } from "../sample.ts";
-import { bodyIn } from "./body-fields.ts";
+import { ranked } from "../sample.ts";
 import { groupOf, mountOf, PATH, usualPrefixes } from "./mounts.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts";
 
@@ -18,8 +17,6 @@ export interface Route {
 type Found = Pick<Route, "source" | "code"> & { readonly mount: string; readonly own: string };
 
 const KEY_NAMES_MAX = 3;
-const JSON_TYPE = "application/json";
-const FORM = "application/x-www-form-urlencoded";
 const QUOTE = "[\"'`]";
 const ROUTES = [
   // Express, Fastify, FastAPI, Flask, Gin, chi, and Echo. Clients of other services have a `post` too.
@@ -123,21 +120,6 @@ function djangoRoutes(files: ProjectFiles, { text }: SourceFile, mount: string):
   });
 }
 
-/** Of two routes with one path, the first counts. */
-export function documentOf(files: ProjectFiles, routes: readonly Route[]): Written {
-  const distinct = routes.filter(({ path }, index) => routes.findIndex((one) => one.path === path) === index);
-  // A class that stores the key may also be that of the body.
-  const isInBody = ([name]: readonly [string, unknown]): boolean => !isKeyField(name) || !readsKeyHeader(files);
-  const bodyOf = (route: Route): Written => Object.fromEntries(Object.entries(bodyIn(files, route)).filter(isInBody));
-  const hasOnlyForms = files.find(/\.urlencoded\(/) && !files.find(/(express|parser)\.json\(|[ (]json\(/i);
-  const typeOf = (route: Route): string =>
-    hasOnlyForms || /^(?:(?!\n@|json)[\s\S])*\brequest\.(form|POST)\b/.test(route.code) ? FORM : JSON_TYPE;
-  return {
-    openapi: "3.0.3",
-    paths: Object.fromEntries(distinct.map((one) => [one.path, postWith(bodyOf(one), typeOf(one))])),
-  };
-}
-
 export function readsKeyHeader(files: ProjectFiles): boolean {
   return files.find(/["'`](x-|HTTP_(X_)?(?=\w+_KEY))?idempoten[a-z]+(-|(?<=HTTP_\w+)_)key["'`]/i) !== undefined;
 }
@@ -149,12 +131,6 @@ export function keyNamesIn({ sources }: ProjectFiles): readonly string[] {
     name.includes("-") ? isLikelyKey(name) && /(key|token|id|nonce)$/i.test(name) : isKeyField(name),
   );
   return [...new Set(likely)].slice(0, KEY_NAMES_MAX);
-}
-
-export function postWith(example: Written, type = JSON_TYPE): Written {
-  const key = Object.keys(example).find(isKeyField);
-  const content = { [type]: { example, ...(key && { schema: { properties: { [key]: {} } } }) } };
-  return { post: { requestBody: { content } } };
 }
 
 /** A path in the code that looks like a health check. */

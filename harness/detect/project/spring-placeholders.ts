@@ -1,5 +1,7 @@
 /** A Spring Boot application does not start if a placeholder such as `${jwt.secret}` has no value. */
-import { TEST_SECRET, testSecretOf } from "./env-values.ts";
+
+import { TEST_SECRET } from "../test-values.ts";
+import { testSecretOf } from "./env-values.ts";
 import type { ProjectFiles } from "./project-files.ts";
 import { type SpringSettings, variableOf } from "./spring-settings.ts";
 

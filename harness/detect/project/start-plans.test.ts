@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { TEST_SECRET } from "../test-values.ts";
 import { askedVariables } from "./asked-for.ts";
 import { bodyIn } from "./body-fields.ts";
-import { TEST_SECRET } from "./env-values.ts";
 import { projectAt, projectsIn, startOf } from "./project.ts";
 import { ProjectFiles } from "./project-files.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { assignmentsIn } from "../../target-file/env-text.ts";
-import { TEST_SECRET } from "./env-values.ts";
+import { TEST_SECRET } from "../test-values.ts";
 import { variablesFor } from "./variables.ts";
 
 test.each([

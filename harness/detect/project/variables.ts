@@ -3,9 +3,10 @@
  * gets another one here, unless it is known to be harmless.
  */
 
+import { TEST_SECRET } from "../test-values.ts";
 import { withDatabasesApart } from "./database-names.ts";
 import type { Assignment } from "./env-files.ts";
-import { ANY_TEXT, isHarmless, madeUpValue, NO_HOST, namesSecret, TEST_SECRET, upperName } from "./env-values.ts";
+import { ANY_TEXT, isHarmless, madeUpValue, NO_HOST, namesSecret, upperName } from "./env-values.ts";
 import { KAFKA_ADDRESS } from "./kafka-broker.ts";
 import type { Read } from "./read-variables.ts";
 import { type Drivers, nameInFamily, storeValue, usualKind } from "./store-variables.ts";

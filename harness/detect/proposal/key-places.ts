@@ -1,7 +1,7 @@
 /** The places at which a request may have its key. Only an experiment tells which of them the service reads. */
 import { parseJson } from "../../core/json.ts";
 import { isLikelyKey, type KeyPlace, placeInWords, USUAL_PLACE } from "../key-place.ts";
-import { isLasting } from "../openapi/setup-plan.ts";
+import { isLasting } from "../lasting-resources.ts";
 import { isMap, leavesIn, nameAt, operationName, ranked, type Sample } from "../sample.ts";
 
 export const KEY_PLACES_MAX = 12;

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { WALLETS_IN_MEMORY } from "../../dev/testing/wallet-service.ts";
-import { TEST_PASSWORD } from "../sign-up.ts";
+import { TEST_PASSWORD } from "../test-values.ts";
 import { trafficTo } from "../traffic.ts";
 import { httpRecording } from "./http-file.ts";
 import { type Learned, learnTraffic, type Wishes } from "./learn.ts";

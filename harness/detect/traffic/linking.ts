@@ -5,8 +5,8 @@ import { formText } from "../../model/target/payload-form.ts";
 import { cookiesIn } from "../../runner/sending/cookies.ts";
 import { isKeyField, isKeyHeader, isRequestId } from "../key-place.ts";
 import { MULTIPART_TYPE, multipartText } from "../multipart.ts";
-import { TEST_USER_ID } from "../project/own-token.ts";
 import type { Sample } from "../sample.ts";
+import { TEST_USER_ID } from "../test-values.ts";
 import { type Base, rebased } from "./base-path.ts";
 import {
   isId,

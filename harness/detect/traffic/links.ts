@@ -3,7 +3,7 @@
 import { fieldIn } from "../../core/field.ts";
 import { stepsOf } from "../../core/json.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
-import { isLasting } from "../openapi/setup-plan.ts";
+import { isLasting } from "../lasting-resources.ts";
 import { operationName, ranked } from "../sample.ts";
 import type { Offer } from "./offers.ts";
 import { valueIn } from "./offers.ts";

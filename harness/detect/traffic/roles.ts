@@ -2,7 +2,7 @@
  * Finds out, by sending them again, which steps can run anew for each operation. The others run once for the caller: a
  * login, a registration, or the only wallet that a user can have.
  */
-import { isLasting } from "../openapi/setup-plan.ts";
+import { isLasting } from "../lasting-resources.ts";
 import { withNewNumbers } from "../proposal/used-up.ts";
 import type { Leaf, Sample } from "../sample.ts";
 import { hasKey } from "./keyed.ts";

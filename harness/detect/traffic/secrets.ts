@@ -15,8 +15,7 @@ import {
 import { keepSecret, SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
 import { type Moved, variableFor } from "../curl/credentials.ts";
 import { isCredentialHeader } from "../key-place.ts";
-import { TEST_SECRET } from "../project/env-values.ts";
-import { TEST_PASSWORD } from "../sign-up.ts";
+import { TEST_PASSWORD, TEST_SECRET } from "../test-values.ts";
 import { offersIn } from "./offers.ts";
 import { basic, type Recording } from "./recorded.ts";
 import { type Slot, slotsOf } from "./slots.ts";

@@ -3,9 +3,10 @@ import { formText } from "../../model/target/payload-form.ts";
 import { loginRequest, signUpRequest } from "../openapi/accounts.ts";
 import { writesOf } from "../openapi/operations.ts";
 import type { ProjectFiles } from "../project/project-files.ts";
-import { documentOf, routesIn } from "../project/routes.ts";
+import { documentOf } from "../project/route-document.ts";
+import { routesIn } from "../project/routes.ts";
 import type { Written } from "../sample.ts";
-import { TEST_PASSWORD } from "../sign-up.ts";
+import { TEST_PASSWORD } from "../test-values.ts";
 import { type Recorded, recorded } from "./recorded.ts";
 
 const ACCOUNT = { user: "alice", email: "alice@example.com", password: TEST_PASSWORD };
