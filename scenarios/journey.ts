@@ -1,7 +1,7 @@
 /** The team's own test is recorded. Each request that writes is sent again, on the state that it was made for. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { groupNeed, groupSteps } from "../harness/plan/related.ts";
+import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
 
 const scenario: Scenario = {
   id: "journey",

@@ -8,7 +8,7 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { numbered } from "../harness/plan/attempts.ts";
 import { DELIVERIES } from "../harness/plan/needs.ts";
-import { groupNeed, groupSteps } from "../harness/plan/related.ts";
+import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
 
 const MESSAGES = 4;
 /** Between the times at which two messages were signed. */

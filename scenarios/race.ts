@@ -1,7 +1,7 @@
 /** Two guests book the last seat, or two withdrawals meet one balance. Each request is new, so nothing marks one as a repeat. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { groupNeed, groupSteps } from "../harness/plan/related.ts";
+import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
 
 const scenario: Scenario = {
   id: "race",

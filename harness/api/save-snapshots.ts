@@ -5,7 +5,7 @@ import { counted } from "../core/counted.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { grouped } from "../core/grouped.ts";
 import type { Judgement } from "../judge/judge.ts";
-import { routeQuestions } from "../judge/restored/route-notes.ts";
+import { routeQuestions } from "../judge/trials/restored/route-notes.ts";
 import { isRestored, type RestoredGroup } from "../model/run/related.ts";
 import { plainRoute, snapshotNameOf } from "../model/target/journeys.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";

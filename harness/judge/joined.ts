@@ -8,7 +8,7 @@ import { joinedQuestions } from "./ledger/questions.ts";
 import { joinedProof } from "./proof/joined-proof.ts";
 import { runReasons } from "./run-reasons.ts";
 import { concludeSearch } from "./search.ts";
-import { joinedExperiments } from "./trials.ts";
+import { joinedExperiments } from "./trials/minimised.ts";
 
 export interface Joining {
   /** The first one gives the facts of the run. */

@@ -46,7 +46,7 @@ import { reasonTexts, repeatFor } from "./repeat.ts";
 import { clockReason, runReasons } from "./run-reasons.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
 import { concludeSearch } from "./search.ts";
-import { withTrials } from "./trials.ts";
+import { withTrials } from "./trials/minimised.ts";
 import { unlessUnmodelled } from "./undeclared-calls.ts";
 import { openRepeatsIn } from "./work-questions.ts";
 

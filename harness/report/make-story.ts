@@ -2,7 +2,7 @@
 
 import { mainCallsOf } from "../judge/evidence/calls-of.ts";
 import type { Judgement } from "../judge/judge.ts";
-import { historyNamed } from "../judge/trials.ts";
+import { historyNamed } from "../judge/trials/minimised.ts";
 import type { GroundTruth, History, Recorded } from "../model/run/history.ts";
 import { movesMoney } from "../model/run/outbound.ts";
 import { describe } from "../model/target/operation.ts";

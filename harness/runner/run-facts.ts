@@ -13,7 +13,7 @@ import type { Calibration } from "./calibration/calibrate.ts";
 import type { OperationStatements } from "./calibration/learn-statements.ts";
 import { callFactsOf } from "./call-facts.ts";
 import type { Stage } from "./stage.ts";
-import { stripeEndpointsOf } from "./stripe/endpoints.ts";
+import { stripeEndpointsOf } from "./trials/stripe/endpoints.ts";
 
 export interface FactsOptions {
   readonly seed: number;

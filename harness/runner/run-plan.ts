@@ -5,7 +5,7 @@ import type { InvariantId } from "../model/run/invariant.ts";
 import type { Plan, PlanContext, Scenario, Step } from "../model/run/scenario.ts";
 import { NOT_IN_CORE } from "../plan/failpoints.ts";
 import { planIfPossible } from "../plan/need.ts";
-import { runsGroups } from "../plan/related.ts";
+import { runsGroups } from "../plan/trials/related.ts";
 import { withinLimit } from "../plan/within-limit.ts";
 import type { RunSize } from "./plan-context.ts";
 

@@ -15,16 +15,16 @@ import { FaultRunner } from "./faults/fault-runner.ts";
 import { PlacedFaults } from "./faults/placed-faults.ts";
 import { replicaWatch } from "./faults/replica-watch.ts";
 import { runInterleavings } from "./interleavings/interleavings.ts";
-import { runJourneys } from "./journeys/run-journeys.ts";
-import { runGroups } from "./related/run-groups.ts";
-import type { TrialTools } from "./related/trial.ts";
 import { recordRulesAfter } from "./rules/record-rules.ts";
 import { AttemptBuilder, type BuiltAttempt } from "./sending/attempt-builder.ts";
 import { conditionAtStore, type Landed } from "./sending/message-record.ts";
 import type { RetryingClient } from "./sending/retrying-client.ts";
 import { Sender } from "./sending/sender.ts";
 import type { Again, Stage } from "./stage.ts";
-import { runFlows } from "./stripe/run-flows.ts";
+import { runJourneys } from "./trials/journeys/run-journeys.ts";
+import { runGroups } from "./trials/related/run-groups.ts";
+import type { TrialTools } from "./trials/related/trial.ts";
+import { runFlows } from "./trials/stripe/run-flows.ts";
 import { settle, withTheirJobs } from "./work/settle.ts";
 
 /** How often a burst that did not overlap is repeated before it counts as unable to overlap. */

@@ -2,12 +2,12 @@
 import { devNull } from "node:os";
 import { ingredientsOf, type Recipe } from "../../model/run/recipe.ts";
 import { Journal } from "../../recording/journal.ts";
-import { until } from "../../runner/checkpoints/until.ts";
 import { runRecipe } from "../../runner/run-recipe.ts";
 import { manyListeners, type Stages } from "../../runner/running-order.ts";
 import { withLineHook } from "../../runner/trace/hooked-replays.ts";
 import type { Sent } from "../../runner/trace/sent-lines.ts";
 import { isCovered, withLines } from "../../runner/trace/with-lines.ts";
+import { until } from "../../runner/trials/checkpoints/until.ts";
 import type { Trials } from "./trials.ts";
 
 /** A recipe that waits longer gets the lines of its first steps. */

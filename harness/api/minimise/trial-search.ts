@@ -10,7 +10,7 @@ import { type BrokenInvariant, type Found, isSameFailure, type Tried } from "../
 import type { Step } from "../../model/run/scenario.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { isKeyless } from "../../model/target/related.ts";
-import { nameOf, smallerTrials, trialCuts } from "../../plan/recipe-trials.ts";
+import { nameOf, smallerTrials, trialCuts } from "../../plan/trials/recipe-trials.ts";
 import type { Stage } from "../../runner/stage.ts";
 import type { Trial, Trials } from "./trials.ts";
 

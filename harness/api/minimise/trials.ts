@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judgeScenarios, type ScenarioVerdict, weight } from "../../judge/judge.ts";
-import { withTrialFootprints } from "../../judge/trials.ts";
+import { withTrialFootprints } from "../../judge/trials/minimised.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { type BrokenInvariant, ingredientsOf } from "../../model/run/recipe.ts";

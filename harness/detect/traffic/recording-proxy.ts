@@ -1,6 +1,6 @@
 /** Keeps what passes through the recorder as the requests of a traffic file. */
-import { headersOf as pairsIn, pairsOf } from "../../runner/journeys/exact-request.ts";
-import { type Around, Recorder } from "../../runner/journeys/recorder.ts";
+import { headersOf as pairsIn, pairsOf } from "../../runner/trials/journeys/exact-request.ts";
+import { type Around, Recorder } from "../../runner/trials/journeys/recorder.ts";
 import { headersOf, type Recorded, recorded } from "./recorded.ts";
 import { uploadsIn } from "./uploads.ts";
 

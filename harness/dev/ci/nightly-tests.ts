@@ -58,7 +58,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
   "harness/cli/init/journeys/init-journeys.integration": [
     ["that fails ends init", "that hangs ends init", "that sends nothing ends init"],
   ],
-  "harness/runner/journeys/journeys.integration": [
+  "harness/runner/trials/journeys/journeys.integration": [
     ["check-then-pay", "last-seat-sold-twice", "refused-buyer-pays", "box-office"].map(
       (one) => `${one} has the same verdict on restored`,
     ),
@@ -109,7 +109,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["the lock of a frozen replica", "the same lock violates"],
     ["so lease gets the verdict", "so lease-without-fence gets the verdict"],
   ],
-  "harness/runner/related/related.integration": [
+  "harness/runner/trials/related/related.integration": [
     ["correct receivers of one fact", "receivers that skip stale events"],
     ["each way to take effect twice", "an old event that wins"],
     "late work that names no object",
@@ -225,7 +225,11 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["while initdb runs", "while prepare hangs", "while the target is not ready", "the plain request has no answer"],
     ["PostgreSQL killed for good", "a PostgreSQL server of the user"],
   ],
-  "harness/runner/stripe/flows.long": ["with the Python SDK", "acts on none of the events", "a wrong secret makes"],
+  "harness/runner/trials/stripe/flows.long": [
+    "with the Python SDK",
+    "acts on none of the events",
+    "a wrong secret makes",
+  ],
   "targets/stores/stores.long": [
     [
       "the target mysql",

@@ -13,6 +13,7 @@ import {
   type Write,
 } from "../../model/run/writes.ts";
 import { extended } from "../extended.ts";
+import { relatedFootprints, relatedTables } from "../trials/related/related-footprints.ts";
 import { factsOf } from "./facts.ts";
 import { samplesIn } from "./files.ts";
 import { isFirstValue } from "./first-values.ts";
@@ -20,7 +21,6 @@ import { isQueriedLate, looksFinished } from "./late-writes.ts";
 import { hasEnoughSamples, idOf, measuresOf, withAnyAmount, withoutDoubledUnit } from "./measures.ts";
 import { Memory } from "./memory.ts";
 import { withoutSeenJob } from "./queue-jobs.ts";
-import { relatedFootprints, relatedTables } from "./related-footprints.ts";
 import { type Footprint, footprintOf } from "./roles.ts";
 import { sharesOf } from "./shares.ts";
 import { hasOtherSource, summaryOf } from "./summary.ts";

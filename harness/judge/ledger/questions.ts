@@ -13,7 +13,7 @@ import { unwatchedStoreReason } from "../../model/run/unwatched-store.ts";
 import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { isKeyless } from "../../model/target/related.ts";
-import { routeQuestions } from "../restored/route-notes.ts";
+import { routeQuestions } from "../trials/restored/route-notes.ts";
 import { callQuestions } from "./call-questions.ts";
 import { claimQuestions } from "./claim-questions.ts";
 import { harmsOf } from "./harm.ts";

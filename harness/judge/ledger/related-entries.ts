@@ -12,8 +12,8 @@ import {
 import type { Harm } from "../../model/target/harm.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { type ReferenceUse, referenceUses } from "../evidence/reference-use.ts";
-import type { Assessment } from "../restored/assessment.ts";
-import { assessmentsOf } from "../restored/route-tallies.ts";
+import type { Assessment } from "../trials/restored/assessment.ts";
+import { assessmentsOf } from "../trials/restored/route-tallies.ts";
 import { type Account, harmsOf } from "./harm.ts";
 
 export interface RelatedEntry extends Account {

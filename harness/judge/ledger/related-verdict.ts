@@ -4,7 +4,7 @@ import { type Verdict, type Violation, verdictOf, violation } from "../../model/
 import { isRestored, winnersOf } from "../../model/run/related.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { GroupKind } from "../../model/target/related.ts";
-import { routeProof } from "../restored/route-violation.ts";
+import { routeProof } from "../trials/restored/route-violation.ts";
 import { isLost, isTwice } from "./harm.ts";
 import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 

@@ -8,11 +8,11 @@ import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { isFile, rowWordsOf } from "../../model/run/writes.ts";
 import { isKeyless } from "../../model/target/related.ts";
 import { extended } from "../extended.ts";
-import { evidenceOf, type GroupEvidence } from "../footprints/related-evidence.ts";
-import { type Measure, minus } from "../footprints/related-measure.ts";
-import { mayTakeOtherWay } from "../footprints/related-rule.ts";
-import { doneIn, hasStaleEvents, mayBeSkipped } from "../footprints/related-sequences.ts";
-import { answersFor, sentIn } from "../footprints/related-tallies.ts";
+import { evidenceOf, type GroupEvidence } from "../trials/related/related-evidence.ts";
+import { type Measure, minus } from "../trials/related/related-measure.ts";
+import { mayTakeOtherWay } from "../trials/related/related-rule.ts";
+import { doneIn, hasStaleEvents, mayBeSkipped } from "../trials/related/related-sequences.ts";
+import { answersFor, sentIn } from "../trials/related/related-tallies.ts";
 import { copiedColumns, excusesAfter, itemsOf, keylessVictims, shareIn } from "./keyless-defects.ts";
 import type { Defect, Place, Victim } from "./place.ts";
 

@@ -2,9 +2,9 @@
 
 import { type RelatedTrial, winnersOf } from "../../model/run/related.ts";
 import { ITEMS_MIN } from "../../model/run/tolerances.ts";
-import type { GroupEvidence } from "../footprints/related-evidence.ts";
-import { type Measure, minus } from "../footprints/related-measure.ts";
-import { rightEnds } from "../footprints/related-sequences.ts";
+import type { GroupEvidence } from "../trials/related/related-evidence.ts";
+import { type Measure, minus } from "../trials/related/related-measure.ts";
+import { rightEnds } from "../trials/related/related-sequences.ts";
 import type { Place } from "./place.ts";
 
 /**

@@ -10,11 +10,11 @@ import {
 } from "../../model/run/state-changes.ts";
 import { WRONG_AMOUNT_FACTOR } from "../../model/run/tolerances.ts";
 import { extended } from "../extended.ts";
-import { levelOf } from "../restored/assessment.ts";
-import { amountsIn, isOtherAmount } from "../restored/cell-senses.ts";
-import { cleanOf } from "../restored/right-ends.ts";
-import { assessmentsOf, choicesAt } from "../restored/route-tallies.ts";
-import { isBookkeepingBesideEffect, isListedIn, isOfEachTry, isRecordBesideEffect } from "../restored/weight.ts";
+import { levelOf } from "../trials/restored/assessment.ts";
+import { amountsIn, isOtherAmount } from "../trials/restored/cell-senses.ts";
+import { cleanOf } from "../trials/restored/right-ends.ts";
+import { assessmentsOf, choicesAt } from "../trials/restored/route-tallies.ts";
+import { isBookkeepingBesideEffect, isListedIn, isOfEachTry, isRecordBesideEffect } from "../trials/restored/weight.ts";
 import type { Defect, Place } from "./place.ts";
 
 export function routePlaces(recorded: RunHistory): readonly Place[] {

@@ -1,5 +1,5 @@
 /** Lets PostgreSQL add up its tables. The rows of a long load would not fit into memory. */
-import { isState } from "../../judge/restored/cell-senses.ts";
+import { isState } from "../../judge/trials/restored/cell-senses.ts";
 import { type RestoredTable, readSchema } from "../../stores/postgres/restored-schema.ts";
 import { PostgresSession } from "../../stores/postgres/session.ts";
 import { isAmountName, type RowGroup } from "./sums.ts";

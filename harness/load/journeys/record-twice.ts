@@ -5,15 +5,15 @@ import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn } from "../../detect/sample.ts";
 import { scriptOf } from "../../detect/traffic/users/script-writer.ts";
-import { isState } from "../../judge/restored/cell-senses.ts";
+import { isState } from "../../judge/trials/restored/cell-senses.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
-import { type Checkpoint, holds } from "../../runner/checkpoints/checkpoint.ts";
-import type { RestorableTarget } from "../../runner/checkpoints/restorable-target.ts";
-import { type JourneyRequest, requestsOf } from "../../runner/journeys/journey-requests.ts";
-import { recordTest, TestFailure } from "../../runner/journeys/record-test.ts";
 import type { Stage } from "../../runner/stage.ts";
+import { type Checkpoint, holds } from "../../runner/trials/checkpoints/checkpoint.ts";
+import type { RestorableTarget } from "../../runner/trials/checkpoints/restorable-target.ts";
+import { type JourneyRequest, requestsOf } from "../../runner/trials/journeys/journey-requests.ts";
+import { recordTest, TestFailure } from "../../runner/trials/journeys/record-test.ts";
 import type { Journey, JourneyStep } from "./journey.ts";
 
 /** Each counter jumps by another multiple of this, so that an id shows which table it is from. */

@@ -1,5 +1,5 @@
 /** What the stores hold, as numbers that each user raises by the same amount: rows, amounts, states, and calls. */
-import { amountsIn, isState, recordsFailure } from "../../judge/restored/cell-senses.ts";
+import { amountsIn, isState, recordsFailure } from "../../judge/trials/restored/cell-senses.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 

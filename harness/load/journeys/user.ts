@@ -5,8 +5,8 @@ import { requestFor, takeValues, type UserValues } from "../../detect/traffic/us
 import { isShed } from "../../model/run/shed-load.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
-import { readingOf } from "../../runner/checkpoints/readings.ts";
 import { keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
+import { readingOf } from "../../runner/trials/checkpoints/readings.ts";
 import type { Transport } from "../traffic/transport.ts";
 import type { JourneyStep } from "./journey.ts";
 

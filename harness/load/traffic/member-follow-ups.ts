@@ -1,9 +1,9 @@
 /** The members of a group that go with its leading one, for one object. */
 import type { Headers } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
-import { membersOf } from "../../runner/related/file-members.ts";
 import { lowerCased } from "../../runner/sending/attempt-headers.ts";
 import type { Stage } from "../../runner/stage.ts";
+import { membersOf } from "../../runner/trials/related/file-members.ts";
 import type { FollowUp } from "./follow-up.ts";
 import type { LoadGroup } from "./load-groups.ts";
 

@@ -1,5 +1,5 @@
 /** Replaces what a history suggests about a violation by what its recipe proves. */
-import { historyNamed } from "../../judge/trials.ts";
+import { historyNamed } from "../../judge/trials/minimised.ts";
 import { natureOf } from "../../model/run/fault-nature.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { type BrokenInvariant, foundFor, type Ingredient, isSameFailure, trialIn } from "../../model/run/recipe.ts";

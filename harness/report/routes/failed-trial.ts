@@ -1,6 +1,6 @@
 /** Reads from the record of a journey what a failed trial did, and what went wrong. */
 import { extended } from "../../judge/extended.ts";
-import { factsOfFailure, regressionIn } from "../../judge/restored/route-violation.ts";
+import { factsOfFailure, regressionIn } from "../../judge/trials/restored/route-violation.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";

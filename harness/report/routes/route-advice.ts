@@ -1,6 +1,6 @@
 /** The repair for a failed trial of a journey. Each rule needs its precondition in the recorded statements. */
 import { shortStatement } from "../../core/short-statement.ts";
-import { cleanOf } from "../../judge/restored/right-ends.ts";
+import { cleanOf } from "../../judge/trials/restored/right-ends.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { isPattern } from "../../model/run/writes.ts";

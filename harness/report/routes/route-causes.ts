@@ -2,7 +2,7 @@
 
 import { shellWord } from "../../core/shell-word.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { assessmentsOf, isWrong } from "../../judge/restored/route-tallies.ts";
+import { assessmentsOf, isWrong } from "../../judge/trials/restored/route-tallies.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../report.ts";

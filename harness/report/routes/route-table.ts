@@ -2,9 +2,9 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { Judgement } from "../../judge/judge.ts";
-import { levelOf } from "../../judge/restored/assessment.ts";
-import { routeNotes, routeObstacles, routeQuestions } from "../../judge/restored/route-notes.ts";
-import { assessmentsOf } from "../../judge/restored/route-tallies.ts";
+import { levelOf } from "../../judge/trials/restored/assessment.ts";
+import { routeNotes, routeObstacles, routeQuestions } from "../../judge/trials/restored/route-notes.ts";
+import { assessmentsOf } from "../../judge/trials/restored/route-tallies.ts";
 import { isRestored, type RestoredGroup } from "../../model/run/related.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { plainRoute } from "../../model/target/journeys.ts";

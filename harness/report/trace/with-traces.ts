@@ -1,5 +1,5 @@
 /** Adds a trace to the violation that shows each cause: that of its recipe, or else the one that leads it. */
-import { historyNamed, trialsOf } from "../../judge/trials.ts";
+import { historyNamed, trialsOf } from "../../judge/trials/minimised.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { trialIn } from "../../model/run/recipe.ts";
 import type { Report, ReportedViolation } from "../report.ts";

@@ -5,7 +5,7 @@ import { loadScenarios } from "../../../api/scenarios.ts";
 import { Failure } from "../../../core/fail.ts";
 import { journeyTarget } from "../../../detect/proposal/draft.ts";
 import type { Given } from "../../../detect/proposal/proposal.ts";
-import { routeQuestions } from "../../../judge/restored/route-notes.ts";
+import { routeQuestions } from "../../../judge/trials/restored/route-notes.ts";
 import type { RestoredGroup } from "../../../model/run/related.ts";
 import { snapshotNameOf } from "../../../model/target/journeys.ts";
 import type { ScenarioWatch } from "../../../runner/running-order.ts";

@@ -1,7 +1,7 @@
 /** The recorder of a run, without checkpoints. A test that passes through it meets what it meets in a run. */
 import { type Recorded, recorded } from "../../../detect/traffic/recorded.ts";
-import { Recorder } from "../../../runner/journeys/recorder.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../../runner/sending/recorded-secrets.ts";
+import { Recorder } from "../../../runner/trials/journeys/recorder.ts";
 
 export interface TestProxy extends AsyncDisposable {
   readonly url: string;

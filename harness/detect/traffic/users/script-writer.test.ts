@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import { expect, test } from "vitest";
 import type { Headers, HttpRequest, Responded } from "../../../model/target/operation.ts";
-import { exactRequest } from "../../../runner/journeys/exact-request.ts";
+import { exactRequest } from "../../../runner/trials/journeys/exact-request.ts";
 import { requestFor, takeValues } from "./script.ts";
 import { scriptOf } from "./script-writer.ts";
 

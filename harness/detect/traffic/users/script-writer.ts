@@ -4,7 +4,7 @@
  */
 import { grouped } from "../../../core/grouped.ts";
 import type { HttpRequest, Responded } from "../../../model/target/operation.ts";
-import { epochMsOf, TIME } from "../../../runner/checkpoints/stored-times.ts";
+import { epochMsOf, TIME } from "../../../runner/trials/checkpoints/stored-times.ts";
 import { pageOffers } from "../journeys/page-offers.ts";
 import { AMOUNT } from "../keyed.ts";
 import { isId, linkByValue } from "../links.ts";

@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { parseJson } from "../../../core/json.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { headersOf, wholeBodyOf } from "../../../runner/journeys/exact-request.ts";
+import { headersOf, wholeBodyOf } from "../../../runner/trials/journeys/exact-request.ts";
 import { type Slot, withSlots } from "../slots.ts";
 import type { Part, ScriptStep, Template } from "./script.ts";
 

@@ -1,0 +1,38 @@
+/** The trials that minimised the failures of a run. They are kept apart from its scenarios. */
+import type { History, RunHistory } from "../../model/run/history.ts";
+import { withFootprints } from "../footprints/footprints.ts";
+
+/** Gives the trials their tallies. They are too few to show what an operation writes, so the run's scenarios help. */
+export function withTrialFootprints(run: RunHistory, trials: RunHistory): RunHistory {
+  // A group has its own clean trials.
+  if (run.run?.isRelated) return withFootprints(trials);
+  if (trials.tables === undefined) return trials;
+  const tables = new Map([...(run.tables ?? []), ...trials.tables]);
+  const { scenarios } = withFootprints({ ...trials, tables, scenarios: [...run.scenarios, ...trials.scenarios] });
+  return { ...trials, scenarios: scenarios.slice(run.scenarios.length) };
+}
+
+export function withTrials(run: RunHistory): RunHistory {
+  const { experiments } = run;
+  return experiments === undefined
+    ? run
+    : { ...run, experiments: { ...experiments, trials: withTrialFootprints(run, experiments.trials) } };
+}
+
+/** The experiments of several shards. */
+export function joinedExperiments(histories: readonly RunHistory[]): Pick<RunHistory, "experiments"> {
+  const all = histories.flatMap(({ experiments }) => experiments ?? []);
+  const [first] = all;
+  if (first === undefined) return {};
+  const trials = { ...first.trials, scenarios: histories.flatMap(trialsOf) };
+  return { experiments: { trials, results: all.flatMap(({ results }) => results) } };
+}
+
+export function trialsOf({ experiments }: RunHistory): readonly History[] {
+  return experiments?.trials.scenarios ?? [];
+}
+
+/** A scenario of the run, or a trial. */
+export function historyNamed(history: RunHistory, id: string): History | undefined {
+  return [...history.scenarios, ...trialsOf(history)].find(({ scenario }) => scenario.id === id);
+}

@@ -1,0 +1,180 @@
+/** What the trials of one story show about its measures together: which are effects, and which are logs. No name counts here. */
+import { type RelatedGroup, type RelatedTrial, storyOf } from "../../../model/run/related.ts";
+import type { Role } from "../../footprints/roles.ts";
+import { Measure, type Site } from "./related-measure.ts";
+import { type Standards, standardsOf } from "./related-standards.ts";
+
+/** What the rule gets. It cannot read a name, so no name can hide a difference. */
+export type Evidence = Omit<GroupEvidence, "siteOf" | "group">;
+
+/** One for each story of a group. The main story comes first. */
+export function evidenceOf(group: RelatedGroup): readonly [GroupEvidence, ...GroupEvidence[]] {
+  const main = new GroupEvidence({ ...group, ...storyOf(group, undefined) });
+  const stories = [...new Set(group.trials.flatMap(({ story }) => story ?? []))];
+  return [main, ...stories.map((story) => new GroupEvidence({ ...group, ...storyOf(group, story) }, main))];
+}
+
+export class GroupEvidence {
+  readonly group: RelatedGroup;
+  readonly kind: RelatedGroup["kind"];
+  readonly members: readonly string[];
+  readonly trials: readonly RelatedTrial[];
+  readonly sameFacts: RelatedGroup["sameFacts"];
+  readonly winners: number;
+  /** The service knows a repeat or a loser, and says no. */
+  readonly refuses: boolean;
+  readonly hasWaited: boolean;
+  /** The measures that the messages change, without the texts of calls. */
+  readonly changed: readonly Measure[];
+  /** Those of them that the file does not ignore. */
+  readonly measures: readonly Measure[];
+  readonly #all = new Map<string, Measure>();
+  readonly #sites = new Map<Measure, Site>();
+  readonly #standards: Standards;
+  /** The names of the measures that an event of an unknown type writes. Only the main story sends one. */
+  readonly #ofAnyEvent: readonly string[];
+
+  constructor(group: RelatedGroup, main?: GroupEvidence) {
+    ({ kind: this.kind, members: this.members, trials: this.trials, sameFacts: this.sameFacts } = group);
+    this.group = group;
+    this.hasWaited = group.hasWaited ?? false;
+    this.winners = group.winners ?? Infinity;
+    this.refuses = group.refusesRepeats ?? group.kind === "race";
+    this.#standards = standardsOf(group);
+    for (const [name, facts] of Object.entries(group.measures)) {
+      const measure = new Measure({ ...facts, name }, group, this.#standards, this.#all);
+      if (main) measure.ofMainStory = main.#all.get(name);
+      this.#all.set(name, measure);
+      this.#sites.set(measure, { ...facts, name });
+    }
+    this.changed = [...this.#all.values()].filter(
+      (one) => one.isChanged && !(one.source === "call" && one.kind === "value"),
+    );
+    this.measures = this.changed.filter((one) => !one.isIgnored);
+    const written = this.measures.filter((one) => this.#isWrittenByUnknownType(one));
+    this.#ofAnyEvent = [...(main ? main.#ofAnyEvent : []), ...written.map((one) => this.siteOf(one).name)];
+  }
+
+  siteOf(measure: Measure): Site {
+    const site = this.#sites.get(measure);
+    if (site === undefined) throw new Error("the measure belongs to another group");
+    return site;
+  }
+
+  /** Only the roles `effect` and `unclear` are compared. */
+  roleOf(measure: Measure): { readonly role: Role; readonly seen: string } {
+    if (!this.measures.includes(measure)) return { role: "ignored", seen: "ignored by the file" };
+    const excuse = measure.isCounted ? null : this.#excuseOf(measure);
+    if (excuse !== null) return { role: "log", seen: excuse };
+    const seen = measure.isVarying ? "it differs between equal clean trials" : "it is equal in clean trials";
+    return { role: this.mayBeLog(measure) ? "unclear" : "effect", seen };
+  }
+
+  clean(sent: readonly string[]): RelatedTrial | undefined {
+    return this.#standards.clean.get(sent.join(" "));
+  }
+
+  alone(members: readonly string[]): readonly RelatedTrial[] {
+    return members.flatMap((member) => this.clean([member]) ?? []);
+  }
+
+  /** The declared order, if its trials agree on this measure. Of two counts or sums, the larger one. */
+  declaredFor(measure: Measure): RelatedTrial | undefined {
+    const same = this.trials.filter(({ kind, sent }) => kind === "clean" && sent.join() === this.members.join());
+    const largest = same.find((one) => !same.some((other) => measure.isLarger(other, one)));
+    return measure.kind !== "value" || same.every((one) => largest && measure.isEqual(one, largest))
+      ? largest
+      : undefined;
+  }
+
+  /** Does the trial have some effect that this member has in the declared order? */
+  hasTrace(member: string, trial: RelatedTrial): boolean {
+    const earlier = this.kind !== "inOrder" ? [] : this.members.slice(0, this.members.indexOf(member));
+    const [before, after] = [this.clean(earlier), this.clean([...earlier, member])];
+    const traces = this.measures.filter(
+      (one) => before && after && !one.isEqual(before, after) && one.isEqual(after, trial),
+    );
+    return traces.some((one) => this.roleOf(one).role === "effect" && !this.mayBeLog(one.rows ?? one));
+  }
+
+  /** Did the trial make any call to the dependency of this route? */
+  hasCallBeside(route: Measure, trial: RelatedTrial): boolean {
+    const dependencyOf = (one: Measure): string => this.siteOf(one).place.replace(/.* at /, "");
+    const calls = this.measures.filter((one) => one.source === "call" && one.isWrittenIn(trial));
+    return calls.some((one) => dependencyOf(one) === dependencyOf(route));
+  }
+
+  /** The calls from which no commit parts the fault of a trial. */
+  callsBeside({ fault }: RelatedTrial): readonly Measure[] {
+    return this.measures.filter((one) => one.source === "call" && this.siteOf(one).place === fault?.besideCall);
+  }
+
+  /** The sizes of the numbers that the setup has written, without its ids. */
+  get numbersOfSetup(): readonly number[] {
+    const values = Object.entries(this.clean([])?.values ?? {});
+    return values.flatMap(([name, value]) => (this.#standards.noise.has(name) ? [] : Math.abs(Number(value))));
+  }
+
+  /** Could a log or an inbox look like this? */
+  mayBeLog(measure: Measure): boolean {
+    if (measure.isCounted || measure.holdsState) return false;
+    if (measure.kind !== "count") return measure.has("envelope");
+    return measure.has("message-id") || measure.has("consumed") || (measure.has("late") && !measure.has("named"));
+  }
+
+  /** Does another table, call, or query show what the members do? */
+  hasOtherEffect(measure: Measure): boolean {
+    const others = this.#elsewhere(measure).map((one) => one.rows ?? one);
+    return others.some((rows) => !this.#isBareInbox(rows) && !this.#isWrittenByAnyEvent(rows));
+  }
+
+  /** A scheduled run adds as much if nothing is due. */
+  isWrittenByAnyRun(measure: Measure): boolean {
+    const idle = this.trials.find(({ kind }) => kind === "idle");
+    const step = measure.steps.at(-1) ?? 0;
+    const isTally = measure.kind === "count" || (measure.kind === "step" && !measure.hasAmount);
+    return idle !== undefined && isTally && step !== 0 && measure.valueIn(idle) === step;
+  }
+
+  /** Why a measure is no effect. Null: nothing shows that. */
+  #excuseOf(measure: Measure): string | null {
+    const rows = measure.rows ?? measure;
+    if (this.#isWrittenByAnyEvent(rows)) return "an event of an unknown type writes it too";
+    if (this.isWrittenByAnyRun(rows)) return "a run with nothing due writes it too";
+    if (this.#isBareInbox(rows) && this.hasOtherEffect(rows)) return "it holds only the id and the type of each event";
+    if (measure.has("envelope") && this.measures.some((one) => one.isStateFrom(1)))
+      return "it repeats the last event, and the state is compared";
+    // Two tables that both look like a queue must not excuse each other. A row of the setup is no job.
+    const isLateWork = (one: Measure): boolean =>
+      one.has("consumed") ? !this.measures.includes(one) : one.has("late");
+    const isQueue = measure.has("consumed") && (this.kind !== "inOrder" || measure.grows);
+    const isTaken = isQueue && this.#elsewhere(measure).some((one) => isLateWork(one.rows ?? one));
+    return isTaken ? "later work takes its rows, and that work is compared" : null;
+  }
+
+  #isBareInbox(rows: Measure): boolean {
+    return rows.has("message-id") && !rows.has("substance") && !rows.holdsState;
+  }
+
+  #isWrittenByAnyEvent(measure: Measure): boolean {
+    return this.#ofAnyEvent.includes(this.siteOf(measure).name) && !measure.holdsState;
+  }
+
+  /** A receiver that never looks at the type does everything for such an event. Then the trial shows nothing. */
+  #isWrittenByUnknownType(measure: Measure): boolean {
+    const writers = this.trials.filter((trial) => trial.kind === "unknown-type" && measure.sizeIn(trial) > 0);
+    const all = this.clean(this.members);
+    // A log has a row for each event. One row for several events belongs to their object.
+    if (measure.isCounted || (measure.kind === "count" && writers.length > 1 && all && measure.sizeIn(all) === 1))
+      return false;
+    const others = this.#elsewhere(measure).filter((one) => !one.isVarying && !one.has("envelope"));
+    return writers.some((trial) => {
+      const plain = this.clean(trial.sent) ?? all ?? trial;
+      return this.#isBareInbox(measure) || others.some((one) => !one.isEqual(plain, trial));
+    });
+  }
+
+  #elsewhere(measure: Measure): readonly Measure[] {
+    return this.measures.filter((one) => this.siteOf(one).place !== this.siteOf(measure).place);
+  }
+}

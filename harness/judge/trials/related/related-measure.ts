@@ -1,0 +1,179 @@
+/** What the clean trials and the target file show about one measure of a group. It keeps its name to itself. */
+import {
+  echoesSetup,
+  measureName,
+  type RelatedGroup,
+  type RelatedMeasure,
+  type RelatedTrait,
+  type RelatedTrial,
+} from "../../../model/run/related.ts";
+import { VERSION_STEP_MAX } from "../../../model/run/tolerances.ts";
+import { isListed } from "../../../model/run/writes.ts";
+import type { Standards } from "./related-standards.ts";
+
+type Value = number | string | undefined;
+
+export interface Site extends RelatedMeasure {
+  readonly name: string;
+}
+
+export class Measure {
+  readonly source: Site["source"];
+  readonly kind: Site["kind"];
+  /** The owner has said that it is an effect, or it is no table. */
+  readonly isCounted: boolean;
+  /** `tables.count` names this very column. */
+  readonly isCountedColumn: boolean;
+  readonly isIgnored: boolean;
+  readonly isSometimes: boolean;
+  /** Equal clean trials differ in it. */
+  readonly isVarying: boolean;
+  /** The messages change it, and it is no id or time. */
+  readonly isChanged: boolean;
+  /** The setup has added this number, and the only member announces that. */
+  readonly isDoneBySetup: boolean;
+  /** It holds the type of an event, and that is a plain word such as `canceled`. So it may be a state, too. */
+  readonly isTypeOrState: boolean;
+  /** Its value after the setup and after each member of the declared order, and what each member adds. */
+  readonly inOrder: readonly Value[];
+  readonly steps: readonly number[];
+  /** No member changes it in the declared order. */
+  readonly isNeverDue: boolean;
+  /** It is a number that only takes small steps upwards. */
+  readonly mayBeVersion: boolean;
+  /** The same measure in the main story, if this is another story. */
+  ofMainStory: Measure | undefined;
+  readonly #site: Site;
+  readonly #all: ReadonlyMap<string, Measure>;
+
+  /** `all`: the measures of the group, by name. */
+  constructor(site: Site, group: RelatedGroup, standards: Standards, all: ReadonlyMap<string, Measure>) {
+    const { rules, trials } = group;
+    const { source, kind, name, place: table, column } = site;
+    [this.source, this.kind, this.#site, this.#all] = [source, kind, site, all];
+    const isIn = (names: readonly string[] = []) =>
+      source === "table" && isListed(names, { table, ...(column && { column }) });
+    const isColumnIn = (names: readonly string[] = []) =>
+      names.some((one) => isIn([one]) && !isListed([one], { table }));
+    this.isCounted = source !== "table" || isIn(rules.count);
+    this.isCountedColumn = isColumnIn(rules.count);
+    this.isIgnored = isIn(rules.ignore);
+    // A row that is only sometimes there must still have the right values.
+    this.isSometimes = (kind === "value" ? isColumnIn : isIn)(rules.sometimes) || site.traits.includes("optional");
+    this.isVarying = standards.varying.has(name);
+    const found = trials.flatMap((trial) => (trial.kind === "idle" ? [] : [this.valueIn(trial)]));
+    this.inOrder = standards.beginnings.map((trial) => this.valueIn(trial));
+    this.isDoneBySetup = echoesSetup(group) && minus(this.inOrder[0], 0) !== 0 && !site.traits.includes("hours");
+    this.isChanged =
+      (new Set(found).size > 1 || (this.isDoneBySetup && kind !== "value")) && !standards.noise.has(name);
+    const isWord = (value: Value): boolean => value === undefined || /^(?!now$)[a-z_]+$/i.test(String(value));
+    this.isTypeOrState = site.traits.includes("envelope") && this.inOrder.every(isWord);
+    this.steps = this.inOrder.slice(1).map((value, at) => minus(value, this.inOrder[at]));
+    this.isNeverDue = new Set(this.inOrder).size === 1;
+    const areSmall = this.steps.every((step) => step >= 0 && step <= VERSION_STEP_MAX);
+    this.mayBeVersion = kind !== "count" && found.some((one) => typeof one === "number") && areSmall;
+  }
+
+  has(trait: RelatedTrait): boolean {
+    return this.#site.traits.includes(trait) && !(trait === "envelope" && this.isTypeOrState);
+  }
+
+  /** For a `value`: the count of its rows. */
+  get rows(): Measure | undefined {
+    return this.kind === "value" ? this.#all.get(this.#site.place) : undefined;
+  }
+
+  /** For a `count`: the values of its rows that can be compared. For single numbers: their sum. Otherwise itself. */
+  get columns(): readonly Measure[] {
+    if (this.kind !== "count") return [(this.has("by-row") && this.#all.get(measureName(this.#site))) || this];
+    return [...this.#all.values()].filter(
+      (one) => one.rows === this && one.isChanged && !one.isIgnored && !one.has("by-row") && !one.has("shared"),
+    );
+  }
+
+  /** Members change these rows after they were written, so the rows are no log, inbox, or history. */
+  get holdsState(): boolean {
+    return this.kind === "count" && (this.ofMainStory?.holdsState || this.columns.some((one) => one.isStateFrom(0)));
+  }
+
+  /** It grows with the number of events, as a history or a version does. */
+  get grows(): boolean {
+    const fits = (step: number): boolean => (this.kind === "count" ? step >= 0 : step === 0 || step === 1);
+    return this.steps.every(fits) && this.steps.filter((step) => step > 0).length > 1 && !this.holdsState;
+  }
+
+  /** It moves money, or its rows hold a number that is no count of events. */
+  get hasAmount(): boolean {
+    const isAmount = (one: Measure) =>
+      !one.has("envelope") && one.steps.some((step) => Math.abs(step) > VERSION_STEP_MAX);
+    return this.has("money") || this.columns.some(isAmount);
+  }
+
+  /** A receiver that skips a stale event also skips its history row, its version, and its mail. */
+  get followsEvents(): boolean {
+    return !this.has("money") && (this.grows || this.source === "call");
+  }
+
+  /** Does a member from this position on change the value in a row that exists? An envelope or a version is no state. */
+  isStateFrom(position: number): boolean {
+    if (this.kind !== "value" || this.has("envelope") || this.mayBeVersion) return false;
+    const isChange = (at: number): boolean => !this.rows?.steps[at] && this.inOrder[at] !== this.inOrder[at + 1];
+    return this.steps.some((_, at) => at >= position && isChange(at));
+  }
+
+  valueIn({ values }: Pick<RelatedTrial, "values">): Value {
+    return values[this.#site.name] ?? (this.kind === "value" ? undefined : 0);
+  }
+
+  /** How much the messages of a trial have added or taken. */
+  sizeIn(trial: RelatedTrial): number {
+    return Math.abs(minus(this.valueIn(trial), this.inOrder[0]));
+  }
+
+  /** Have the messages of the trial changed what the setup left? */
+  isWrittenIn(trial: RelatedTrial): boolean {
+    return this.valueIn(trial) !== this.inOrder[0];
+  }
+
+  isLarger(trial: RelatedTrial, other: RelatedTrial): boolean {
+    return this.sizeIn(trial) > this.sizeIn(other);
+  }
+
+  isEqual(trial: RelatedTrial, other: RelatedTrial): boolean {
+    return this.valueIn(trial) === this.valueIn(other);
+  }
+
+  /** Columns can be compared only between trials with as many rows. The single numbers matter where the sum is right. */
+  isComparable(trial: RelatedTrial, other: RelatedTrial): boolean {
+    return [this.rows, ...(this.has("by-row") ? this.columns : [])].every((one) => one?.isEqual(trial, other) ?? true);
+  }
+
+  /** The columns in which the surplus rows of a trial say something that no earlier row says. */
+  newsIn(trial: RelatedTrial, due: RelatedTrial): readonly Measure[] {
+    return (this.kind === "count" && this.isLarger(trial, due) ? this.columns : []).filter((one) => {
+      const [found, known] = [one.valueIn(trial), one.valueIn(due)];
+      if (typeof found !== "number") return textsOf(found).some((text) => !textsOf(known).includes(text));
+      return !one.steps.slice(0, due.sent.length).includes(minus(found, known));
+    });
+  }
+
+  /** Does each call of the trial say something else, as a welcome mail and a receipt do? Money is never excused. */
+  hasDistinctCalls(trial: RelatedTrial): boolean {
+    const [texts] = this.source === "call" && !this.has("money") ? this.columns : [];
+    return texts !== undefined && new Set(textsOf(texts.valueIn(trial))).size === this.valueIn(trial);
+  }
+}
+
+/** A history holds only the hash of a text that may be personal or secret. */
+export function isHashed(value: Value): boolean {
+  return typeof value === "string" && /^#[0-9a-f]{8}$/.test(value);
+}
+
+/** A text counts as 0. Rounding removes the noise of a sum. */
+export function minus(one: Value, other: Value): number {
+  return Number(((typeof one === "number" ? one : 0) - (typeof other === "number" ? other : 0)).toPrecision(12));
+}
+
+function textsOf(value: Value): readonly string[] {
+  return value === undefined ? [] : String(value).split(", ");
+}

@@ -1,0 +1,214 @@
+import { describe, expect, test } from "vitest";
+import { groupOf } from "../../../dev/testing/group-sketch.ts";
+import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
+import type { RestoredRoute } from "../../../model/run/restored.ts";
+import type { StateChange } from "../../../model/run/state-changes.ts";
+import { reviewTrial } from "./assessment.ts";
+import { routeObstacles } from "./route-notes.ts";
+import { routeTallies } from "./route-tallies.ts";
+
+const row = (place: string, cells = {}): StateChange => ({ place, kind: "insert", cells });
+const set = (column: string, was: string, now: string): StateChange => ({
+  place: "wallets",
+  kind: "update",
+  row: "1",
+  cells: { [column]: now },
+  was: { [column]: was },
+});
+const order = () => row("orders", { total: "30" });
+const item = () => row("items", { price: "30" });
+const debit = (now: number) => set("balance", "100", String(now));
+const mail = (): StateChange => ({ place: "POST /mails at mail", kind: "call", cells: {} });
+const FAULT = { kind: "fault", fault: { id: "write-refused", member: "A", place: "orders" } } as const;
+const KEYED = { onceBy: { A: "header" }, repeat: { effect: "same-response", status: 201 } } as const;
+const REFUSES = { repeat: { effect: "refused", status: 409 } } as const;
+
+/** `told`: such as `A500 A201`. */
+function played(
+  told: string,
+  changes: readonly StateChange[],
+  more: Partial<RestoredTrial> = {},
+  end = {},
+): RestoredTrial {
+  const responses = (told.match(/\w+/g) ?? []).map((one) => {
+    const status = Number(one.slice(1));
+    return {
+      member: one.charAt(0),
+      status,
+      reading: status < 400 ? "success" : status < 500 ? "refusal" : "unknown",
+    } as const;
+  });
+  const sent = responses.map(({ member }) => member);
+  return {
+    reference: told,
+    kind: "interleaving",
+    words: told,
+    sent,
+    refused: {},
+    isUnfinished: false,
+    values: {},
+    end: { responses, changes, ...end },
+    ...more,
+  };
+}
+
+function group(
+  clean: Record<string, readonly StateChange[]>,
+  facts: Partial<RestoredRoute> = {},
+  trials: RestoredTrial[] = [],
+): RestoredGroup {
+  return {
+    ...groupOf({ name: "A", kind: "journey", measures: {}, members: ["A"] }, []),
+    restored: {
+      journey: "smoke",
+      route: "A",
+      onceBy: {},
+      repeat: { effect: "runs-again", status: 201 },
+      varying: {},
+      unread: [],
+      faultMay: {},
+      ...facts,
+    },
+    trials: [
+      ...Object.entries({ "": [], ...clean }).map(([told, changes]) => played(told, changes, { kind: "clean" })),
+      ...trials,
+    ],
+  };
+}
+
+const levelOf = (...given: Parameters<typeof reviewTrial>) => reviewTrial(...given).level;
+
+describe("a race", () => {
+  const clean = { A201: [order(), debit(70)], "A201 A201": [order(), order(), debit(40)] };
+
+  test("may run twice without a key, and never with one", () => {
+    const twice = played("A201 A201", [order(), order(), debit(40)]);
+    expect(levelOf(group(clean), twice)).toBe("right");
+    expect(levelOf(group(clean, KEYED), twice)).toBe("failure");
+  });
+
+  test("needs one sequence for its whole state, so a lost update fails", () => {
+    expect(reviewTrial(group(clean), played("A201 A201", [order(), order(), debit(70)])).sites).toEqual([
+      "less wallets.balance",
+    ]);
+  });
+
+  test("may refuse one request, which must then leave nothing", () => {
+    expect(levelOf(group(clean), played("A201 A409", clean.A201))).toBe("right");
+    expect(levelOf(group(clean), played("A201 A409", clean["A201 A201"]))).toBe("failure");
+  });
+
+  test("fails if both succeed where each order refuses one, even with a clean state", () => {
+    const [shipped, cancelled] = [[set("status", "paid", "shipped")], [set("status", "paid", "cancelled")]];
+    const pair = group({ "A200 B409": shipped, "B200 A409": cancelled }, REFUSES);
+    expect(levelOf(pair, played("B200 A409", cancelled))).toBe("right");
+    expect(levelOf(pair, played("B200 A200", shipped))).toBe("failure");
+  });
+
+  test("a column that is named like a count of tries is a note only beside another write", () => {
+    const lost = (column: string, others: StateChange[]) => {
+      const once = [set(column, "0", "1"), ...others];
+      return levelOf(group({ A200: once, "A200 A200": [set(column, "0", "2"), ...others] }), played("A200 A200", once));
+    };
+    const paid = set("status", "open", "paid");
+    expect(lost("attempts", [{ ...paid, place: "orders" }])).toBe("note");
+    expect(lost("attempts", [])).toBe("failure");
+    expect(lost("claimed", [{ ...paid, place: "orders" }])).toBe("failure");
+  });
+
+  test.each([
+    ["DELETE /files/:id", "note"],
+    ["POST /codes/redeem", "failure"],
+  ])("two users who both succeed on %s and remove one row are a %s", (route, level) => {
+    const removed: StateChange[] = [{ place: "files", kind: "delete", row: "1", cells: {} }];
+    const pair = group({ "A200 B404": removed, "B200 A404": removed }, { ...REFUSES, route });
+    expect(levelOf(pair, played("A200 B200", removed, { sent: [route, `${route} as another user`] }))).toBe(level);
+  });
+
+  test("keeps a server error for the duplicate visible", () => {
+    expect(levelOf(group(clean, KEYED), played("A201 A500", clean.A201))).toBe("note");
+  });
+});
+
+describe("after a fault", () => {
+  test("a 409 is right if the work is done, and fails if only the key is there", () => {
+    const route = group({ A201: [row("idempotency_keys"), order()] }, { ...KEYED, ...REFUSES });
+    expect(levelOf(route, played("A500 A409", [row("idempotency_keys"), order()], FAULT))).toBe("right");
+    expect(levelOf(route, played("A500 A409", [row("idempotency_keys")], FAULT))).toBe("failure");
+  });
+
+  test("a best-effort row is a note, while a half-written order and an empty success fail", () => {
+    const route = group({ A201: [order(), item(), row("timeline")] }, { unread: ["timeline", "items"] });
+    expect(levelOf(route, played("A201", [order(), item()], FAULT))).toBe("note");
+    expect(levelOf(route, played("A201", [order(), row("timeline")], FAULT))).toBe("failure");
+    expect(levelOf(route, played("A500 A201", [order(), order(), item(), row("timeline")], FAULT))).toBe("failure");
+    expect(levelOf(group({ A201: [row("tags")] }), played("A201", [], FAULT))).toBe("failure");
+  });
+
+  test("a booking that was reversed is a note, unless the balance is wrong", () => {
+    const entries = (...amounts: number[]) => amounts.map((amount) => row("entries", { amount: String(amount) }));
+    const route = group({ A201: [...entries(-30), debit(70)] });
+    expect(levelOf(route, played("A500 A201", [...entries(-30, 30, -30), debit(70)], FAULT))).toBe("note");
+    expect(levelOf(route, played("A500 A201", [...entries(-30, 30, -30), debit(100 + 30)], FAULT))).toBe("failure");
+  });
+
+  test("a second call fails, unless its dependency takes no key", () => {
+    const again = played("A500 A201", [order(), mail(), mail()], FAULT);
+    const clean = { A201: [order(), mail()] };
+    expect(levelOf(group(clean, KEYED), again)).toBe("failure");
+    expect(levelOf(group(clean, { ...KEYED, faultMay: { [mail().place]: "repeat" } }), again)).toBe("note");
+  });
+});
+
+test("the name of a log excuses neither an amount nor the only write of a keyed request", () => {
+  const twice = (...changes: (() => StateChange)[]) => {
+    const once = changes.map((make) => make());
+    return levelOf(
+      group({ A201: once }, KEYED),
+      played("A201 A201", [...once, ...changes.slice(-1).map((make) => make())]),
+    );
+  };
+  expect(twice(order, () => row("audit_log"))).toBe("note");
+  expect(twice(order, () => row("credit_history", { amount: "5" }))).toBe("failure");
+  expect(twice(() => row("audit_log"))).toBe("failure");
+});
+
+test("a name excuses no amount, and no row that the service guards against a repeat", () => {
+  const locked = (now: string) => [set("locked_balance", "0", now)];
+  expect(levelOf(group({ A201: locked("5") }, KEYED), played("A201 A201", locked("10")))).toBe("failure");
+  const attempts = [row("quiz_attempts"), row("quiz_attempts")];
+  expect(levelOf(group({ A201: attempts.slice(1) }, REFUSES), played("A201 A201", attempts))).toBe("failure");
+});
+
+test("an order without an amount of its own is still half written without its items", () => {
+  const orphan = played("A500 A201", [row("orders"), row("orders"), item()], FAULT);
+  expect(levelOf(group({ A201: [row("orders"), item()] }), orphan)).toBe("failure");
+});
+
+test("a page may fill its cache twice, and must not move an amount twice", () => {
+  const page = group({ A200: [row("thumbnails"), debit(70)] }, { ...REFUSES, isPage: true });
+  expect(levelOf(page, played("A200 A200", [row("thumbnails"), row("thumbnails"), debit(70)]))).toBe("note");
+  expect(levelOf(page, played("A200 A200", [row("thumbnails"), debit(40)]))).toBe("failure");
+});
+
+test("another payload under a used key must not get a success", () => {
+  const route = group({ A201: [order()] }, KEYED);
+  const other = (told: string) => played(told, [order()], { kind: "variation" }, { expects: [["A"]] });
+  expect(levelOf(route, other("A201 B422"))).toBe("right");
+  expect(levelOf(route, other("A201 B201"))).toBe("failure");
+});
+
+test("a late event must not undo the request before it", () => {
+  const refunded = [set("status", "shipped", "refunded")];
+  const route = group({ B200: refunded, "A200 B200": refunded }, { onceBy: { A: "event" } });
+  const late = (changes: StateChange[]) => played("B200 A200", changes, { kind: "order" }, { expects: [["A", "B"]] });
+  expect(levelOf(route, late(refunded))).toBe("right");
+  expect(levelOf(route, late([set("status", "shipped", "paid")]))).toBe("failure");
+});
+
+test("only a second play reaches the ledger, and one that waits for a slow poll prevents a pass instead", () => {
+  const lost = (end: object) => group({ A201: [order(), mail()] }, KEYED, [played("A201", [order()], FAULT, end)]);
+  const slow = lost({ isSecondPlay: true, slowPoll: "the sweep" });
+  expect([lost({}), lost({ isSecondPlay: true }), slow].map((one) => routeTallies(one).length)).toEqual([0, 1, 0]);
+  expect(routeObstacles(slow).join()).toContain("was not tested, because the sweep runs too seldom");
+});

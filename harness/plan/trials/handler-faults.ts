@@ -1,0 +1,74 @@
+/** Places faults in the handlers of a clean sequence: one trial for each write, each call, and each gap between two effects. */
+import type { HandlerFault, HandlerPoint, ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
+import { trialInStoryOf } from "./trial-steps.ts";
+
+/** `pointsOf`: what the handler of a member did in this sequence, in order. */
+export function faultTrials(
+  sequence: TrialPlan,
+  pointsOf: (member: string) => readonly HandlerPoint[],
+  hasDuplicates = false,
+): readonly TrialPlan[] {
+  const { steps } = sequence;
+  return steps.flatMap((step, index) => {
+    const [member] = step.do === "deliver" ? step.members : [];
+    if (member === undefined) return [];
+    const points = pointsOf(member);
+    const failures = faultsAt(points).flatMap((found): readonly ObjectStep[] => {
+      const besideCall = callBeside(found, points);
+      const alone = { do: "fail", member, fault: besideCall ? { ...found, besideCall } : found } as const;
+      // SQLite cannot be held.
+      const mayHaveDuplicate = hasDuplicates && found.id !== "kill" && found.at.verb === undefined;
+      return mayHaveDuplicate ? [alone, { ...alone, hasDuplicate: true }] : [alone];
+    });
+    return failures.map((failure) => trialInStoryOf(sequence, "fault", steps.with(index, failure)));
+  });
+}
+
+/** For a sequence of one command whose commits no proxy sees: a kill during each of its calls. */
+export function killsAtCalls(
+  sequence: TrialPlan,
+  member: string,
+  points: readonly HandlerPoint[],
+): readonly TrialPlan[] {
+  return points
+    .filter(({ kind }) => kind === "call")
+    .map((at): ObjectStep => ({ do: "fail", member, fault: { id: "kill", at, besideCall: at.place } }))
+    .map((step) => trialInStoryOf(sequence, "fault", [step]));
+}
+
+export function faultOf({ steps }: TrialPlan): { readonly member: string; readonly fault: HandlerFault } | undefined {
+  return steps.find((step) => step.do === "fail");
+}
+
+function faultsAt(points: readonly HandlerPoint[]): readonly HandlerFault[] {
+  // A loop sends one statement many times. Its first and its last turn stand for the others.
+  const nameOf = ({ statement, place, verb }: HandlerPoint): string => statement?.name ?? `${verb} ${place}`;
+  const failures = points.flatMap((at, index): HandlerFault | [] => {
+    const isFirst = points.findIndex((one) => nameOf(one) === nameOf(at)) === index;
+    const isLast = points.findLastIndex((one) => nameOf(one) === nameOf(at)) === index;
+    if (at.verb !== undefined) return isFirst ? { id: "write-refused", at } : [];
+    if (at.statement === undefined) return isFirst || (isLast && at.nth) ? { id: "call-failed", at } : [];
+    return at.isImplicit || !(isFirst || isLast) ? [] : { id: "write-refused", at };
+  });
+  return [...failures, ...killsAmong(points.filter(({ kind }) => kind === "commit" || kind === "call"))];
+}
+
+/** The route of the call that follows a kill after a commit, or that waits for the next commit. */
+function callBeside({ id, at, isAfter }: HandlerFault, points: readonly HandlerPoint[]): string | undefined {
+  const isEffect = ({ kind }: HandlerPoint): boolean => kind === "call" || kind === "commit";
+  const index = points.indexOf(at);
+  const near = isAfter ? points.slice(index + 1).find(isEffect) : points.slice(0, index).findLast(isEffect);
+  return id !== "call-failed" && near?.kind === "call" ? near.place : undefined;
+}
+
+/**
+ * A kill after the last effect is a lost acknowledgement, which the repeated deliveries show. A handler with one commit is
+ * killed before it, because it may have noted the event where no proxy sees that.
+ */
+function killsAmong(effects: readonly HandlerPoint[]): readonly HandlerFault[] {
+  return effects.flatMap((at, index): HandlerFault | [] => {
+    const before = effects[index - 1];
+    if (at.kind === "commit") return before !== undefined || effects.length === 1 ? { id: "kill", at } : [];
+    return before?.kind === "commit" ? { id: "kill", at: before, isAfter: true } : [];
+  });
+}

@@ -1,0 +1,101 @@
+/** The building blocks of trials, and the words for them. */
+import type { TrialKind } from "../../model/run/related.ts";
+import type { HandlerFault, HandlerPoint, ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
+
+const LIST = new Intl.ListFormat("en");
+const ORDINALS = ["first", "second", "third", "fourth"];
+const POINTS = {
+  write: "write to",
+  read: "read of",
+  commit: "commit of",
+  call: "call to",
+  lookup: "call to",
+  response: "response to",
+};
+
+/** How many commits of one handler are held, each in a trial of its own. */
+export const COMMITS_MAX = ORDINALS.length;
+
+/** All that can be planned for a group before its handlers have been heard. */
+export interface GroupPlan {
+  /** They show what is right. */
+  readonly clean: readonly TrialPlan[];
+  /** Clean trials that run again at the end. What differs between the two runs, such as an id or a time, is not compared. */
+  readonly twins: readonly TrialPlan[];
+  readonly others: readonly TrialPlan[];
+  /** Each has one step with two members at once, whose statements can be interleaved. */
+  readonly races: readonly TrialPlan[];
+  readonly faulted: readonly Faulted[];
+  readonly disturbable: readonly Disturbable[];
+}
+
+/** A clean sequence, and those of its members whose handlers get faults. */
+export interface Faulted {
+  readonly sequence: TrialPlan;
+  readonly events: readonly string[];
+  /** Each failure also comes while a duplicate gets its response. */
+  readonly hasDuplicates?: boolean;
+}
+
+export interface Disturbable {
+  /** A clean sequence, or one with a fault. */
+  readonly sequence: TrialPlan;
+  /** The members that may come in another order. They are the last steps of the sequence. */
+  readonly movable: readonly string[];
+  /** The members that may come again. */
+  readonly repeatable: readonly string[];
+  /** The members may come at once. */
+  readonly isRace?: boolean;
+}
+
+export function trialOf(kind: TrialKind, steps: readonly ObjectStep[], more: Partial<TrialPlan> = {}): TrialPlan {
+  const words = steps.length === 0 ? "the setup alone" : steps.map(wordsOf).join(", then ");
+  return { kind, words: more.variant === "equal-times" ? `${words}, with equal timestamps` : words, steps, ...more };
+}
+
+/** Another trial in the story of the given one. */
+export function trialInStoryOf({ story }: TrialPlan, kind: TrialKind, steps: readonly ObjectStep[]): TrialPlan {
+  return trialOf(kind, steps, story === undefined ? {} : { story });
+}
+
+export function inTurn(members: readonly string[]): readonly ObjectStep[] {
+  return members.map((member) => ({ do: "deliver", members: [member] }));
+}
+
+export function membersIn(step: ObjectStep): readonly string[] {
+  if ("members" in step) return step.members;
+  return step.do === "hold" ? [step.member, ...step.meanwhile] : [step.member];
+}
+
+function wordsOf(step: ObjectStep): string {
+  if (step.do === "fail")
+    return `${step.member} with ${step.hasDuplicate ? "its duplicate before " : ""}${faultInWords(step.fault)}`;
+  const names = [...new Set(membersIn(step))];
+  if (step.do === "overtake") {
+    const other = step.members.length === 1 ? "the next run of its job" : (names[1] ?? "its duplicate");
+    return `${names[0]} with ${other} ${step.isAfter ? "right after" : "before"} the ${pointInWords(step.at)}`;
+  }
+  if ("members" in step) {
+    const { length } = step.members;
+    if (length === 1) return names.join();
+    const all =
+      names.length === 1 ? `${names.join()} ${length === 2 ? "twice" : `${length} times`}` : LIST.format(names);
+    return step.do === "deliver" ? `${all} at once` : `${all}, interleaved`;
+  }
+  const others = names.length === 1 ? "its duplicate" : LIST.format(step.meanwhile);
+  const point = step.at === "call" ? "Stripe's response" : `the ${ORDINALS[step.at.commit - 1]} commit`;
+  return `${step.member} with ${others} before ${point}`;
+}
+
+export function faultInWords({ id, at, isAfter, thenKills }: HandlerFault): string {
+  const point = pointInWords(at);
+  if (id === "call-failed") return `a failed ${point}${thenKills ? " and a kill before the retry" : ""}`;
+  if (id === "response-lost") return "a lost response";
+  if (id === "reply-lost") return `a lost reply to its ${point}`;
+  if (at.kind === "call" && isAfter === undefined) return `a kill during its ${point}`;
+  return id === "kill" ? `a kill ${isAfter ? "after" : "before"} its ${point}` : `a refused ${point}`;
+}
+
+function pointInWords({ kind, place, nth = 1, isLate }: HandlerPoint): string {
+  return `${nth > 1 ? `${ORDINALS[nth - 1] ?? `${nth}th`} ` : ""}${isLate ? "background " : ""}${POINTS[kind]} ${place}`;
+}

@@ -1,0 +1,45 @@
+/** The state of all stores of a run at one moment, and the rows in which two such states differ. */
+import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
+
+export interface Checkpoint {
+  /** By `Date.now()`. */
+  readonly atMs: number;
+  /** In the order of the stores. */
+  readonly states: readonly StoreState[];
+}
+
+export interface ChangedRow {
+  readonly place: string;
+  readonly table: TableState;
+  readonly id: string;
+  readonly before: Row | undefined;
+  readonly after: Row | undefined;
+}
+
+const texts = new WeakMap<TableState, string>();
+
+export function tablesIn({ states }: Checkpoint): ReadonlyMap<string, TableState> {
+  return new Map(states.flatMap(({ tables }) => [...tables]));
+}
+
+export function changedRows(from: Checkpoint, to: Checkpoint): readonly ChangedRow[] {
+  const [old, now] = [tablesIn(from), tablesIn(to)];
+  return [...new Map([...old, ...now])].flatMap(([place, table]) => {
+    const [before, after] = [old.get(place)?.rows, now.get(place)?.rows];
+    if (before === after) return [];
+    return [...new Set([...(before?.keys() ?? []), ...(after?.keys() ?? [])])]
+      .map((id) => ({ place, table, id, before: before?.get(id), after: after?.get(id) }))
+      .filter((row) => row.before !== row.after && JSON.stringify(row.before) !== JSON.stringify(row.after));
+  });
+}
+
+/** Is this text anywhere in the stores? */
+export function holds({ states }: Checkpoint, text: string): boolean {
+  return states.some(({ tables }) => [...tables.values()].some((table) => textOf(table).includes(text)));
+}
+
+function textOf(table: TableState): string {
+  const text = texts.get(table) ?? JSON.stringify([...table.rows].map(([id, row]) => [id, ...Object.values(row)]));
+  texts.set(table, text);
+  return text;
+}

@@ -1,0 +1,169 @@
+/** The clean sequences of one group on its checkpoints. They show what is right, and that a restore still works. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { RestoredTrial } from "../../../model/run/related.ts";
+import {
+  differencesBetween,
+  type StateChange,
+  type StateDifference,
+  siteOfDifference,
+} from "../../../model/run/state-changes.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { type HeardPoint, sequenceTrial } from "../../../plan/trials/route-trials.ts";
+import type { TrialTools } from "../related/trial.ts";
+import type { Checkpoint } from "./checkpoint.ts";
+import { type FixedRequest, Play, type PlaySetting } from "./play.ts";
+import { AGES_MS } from "./play-end.ts";
+import { takeSteps } from "./play-steps.ts";
+import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } from "./restorable-target.ts";
+import { until } from "./until.ts";
+
+/** On a busy machine, the work of a control may come this much later than usual. */
+const LATE_MS = 500;
+const LOOK_EVERY_MS = 15;
+
+export type Start = Pick<TrialPlan, "story" | "start">;
+
+interface Manner extends Pick<RestoreOptions, "skipsIds"> {
+  /** Each request waits for the jobs of the one before it. */
+  readonly isPatient?: boolean;
+  readonly agedMs?: number | undefined;
+}
+
+export interface CleanPlay {
+  readonly play: Play;
+  readonly trial: RestoredTrial;
+  readonly points: readonly HeardPoint[];
+}
+
+export class CleanPlays implements PlaySetting {
+  readonly target: RestorableTarget;
+  readonly main: FixedRequest;
+  /** By name, with the main one. */
+  readonly requests = new Map<string, FixedRequest>();
+  /** By story. */
+  readonly checkpoints = new Map<string | undefined, Checkpoint>();
+  tools: TrialTools;
+  replicas = 1;
+  quietMs = QUIET_MS;
+  restoring: RestoreOptions = {};
+  /** Slower polls had no work in the recording, so only a patient play waits for them. */
+  readonly #jobPeriodMs: number;
+  readonly #played = new Map<string, CleanPlay>();
+
+  constructor(tools: TrialTools, target: RestorableTarget, main: FixedRequest, checkpoint: Checkpoint) {
+    this.tools = tools;
+    this.target = target;
+    this.main = main;
+    this.#jobPeriodMs = Math.min(target.polls.jobPeriodMs, POLL_MS_MAX);
+    this.requests.set(main.name, main);
+    this.checkpoints.set(undefined, checkpoint);
+  }
+
+  get trials(): readonly RestoredTrial[] {
+    return [...this.#played.values()].map(({ trial }) => trial);
+  }
+
+  requestOf(member: string): FixedRequest {
+    const request = this.requests.get(member);
+    if (request === undefined) throw new Error(`${this.main.name} has no member ${member}`);
+    return request;
+  }
+
+  async begin(plan: TrialPlan, options: RestoreOptions = {}): Promise<Play> {
+    const checkpoint = this.checkpoints.get(plan.story);
+    if (checkpoint === undefined) throw new Error(`${this.main.name} has no checkpoint ${plan.story}`);
+    return new Play(this, plan, await this.target.restore(checkpoint, { ...this.restoring, ...options }));
+  }
+
+  /** A rate limit in memory has counted the earlier plays, so a play that meets one runs again after a restart. */
+  async send(plan: TrialPlan, work: (play: Play) => Promise<unknown>, options: RestoreOptions = {}): Promise<Play> {
+    const play = await this.begin(plan, options);
+    await work(play);
+    return play.hasMetRateLimit && !options.restarts ? this.send(plan, work, { ...options, restarts: true }) : play;
+  }
+
+  /** Plays it only the first time. */
+  async of(sequence: readonly string[], { story }: Start = {}, manner: Manner = {}): Promise<CleanPlay> {
+    const id = JSON.stringify([sequence, story, manner]);
+    const known = this.#played.get(id);
+    if (known !== undefined) return known;
+    const plan = sequenceTrial("clean", sequence, story === undefined ? {} : { story });
+    const play = await this.send(plan, (one) => takeSteps(one, manner.isPatient ? POLL_MS_MAX : 0), manner);
+    await this.lookBeforeJobs(play);
+    await this.target.settle(this.quietMs, manner.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
+    const { agedMs } = manner;
+    for (const ms of agedMs === undefined ? [] : new Set([Math.min(AGES_MS.lease, agedMs), agedMs])) {
+      await this.target.age(play.base, ms - (play.end.agedMs ?? 0));
+      play.end.agedMs = ms;
+      await this.target.settle(this.quietMs, POLL_MS_MAX);
+    }
+    await play.look();
+    return this.keep(play, this.target.gate.heard, id);
+  }
+
+  keep(play: Play, points: readonly HeardPoint[], id = JSON.stringify([[this.main.name], undefined, {}])): CleanPlay {
+    if (play.end.beforeJobs && this.target.isEqual(play.end.beforeJobs, play.end.changes)) delete play.end.beforeJobs;
+    const clean = { play, trial: play.record(), points: [...points] };
+    this.#played.set(id, clean);
+    return clean;
+  }
+
+  async lookBeforeJobs(play: Play): Promise<void> {
+    // A queue may have no rows, and a state before its jobs would then equal one that has lost them.
+    const isDone = await this.target.jobs.untilDone();
+    await this.target.settle(this.quietMs);
+    const changes = await play.look();
+    if (isDone && this.target.gate.worker === undefined) play.end.beforeJobs = changes;
+  }
+
+  /** Does the main request still do what it did at first? */
+  async control(options: RestoreOptions = {}, replica = 0): Promise<boolean> {
+    const { changes, beforeJobs = changes } = (await this.of([this.main.name])).trial.end;
+    const play = await this.send(
+      sequenceTrial("clean", [this.main.name]),
+      (one) => one.send([this.main.name], replica),
+      options,
+    );
+    await this.target.jobs.untilDone();
+    await this.target.settle(this.quietMs);
+    let isEqual = false;
+    const isOver = async (): Promise<boolean> => {
+      const isSettled = this.target.isSettled(this.quietMs + LATE_MS, POLL_MS_MAX);
+      const found = await play.look();
+      isEqual = [changes, beforeJobs].some((due) => this.target.isEqual(found, due));
+      return isEqual || isSettled;
+    };
+    if (play.open.length > 0) return false;
+    await until(isOver, 3 * (this.quietMs + POLL_MS_MAX), LOOK_EVERY_MS);
+    // Another replica may only have a cold cache.
+    if (isEqual || replica > 0) return isEqual;
+    const { noise, varying, isLastResort } = this.target;
+    const differences = () => differencesBetween(play.end.changes, changes, varying);
+    noise.noteTimers(differences());
+    noise.leaveOut(differences(), changes, isLastResort);
+    return differences().length === 0;
+  }
+
+  /** Call it after a control. What changes from then on, at places that no request writes, is the work of timers. */
+  async listenForTimers(ms: number): Promise<void> {
+    const { target } = this;
+    const before = await target.checkpoint();
+    await sleep(ms, undefined, { signal: this.tools.stage.signal });
+    const changes = target.changes(before, await target.checkpoint()).filter((one) => target.noise.mayBeOfTimer(one));
+    target.noise.noteTimers(differencesBetween(changes, [], {}));
+  }
+
+  /** What two equal plays write differently is not compared. A state is never random. */
+  learnVarying(one: readonly StateChange[], other: readonly StateChange[], only = (_: StateDifference) => true): void {
+    const { varying } = this.target;
+    for (const difference of differencesBetween(one, other, varying).filter(only)) {
+      if (difference.side !== "other" || difference.found === null || difference.due === null) continue;
+      const { change, column, found, due } = difference;
+      if (/status|state/i.test(column) && !found.startsWith("[")) continue;
+      const isUnwritten = [found, due].includes(change.was?.[column] ?? "");
+      // An amount that only one play has moved is a difference in its work.
+      if (!isUnwritten || found.startsWith("["))
+        varying[siteOfDifference(difference)] = isUnwritten ? "write" : "value";
+    }
+  }
+}

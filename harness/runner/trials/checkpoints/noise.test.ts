@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
+import { sequenceTrial } from "../../../plan/trials/route-trials.ts";
+import { Findings } from "./findings.ts";
+import { Noise } from "./noise.ts";
+
+const row = (place: string, kind: StateChange["kind"] = "insert"): StateChange => ({ place, kind, cells: {} });
+const extra = (...changes: StateChange[]) => differencesBetween(changes, [], {});
+
+test("a timer explains neither a call nor a place that a request writes", () => {
+  const noise = new Noise([]);
+  noise.noteSteady([row("orders")]);
+  for (const change of [row("orders"), row("POST /mails at mail", "call"), row("visits")])
+    noise.noteTimers(extra(change));
+  expect(noise.varying).toEqual({ visits: "write" });
+  noise.noteSteady([row("visits")]);
+  expect(noise.varying).toEqual({});
+});
+
+test("a place is left out if its owner ignores it or as a last resort, and never if it is the only one", () => {
+  const noise = new Noise(["scraps"]);
+  const changes = [row("orders"), row("scraps"), row("hints")];
+  noise.leaveOut(extra(row("scraps"), row("hints")), changes, false);
+  expect(noise.varying).toEqual({ scraps: "write" });
+  noise.leaveOut(extra(row("hints")), changes, true);
+  noise.leaveOut(extra(row("orders")), changes, true);
+  expect([...noise.unsteady]).toEqual(["hints"]);
+});
+
+test("a failure that turns out to be noise no longer saves trials", () => {
+  const findings = new Findings();
+  let fails = true;
+  findings.addFailure({ plan: sequenceTrial("repeat", ["A", "A"]), isSlow: false, stillFails: () => fails });
+  expect([findings.dropExplained(), findings.hasFailed("A", ["repeat"])]).toEqual([false, true]);
+  fails = false;
+  expect([findings.dropExplained(), findings.hasFailed("A", ["repeat"])]).toEqual([true, false]);
+});

@@ -1,0 +1,50 @@
+/** The places that equal plays write differently. They are left out and named, so that the rest of a route can be tested. */
+import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import { isListed } from "../../../model/run/writes.ts";
+
+export class Noise {
+  /** No clean play of a request writes them, so a timer does. */
+  readonly ofTimers = new Set<string>();
+  /** An effect may hide there, so they prevent a pass. */
+  readonly unsteady = new Set<string>();
+  /** It grows with the clean plays. */
+  readonly varying: Record<string, "value" | "write"> = {};
+  readonly #ofRequests = new Set<string>();
+  readonly #ignored: readonly string[];
+
+  constructor(ignored: readonly string[]) {
+    this.#ignored = ignored;
+  }
+
+  /** Call it with the changes of a play that has equalled its recording. */
+  noteSteady(changes: readonly StateChange[]): void {
+    for (const { place } of changes) {
+      this.#ofRequests.add(place);
+      if (this.ofTimers.delete(place)) delete this.varying[place];
+    }
+  }
+
+  mayBeOfTimer({ kind, place }: StateChange): boolean {
+    return kind !== "call" && !this.#ofRequests.has(place) && this.varying[place] !== "write";
+  }
+
+  /** For a control that has done all of its own work, and something more. */
+  noteTimers(differences: readonly StateDifference[]): void {
+    if (!differences.every(({ change }) => this.mayBeOfTimer(change))) return;
+    for (const { change } of differences) {
+      this.ofTimers.add(change.place);
+      this.varying[change.place] = "write";
+    }
+  }
+
+  /** Leaves out what the owner ignores. As a last resort it leaves out all differences, if one of the `changes` remains. */
+  leaveOut(differences: readonly StateDifference[], changes: readonly StateChange[], isLastResort: boolean): void {
+    const places = new Set(differences.map(({ change }) => change.place));
+    const hasRest = changes.some(({ place }) => !places.has(place) && this.varying[place] !== "write");
+    for (const place of hasRest ? places : []) {
+      const isIgnored = isListed(this.#ignored, { table: place });
+      if (isIgnored || isLastResort) this.varying[place] = "write";
+      if (!isIgnored && isLastResort) this.unsteady.add(place);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+/** One trial on a restored checkpoint: its requests, and what has changed since then. */
+import type { RestoredTrial } from "../../../model/run/related.ts";
+import type { OnceBy, ReadResponse, TrialEnd } from "../../../model/run/restored.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import type { HttpRequest, Outcome, Responded } from "../../../model/target/operation.ts";
+import type { Member } from "../related/group.ts";
+import { Trial, type TrialTools } from "../related/trial.ts";
+import type { Checkpoint } from "./checkpoint.ts";
+import { readResponse } from "./readings.ts";
+import type { RestorableTarget } from "./restorable-target.ts";
+
+/** A client gives up after this time, plus so many times as long as the recorded request took. */
+const GIVES_UP = { ms: 6_000, times: 5 };
+
+export const TOO_MANY_REQUESTS = 429;
+
+/** A request that is sent in the same way in each trial. */
+export interface FixedRequest {
+  readonly name: string;
+  readonly request: HttpRequest;
+  /** What it got when it was recorded. */
+  readonly response: Responded;
+  readonly tookMs: number;
+  readonly onceBy: OnceBy | undefined;
+  readonly key: string | undefined;
+}
+
+interface SendOptions {
+  readonly isOneReplica?: boolean | undefined;
+  readonly isThroughLink?: boolean;
+  readonly isFaulted?: boolean;
+}
+
+export interface PlaySetting {
+  readonly tools: TrialTools;
+  readonly target: RestorableTarget;
+  /** How many replicas serve its requests. */
+  readonly replicas: number;
+  /** The longest pause in the work after a response. */
+  readonly quietMs: number;
+  requestOf(member: string): FixedRequest;
+}
+
+export class Play {
+  readonly setting: PlaySetting;
+  readonly trial: Trial;
+  readonly base: Checkpoint;
+  readonly outcomes: Outcome[] = [];
+  readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
+  /** The second request had to wait for the held one. */
+  wasBlocked = false;
+  /** The last client has waited until it gave up. */
+  isHanging = false;
+  /** Only if the request did nothing more after its fault: how many effects it had made. A kill there leaves the same. */
+  stoppedAfter: number | undefined;
+  readonly #members = new Map<string, Member>();
+
+  constructor(setting: PlaySetting, plan: TrialPlan, base: Checkpoint) {
+    const { tools } = setting;
+    const { trialPlans } = tools.stage.state;
+    this.setting = setting;
+    this.base = base;
+    this.trial = new Trial(
+      tools,
+      tools.builder.namesOf(`${tools.stage.idPrefix ?? ""}trial-${trialPlans.size + 1}`),
+      plan,
+    );
+    this.end = { responses: [], changes: [], ...(plan.expects && { expects: plan.expects }) };
+    trialPlans.set(this.trial.marker, plan);
+  }
+
+  /** The members that have no success yet. */
+  get open(): readonly string[] {
+    const isDone = (name: string) =>
+      this.end.responses.some(({ member, reading }) => member === name && reading === "success");
+    return [...this.#members.keys()].filter((name) => !isDone(name));
+  }
+
+  get hasMetRateLimit(): boolean {
+    return this.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);
+  }
+
+  memberOf(name: string): Member {
+    const { request, key } = this.setting.requestOf(name);
+    const member = this.#members.get(name) ?? { name, way: "request", message: () => ({ request, id: key ?? null }) };
+    this.#members.set(name, member);
+    return member;
+  }
+
+  /** Several go at once, to this replica and the next ones. */
+  async send(names: readonly string[], replica: number, options: SendOptions = {}): Promise<readonly ReadResponse[]> {
+    const { target, replicas } = this.setting;
+    const { isOneReplica, isThroughLink = false, isFaulted = false } = options;
+    await target.untilUp();
+    const members = names.map((name) => this.memberOf(name));
+    const built = members.map((member, at) => ({
+      ...this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas),
+      abortAfterMs: GIVES_UP.ms + GIVES_UP.times * this.setting.requestOf(member.name).tookMs,
+      isThroughLink,
+    }));
+    const from = performance.now();
+    const outcomes = await target.gate.asking(() => this.trial.sendBuilt(members, built));
+    this.setting.tools.stage.signal.throwIfAborted();
+    const read = names.flatMap((name, at) =>
+      outcomes[at] ? readResponse(name, outcomes[at], this.setting.requestOf(name).response, isFaulted) : [],
+    );
+    this.isHanging = performance.now() - from >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
+    this.outcomes.push(...outcomes);
+    this.end.responses = [...this.end.responses, ...read];
+    return read;
+  }
+
+  /** Reads the stores. */
+  async look(): Promise<TrialEnd["changes"]> {
+    const { target } = this.setting;
+    this.end.changes = target.changes(this.base, await target.checkpoint());
+    return this.end.changes;
+  }
+
+  /** As of the last look. */
+  record(): RestoredTrial {
+    const record = this.trial.record({});
+    return { ...record, sent: [...record.sent], end: { ...this.end } };
+  }
+}

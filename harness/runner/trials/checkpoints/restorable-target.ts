@@ -1,0 +1,231 @@
+/** The running service with all that the run owns of it. It takes checkpoints, and restores them in place. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { settleAll } from "../../../core/settle-all.ts";
+import type { LockWaits } from "../../../environment/lock-waits.ts";
+import { differencesBetween, type StateChange, siteOfDifference } from "../../../model/run/state-changes.ts";
+import type { StoreState } from "../../../model/run/store-state.ts";
+import type { Stage } from "../../stage.ts";
+import { rulesOf } from "../../tables/table-rules.ts";
+import type { Checkpoint } from "./checkpoint.ts";
+import { Gate } from "./gate.ts";
+import { maskedChanges } from "./masked-changes.ts";
+import { Noise } from "./noise.ts";
+import { openStores } from "./open-stores.ts";
+import { ANY_TABLE, Polls } from "./polls.ts";
+import { QueueJobs } from "./queue-jobs.ts";
+import { withShiftedTimes } from "./stored-times.ts";
+import { until } from "./until.ts";
+
+/** A handler may write just after its response. */
+export const QUIET_MS = 10;
+/** A wait for a slower poll would cost each trial too much. */
+export const POLL_MS_MAX = 3_000;
+/** For how long the idle service is heard. The longer time is for a poll that came only once. */
+const LISTEN_MS = { least: 1_200, most: 2_400 };
+/** Limit for work that never stops. */
+const SETTLE_MS = 5_000;
+/** A later time is a date that the service has computed, and no lease. */
+const LEASE_MS_MAX = 25 * 3_600_000;
+/** Limit for a worker to ask for a job again after its start. */
+const WORKER_START_MS = 20_000;
+const SKIPPED_IDS = 1_000n;
+
+export interface RestoreOptions {
+  /** The service keeps state in its memory. */
+  readonly restarts?: boolean;
+  /** The service signs or compares its stored times, so they cannot be made as young as they were. */
+  readonly keepsTimes?: boolean;
+  /** All counters jump ahead, which shows the values that come from them. */
+  readonly skipsIds?: boolean;
+}
+
+export class RestorableTarget implements AsyncDisposable {
+  readonly polls = new Polls();
+  readonly jobs = new QueueJobs(() => this.checkpoint());
+  readonly gate: Gate;
+  /** The environments of a journey share it. */
+  noise: Noise;
+  /** Neither a restart nor a new recording has made each route play clean. */
+  isLastResort = false;
+  /** A restart has not cured a control on this recording, so the next one would not either. */
+  isRestartUseless = false;
+  /** The times that requests name. They stay as they are. */
+  readonly namedTimes = new Set<number>();
+  readonly first: Checkpoint;
+  readonly #stage: Stage;
+  readonly #opened: Awaited<ReturnType<typeof openStores>>;
+  readonly #locks: LockWaits;
+  readonly #endWatch: (() => void) | undefined;
+
+  static async open(stage: Stage): Promise<RestorableTarget> {
+    const [opened, locks] = await settleAll([openStores(stage), stage.running.lockWaits(stage.signal)]);
+    const first = { atMs: Date.now(), states: await settleAll(opened.stores.map((store) => store.read())) };
+    return new RestorableTarget(stage, opened, locks, first);
+  }
+
+  private constructor(
+    stage: Stage,
+    opened: Awaited<ReturnType<typeof openStores>>,
+    locks: LockWaits,
+    first: Checkpoint,
+  ) {
+    this.#stage = stage;
+    this.#opened = opened;
+    this.noise = new Noise(rulesOf(stage.target.file).ignore);
+    this.#locks = locks;
+    this.first = first;
+    this.gate = new Gate(stage.running, this.polls);
+    // A race may end a process too, and its client then has no response.
+    this.#endWatch = stage.running.supervision?.follow({ isDisturbed: () => true, ended() {}, returned() {} });
+  }
+
+  get varying(): Noise["varying"] {
+    return this.noise.varying;
+  }
+
+  /** The stores that no checkpoint holds, in sentences. */
+  get unrestored(): readonly string[] {
+    return this.#opened.unrestored;
+  }
+
+  /** What is restored but not compared, in sentences. */
+  get uncompared(): readonly string[] {
+    return this.#opened.uncompared;
+  }
+
+  /** Learns the polls, and what changes without a request. Resolves to the latter. */
+  async listen(): Promise<readonly string[]> {
+    const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
+      const before = await this.checkpoint();
+      await wait();
+      return differencesBetween(this.changes(before, await this.checkpoint()), [], {}).map(siteOfDifference);
+    };
+    this.gate.isUnasked = true;
+    const early = await sitesDuring(() => sleep(LISTEN_MS.least, undefined, { signal: this.#stage.signal }));
+    const isKnown = (): boolean => early.length === 0 && !this.polls.hasUnknownPeriod;
+    const late = await sitesDuring(() => until(isKnown, LISTEN_MS.most - LISTEN_MS.least));
+    this.gate.isUnasked = false;
+    const restless = [...new Set(early.filter((site) => late.includes(site)))];
+    for (const site of restless) this.varying[site] = "write";
+    return restless;
+  }
+
+  async checkpoint(): Promise<Checkpoint> {
+    const checkpoint = { atMs: Date.now(), states: await settleAll(this.#opened.stores.map((store) => store.read())) };
+    this.jobs.note(checkpoint);
+    return checkpoint;
+  }
+
+  changes(from: Checkpoint, to: Checkpoint): readonly StateChange[] {
+    return maskedChanges(from, to, { beganMs: this.first.atMs, secrets: this.#stage.secrets });
+  }
+
+  isEqual(one: readonly StateChange[], other: readonly StateChange[]): boolean {
+    return differencesBetween(one, other, this.varying).length === 0;
+  }
+
+  /** Resolves to the state that the stores then have. Its leases are as young as they were in the checkpoint. */
+  async restore(checkpoint: Checkpoint, options: RestoreOptions = {}): Promise<Checkpoint> {
+    this.#stage.signal.throwIfAborted();
+    const write = async (): Promise<Checkpoint> => {
+      const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
+      const states = this.#shifted(checkpoint, this.first, seconds);
+      await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
+      this.polls.forgetWrites();
+      this.gate.reset();
+      return this.checkpoint();
+    };
+    await this.untilUp();
+    // A transaction that the service has left open keeps its locks until the restart. The second write tells any other error.
+    const restored = options.restarts ? null : await this.gate.paused(0, write).catch(() => null);
+    if (restored !== null) return restored;
+    await this.#restart(write);
+    return this.gate.paused(QUIET_MS, write);
+  }
+
+  /** Makes the times older that were stored since a checkpoint. */
+  async age(since: Checkpoint, ms: number): Promise<void> {
+    const write = async () => this.#write(this.#shifted(await this.checkpoint(), since, -Math.ceil(ms / 1000)));
+    // A row that the service keeps locked cannot age, and its lock does not either.
+    await this.gate.paused(QUIET_MS, write).catch(() => undefined);
+    this.polls.wrote([ANY_TABLE]);
+    this.polls.disturb();
+    if (this.gate.hasQueue && (await this.jobs.areOpen())) await this.#wakeQueues();
+  }
+
+  /** Waits for a silence, and for the polls of at most this period. */
+  async settle(quietMs: number, pollMsMax = 0): Promise<void> {
+    await this.untilUp();
+    await until(() => this.isSettled(quietMs, pollMsMax), SETTLE_MS + 3 * (quietMs + pollMsMax));
+  }
+
+  isSettled(quietMs: number, pollMsMax = 0): boolean {
+    this.#stage.signal.throwIfAborted();
+    return this.gate.isQuiet(quietMs) && !this.polls.isAnyDue(pollMsMax);
+  }
+
+  async untilUp(): Promise<void> {
+    await this.#stage.running.supervision?.settled();
+  }
+
+  /** A statement waits for a lock. */
+  async isBlocked(): Promise<boolean> {
+    for (const { pid, database } of this.gate.sessionsAtWork)
+      if (pid !== null && (await this.#locks.blockersOf(pid, database)).length > 0) return true;
+    return false;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#endWatch?.();
+    this.gate[Symbol.dispose]();
+    await Promise.allSettled([this.#locks, ...this.#opened.stores].map((one) => one[Symbol.asyncDispose]()));
+  }
+
+  /** A worker looks for stalled and delayed jobs by a timer in its memory, and at its start. */
+  async #wakeQueues(): Promise<void> {
+    const { workers } = this.#stage.running;
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.gate.asking(async () => {
+      if (names.length === 0) return this.#restart(async () => undefined);
+      await settleAll(names.map((name) => workers?.kill(name)));
+      const before = this.gate.waitsForJobs;
+      await settleAll(names.map((name) => workers?.untilBack(name)));
+      await until(() => this.gate.waitsForJobs > before, WORKER_START_MS);
+    });
+    await this.jobs.untilNone();
+  }
+
+  /** A service may read its stores into memory when it starts, so they are written first. */
+  async #restart(meanwhile: () => Promise<unknown>): Promise<void> {
+    const { urls, controls, workers } = this.#stage.running;
+    const names = workers?.all.map(({ name }) => name) ?? [];
+    await this.gate.asking(async () => {
+      await settleAll([
+        ...urls.map((_, replica) => controls.kill?.(replica)),
+        ...names.map((name) => workers?.kill(name)),
+      ]);
+      await meanwhile();
+      // As at the first start: replicas that change the schema at the same time may collide.
+      await controls.restart?.(0);
+      await settleAll([
+        ...urls.slice(1).map((_, index) => controls.restart?.(index + 1)),
+        ...names.map((name) => workers?.untilBack(name)),
+      ]);
+    });
+  }
+
+  #shifted({ states, atMs }: Checkpoint, since: Checkpoint, seconds: number): readonly StoreState[] {
+    const moves = (ms: number): boolean => Math.abs(ms - atMs) < LEASE_MS_MAX && !this.namedTimes.has(ms);
+    return states.map((state, at) =>
+      withShiftedTimes(state, { seconds, since: since.states[at], isDeep: seconds < 0, moves }),
+    );
+  }
+
+  async #write(states: readonly StoreState[]): Promise<void> {
+    await settleAll(states.map((state, at) => this.#opened.stores[at]?.write(state)));
+  }
+}
+
+function withSkippedIds(state: StoreState): StoreState {
+  return { ...state, counters: new Map([...state.counters].map(([name, next]) => [name, next + SKIPPED_IDS])) };
+}

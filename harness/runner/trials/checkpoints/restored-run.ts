@@ -1,0 +1,260 @@
+/** Runs the trials of one group on its checkpoints, and confirms each that looks wrong by a second play. */
+import type { RestoredGroup, RestoredTrial } from "../../../model/run/related.ts";
+import type { RestoredRoute, TrialReview } from "../../../model/run/restored.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import { shortName } from "../../../store-proxy/statement-watch.ts";
+import { rulesOf } from "../../tables/table-rules.ts";
+import type { CleanPlays } from "./clean-plays.ts";
+import type { Findings } from "./findings.ts";
+import { healerOf } from "./healing.ts";
+import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
+import { isWrong, PATIENT_POLL_MS_MAX, playToTheEnd } from "./play-end.ts";
+import { takeSteps } from "./play-steps.ts";
+import { jobsIn } from "./queue-jobs.ts";
+import { conditionsOf } from "./race-conditions.ts";
+import type { RestoreOptions } from "./restorable-target.ts";
+
+/** A burst can miss its race. */
+const SECOND_PLAYS = { burst: 8, other: 2 };
+const TIMER_TIMES = 4;
+
+type Facts = Omit<RestoredRoute, "onceBy" | "varying">;
+
+export interface Played {
+  readonly play: Play;
+  readonly review: TrialReview;
+}
+
+/** A clean play no longer equals the recording, even after a restart. */
+export class ControlLost extends Error {}
+
+export class RestoredRun {
+  readonly plays: CleanPlays;
+  readonly facts: { -readonly [Key in keyof Facts]: Facts[Key] };
+  /** Without the clean ones. */
+  trials: RestoredTrial[] = [];
+  readonly omitted = new Set<string>();
+  /** The next writing requests of the journey, which may repair what a fault has left. */
+  later: readonly FixedRequest[] = [];
+  readonly findings: Findings;
+  /** The number of the last play in which the recorded request did its work. */
+  #provenIn = 0;
+  /** A duplicate gets 429 even from a fresh process, so that is no rate limit. */
+  #refusesWith429 = false;
+
+  constructor(plays: CleanPlays, facts: Facts, findings: Findings) {
+    this.findings = findings;
+    this.plays = plays;
+    this.facts = { ...facts };
+  }
+
+  get name(): string {
+    return this.plays.main.name;
+  }
+
+  record(): RestoredGroup {
+    const { requests, target, tools } = this.plays;
+    const { file } = tools.stage.target;
+    const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
+    return {
+      name: this.name,
+      kind: "journey",
+      members: [...requests.keys()],
+      restored: { ...this.facts, onceBy: Object.fromEntries(onceBy), varying: target.varying },
+      measures: {},
+      trials: [...this.plays.trials, ...this.trials],
+      rules: rulesOf(file),
+      tables: [],
+      dependencies: Object.keys(file.dependencies ?? {}),
+      queries: [],
+      ignoredFields: null,
+      omitted: [...this.omitted].map((one) => redacted(one, tools.stage.secrets)),
+      obstacles: [],
+      isQuiet: true,
+      hasBackgroundWork: target.polls.size > 0,
+      ...(file.work?.comesBackMs !== undefined && { hasWaited: true }),
+    };
+  }
+
+  /** Keeps the trials on an earlier recording. */
+  takeOver(earlier: RestoredRun): void {
+    this.trials = [...trialsApart(earlier.record())];
+    for (const text of earlier.omitted) this.omitted.add(text);
+  }
+
+  /** Even a success without any of its writes would be no failure, as for a page that fills a cache. */
+  get writesOnlyRecords(): boolean {
+    return this.#isRightWithout(() => true);
+  }
+
+  /** The places that the request writes, and whose loss would be no failure. */
+  get records(): readonly string[] {
+    const places = new Set(this.plays.trials[0]?.end.changes.map(({ place }) => place));
+    return [...places].filter((place) => this.#isRightWithout((one) => one === place));
+  }
+
+  hasFailed(...kinds: readonly TrialPlan["kind"][]): boolean {
+    return this.findings.hasFailed(this.name, kinds);
+  }
+
+  /** Throws `ControlLost`. */
+  async control(): Promise<void> {
+    const { target } = this.plays;
+    if (await this.plays.control()) return;
+    target.isRestartUseless ||= !(await this.plays.control({ restarts: true }));
+    if (target.isRestartUseless)
+      throw new ControlLost("a clean play no longer equals the recording, also after a restart");
+  }
+
+  /** With an expired token, the work would find nothing to try. So its last play, or a control, must show that the request works. */
+  async controlled(work: () => Promise<void>): Promise<void> {
+    const { trialPlans } = this.plays.tools.stage.state;
+    this.#provenIn = trialPlans.size;
+    await work();
+    if (this.#provenIn < trialPlans.size) await this.control();
+  }
+
+  /** Null: it was not reached, or its kind has failed often enough. */
+  async try(plan: TrialPlan): Promise<Played | null> {
+    const { findings } = this;
+    if (findings.hasEnoughLike(plan)) return null;
+    for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
+    const first = (await this.#play(plan, false)) ?? (await this.control().then(() => this.#play(plan, false)));
+    if (first === null) {
+      this.omitted.add(`not reached: ${plan.words}`);
+      return null;
+    }
+    const { stage } = this.plays.tools;
+    const hasWorked = first.review.level === "right" && first.play.open.length === 0 && plan.story === undefined;
+    if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = stage.state.trialPlans.size;
+    if (first.play.stoppedAfter !== undefined) findings.stops.add(first.play.stoppedAfter);
+    const review = findings.has(plan, first.review) ? first.review : await this.#reviewInFull(first);
+    if (review.level === "note") findings.add(plan, review);
+    const second = isWrong(review) && !findings.has(plan, review) ? await this.confirm(plan) : null;
+    this.trials.push(first.play.record());
+    if (second === null) return { ...first, review };
+    findings.add(plan, second.review);
+    if (isWrong(second.review) || second.play.end.healedBy) findings.add(plan, review);
+    if (second.review.level === "failure") {
+      const stillFails = (): boolean => this.#review(second.play).level === "failure";
+      findings.addFailure({ plan, isSlow: second.play.isHanging, stillFails });
+      stage.trialWatch?.fail(this.record());
+    }
+    return second;
+  }
+
+  /** A play that can be accused: after a control, and with all waits. */
+  async confirm(plan: TrialPlan): Promise<Played | null> {
+    await this.control();
+    let second: Played | null = null;
+    for (let left = SECOND_PLAYS[plan.kind === "at-once" ? "burst" : "other"]; left > 0; left -= 1) {
+      second = await this.#play(plan, true);
+      if (second !== null && (isWrong(second.review) || plan.kind === "fault")) break;
+    }
+    if (second === null) return null;
+    const { play } = second;
+    if (isWrong(second.review)) await this.#explain(plan, second);
+    this.trials.push(play.record());
+    return { play, review: this.#review(play) };
+  }
+
+  /** Call it right after the play, while the stores have its end. */
+  async #explain(plan: TrialPlan, second: Played): Promise<void> {
+    const { play } = second;
+    const { target, tools } = this.plays;
+    const ended = await target.checkpoint();
+    const jobs = jobsIn(ended);
+    const mayRecover = plan.kind === "fault" && !second.review.hasSurplus && !tools.stage.target.file.work?.comesBackMs;
+    const slowPoll =
+      mayRecover &&
+      target.polls.overdueAt(
+        play.end.changes.map(({ place }) => baseNameOf(place)),
+        PATIENT_POLL_MS_MAX,
+      );
+    if (slowPoll) play.end.slowPoll = redacted(shortName(slowPoll), tools.stage.secrets);
+    else if (mayRecover && play.end.isInJob && (jobs ? jobs !== "none" : target.gate.hasQueue))
+      play.end.slowPoll = "the retry of the queue";
+    // The trial may have ended a session that only the memory of the service held.
+    await this.control();
+    // A timer that has hit both plays is unlikely to have a much longer period than they took.
+    const places = play.end.changes.flatMap((one) => (target.noise.mayBeOfTimer(one) ? one.place : []));
+    if (second.review.places.length > 0 && second.review.places.every((place) => places.includes(place)))
+      await this.plays.listenForTimers(Math.min(TIMER_TIMES * (ended.atMs - play.base.atMs), PATIENT_POLL_MS_MAX));
+    const review = await this.#reviewInFull(second);
+    if (!isWrong(review)) return;
+    const healedBy =
+      plan.story === undefined && !plan.expects && (await healerOf(this.plays, this.later, { play, ended, review }));
+    if (healedBy) play.end.healedBy = healedBy;
+    else if (!this.findings.hasFailedLike(plan))
+      Object.assign(play.end, await conditionsOf(plan, this.plays, (other) => this.#fails(other)));
+  }
+
+  /** Undefined: it was not reached. */
+  async #fails(plan: TrialPlan): Promise<boolean | undefined> {
+    const played = await this.#play(plan, false);
+    return played ? isWrong(await this.#reviewInFull(played)) : undefined;
+  }
+
+  async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
+    const play = await this.plays.begin(plan, options);
+    if (isSecond) play.end.isSecondPlay = true;
+    if (!(await takeSteps(play, 0))) return null;
+    const { onceBy } = this.plays.requestOf(this.name);
+    const isRepeated = this.facts.isScheduled && this.facts.repeat?.effect !== "runs-again";
+    const review = await playToTheEnd(play, {
+      review: () => this.#review(play),
+      isKnown: (one) => this.findings.has(plan, one),
+      // An odd record of the key matters if one more duplicate then does harm.
+      comesAgain: (level) => ((level === "note" ? onceBy : level !== "right" && isRepeated) ? this.name : undefined),
+    });
+    if (!play.hasMetRateLimit || this.#refusesWith429 || this.facts.repeat?.status === TOO_MANY_REQUESTS)
+      return { play, review };
+    if (!options.restarts) return this.#play(plan, isSecond, { restarts: true });
+    this.#refusesWith429 = play.open.length === 0;
+    return this.#refusesWith429 ? { play, review } : null;
+  }
+
+  /** Plays the further clean sequences that may explain the trial, the cheap ones first. */
+  async #reviewInFull({ play, review: { sequences } }: Played): Promise<TrialReview> {
+    const { plays } = this;
+    const { plan } = play.trial;
+    const isOpen = (): boolean => isWrong(this.#review(play));
+    for (const sequence of sequences) if (this.#review(play).level !== "right") await plays.of(sequence, plan);
+    const { nearest } = this.#review(play);
+    if (isOpen()) {
+      const [one, twin] = [await plays.of(nearest, plan), await plays.of(nearest, plan, { skipsIds: true })];
+      plays.learnVarying(one.trial.end.changes, twin.trial.end.changes);
+    }
+    const hasJobs = plays.target.polls.size > 0;
+    for (const sequence of sequences)
+      if (hasJobs && sequence.length > 0 && isOpen()) await plays.of(sequence, plan, { isPatient: true });
+    const { agedMs } = play.end;
+    if (agedMs !== undefined && isOpen()) await plays.of(this.#review(play).nearest, plan, { agedMs });
+    return this.#review(play);
+  }
+
+  #isRightWithout(isLeftOut: (place: string) => boolean): boolean {
+    const [clean] = this.plays.trials;
+    if (clean === undefined) return false;
+    const changes = clean.end.changes.filter(({ place }) => !isLeftOut(place));
+    const trial = { ...clean, kind: "repeat", end: { ...clean.end, changes, isSecondPlay: true } } as const;
+    const review = this.plays.tools.stage.reviewTrial?.(this.record(), trial);
+    return review !== undefined && !isWrong(review);
+  }
+
+  #review(play: Play): TrialReview {
+    const { reviewTrial } = this.plays.tools.stage;
+    if (reviewTrial === undefined) throw new Error("a trial on a checkpoint needs the review of the judge");
+    return reviewTrial(this.record(), play.record());
+  }
+}
+
+/** Another recording has other ids, so its trials and their clean plays get a story of their own. */
+export function trialsApart({ trials }: RestoredGroup): readonly RestoredTrial[] {
+  return trials.map((trial) => ({
+    ...trial,
+    story: `${trial.story ?? ""} in the recording of ${trials[0]?.reference}`,
+  }));
+}

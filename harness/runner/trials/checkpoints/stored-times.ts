@@ -1,0 +1,57 @@
+/** Reads and moves the times in stored values. A lease that is made older runs out without a wait. */
+import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
+
+/** ISO 8601 or SQL, or a count of seconds or their parts since 1970. */
+export const TIME =
+  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?|(?<![\dA-Za-z.])[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?![\dA-Za-z])/g;
+const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
+const TIME_IN_JSON = new RegExp(`(?<=":\\s?"?)(?:${TIME.source})(?="?\\s*[,}])`, "g");
+const DATE_AND_SECONDS = "2000-01-01 00:00:00".length;
+const SECONDS_DIGITS = 10;
+
+export interface TimeShift {
+  readonly seconds: number;
+  /** Values that this state has too stay as they are. */
+  readonly since: StoreState | undefined;
+  /** Also the times inside JSON move. */
+  readonly isDeep: boolean;
+  moves(epochMs: number): boolean;
+}
+
+/** To the second. */
+export function epochMsOf(time: string): number {
+  if (!time.includes(":")) return Number(time.slice(0, SECONDS_DIGITS)) * 1000;
+  const [, hours = "+00", minutes = "00"] = /([+-]\d\d):?(\d\d)?$/.exec(time.slice(DATE_AND_SECONDS)) ?? [];
+  return Date.parse(`${time.slice(0, DATE_AND_SECONDS).replace(" ", "T")}${hours}:${minutes}`);
+}
+
+export function withShiftedTimes(state: StoreState, shift: TimeShift): StoreState {
+  if (shift.seconds === 0) return state;
+  const tables = [...state.tables].map(
+    ([name, table]) => [name, shiftedTable(table, shift.since?.tables.get(name), shift)] as const,
+  );
+  return { ...state, tables: new Map(tables), ...(shift.seconds < 0 && { agedMs: -shift.seconds * 1000 }) };
+}
+
+function shiftedTable(table: TableState, old: TableState | undefined, shift: TimeShift): TableState {
+  if (table === old || table.dependency !== undefined) return table;
+  const changed = [...table.rows].flatMap(([id, row]): (readonly [string, Row])[] => {
+    const cells = Object.entries(row).flatMap(([column, value]) => {
+      if (value === null || value === old?.rows.get(id)?.[column] || table.key.includes(column)) return [];
+      const pattern = shift.isDeep && value.startsWith("{") ? TIME_IN_JSON : WHOLE_TIME;
+      const moved = value.replace(pattern, (time) =>
+        shift.moves(epochMsOf(time)) ? shifted(time, shift.seconds) : time,
+      );
+      return moved === value ? [] : [[column, moved] as const];
+    });
+    return cells.length === 0 ? [] : [[id, { ...row, ...Object.fromEntries(cells) }]];
+  });
+  return changed.length === 0 ? table : { ...table, rows: new Map([...table.rows, ...changed]) };
+}
+
+/** The form, the fraction, and the zone stay. */
+function shifted(time: string, seconds: number): string {
+  if (!time.includes(":")) return `${Number(time.slice(0, SECONDS_DIGITS)) + seconds}${time.slice(SECONDS_DIGITS)}`;
+  const moved = new Date(epochMsOf(time.slice(0, DATE_AND_SECONDS)) + seconds * 1000).toISOString();
+  return moved.slice(0, DATE_AND_SECONDS).replace("T", time.includes("T") ? "T" : " ") + time.slice(DATE_AND_SECONDS);
+}

@@ -1,0 +1,39 @@
+/** Applies `--route` and `--shard` to the requests of a recording. */
+import { isInShard, namesRoute, noSuchRoute, type RouteChoice } from "../../../model/run/route-choice.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+import { TestFailure } from "./record-test.ts";
+
+export class ChosenRoutes {
+  readonly #choice: RouteChoice;
+  readonly #seen = new Set<string>();
+  /** A route that any shard may test, by its journey. */
+  readonly spares = new Map<string, string>();
+
+  constructor(choice: RouteChoice = {}) {
+    this.#choice = choice;
+  }
+
+  wants(journey: string, { route, answer }: JourneyRequest): boolean {
+    const { routes, shard } = this.#choice;
+    this.#seen.add(route);
+    if (routes?.every((text) => !namesRoute(text, route))) return false;
+    if (shard === undefined) return true;
+    if (answer !== "untested") this.spares.set(journey, route);
+    return isInShard(route, shard);
+  }
+
+  /** Throws if a text of `--route` has named nothing. A shard knows the routes of the others only by their names. */
+  check(tested: readonly string[]): void {
+    const { routes = [], shard } = this.#choice;
+    const found = shard ? [...this.#seen] : tested;
+    const text = routes.find((one) => !found.some((route) => namesRoute(one, route)));
+    if (text !== undefined)
+      throw new TestFailure(
+        "usage",
+        noSuchRoute(
+          text,
+          [...this.#seen].filter((route) => !namesRoute(text, route)),
+        ),
+      );
+  }
+}

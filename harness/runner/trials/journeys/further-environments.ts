@@ -1,0 +1,83 @@
+/**
+ * Trials cannot share a database, so a long journey gets further environments. Each makes its own recording, and takes
+ * phases from the agenda of the first one. What it cannot do stays there, so it changes only the time of a run.
+ */
+import { availableParallelism } from "node:os";
+import { messageOf } from "../../../core/fail.ts";
+import type { RestoredGroup } from "../../../model/run/related.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import { TrialTraces } from "../../trace/trial-traces.ts";
+import { RestorableTarget } from "../checkpoints/restorable-target.ts";
+import type { TrialTools } from "../related/trial.ts";
+import { withJourneyLines } from "./journey-lines.ts";
+import { JourneyRun } from "./journey-run.ts";
+import { PhaseRunner } from "./phase-runner.ts";
+import { PHASES } from "./phases.ts";
+import { recordOf } from "./route-record.ts";
+
+/** With the first one. Each needs the memory of a whole service. */
+const ENVIRONMENTS_MAX = 3;
+/** A start and a recording take about as long as the trials of so many routes. */
+const ROUTES_FOR_EACH = 5;
+
+export class FurtherEnvironments {
+  readonly #first: JourneyRun;
+  readonly #isQuick: boolean;
+  readonly #runs: (Promise<unknown> | undefined)[] = [];
+  readonly #starting = new Set<AbortController>();
+  readonly #all = new AbortController();
+  readonly #groups = new Map<JourneyRun, readonly RestoredGroup[]>();
+
+  constructor(first: JourneyRun, isQuick: boolean) {
+    this.#first = first;
+    this.#isQuick = isQuick;
+  }
+
+  /** Starts as many as so many routes are worth. */
+  growFor(routes: number): void {
+    const { file, tools, target } = this.#first;
+    // They would share a port, a folder, or a store.
+    if (file.port !== undefined || !tools.stage.running.folder?.copy || target.unrestored.length > 0) return;
+    const useful = Math.min(1 + Math.floor(routes / ROUTES_FOR_EACH), availableParallelism(), ENVIRONMENTS_MAX);
+    while (this.#runs.length + 1 < (file.environments ?? useful)) {
+      const start = new AbortController();
+      this.#starting.add(start);
+      const signal = AbortSignal.any([tools.stage.signal, start.signal, this.#all.signal]);
+      const run = tools.inAnotherEnvironment?.(signal, (own) => this.#help(own, () => this.#starting.delete(start)));
+      // The first environment does the rest, and reports a problem of the service if it meets it too.
+      const tell = (error: unknown) =>
+        signal.aborted ||
+        tools.stage.trialWatch?.tell(
+          `going on with one environment less: ${redacted(messageOf(error), tools.stage.secrets)}`,
+        );
+      this.#runs.push(run?.catch(tell));
+    }
+  }
+
+  /** Resolves to what they have recorded. `isDone`: no phase is left, so they may still look for lines of code. */
+  async end(isDone: boolean): Promise<readonly RestoredGroup[]> {
+    for (const one of isDone ? this.#starting : [this.#all]) one.abort();
+    await Promise.all(this.#runs);
+    return [...this.#groups.values()].flat();
+  }
+
+  async #help(tools: TrialTools, onReady: () => void): Promise<void> {
+    const first = this.#first;
+    await using target = await RestorableTarget.open(tools.stage);
+    target.noise = first.target.noise;
+    using traces = new TrialTraces(tools.stage);
+    await target.listen();
+    traces.endIdleTime();
+    const journey = new JourneyRun(tools, target, first.name, first.file, first.agenda);
+    const routes = await journey.follow(first, this.#isQuick);
+    onReady();
+    const records = () =>
+      routes.flatMap((one) =>
+        one.run.trials.length + one.run.omitted.size > 0 ? traces.addedTo(recordOf(journey, one)) : [],
+      );
+    await new PhaseRunner(first, routes, this.#isQuick)
+      .run(PHASES.filter(({ needsFirstEnvironment }) => !needsFirstEnvironment))
+      .finally(() => this.#groups.set(journey, records()));
+    this.#groups.set(journey, await withJourneyLines(records(), journey, this.#isQuick));
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Does a request promise to take effect once? Only here do names decide something about a journey. A wrong guess loses
+ * no request, and `routes` in the target file corrects it.
+ */
+import type { OnceBy } from "../../../model/run/restored.ts";
+import { snakeCased } from "../../../model/target/secret-names.ts";
+import { holds } from "../checkpoints/checkpoint.ts";
+import { RANDOM_ID } from "../checkpoints/masked-changes.ts";
+import { fieldsOf } from "./exact-request.ts";
+import type { Exchanged } from "./record-test.ts";
+
+const KEY = /idempoten|dedup|repeatability.request/;
+const KEY_FIELD = /(^|_)(request|operation|op|mutation|message|submission|command|client_[a-z]+)_(id|key|token|uuid)$/;
+const EVENT_HEADER = /(event|webhook|delivery|message|svix)-(id|uuid)$|-delivery$/;
+const SIGNATURE = /signature|hmac|-sig$/;
+/** Elsewhere a signature in a field may be that of a link or a login. */
+const SIGNED_ROUTE = /hook|notif|\bipn\b/i;
+const SCHEDULED = /(^|_)(cron|job|run|tick|sweep|dispatch|drain|reconcile|flush|worker|relay|poll|sync|process)s?($|_)/;
+
+export interface OnceEvidence {
+  readonly onceBy: OnceBy | undefined;
+  readonly key: string | undefined;
+  /** A changed copy would be refused. */
+  readonly isSigned: boolean;
+  readonly isScheduled: boolean;
+}
+
+export function onceEvidenceOf({ request, outcome, before, settled }: Exchanged, route: string): OnceEvidence {
+  const fields = [...fieldsOf(request)].map(([pointer, value]) => [snakeCased(pointer.slice(1)), value] as const);
+  const header = (name: RegExp) =>
+    Object.entries(request.headers)
+      .find(([one]) => name.test(one))?.[1]
+      .replaceAll('"', "");
+  // A value that the stores have already names an object, and not this request.
+  const field = (name: RegExp) =>
+    fields.find(([one, value]) => name.test(one) && value && !holds(before, JSON.stringify(value)))?.[1];
+  const ifStored = (value: string | undefined) => (value && holds(settled, value) ? value : undefined);
+  const isSigned =
+    header(SIGNATURE) !== undefined ||
+    (SIGNED_ROUTE.test(route) && fields.some(([name]) => /^(sign|signature|hmac)$/.test(name)));
+  const hasType = fields.some(([name]) => /^(type|event|event_type|topic)$/.test(name));
+  const event =
+    header(EVENT_HEADER) ?? field(/^(event|delivery|notification)_id$/) ?? (hasType ? field(/^id$/) : undefined);
+  const isCreated = outcome?.kind === "responded" && outcome.status === 201;
+  const isAtHook =
+    /hook|callback|\bipn\b/i.test(route) &&
+    request.method === "POST" &&
+    !isCreated &&
+    !fields.some(([name]) => /^(target_|endpoint_)?url$/.test(name)) &&
+    !header(/^cookie$/) &&
+    fields.some(([name]) => /id$|reference/.test(name));
+  const inHeader = header(KEY);
+  const ofClient = ifStored(field(/^(client|local|temp)_(id|key|uuid)$/)?.match(RANDOM_ID)?.[0]);
+  const inField =
+    fields.find(([name, value]) => KEY.test(name) && value)?.[1] ??
+    field(KEY_FIELD) ??
+    ofClient ??
+    ifStored(header(/request-(id|key)$/));
+  const isEvent = isSigned || event !== undefined || isAtHook;
+  const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;
+  const isScheduled =
+    !onceBy &&
+    !route.includes(":id") &&
+    SCHEDULED.test(snakeCased(route)) &&
+    (fields.length === 0 || /run|cron|internal/.test(route));
+  return { onceBy, key: inHeader ?? event ?? inField, isSigned, isScheduled };
+}

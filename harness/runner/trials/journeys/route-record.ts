@@ -1,0 +1,57 @@
+/** What the history gets about one route of a journey. */
+import { routeLine, siteOf } from "../../../model/run/outbound.ts";
+import type { RestoredGroup } from "../../../model/run/related.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import { unreachedRoutes } from "../../../model/target/untested.ts";
+import { tablesIn } from "../checkpoints/checkpoint.ts";
+import { trialsApart } from "../checkpoints/restored-run.ts";
+import type { JourneyRoute } from "./journey-route.ts";
+import type { JourneyRun } from "./journey-run.ts";
+import { PHASES } from "./phases.ts";
+
+const UNFINISHED = "the run ended before its last trial";
+
+/** `isWhole`: the route was meant to get all phases. */
+export function recordOf(journey: JourneyRun, { run, all }: JourneyRoute, isWhole = true): RestoredGroup {
+  const { secrets, running, target } = journey.tools.stage;
+  const group = run.record();
+  const isUnfinished = isWhole && journey.agenda.doneOn(run.name).size < PHASES.length;
+  const notTested = group.restored.notTested ?? (isUnfinished ? UNFINISHED : undefined);
+  const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
+  const undeclared = (running.dependencies?.log.calls ?? [])
+    .filter(({ result }) => result === "undeclared")
+    .map((call) => `the stand-in refused ${siteOf(call)}: add \`${routeLine(call)}\``);
+  const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared]);
+  const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
+  if (unsteady.length > 0)
+    obstacles.add(
+      `equal plays write some places differently, so these were not compared. If they hold no effect, add \`tables.ignore: ${JSON.stringify([...group.rules.ignore, ...unsteady])}\``,
+    );
+  const timed = ofTimers.length > 0 ? [`not compared, because a timer writes them: ${ofTimers.join(", ")}`] : [];
+  const [first] = journey.routes.keys();
+  const sent = all.map(({ request }) => `${request.method} ${request.path}`);
+  const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);
+  return {
+    ...group,
+    restored: {
+      ...group.restored,
+      ...(unreached && { unreached }),
+      ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
+    },
+    tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),
+    omitted: [...group.omitted, ...timed, ...journey.omitted, ...journey.target.uncompared],
+    obstacles: [...obstacles].map((one) => redacted(one, secrets)),
+  };
+}
+
+/** Adds what another environment has recorded about the same route. */
+export function joinedRecords(own: RestoredGroup, other: RestoredGroup): RestoredGroup {
+  return {
+    ...own,
+    members: [...new Set([...own.members, ...other.members])],
+    restored: { ...own.restored, onceBy: { ...other.restored.onceBy, ...own.restored.onceBy } },
+    trials: [...own.trials, ...trialsApart(other)],
+    omitted: [...new Set([...own.omitted, ...other.omitted])],
+    obstacles: [...new Set([...own.obstacles, ...other.obstacles])],
+  };
+}

@@ -1,0 +1,81 @@
+/** Records each journey of the target file, and makes a group of each of its requests that writes. */
+
+import type { RestoredGroup } from "../../../model/run/related.ts";
+import { TrialTraces } from "../../trace/trial-traces.ts";
+import { RestorableTarget } from "../checkpoints/restorable-target.ts";
+import type { RelatedStep } from "../related/group-run.ts";
+import type { TrialTools } from "../related/trial.ts";
+import { ChosenRoutes } from "./chosen-routes.ts";
+import { playRecipe } from "./chosen-trials.ts";
+import { FurtherEnvironments } from "./further-environments.ts";
+import { withJourneyLines } from "./journey-lines.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+import { JourneyRun } from "./journey-run.ts";
+import { TestFailure } from "./record-test.ts";
+import { joinedRecords, recordOf } from "./route-record.ts";
+
+export async function runJourneys(step: RelatedStep, tools: TrialTools): Promise<void> {
+  const { only, chosen } = step;
+  const isQuick = step.isQuick ?? false;
+  const { stage, scenario } = tools;
+  await using target = await RestorableTarget.open(stage);
+  using traces = new TrialTraces(stage, only?.trials);
+  const restless = await target.listen();
+  traces.endIdleTime();
+  const start = await target.checkpoint();
+  const choice = new ChosenRoutes(chosen);
+  const groups: RestoredGroup[] = [];
+  const journeys = Object.entries(stage.target.file.journeys ?? {});
+  let isUsed = false;
+  const runOne = async ([name, file]: (typeof journeys)[number], isWanted: (request: JourneyRequest) => boolean) => {
+    if (isUsed) await target.restore(start, { restarts: true });
+    isUsed = true;
+    const journey = new JourneyRun(tools, target, name, file);
+    if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
+    if (restless.length > 0)
+      journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
+    const further = new FurtherEnvironments(journey, isQuick);
+    let getsLines = false;
+    try {
+      if (chosen?.isSurvey) await journey.survey();
+      else if (only) await playRecipe(journey, only, stage);
+      else {
+        // The snapshot tells the number of routes before the recording does.
+        if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
+        await journey.run(isQuick, isWanted, (routes) => further.growFor(routes));
+      }
+      getsLines = !chosen?.isSurvey;
+    } finally {
+      const records = [...journey.routes.values()].map((route) => traces.addedTo(recordOf(journey, route, !only)));
+      const [own, others] = await Promise.all([
+        getsLines ? withJourneyLines(records, journey, isQuick) : records,
+        further.end(getsLines),
+      ]);
+      for (const one of own) {
+        const group = others.filter((other) => other.name === one.name).reduce(joinedRecords, one);
+        groups.push(group);
+        stage.journal.record({ type: "related", at: stage.now(), scenario, group });
+      }
+    }
+    if (!only && !chosen?.routes && journey.routes.size === 0 && !choice.spares.has(name)) throw noWriter(name, target);
+  };
+  for (const one of journeys)
+    if (!only || groups.length === 0) await runOne(one, (request) => choice.wants(one[0], request));
+  choice.check(groups.map(({ restored }) => restored.route));
+  // A history without a trial proves nothing, so a shard that got no route tests one of another shard.
+  for (const one of journeys.filter(([name]) => choice.spares.has(name)))
+    if (groups.every(({ restored }) => restored.answer === "untested"))
+      await runOne(one, ({ route }) => route === choice.spares.get(one[0]));
+  // An inconclusive scenario may run again in this environment.
+  await target.restore(start);
+}
+
+function noWriter(journey: string, { unrestored }: RestorableTarget): TestFailure {
+  const fix =
+    unrestored[0] ??
+    "give the service a store of the run, such as ${postgres} in start.env, and let the test create something";
+  return new TestFailure(
+    "not-ready",
+    `journeys.${journey}: no request of the test wrote to a store or called a dependency: ${fix}`,
+  );
+}

@@ -1,0 +1,46 @@
+/** The fields that say of an event what it is and when it happened. A target file does not name them, so their usual names do. */
+import { parseJson, pointerTo, valueAt } from "../../../core/json.ts";
+
+const TYPE = /^(type|event|event_?(type|name)|topic|kind|action)$/i;
+const TIME =
+  /^(created|updated|occurred|happened|modified|sent|event)(_?(at|on|time|timestamp|date))?$|^(time|timestamp|ts|date)$/i;
+const TYPE_HEADER = /^(x-.+-(event|topic)|ce-type)$/i;
+const DEPTH_MAX = 3;
+
+export const UNKNOWN_TYPE = "idemproof.unknown";
+
+/** Undefined: the body names no type at its top. */
+export function typeFieldIn(body: unknown): string | undefined {
+  const [name] = entriesOf(body).find(([key, value]) => TYPE.test(key) && typeof value === "string") ?? [];
+  return name === undefined ? undefined : pointerTo(name);
+}
+
+export function isTypeHeader(name: string): boolean {
+  return TYPE_HEADER.test(name);
+}
+
+/** Pointers to the times of the event, also within the object that it carries. */
+export function timeFieldsIn(body: unknown, depth = 1): readonly string[] {
+  return entriesOf(body).flatMap(([name, value]) => {
+    if (typeof value !== "object") return TIME.test(name) ? pointerTo(name) : [];
+    return depth < DEPTH_MAX ? timeFieldsIn(value, depth + 1).map((inner) => pointerTo(name) + inner) : [];
+  });
+}
+
+/** The values of a message: those of its envelope, and all others. */
+export function valuesIn(text: string): { readonly envelope: readonly string[]; readonly content: readonly string[] } {
+  const body = parseJson(text);
+  const fields = [typeFieldIn(body) ?? [], timeFieldsIn(body)].flat();
+  const envelope = fields.map((field) => String(valueAt(body, field)));
+  const top = entriesOf(body).flatMap(([name, value]) => (/^(object|api_version|livemode)$/.test(name) ? [] : [value]));
+  return { envelope, content: top.flatMap(scalarsIn).filter((value) => !envelope.includes(value)) };
+}
+
+function scalarsIn(value: unknown): readonly string[] {
+  if (typeof value === "object") return Object.values(value ?? {}).flatMap(scalarsIn);
+  return typeof value === "boolean" ? [] : [String(value)];
+}
+
+function entriesOf(value: unknown): readonly (readonly [string, unknown])[] {
+  return typeof value === "object" && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
+}

@@ -1,0 +1,42 @@
+/** Which changes of files a group compares. A start, a crash, and each delivery of a message may leave something in a file. */
+import { isFile, isListed } from "../../../model/run/writes.ts";
+import { faultOf } from "../../../plan/trials/handler-faults.ts";
+import { cellsOf } from "../../../probes/tables/cell-values.ts";
+import type { RowChange } from "../../../probes/tables/change-log.ts";
+import { type Lives, wasPassing } from "../../../probes/tables/row-lives.ts";
+import { describesRequest } from "../../../probes/tables/traits.ts";
+import type { Trial } from "./trial.ts";
+
+interface Booked {
+  readonly change: RowChange;
+  readonly trial: Trial | null;
+  readonly isNamed: boolean;
+}
+
+/** Leaves out request logs, and entries that name no object. `counted`: `tables.count`, which keeps both. `lost`: as in `ChangeLog`. */
+export function withoutLogs<One extends Booked>(
+  all: readonly One[],
+  counted: readonly string[],
+  lost: readonly string[],
+): readonly One[] {
+  const logs = new Set<string>();
+  for (const { change, trial } of all) {
+    if (!isFile(change.table.name) || logs.has(change.table.name)) continue;
+    const texts = [...cellsOf(change.after ?? {}).values()];
+    if (trial?.messages.some(({ request }) => describesRequest(texts, { request }))) logs.add(change.table.name);
+  }
+  return all.filter(({ change, isNamed }) => {
+    const table = change.table.name;
+    if (!isFile(table)) return true;
+    return !isListed(lost, { table }) && (isListed(counted, { table }) || (isNamed && !logs.has(table)));
+  });
+}
+
+/** Leaves out temporary files, also those that a crash has left behind: no trial without a fault has such a file. */
+export function withoutTemporaryFiles<One extends Booked>(all: readonly One[], lives: Lives): readonly One[] {
+  const lasting = all.filter(({ change }) => !wasPassing(change, lives));
+  const usual = new Set(
+    lasting.flatMap(({ change, trial }) => (trial && !faultOf(trial.plan) ? change.table.name : [])),
+  );
+  return lasting.filter(({ change: { table } }) => !isFile(table.name) || usual.has(table.name));
+}

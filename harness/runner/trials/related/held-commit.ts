@@ -1,0 +1,42 @@
+/** Holds one commit of a replica, so that another message finds its writes missing. */
+import type { HoldPoint } from "../../../model/run/trial-plan.ts";
+import { StatementWatch } from "../../../store-proxy/statement-watch.ts";
+import type { StoreProxy } from "../../../store-proxy/store-proxy.ts";
+
+/** A write outside of a transaction has a commit too. */
+type Hold = Exclude<HoldPoint, "call"> & {
+  /** Commits count only while this is true. */
+  isDue(): boolean;
+  /** The commit waits for it. */
+  meanwhile(): Promise<void>;
+};
+
+/** Resolves to how many commits counted while `work` ran. */
+export async function holdingCommit(proxy: StoreProxy, hold: Hold, work: () => Promise<unknown>): Promise<number> {
+  let [count, isHolding] = [0, false];
+  const wait = async (): Promise<"go"> => {
+    isHolding = true;
+    await hold.meanwhile();
+    isHolding = false;
+    return "go";
+  };
+  const counts = (table: string): boolean =>
+    table === "*" || (hold.tables?.some((place) => isSameTable(place, table)) ?? true);
+  const stop = new StatementWatch([proxy], {
+    ownerOf: () => null,
+    likelyOwnerOf: () => null,
+    decide({ step: { publishes, statement } }, position) {
+      const isCommit = position === "before" && publishes.some(counts) && statement.kind !== "rollback";
+      if (!isCommit || isHolding || !hold.isDue()) return null;
+      count += 1;
+      return count === hold.commit ? wait() : null;
+    },
+  }).begin();
+  await work().finally(stop);
+  return count;
+}
+
+function isSameTable(place: string, table: string): boolean {
+  const [one, other] = [place, table].map((name) => name.replace(/.*[.:]/, "").toLowerCase());
+  return one === other;
+}

@@ -1,0 +1,52 @@
+/** Runs one interleaving of the statements of two members of an object. */
+
+import type { ObjectStep } from "../../../model/run/trial-plan.ts";
+import { isCommand } from "../../../model/target/command.ts";
+import { schedulerPartsOf } from "../../interleavings/interleavings.ts";
+import { recordInterleaving } from "../../interleavings/record-interleaving.ts";
+import { runInterleaving, type SchedulerOptions } from "../../interleavings/scheduler.ts";
+import type { Member } from "./group.ts";
+import type { Trial, TrialTools } from "./trial.ts";
+
+/** Some database clients end a transaction by themselves, the earliest after 5 s. */
+const HELD_MS = 4_000;
+
+export type Interleave = Extract<ObjectStep, { do: "interleave" }>;
+export type SchedulerParts = Pick<SchedulerOptions, "blockersOf" | "catalogueOf" | "isHarmless">;
+
+export interface Interleaved {
+  readonly trial: Trial;
+  readonly pair: readonly [Member, Member];
+  readonly step: Interleave;
+  /** Among those of its pair, from 1. */
+  readonly number: number;
+}
+
+export async function interleave(tools: TrialTools, { trial, pair, step, number }: Interleaved, parts: SchedulerParts) {
+  const { running, signal, now, habits } = tools.stage;
+  const built = [trial.build(pair[0], 0), trial.build(pair[1], 1)] as const;
+  const requestOf = (side: 0 | 1) => {
+    const proxy = running.storeProxies[side];
+    if (proxy === undefined) throw new Error("an interleaving needs two replicas with a store proxy each");
+    return { proxy, keyNames: [trial.marker], send: () => trial.sendBuilt([pair[side]], [built[side]]) };
+  };
+  const { request } = built[0];
+  const awayMs = isCommand(request) ? running.commands?.patienceMs(request.path) : undefined;
+  // Two commands may start one after the other.
+  const until = performance.now() + HELD_MS + 2 * (awayMs ?? 0);
+  const options = { ...parts, habits, now, signal, until, ...(awayMs && { awayMs }) };
+  const scheduled = await runInterleaving([requestOf(0), requestOf(1)], { moves: step.moves }, options);
+  if (scheduled.followed !== "exactly") habits.startsTogether = false;
+  recordInterleaving(tools, { start: "fresh", endpoint: pairInWords(step.members) }, built, { ...scheduled, number });
+  return scheduled;
+}
+
+/** For an interleaving that no search has chosen. */
+export async function interleaveAgain(tools: TrialTools, interleaved: Interleaved): Promise<void> {
+  await using waits = await tools.stage.running.lockWaits(tools.stage.signal);
+  await interleave(tools, interleaved, { ...(await schedulerPartsOf(waits)), isHarmless: () => false });
+}
+
+export function pairInWords([one, other]: readonly string[]): string {
+  return one === other ? `${one} twice` : `${one} and ${other}`;
+}

@@ -1,0 +1,51 @@
+/** Finds out whether a service works after its responses, and how long a pause in that work can be. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { EFFECT_WITHIN_MS } from "../../../model/run/tolerances.ts";
+import type { TargetFile } from "../../../model/target/target.ts";
+import type { Booking, Bookings } from "./bookings.ts";
+
+/** The shortest wait for work after a response. */
+const QUIET_MS = 300;
+const QUIET_MS_MAX = 10_000;
+
+export interface Lateness {
+  /** How long a pause between two pieces of late work can be. 0: no work came late. */
+  readonly quietMs: number;
+  /** Some of it names no object. */
+  readonly isUnnamed: boolean;
+  /** An object is not complete when its setup has responded. */
+  readonly isOfSetup: boolean;
+  readonly isQuiet: boolean;
+}
+
+/** `firstAt`: when the first object had its responses. A job for it would have run by the end of the first wait. */
+export async function settle(bookings: Bookings, firstAt: number): Promise<Lateness> {
+  await bookings.idle();
+  const idleAt = performance.now();
+  // The late work of a run hides among that of the next runs, so only the last one shows it.
+  const respondedAt = bookings.takesAll ? idleAt : firstAt;
+  await sleep(Math.max(0, respondedAt + EFFECT_WITHIN_MS - QUIET_MS - performance.now()));
+  let isQuiet = await bookings.untilQuiet(QUIET_MS);
+  if ((await overdueIn(bookings)).length === 0) return { quietMs: 0, isUnnamed: false, isOfSetup: false, isQuiet };
+  isQuiet &&= await bookings.untilQuiet(EFFECT_WITHIN_MS);
+  const work = await overdueIn(bookings);
+  // Work without a name is known to be late only after the last trial.
+  const from = work.some(({ isNamed }) => isNamed) ? respondedAt : idleAt;
+  const times = [
+    from,
+    ...work.flatMap(({ at }) => (bookings.takesAll && at < from ? [] : at)).sort((one, other) => one - other),
+  ];
+  const pauseMs = times.reduce((most, at, index) => Math.max(most, at - (times[index - 1] ?? at)), 0);
+  const quietMs = work.length === 0 ? 0 : Math.min(Math.max(QUIET_MS, 1.5 * pauseMs), QUIET_MS_MAX);
+  const isOfSetup = work.some(({ trial }) => trial?.messages.length === 0);
+  return { quietMs, isUnnamed: work.some(({ isNamed }) => !isNamed), isOfSetup, isQuiet };
+}
+
+export async function overdueIn(bookings: Bookings): Promise<readonly Booking[]> {
+  return (await bookings.activity()).filter(({ isOverdue }) => isOverdue);
+}
+
+/** Any container of a compose stack may be one. */
+export function mayHaveWorkers(start: TargetFile["start"]): boolean {
+  return start?.compose !== undefined || Object.keys(start?.beside ?? {}).length > 0;
+}

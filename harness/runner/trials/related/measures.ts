@@ -1,0 +1,114 @@
+/** The measures of a group, and their values for each of its objects. */
+import { measureName, type RelatedMeasure, type RelatedTrait, type RelatedTrial } from "../../../model/run/related.ts";
+import { USUAL_TRIALS_MIN } from "../../../model/run/tolerances.ts";
+import type { Cell } from "./cell-reader.ts";
+import type { Trial } from "./trial.ts";
+
+/** A double has 15 reliable digits. Rounding removes the noise of a sum. */
+const DIGITS = 12;
+const BY_ROW = " by row";
+const SHARED = " in two rows";
+
+type Site = Omit<RelatedMeasure, "traits">;
+export type Traits = Readonly<Partial<Record<RelatedTrait, boolean>>>;
+
+export class Measures {
+  readonly #sites = new Map<string, Site & { readonly traits: Set<RelatedTrait> }>();
+  readonly #values = new Map<Trial, Map<string, (number | string)[]>>();
+  /** For each column with the name of a secret: its numbers, by their hashes. */
+  readonly #hidden = new Map<string, Map<number | string, number>>();
+
+  readonly #countsShared: boolean;
+
+  /** `countsShared`: it also counts the rows that share a value, such as two invoices with one number. */
+  constructor(countsShared = false) {
+    this.#countsShared = countsShared;
+  }
+
+  /** A null value only notes the traits. */
+  add(trial: Trial, site: Site, value: number | string | null, traits: Traits = {}): void {
+    const name = measureName(site);
+    const known = this.#sites.get(name) ?? { ...site, traits: new Set() };
+    // What is added to a shared row does not depend on the rows of the object.
+    this.#sites.set(name, site.kind === "step" ? { ...known, kind: "step" } : known);
+    for (const [trait, has] of Object.entries(traits)) if (has) known.traits.add(trait as RelatedTrait);
+    const own = this.#values.get(trial) ?? new Map<string, (number | string)[]>();
+    if (value !== null) this.#values.set(trial, own.set(name, [...(own.get(name) ?? []), value]));
+  }
+
+  /** One row of a table or a query, or one item of a list. */
+  addRow(
+    trial: Trial,
+    site: Pick<Site, "source" | "place">,
+    cells: ReadonlyMap<string, Cell>,
+    traits: Traits = {},
+  ): void {
+    const all = [...cells.values()];
+    const ofRow = {
+      "message-id": traits["message-id"] || all.some((one) => one.isMessageId),
+      substance: all.some((one) => one.isSubstance),
+    };
+    this.add(trial, { ...site, kind: "count" }, 1, { ...traits, ...ofRow });
+    for (const [column, { value, hidden, isHours, isEnvelope, isMessageId }] of cells) {
+      this.add(trial, { ...site, kind: "value", column }, value, {
+        hours: isHours,
+        envelope: isMessageId || isEnvelope,
+      });
+      const name = measureName({ ...site, kind: "value", column });
+      if (hidden !== undefined) this.#hidden.set(name, (this.#hidden.get(name) ?? new Map()).set(value, hidden));
+    }
+  }
+
+  get all(): Readonly<Record<string, RelatedMeasure>> {
+    const all = [...this.#sites].flatMap(([name, site]) => [
+      [name, { ...site, traits: [...site.traits] }],
+      ...(this.#isSum(name) ? [[name + BY_ROW, { ...site, traits: [...site.traits, "by-row"] }]] : []),
+      ...(this.#hasShared(name) ? [[name + SHARED, { ...site, traits: ["shared"] }]] : []),
+    ]);
+    return Object.fromEntries(all);
+  }
+
+  /** Numbers are added up. Texts are listed, whatever the order of their rows. */
+  valuesOf(trial: Trial): RelatedTrial["values"] {
+    const joined = (values: readonly (number | string)[]): number | string =>
+      values.every((one) => typeof one === "number")
+        ? Number(values.reduce((sum, one) => sum + one, 0).toPrecision(DIGITS))
+        : values.map(String).sort().join(", ");
+    const own = [...(this.#values.get(trial) ?? [])].flatMap(([name, values]) => {
+      const shown = this.#shown(name, values);
+      return [
+        [name, joined(shown)],
+        ...(this.#isSum(name) ? [[name + BY_ROW, joined(shown.map(String))]] : []),
+        ...(this.#hasShared(name) ? [[name + SHARED, repeatsIn(values)]] : []),
+      ];
+    });
+    return Object.fromEntries(own);
+  }
+
+  /** Some object has numbers in several rows of this column. A right sum could hide two wrong ones. */
+  #isSum(name: string): boolean {
+    const isList = (values: readonly unknown[] = []): boolean =>
+      values.length > 1 && values.every((one) => typeof one === "number");
+    return this.#sites.get(name)?.kind === "value" && [...this.#values.values()].some((own) => isList(own.get(name)));
+  }
+
+  /** Like a serial number, it has a new value for most objects, and some object has it twice. */
+  #hasShared(name: string): boolean {
+    if (!this.#countsShared || this.#sites.get(name)?.kind !== "value") return false;
+    const lists = [...this.#values.values()].map((own) => own.get(name) ?? []).filter(({ length }) => length > 1);
+    const isSerial = new Set(lists.flat()).size > lists.length;
+    return isSerial && lists.some((one) => repeatsIn(one) > 0) && lists.some((one) => repeatsIn(one) === 0);
+  }
+
+  /** A secret is the same for all objects, or differs for each. A sum such as `token_balance` has a few values. */
+  #shown(name: string, values: readonly (number | string)[]): readonly (number | string)[] {
+    const numbers = this.#hidden.get(name);
+    if (numbers === undefined || numbers.size < 2) return values;
+    const trials = [...this.#values.values()].filter((own) => own.has(name)).length;
+    return numbers.size * USUAL_TRIALS_MIN > trials ? values : values.map((one) => numbers.get(one) ?? one);
+  }
+}
+
+function repeatsIn(values: readonly unknown[]): number {
+  return values.length - new Set(values).size;
+}

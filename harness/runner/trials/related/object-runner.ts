@@ -1,0 +1,146 @@
+/** Runs the trials of one group at a given pace. Each gets a fresh object. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../../core/fail.ts";
+import type { ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import type { Bookings } from "./bookings.ts";
+import { takeDueItems } from "./due-items.ts";
+import type { Group, Member } from "./group.ts";
+import { ObjectSteps, REDELIVERY_MS } from "./object-steps.ts";
+import { Trial, type TrialTools } from "./trial.ts";
+
+/** For how long work must have stopped before the next step. 0: it follows at once. */
+export interface Pace {
+  readonly afterSetupMs: number;
+  /** After the request that begins a flow. */
+  readonly afterOpeningMs: number;
+  readonly afterMessageMs: number;
+  /** The trials take their steps together, so that they share the waits. Then only names can tie late work. */
+  readonly isInStep: boolean;
+}
+
+export const AT_ONCE: Pace = { afterSetupMs: 0, afterOpeningMs: 0, afterMessageMs: 0, isInStep: false };
+
+export class ObjectRunner {
+  /** Those that are judged. */
+  readonly trials: Trial[] = [];
+  readonly tools: TrialTools;
+  readonly group: Group;
+  readonly bookings: Bookings;
+  pace: Pace;
+  /** Called between two trials. It may play trials itself. */
+  afterTrial: (() => Promise<void>) | undefined;
+  readonly #steps: ObjectSteps;
+
+  constructor(tools: TrialTools, group: Group, bookings: Bookings, pace: Pace) {
+    this.tools = tools;
+    this.group = group;
+    this.bookings = bookings;
+    this.pace = pace;
+    this.#steps = new ObjectSteps(
+      tools,
+      group,
+      (pause) => this.pause(pause),
+      () => this.pace.afterMessageMs,
+    );
+  }
+
+  async play(plans: readonly TrialPlan[]): Promise<void> {
+    for (const batch of this.pace.isInStep ? [plans] : plans.map((plan) => [plan])) {
+      try {
+        await this.#playInStep(batch.filter(({ steps }) => steps.every((step) => this.#steps.canReach(step, steps))));
+      } catch (error) {
+        // A later step of the setup may need the event that was kept back.
+        const isWithheld = batch.some(({ withheld }) => withheld !== undefined);
+        if (!(isWithheld && error instanceof Failure && error.code === "not-ready")) throw error;
+      }
+      await this.afterTrial?.();
+    }
+  }
+
+  /** `work` takes the place of the plan's steps. If it resolves to false, the trial is not judged. */
+  async playOwn(plan: TrialPlan, work: (trial: Trial) => Promise<unknown>): Promise<void> {
+    const trial = await this.#setUp(plan);
+    if (!this.pace.isInStep && this.group.hasSetup) await this.pause("afterSetupMs");
+    if ((await this.bookings.during(trial, () => work(trial))) !== false) {
+      if (!this.pace.isInStep) await this.pause("afterMessageMs");
+      await this.#redeliver([trial]);
+      this.trials.push(trial);
+    }
+    await takeDueItems(this, trial);
+    await this.afterTrial?.();
+  }
+
+  /** Takes a step within `playOwn`, and waits for its work. `around` sees the step without that wait. */
+  async step(trial: Trial, step: ObjectStep, around = (take: () => Promise<void>) => take()): Promise<void> {
+    let hasSent = false;
+    await around(async () => {
+      hasSent = await this.#steps.run(trial, step);
+    });
+    if (hasSent) await this.pause("afterMessageMs");
+  }
+
+  memberOf(trial: Trial, name: string): Member | undefined {
+    return this.#steps.memberOf(trial, name);
+  }
+
+  async #playInStep(plans: readonly TrialPlan[]): Promise<void> {
+    const batch: Trial[] = [];
+    for (const plan of plans) batch.push(await this.#setUp(plan));
+    if (batch.length > 0 && this.group.hasSetup) await this.pause("afterSetupMs");
+    for (let index = 0; plans.some(({ steps }) => index < steps.length); index += 1) {
+      let hasSent = false;
+      for (const trial of batch) {
+        const step = trial.plan.steps[index];
+        if (step && (await this.bookings.during(trial, () => this.#steps.run(trial, step)))) hasSent = true;
+      }
+      if (hasSent) await this.pause("afterMessageMs");
+    }
+    const judged = batch.filter(({ isMoot }) => !isMoot);
+    // Without the other members, a second try would be refused again.
+    const isWhole = ({ plan }: Trial): boolean =>
+      this.group.members.every(({ name }) => plan.steps.flatMap(membersIn).includes(name));
+    const mayGoOn = (one: Trial): boolean =>
+      this.group.kind === "race" ? one.plan.kind !== "clean" : this.group.flow !== undefined || isWhole(one);
+    await this.#redeliver(judged.filter((one) => mayGoOn(one) || one.hasFailed));
+    this.trials.push(...judged);
+    for (const trial of batch) await takeDueItems(this, trial);
+  }
+
+  async #redeliver(trials: readonly Trial[]): Promise<void> {
+    // Each round may let one more event through.
+    const pausesMs = [...this.group.members.slice(2).map(() => 0), ...REDELIVERY_MS];
+    for (const ms of pausesMs) {
+      const open = trials.filter((trial) => trial.open.length > 0);
+      if (open.length === 0) break;
+      await sleep(ms, undefined, { signal: this.tools.stage.signal });
+      for (const trial of open) {
+        for (const member of trial.open)
+          await this.bookings.during(trial, () => trial.sendAgain(member, this.#steps.nextReplica()));
+      }
+      await this.pause("afterMessageMs");
+    }
+    await this.bookings.afterResponse();
+  }
+
+  /** It has no object yet. */
+  newTrial(plan: TrialPlan): Trial {
+    const names = this.tools.builder.namesOf(`${this.group.name}-${this.bookings.objectCount + 1}`);
+    const trial = new Trial(this.tools, names, plan);
+    this.tools.stage.state.trialPlans.set(trial.marker, plan);
+    this.bookings.add(trial);
+    return trial;
+  }
+
+  async #setUp(plan: TrialPlan): Promise<Trial> {
+    // A row that names no object then belongs to the one before it.
+    await this.tools.stage.state.rules?.look(this.tools.stage.signal);
+    const trial = this.newTrial(plan);
+    trial.values = await this.bookings.during(trial, () => this.group.setUp(trial), "setup");
+    return trial;
+  }
+
+  async pause(pause: Exclude<keyof Pace, "isInStep">): Promise<void> {
+    if (this.pace[pause] > 0) await this.bookings.untilQuiet(this.pace[pause]);
+  }
+}

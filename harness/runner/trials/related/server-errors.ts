@@ -1,0 +1,23 @@
+/** A server error does not change the verdict on a group, but one that only a burst causes is worth a note. */
+import { counted } from "../../../core/counted.ts";
+import { excerpt } from "../../../model/target/operation.ts";
+
+interface Played {
+  readonly plan: { readonly kind: string };
+  readonly errors: readonly { readonly status: number; readonly body: { readonly text: string } }[];
+}
+
+/** An interleaving holds statements, so it may cause a timeout itself. */
+export function errorsOfBursts(trials: readonly Played[]): readonly string[] {
+  const errorsIn = (...kinds: readonly string[]) =>
+    trials.flatMap(({ plan, errors }) => (kinds.includes(plan.kind) ? errors : []));
+  const inTurn = new Set(errorsIn("clean", "repeat", "order").map(({ status }) => status));
+  const errors = errorsIn("at-once").filter(({ status }) => !inTurn.has(status));
+  const [first] = errors;
+  if (first === undefined) return [];
+  const [, text = first.body.text] = /<title>([^<]*)/i.exec(first.body.text) ?? [];
+  const example = `${first.status} ${excerpt(text.replaceAll(/\s+/g, " ").trim())}`.trim();
+  return [
+    `requests that came at once got ${counted(errors.length, "server error")} without a fault, such as ${example}. Only their effects were judged: the log of the service may have the cause`,
+  ];
+}

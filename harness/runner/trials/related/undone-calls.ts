@@ -1,0 +1,43 @@
+/** In a race, a loser may be charged and then refunded. Such a pair of calls leaves nothing behind. */
+import { grouped } from "../../../core/grouped.ts";
+import { namesInText } from "../../../environment/dependencies/names.ts";
+import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
+import { siteOf } from "../../../model/run/outbound.ts";
+import type { BookedCall } from "./bookings.ts";
+import type { Trial } from "./trial.ts";
+
+/** Each call that takes another one of its trial back, and that other one. No member makes such a call when it is alone. */
+export function undoneCalls(booked: readonly BookedCall[]): ReadonlySet<SeenCall> {
+  const effects = booked.filter(({ call }) => call.result === "executed");
+  const usual = new Set(effects.flatMap(({ trial, call }) => (trial?.sentCount === 1 ? siteOf(call) : [])));
+  const undone = new Set<SeenCall>();
+  for (const [trial, own] of grouped(effects, (one) => one.trial)) {
+    const calls = own.map(({ call }) => call);
+    for (const undo of trial === null ? [] : calls.filter((call) => !usual.has(siteOf(call)))) {
+      const earlier = calls.filter((call) => call.at < undo.at && call.dependency === undo.dependency);
+      const charges =
+        trial === null
+          ? []
+          : chargesOf(
+              undo,
+              earlier.filter((call) => usual.has(siteOf(call))),
+              trial,
+            );
+      // A second refund of one charge stays, and is a surplus.
+      if (charges.length > 0 && !charges.some((one) => undone.has(one)))
+        for (const call of [undo, ...charges]) undone.add(call);
+    }
+  }
+  return undone;
+}
+
+/** A preset says what a call takes back. Any other call must have an id that only one earlier call has or made. */
+function chargesOf(undo: SeenCall, earlier: readonly SeenCall[], trial: Trial): readonly SeenCall[] {
+  const { undoes } = undo.made;
+  if (undo.noun !== "call") return earlier.filter(({ made }) => undoes !== undefined && made.id === undoes);
+  const ofTrial = namesInText([trial.marker, ...Object.values(trial.values)].join(" "));
+  const having = undo.names
+    .filter((name) => !ofTrial.includes(name))
+    .map((name) => earlier.filter(({ names, made }) => names.includes(name) || made.names?.split(" ").includes(name)));
+  return having.find(({ length }) => length === 1) ?? [];
+}

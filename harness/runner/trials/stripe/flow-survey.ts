@@ -1,0 +1,140 @@
+/**
+ * Finds out, in trials that are not judged, which messages the target acts on. Most receivers ignore most types, and trials
+ * with those would only cost time.
+ */
+import type { ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
+import { cleanTrial, type FlowShape, type Story, storyTrial } from "../../../plan/trials/flow-trials.ts";
+import { inTurn, membersIn, trialOf } from "../../../plan/trials/trial-steps.ts";
+import type { ObjectRunner } from "../related/object-runner.ts";
+import { untilEndedOrBlocked } from "../related/object-steps.ts";
+import type { Trial } from "../related/trial.ts";
+import type { FirstFlow } from "./first-flow.ts";
+import { type Flow, STRANGER } from "./flow.ts";
+import { STORIES } from "./mailbox.ts";
+
+/** A message that takes longer probably waits for a lock of the held request. */
+const HEARD_WITHIN_MS = 200;
+
+export interface Survey {
+  /** The main story comes first. */
+  readonly stories: readonly [Story, ...Story[]];
+  readonly shape: FlowShape;
+  /** In sentences. */
+  readonly omitted: readonly string[];
+}
+
+export async function surveyOf(flow: Flow, first: FirstFlow, runner: ObjectRunner, rounds: number): Promise<Survey> {
+  const listener = new Listener(flow, runner);
+  const { messages, echoes, waiting, ofSetup } = first;
+  const places = new Map<string, readonly string[]>();
+  const canHoldCommits = runner.tools.stage.running.storeProxies.length > 0;
+  const shape = { request: flow.name, echoes, waiting, ofSetup, places, canHoldCommits, rounds };
+  const opening: ObjectStep = { do: "deliver", members: [flow.name] };
+  const all: Story = { opening, before: [], members: messages };
+  // A message may do its work only if it comes first, or early.
+  const orders = [messages.toReversed(), ...messages.slice(1, -1).map((one) => [one])];
+  const plans = [cleanTrial(all), ...orders.map((order) => storyTrial(all, "order", inTurn(order)))];
+  await listener.play(trialOf("unknown-type", inTurn([STRANGER]), { words: STRANGER }));
+  for (const plan of plans) await listener.play(plan);
+  if (echoes.length > 0) await listener.playEarly(opening, echoes);
+  // If no write shows, only the queries can tell, and all messages stay.
+  const isVisible = messages.some((one) => listener.placesOf(one).length > 0);
+  const activeAmong = (names: readonly string[]) =>
+    names.filter((one) => !isVisible || listener.placesOf(one).length > 0);
+  const main = { ...all, members: activeAmong(messages) };
+  const stories: [Story, ...Story[]] = [main];
+  const add = async (story: Story): Promise<readonly string[]> => {
+    const members = activeAmong(await listener.playStory(story));
+    if (members.length === 0) return [];
+    stories.push({ ...story, members });
+    return members;
+  };
+  if (first.hasSubscription) {
+    const renewed = await add({ ...main, name: STORIES.renewal, before: main.members });
+    await add({ ...main, name: STORIES.cancellation, before: [...main.members, ...renewed] });
+  }
+  if (first.hasSession) {
+    const expired = await add({ ...main, name: STORIES.unpaid });
+    const twice: ObjectStep = { do: "hold", member: flow.name, at: "call", meanwhile: [flow.name] };
+    if (expired.length > 0) await add({ ...main, name: STORIES.otherSession, opening: twice, precedesMain: true });
+    await add({ ...main, name: STORIES.dashboard });
+  }
+  if (isVisible) for (const one of stories.flatMap(({ members }) => members)) places.set(one, listener.placesOf(one));
+  return { stories, shape, omitted: listener.refusals };
+}
+
+/** Takes steps, and notes the tables and routes that each message writes. */
+class Listener {
+  readonly refusals: string[] = [];
+  readonly #flow: Flow;
+  readonly #runner: ObjectRunner;
+  readonly #places = new Map<string, ReadonlySet<string>>();
+
+  constructor(flow: Flow, runner: ObjectRunner) {
+    this.#flow = flow;
+    this.#runner = runner;
+  }
+
+  /** Without the inboxes, which an event of any type writes. */
+  placesOf(member: string): readonly string[] {
+    return [...(this.#places.get(member) ?? [])].filter((place) => !this.#places.get(STRANGER)?.has(place));
+  }
+
+  /** Only the event of an unknown type is judged. */
+  play(plan: TrialPlan): Promise<void> {
+    return this.#runner.playOwn(plan, async (trial) => {
+      await this.#take(trial, plan.steps);
+      return plan.kind === "unknown-type";
+    });
+  }
+
+  /** Sends those of the `echoes` that each call has made, before its response. */
+  async playEarly(opening: ObjectStep, echoes: readonly string[]): Promise<void> {
+    const left = new Set(echoes);
+    const ends: Promise<void>[] = [];
+    await this.#runner.playOwn(trialOf("early", []), async (trial) => {
+      const arrive = async (): Promise<void> => {
+        const due = this.#flow.newest.namesOf().filter((name) => left.delete(name));
+        const ended = this.#take(trial, inTurn(due));
+        ends.push(ended);
+        await untilEndedOrBlocked(ended, due.length * (HEARD_WITHIN_MS + this.#runner.pace.afterMessageMs));
+      };
+      await this.#flow.duringCalls(arrive, () => this.#runner.step(trial, opening));
+      await Promise.all(ends);
+      return false;
+    });
+  }
+
+  /** Resolves to the story's own messages that the target accepts. */
+  async playStory(story: Story): Promise<readonly string[]> {
+    const plan = storyTrial(story, "clean", []);
+    let accepted: readonly string[] = [];
+    await this.#runner.playOwn(plan, async (trial) => {
+      await this.#take(trial, plan.steps);
+      this.#flow.newest.happen(story.name);
+      const own = this.#flow.newest.namesOf(story.name);
+      await this.#take(trial, inTurn(own));
+      // One may have waited for a later one.
+      await this.#take(trial, inTurn(own.filter((name) => trial.open.includes(this.#flow.member(name)))));
+      accepted = own.filter((name) => trial.hasAccepted(this.#flow.member(name)));
+      const { refused } = trial.record({});
+      for (const name of own.filter((one) => one in refused))
+        this.refusals.push(`after ${this.#flow.name}, ${name} got ${refused[name]}, so it was left out`);
+      return false;
+    });
+    return accepted;
+  }
+
+  async #take(trial: Trial, steps: readonly ObjectStep[]): Promise<void> {
+    for (const step of steps) await this.#hear(membersIn(step)[0] ?? "", () => this.#runner.step(trial, step));
+  }
+
+  async #hear(member: string, send: () => Promise<void>): Promise<void> {
+    await this.#runner.bookings.newPlaces();
+    await send();
+    this.#places.set(
+      member,
+      new Set([...(this.#places.get(member) ?? []), ...(await this.#runner.bookings.newPlaces())]),
+    );
+  }
+}
