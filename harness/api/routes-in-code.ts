@@ -5,8 +5,8 @@ import type { Target } from "../model/target/target.ts";
 export async function withRoutesInCode(target: Target): Promise<Target> {
   const { journeys, start } = target.file;
   if (!journeys || !start) return target;
-  const { ProjectFiles } = await import("../detect/project/project-files.ts");
-  const { writingRoutesIn } = await import("../detect/project/writing-routes.ts");
+  const { ProjectFiles } = await import("../detect/source/project-files.ts");
+  const { writingRoutesIn } = await import("../detect/source/writing-routes.ts");
   const files = new ProjectFiles(resolve(target.directory, start.directory ?? "."));
   return { ...target, routesInCode: writingRoutesIn(files) };
 }

@@ -18,10 +18,10 @@ import { runAll } from "../runner/running-order.ts";
 import type { Stage } from "../runner/stage.ts";
 import type { KeptStage } from "../runner/trials/journeys/chosen-trials.ts";
 import { TestFailure } from "../runner/trials/journeys/record-test.ts";
+import { progressOn } from "../terminal/progress.ts";
 import { placeLines, untilStopped } from "./keep.ts";
 import { scriptOf } from "./keep-lines.ts";
 import { showNews } from "./keep-news.ts";
-import { progressOn } from "./output/progress.ts";
 import { type Repeating, runOptionsOf } from "./repeats.ts";
 
 /** Resolves when the user has stopped it. */

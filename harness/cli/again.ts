@@ -17,12 +17,12 @@ import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { lastLine } from "../report/reporters/last-line.ts";
 import { colorsOf } from "../report/reporters/terminal-style.ts";
 import { PART_NAMES } from "../report/whole.ts";
+import { hasColor } from "../terminal/color.ts";
+import { interruption } from "../terminal/interruption.ts";
+import { collect, several } from "../terminal/repeatable-options.ts";
 import { debugFailure } from "./again-keep.ts";
-import { interruption } from "./interruption.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { upTo } from "./options/options.ts";
-import { collect, several } from "./options/repeatable-options.ts";
-import { hasColor } from "./output/color.ts";
 import { repeatsOf } from "./repeats.ts";
 
 /** Enough repeats to reproduce a race on most machines. */

@@ -17,7 +17,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     group: "Test an API",
     usage: "[options] [source...]",
     description: "find your project, watch its service, and write a target file",
-    load: async () => withVerbose((await import("./init/init.ts")).initCommand()),
+    load: async () => withVerbose((await import("../init/init.ts")).initCommand()),
   },
   {
     name: "run",

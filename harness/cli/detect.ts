@@ -13,9 +13,9 @@ import type { Observation } from "../detect/promises/observation.ts";
 import { observe } from "../detect/promises/observe.ts";
 import { type Traffic, trafficTo } from "../detect/traffic.ts";
 import type { Target } from "../model/target/target.ts";
-import { firstLook } from "./first-look.ts";
+import { firstLook } from "../terminal/first-look.ts";
+import { several } from "../terminal/repeatable-options.ts";
 import { addDatabaseOption } from "./options/environment-options.ts";
-import { several } from "./options/repeatable-options.ts";
 
 interface Options extends EnvironmentChoices {
   readonly allowHost?: readonly string[];

@@ -6,12 +6,12 @@ import { resolve } from "node:path";
 import { Command } from "commander";
 import { type ExploreChoices, exploreTarget } from "../api/explore-target.ts";
 import { partsAt } from "../api/target-parts.ts";
-import { interruption } from "./interruption.ts";
+import { interruption } from "../terminal/interruption.ts";
+import { progressOn } from "../terminal/progress.ts";
 import { durationMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
-import { progressOn } from "./output/progress.ts";
 import { showVerdict } from "./output/verdict.ts";
 
 interface Options extends ExploreChoices {

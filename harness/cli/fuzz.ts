@@ -5,13 +5,13 @@ import { Command } from "commander";
 import { type FuzzChoices, fuzzTarget } from "../api/fuzz/fuzz-target.ts";
 import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run-size.ts";
 import { partsAt } from "../api/target-parts.ts";
-import { interruption } from "./interruption.ts";
+import { interruption } from "../terminal/interruption.ts";
+import { progressOn } from "../terminal/progress.ts";
+import { several } from "../terminal/repeatable-options.ts";
 import { durationMs, upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath, upTo } from "./options/options.ts";
-import { several } from "./options/repeatable-options.ts";
 import { addShardOptions } from "./options/shard.ts";
-import { progressOn } from "./output/progress.ts";
 import { showVerdict } from "./output/verdict.ts";
 
 interface Options extends FuzzChoices {

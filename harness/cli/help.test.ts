@@ -19,7 +19,9 @@ test("--help and --version need only a few of our files and commander", async ()
     ..."cli/main cli/program cli/commands core/exit api/package core/bug core/escaped core/fail core/user-paths".split(
       " ",
     ),
-    ..."cli/interruption cli/interruption-rules cli/watchdog runner/wind-down core/user-paths".split(" "),
+    ..."terminal/interruption terminal/interruption-rules terminal/watchdog runner/wind-down core/user-paths".split(
+      " ",
+    ),
   ];
   const files = names.map((name) => `dist/harness/${name}.js`);
   for (const file of ["package.json", ...files]) await cp(join(PROJECT, file), join(directory, file));

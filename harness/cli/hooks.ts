@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import { rememberReportFolder } from "../api/last-page.ts";
-import { adviseAtDeadline } from "./interruption.ts";
+import { adviseAtDeadline } from "../terminal/interruption.ts";
 import { noticeOwnTarget } from "./output/notice.ts";
 import { unjudgedLines } from "./unjudged-histories.ts";
 

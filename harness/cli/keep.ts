@@ -12,7 +12,7 @@ import type { StageName } from "../model/run/event.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import { STORES } from "../stores/list.ts";
 import type { Store } from "../stores/store.ts";
-import { expectSignal } from "./interruption.ts";
+import { expectSignal } from "../terminal/interruption.ts";
 
 /** Prints how to connect, and resolves when the user stops the command. The run then ends everything as always. */
 export async function keepUntilStopped(

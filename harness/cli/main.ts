@@ -6,7 +6,7 @@
 import { bugText, onUncaught } from "../core/bug.ts";
 import { escapedLines } from "../core/escaped.ts";
 import { exitCodes } from "../core/exit.ts";
-import { exitIfInterrupted, watchSignals } from "./interruption.ts";
+import { exitIfInterrupted, watchSignals } from "../terminal/interruption.ts";
 
 /** The journals write their last events at the exit, and the reaper ends what the run has started. */
 function crash(error: unknown): never {

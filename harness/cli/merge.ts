@@ -8,12 +8,12 @@ import { mergeRuns } from "../api/merge/merge-runs.ts";
 import type { MergeChoices } from "../api/merge/output.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { loadMarkdown } from "../report/reporters/load-markdown.ts";
+import { progressOn } from "../terminal/progress.ts";
+import { collect } from "../terminal/repeatable-options.ts";
 import { folderPath } from "./options/options.ts";
-import { collect } from "./options/repeatable-options.ts";
 import { writeJobSummary } from "./output/job-summary.ts";
 import { printLoad } from "./output/load-report.ts";
 import { openPage } from "./output/open-page.ts";
-import { progressOn } from "./output/progress.ts";
 import { showVerdict } from "./output/verdict.ts";
 
 interface Options extends MergeChoices {

@@ -7,7 +7,7 @@ import { invariants } from "../judge/invariants/list.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
-import { progressOn } from "./output/progress.ts";
+import { progressOn } from "../terminal/progress.ts";
 
 export interface NamedTarget {
   readonly name: string;

@@ -12,7 +12,7 @@ import type { Judgement } from "../judge/judge.ts";
 import { reportOf } from "../report/make-report.ts";
 import { countOf, hasTrialHeld, type Repeat, repeatIn, repeatWithoutRecipe } from "../report/replay.ts";
 import type { ReportedViolation } from "../report/report.ts";
-import { progressOn } from "./output/progress.ts";
+import { progressOn } from "../terminal/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
 
 const OTHER_STATEMENTS =

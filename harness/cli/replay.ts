@@ -11,10 +11,10 @@ import { exitCodeOf } from "../core/exit.ts";
 import { ReportDirectory } from "../recording/report-directory.ts";
 import { countOf, type Repeat, replayVerdict } from "../report/replay.ts";
 import { interleavingTitle } from "../report/reporters/interleaving-text.ts";
-import { interruption } from "./interruption.ts";
+import { interruption } from "../terminal/interruption.ts";
+import { collect, several } from "../terminal/repeatable-options.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { folderPath, upTo } from "./options/options.ts";
-import { collect, several } from "./options/repeatable-options.ts";
 import { repeatsOf } from "./repeats.ts";
 
 /** Each repeat starts a database and a target. */

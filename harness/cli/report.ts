@@ -8,9 +8,9 @@ import { ownCommand } from "../api/own-command.ts";
 import { PAGE, writeReportFiles } from "../api/save-reports.ts";
 import { shownPath } from "../api/shown-path.ts";
 import { Failure } from "../core/fail.ts";
+import { progressOn } from "../terminal/progress.ts";
 import { folderPath } from "./options/options.ts";
 import { openPage } from "./output/open-page.ts";
-import { progressOn } from "./output/progress.ts";
 
 interface Options {
   readonly reportDir?: string;

@@ -4,10 +4,10 @@ import { type EnvironmentChoices, environmentArguments } from "../../api/backend
 import { SEED_MAX } from "../../api/run-size.ts";
 import { PACES, type Pace } from "../../report/bench-report.ts";
 import type { Volume } from "../../report/storage-report.ts";
+import { collect, several } from "../../terminal/repeatable-options.ts";
 import { typedMs, upToMs } from "../options/duration.ts";
 import { addDatabaseOption } from "../options/environment-options.ts";
 import { folderPath, upTo } from "../options/options.ts";
-import { collect, several } from "../options/repeatable-options.ts";
 import { retentionOf, volumeOf } from "./volume.ts";
 
 export interface BenchArguments extends EnvironmentChoices {

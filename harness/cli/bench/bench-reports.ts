@@ -8,7 +8,7 @@ import { differencesPlot, percentilesPlot } from "../../report/reporters/bench-p
 import { benchTerminal } from "../../report/reporters/bench-terminal.ts";
 import { benchPage } from "../../report/reporters/html/bench-page.tsx";
 import { storagePlot } from "../../report/reporters/storage-plot.ts";
-import { hasColor } from "../output/color.ts";
+import { hasColor } from "../../terminal/color.ts";
 import { withNotice } from "../output/notice.ts";
 
 export function printBench(report: BenchReport, asJson: boolean, directory: string): void {

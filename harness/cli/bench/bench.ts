@@ -23,9 +23,9 @@ import type { DescribedTarget, Target } from "../../model/target/target.ts";
 import { ReportDirectory } from "../../recording/report-directory.ts";
 import { benchMarkdown } from "../../report/reporters/bench-markdown.ts";
 import { benchWithoutPass } from "../../report/without-pass.ts";
-import { interruption } from "../interruption.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { progressOn } from "../../terminal/progress.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
-import { progressOn } from "../output/progress.ts";
 import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
 import { printBench, writeBench } from "./bench-reports.ts";
 

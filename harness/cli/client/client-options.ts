@@ -7,8 +7,8 @@ import type { ClientFacts } from "../../model/client/client-history.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { ClientRunOptions } from "../../runner/client/run-client.ts";
 import { type ClientChoices, readClient } from "../../target-file/client-file.ts";
+import { collect, several } from "../../terminal/repeatable-options.ts";
 import { folderPath, upTo } from "../options/options.ts";
-import { collect, several } from "../options/repeatable-options.ts";
 
 export const URL_VARIABLE = "API_URL";
 

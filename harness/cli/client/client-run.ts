@@ -16,8 +16,8 @@ import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../recording/r
 import type { Report } from "../../report/report.ts";
 import { withoutPass } from "../../report/without-pass.ts";
 import { type ClientRunner, type ClientRunOptions, runClientScenarios } from "../../runner/client/run-client.ts";
-import { interruption } from "../interruption.ts";
-import { progressOn } from "../output/progress.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { progressOn } from "../../terminal/progress.ts";
 import { printReport, showOnGitHub } from "../output/run-reports.ts";
 import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 

@@ -8,9 +8,9 @@ import { listen } from "../../environment/processor/addresses.ts";
 import { mockApi } from "../../environment/processor/mock-api.ts";
 import { isResponseFault, RESPONSE_FAULTS, type ResponseFault } from "../../model/client/response-fault.ts";
 import { readClient } from "../../target-file/client-file.ts";
-import { expectSignal, interruption } from "../interruption.ts";
+import { expectSignal, interruption } from "../../terminal/interruption.ts";
+import { several } from "../../terminal/repeatable-options.ts";
 import { upToMs } from "../options/duration.ts";
-import { several } from "../options/repeatable-options.ts";
 import { addServerOptions, type ServerOptions } from "./client-options.ts";
 
 interface Options extends ServerOptions {

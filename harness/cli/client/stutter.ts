@@ -6,8 +6,8 @@ import { checkHosts } from "../../api/hosts.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { hostOf } from "../../core/host.ts";
 import { stutterRunner } from "../../runner/client/stutter-runner.ts";
+import { several } from "../../terminal/repeatable-options.ts";
 import { durationMs } from "../options/duration.ts";
-import { several } from "../options/repeatable-options.ts";
 import { addProgramOptions, chosenProgram, type ProgramOptions } from "./client-options.ts";
 import { runProgram } from "./client-run.ts";
 

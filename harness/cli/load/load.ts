@@ -9,15 +9,15 @@ import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
 import { CONNECTIONS_MAX } from "../../load/load-plan.ts";
 import { PACES } from "../../report/bench-report.ts";
 import { loadMarkdown } from "../../report/reporters/load-markdown.ts";
-import { interruption } from "../interruption.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { progressOn } from "../../terminal/progress.ts";
+import { collect, several } from "../../terminal/repeatable-options.ts";
 import { durationMs } from "../options/duration.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
 import { folderPath, upTo } from "../options/options.ts";
-import { collect, several } from "../options/repeatable-options.ts";
 import { addShardOptions } from "../options/shard.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
 import { printLoad } from "../output/load-report.ts";
-import { progressOn } from "../output/progress.ts";
 import { faultsOf, millisecondsOf, mixOf, rateOf, stagesOf, startOf } from "./load-arguments.ts";
 
 interface Options extends LoadChoices {

@@ -5,7 +5,7 @@ import { shownPath } from "../../api/shown-path.ts";
 import { escaped } from "../../core/escaped.ts";
 import type { LoadReport } from "../../report/load-report.ts";
 import { loadTerminal } from "../../report/reporters/load-terminal.ts";
-import { hasColor } from "./color.ts";
+import { hasColor } from "../../terminal/color.ts";
 import { withNotice } from "./notice.ts";
 
 export function printLoad(report: LoadReport, directory: string, asJson: boolean): void {

@@ -12,11 +12,11 @@ import { markdownReport } from "../../report/reporters/markdown.ts";
 import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal.ts";
 import { briefReport } from "../../report/reporters/terminal-brief.ts";
 import { idleShardLine, isIdleShard } from "../../report/shard-report.ts";
+import { hasColor } from "../../terminal/color.ts";
+import { isVerbose } from "../../terminal/verbose.ts";
 import { annotationsOf } from "./annotations.ts";
-import { hasColor } from "./color.ts";
 import { writeJobSummary } from "./job-summary.ts";
 import { withNotice } from "./notice.ts";
-import { isVerbose } from "./verbose.ts";
 
 export interface Printing extends Pick<TerminalOptions, "isNarrowed" | "exitCode"> {
   readonly json?: boolean | undefined;

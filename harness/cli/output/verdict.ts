@@ -6,7 +6,7 @@ import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { exploredReport } from "../../report/reporters/explored.ts";
 import { markdownReport } from "../../report/reporters/markdown.ts";
 import { isIdleShard } from "../../report/shard-report.ts";
-import { expectSignal } from "../interruption.ts";
+import { expectSignal } from "../../terminal/interruption.ts";
 import { writeJobSummary } from "./job-summary.ts";
 import { openPage } from "./open-page.ts";
 import { exitCodeOfError, reportFailure } from "./report-failure.ts";

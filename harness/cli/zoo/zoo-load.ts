@@ -7,7 +7,7 @@ import { storedRun } from "../../api/stored-run.ts";
 import type { ZooLoad, ZooTarget } from "../../api/targets.ts";
 import type { ZooResult } from "../../report/kill-matrix.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import { progressOn } from "../output/progress.ts";
+import { progressOn } from "../../terminal/progress.ts";
 
 interface ZooLoadOptions extends Pick<LoadChoices, "seed" | "database"> {
   readonly directory: string;

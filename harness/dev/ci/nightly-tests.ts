@@ -18,11 +18,11 @@ export const NIGHTLY_FILES: readonly string[] = [
 /** Of each list, the seed draws one file that runs. These files start many whole commands. */
 export const FILES_IN_TURNS: readonly (readonly string[])[] = [
   [
-    "harness/cli/init/init-writes.integration",
-    "harness/cli/init/init-observation.integration",
-    "harness/cli/init/init-second-source.integration",
-    "harness/cli/init/init-webhook-objects.integration",
-    "harness/cli/init/init-keyless.integration",
+    "harness/init/operations/writes.integration",
+    "harness/init/recovery/observation.integration",
+    "harness/init/guessing/second-source.integration",
+    "harness/init/webhooks/objects.integration",
+    "harness/init/keyless/keyless.integration",
   ],
   ["harness/cli/merge.integration", "harness/cli/replay.integration", "harness/api/minimise/minimise.integration"],
   [
@@ -41,7 +41,7 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
 
   ["harness/cli/load/traffic.long", "harness/cli/load/watching.long"],
   [
-    "harness/cli/init/init.long",
+    "harness/init/init.long",
     "harness/cli/again-keep.long",
     "harness/cli/again.long",
     "harness/cli/without-failpoints.long",
@@ -55,7 +55,7 @@ export const FILES_IN_TURNS: readonly (readonly string[])[] = [
  * draws one that runs: its tests must be stable, and cost about the same.
  */
 export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly string[])[]>> = {
-  "harness/cli/init/journeys/init-journeys.integration": [
+  "harness/init/journeys/journeys.integration": [
     ["that fails ends init", "that hangs ends init", "that sends nothing ends init"],
   ],
   "harness/runner/trials/journeys/journeys.integration": [
@@ -65,7 +65,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["that fails ends its journey", "that hangs ends its journey", "that sends nothing ends its journey"],
     ["keys in memory are tested with a restart", "also behind a rate limit", "that equal plays write differently"],
   ],
-  "harness/cli/init/journeys/recording.long": ["Playwright script becomes", "pytest file becomes"],
+  "harness/init/journeys/recording.long": ["Playwright script becomes", "pytest file becomes"],
   "harness/api/fit-run.integration": [["a slow service passes without a flag", "the budget ends a scenario"]],
   "harness/api/index.integration": [["at the first 'step'", "at the first 'scenario'"]],
   "harness/api/load/deadline.integration": [
@@ -79,7 +79,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["an uncaught error exits with 5", "an unhandled rejection exits with 5"],
     ["an uncaught error in a call", "a full heap in a call"],
   ],
-  "harness/cli/init/init-project.integration": [
+  "harness/init/start/project.integration": [
     [
       "init learns the path and the request",
       "a SQLite file of the first request",
@@ -179,7 +179,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["before Toxiproxy is available", "if Toxiproxy is not available", "wait for Toxiproxy"],
   ],
   "harness/cli/fuzz.long": ["fuzz does not accuse the reference"],
-  "harness/cli/init/init-sources.long": [
+  "harness/init/sources.long": [
     ["a curl command may send a form", "an answer 202 is followed", "a PUT that ignores keys"],
   ],
   "harness/cli/load/load.long": [
@@ -203,7 +203,7 @@ export const NIGHTLY_TESTS: Readonly<Record<string, readonly (string | readonly 
     ["names orders-of-equal-requests", "names fault-before-commit", "names store-evicts", "names client-network"],
   ],
   "harness/cli/without-failpoints.long": [["a commit that failed is found", "a record completed outside"]],
-  "harness/detect/proposal/propose.long": [
+  "harness/init/proposal/propose.long": [
     [
       "an outbox, a trail of attempts",
       "found by the id that it acts on",

@@ -7,7 +7,7 @@ import { Failure } from "../../core/fail.ts";
 import { pointerTo, stepsOf } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";
 import { filledIn } from "../../core/placeholder.ts";
-import { curlRequest } from "../../detect/curl-request.ts";
+import { curlRequest } from "../../detect/curl/curl-request.ts";
 import { FrameSplitter, methodFrame } from "../../environment/broker/frames.ts";
 import { acknowledgementOf, methodOf } from "../../environment/broker/methods.ts";
 import { csvRecords } from "../../probes/csv.ts";

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { peerDocument } from "../../detect/project/peer-documents.ts";
-import { ProjectFiles } from "../../detect/project/project-files.ts";
+import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { openStandIns } from "../../dev/testing/stand-ins.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { peerDocument } from "../../init/project/peer-documents.ts";
 
 const DOCUMENT = `
 openapi: 3.0.3

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { isInstalled } from "../../detect/project/stack.ts";
+import { isInstalled } from "../../init/project/stacks/stack.ts";
 import { listenersByLsof, listeningPorts } from "./listening-ports.ts";
 
 test("the port of a child of the process is found, and no port of another process", async () => {

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
 import { leavesIn } from "../../detect/sample.ts";
-import { scriptOf } from "../../detect/traffic/users/script-writer.ts";
+import { scriptOf } from "../../journeys/users/script-writer.ts";
 import { isState } from "../../judge/trials/restored/cell-senses.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";

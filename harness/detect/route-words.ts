@@ -1,0 +1,42 @@
+/** What the words of a path say about a route without a key. */
+import { operationName } from "./sample.ts";
+
+const VERB =
+  /^(pay|send|confirm|refund|cancel|capture|redeem|claim|approve|accept|reject|decline|submit|complete|finish|finali[sz]e|checkout|ship|fulfill?|dispatch|deliver|publish|activate|settle|charge|payout|release|close|void|issue|sign|place|execute)$/;
+/** Collections that usually get one entry for an object, and the state in which that leaves the object. */
+const STATES: Readonly<Record<string, string>> = {
+  payment: "paid",
+  charge: "paid",
+  payout: "paid",
+  refund: "refunded",
+  capture: "captured",
+  confirmation: "confirmed",
+  redemption: "redeemed",
+  cancellation: "cancelled",
+  approval: "approved",
+};
+const LOGIN = /(log-?in|sign[-_]?in|token|sessions?|auth(enticate)?|jwt\/create)\/?$/i;
+const SCHEDULE = /\b(crons?|scheduler|daily|nightly|hourly|weekly|monthly)\b/i;
+/** With a body, such a route is more likely to start one job. */
+const BATCH = /\b(scheduled|sweep|tick|due|overdue|run|process)\b|\b(jobs?|tasks?|internal)\/\w/i;
+
+/** Such as `/invoices/{id}/pay`, `/send-reply`, and `/orders/{id}/mark-paid`. */
+export function isAction(path: string): boolean {
+  const [first = "", second] = operationName(path).split("-");
+  return VERB.test(first) || (first === "mark" && second !== undefined);
+}
+
+/** `paid` for `/payments`. Undefined: the path names no such collection. */
+export function stateAfter(path: string): string | undefined {
+  return new Map(Object.entries(STATES)).get(operationName(path).replace(/s$/, ""));
+}
+
+/** `name`: that of a GraphQL mutation. */
+export function isLoginPath(path: string, name = path.replace(/\?.*/, "")): boolean {
+  return LOGIN.test(name) && !/checkout|pay/i.test(path.replace(/\?.*/, ""));
+}
+
+export function looksScheduled(path: string, takesBody = false): boolean {
+  const words = path.replace(/\?.*/, "").replaceAll("_", "-");
+  return !words.includes("{") && (SCHEDULE.test(words) || (!takesBody && BATCH.test(words)));
+}

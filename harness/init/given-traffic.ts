@@ -1,0 +1,40 @@
+/** The recorded traffic among the arguments of `init`. It is read before anything starts, so that a bad file fails at once. */
+import { Failure } from "../core/fail.ts";
+import { readTraffic } from "../journeys/files/traffic-file.ts";
+import type { Recorded, Recording } from "../journeys/recorded.ts";
+import type { InitOptions } from "./options.ts";
+import type { PartialFile } from "./partial.ts";
+
+export interface GivenTraffic {
+  readonly saved: Recording;
+  /** The arguments that give a later `init` the same recording. */
+  readonly words?: readonly string[];
+  /** What `--record` has recorded. The user does that once, however often `init` starts the service. */
+  live?: readonly Recorded[];
+}
+
+/** `others`: the other arguments that name a request. */
+export function givenTraffic(
+  paths: readonly string[],
+  others: readonly string[],
+  partial: PartialFile | null,
+  options: InitOptions,
+): GivenTraffic | null {
+  const hasJourneys = options.operations && others.length === 0 && partial?.value["journeys"] !== undefined;
+  const source = paths[0] ?? (options.record ? "--record" : hasJourneys ? "journeys" : undefined);
+  if (paths.length === 0 && options.recordedHost !== undefined)
+    throw new Failure(
+      "usage",
+      "found --recorded-host alone, expected a HAR file, a Postman collection, or an .http file too",
+    );
+  if (source === undefined) return null;
+  if ((options.url ?? partial?.value["urls"]) !== undefined)
+    throw new Failure(
+      "usage",
+      `found ${source} and the URL of a running service, expected a service that init starts, because recorded requests really take effect: run init in its folder, or add --start '<command>'`,
+    );
+  if (others.length > 0 || options.body !== undefined)
+    throw new Failure("usage", `found ${source} and another source of requests, expected one of them`);
+  const hosts = [options.recordedHost ?? []].flat().flatMap((host) => ["--recorded-host", host]);
+  return { saved: paths.length === 0 ? { requests: [] } : readTraffic(paths), words: [...paths, ...hosts] };
+}

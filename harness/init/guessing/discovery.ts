@@ -1,0 +1,154 @@
+/** Finds the operations of a service if the user names none: in the document that it serves, in a file, or in its code. */
+
+import { join, resolve } from "node:path";
+import { checkHosts } from "../../api/hosts.ts";
+import { isCredentialHeader, USUAL_PLACE } from "../../detect/key-place.ts";
+import type { Written } from "../../detect/sample.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { readsKeyHeader, routesIn } from "../../detect/source/routes.ts";
+import { trafficTo } from "../../detect/traffic.ts";
+import { type ApiDocument, mapOf, readDocument } from "../../environment/openapi/document.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { firstLook } from "../../terminal/first-look.ts";
+import type { Dialog } from "../dialog.ts";
+import { bodiesOf } from "../openapi/bodies.ts";
+import { servedDocument } from "../openapi/download.ts";
+import { writesOf } from "../openapi/operations.ts";
+import { withStart } from "../operations/trial.ts";
+import { databaseOf, type InitOptions } from "../options.ts";
+import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { rateLimitOf } from "../recovery/rate-limit.ts";
+import type { DatabaseCheck } from "../start/database-check.ts";
+import { type Documented, documentedRequests } from "./documented-requests.ts";
+import { learnRequests } from "./learn-requests.ts";
+import { keyHeadersOf } from "./own-key.ts";
+import { documentOf, postWith } from "./route-document.ts";
+import { hasLimits } from "./seed.ts";
+import { servedRoutes } from "./served-routes.ts";
+import { type SignedUp, signedUp } from "./sign-up.ts";
+
+export interface Discovered extends ApiDocument {
+  /** Where the operations come from. */
+  readonly title: string;
+  /** The bodies are guesses from the code. */
+  readonly isGuessed: boolean;
+  readonly users: SignedUp | null;
+  /** The credentials that the service accepted, if it refused requests without them. */
+  readonly caller: Written | null;
+}
+
+const DOCUMENT_FILE = /(^|\/)(openapi|swagger)[\w.-]*\.(json|ya?ml)$/;
+
+/** Starts one replica, and tries the requests there. A service that runs already gets only GET requests. */
+export async function discovered(
+  given: Given,
+  files: ProjectFiles,
+  options: InitOptions & { readonly headers: Headers },
+  dialog: Dialog,
+  beforeData: DatabaseCheck,
+): Promise<Discovered> {
+  const isStarted = "start" in given.place;
+  const ready = valueIn(given.place, ["start", "ready"]);
+  const { callers: _, ...own } = given.own ?? {};
+  const alone = withStart({ ...given, own }, { replicas: 1, ready: ready ?? "GET /" });
+  const target = draftTarget(alone, ANY_REQUEST, { placement: USUAL_PLACE });
+  checkHosts(target.file, options.allowHost ?? []);
+  const environment = {
+    ...(isStarted && { database: databaseOf(options, true) }),
+    takesAnyResponse: ready === undefined,
+    beforeData,
+  };
+  const hasCallers = Object.keys(mapOf(given.own?.["callers"])).length > 0 || options.header !== undefined;
+  return firstLook(target, environment, async ({ urls }, signal) => {
+    const traffic = trafficTo(urls, signal, rateLimitOf(files));
+    const served = urls[0] && (await servedDocument(urls[0], documentPaths(files), {}, signal));
+    const described = served ? { ...served, title: `GET ${served.path}` } : await inFolder(files, given);
+    const documented = documentedRequests(files);
+    const routes = isStarted && !described ? await servedRoutes(traffic, routesIn(files)) : routesIn(files);
+    const guessed = documentOf(files, routes);
+    const shown = documented
+      .filter(({ path }) => /^[\w/.-]+$/.test(path))
+      .map(({ path, body }) => [path, postWith(body)]);
+    const root = routes.length > 0 ? guessed : { ...guessed, paths: Object.fromEntries(shown) };
+    const found = { ...(described ?? { root, unread: [], title: "the code" }), isGuessed: !described };
+    if (described) {
+      addBodies(found.root, guessed, ["{}"]);
+      // A handler that reads its raw body has none in the document.
+      addBodies(found.root, { paths: Object.fromEntries(shown) }, ["{}", ""]);
+    }
+    if (!isStarted) return { ...found, users: null, caller: null };
+    const hasSeed = valueIn(given.own, ["start", "seed"]) !== undefined;
+    const users = hasCallers || hasSeed ? null : await signedUp(traffic, writesOf(found.root));
+    const hints = {
+      documented,
+      hasLimits: hasLimits(files),
+      hasKeyHeader: readsKeyHeader(files),
+    };
+    const headers = { ...keyHeadersOf(mapIn(given.place, ["start", "env"]), files), ...options.headers };
+    const known = { ...alone, own: given.own ?? {}, caller: { headers }, ...(users && { callers: users.callers }) };
+    const refusalOf = (caller: Written) => learnRequests(traffic, { ...known, caller }, found.root, hints);
+    const refusal = await refusalOf(known.caller);
+    if (refusal === null || hasCallers || users !== null) return { ...found, users, caller: null };
+    for (const caller of documentedCallers(documented))
+      if ((await refusalOf(caller)) === null) return { ...found, users, caller };
+    // A document says which credentials it wants, so the question about them comes later.
+    const caller = described ? null : await dialog.caller(withoutEnvironment(refusal), undefined);
+    if (caller !== null) await refusalOf(caller);
+    return { ...found, users, caller };
+  });
+}
+
+/** The credentials for a local service that a README shows. */
+function documentedCallers(documented: readonly Documented[]): readonly Written[] {
+  const all = documented.map(({ headers }) => Object.entries(headers).filter(([name]) => isCredentialHeader(name)));
+  return all
+    .filter((one) => one.length > 0)
+    .slice(0, 1)
+    .map((one) => ({ headers: Object.fromEntries(one) }));
+}
+
+/** A generated document often has no fields, because the code lacks the annotations. */
+function addBodies(root: Written, guessed: Written, empty: readonly string[]): void {
+  for (const write of writesOf(root)) {
+    const requestBody = valueIn(guessed, ["paths", write.ownPath, write.method.toLowerCase(), "requestBody"]);
+    if (requestBody !== undefined && empty.includes(bodiesOf(write)[0] ?? ""))
+      Object.assign(write.operation, { requestBody });
+  }
+}
+
+/** Where the code of NestJS, FastAPI, or Django puts its document. */
+function documentPaths(files: ProjectFiles): readonly string[] {
+  const hints = [
+    [/SwaggerModule\.setup\(\s*["'`]\/?([\w/-]+)/, "-json"],
+    [/openapi_url\s*=\s*["']\/([\w/.-]+)/, ""],
+    [/path\(\s*["']([\w/.-]+)["'],\s*SpectacularAPIView/, ""],
+    [/routePrefix:\s*["']\/([\w/-]+)/, "/json"],
+  ] as const;
+  return hints.flatMap(([pattern, ending]) => {
+    const [, path] = files.find(pattern)?.match ?? [];
+    return path === undefined ? [] : `/${path}${ending}`;
+  });
+}
+
+async function inFolder(
+  files: ProjectFiles,
+  { place, directory = "." }: Given,
+): Promise<(ApiDocument & { readonly title: string }) | null> {
+  const paths = [
+    ...files.paths,
+    ...["json", "yaml", "yml"].flatMap((one) => [`docs/openapi.${one}`, `docs/swagger.${one}`]),
+  ];
+  const ofPeers = Object.values(mapIn(place, ["dependencies"])).map((one) =>
+    resolve(directory, String(valueIn(one, ["openapi"]))),
+  );
+  const isOwn = (path: string): boolean => files.has(path) && !ofPeers.includes(resolve(files.directory, path));
+  for (const path of paths.filter((one) => DOCUMENT_FILE.test(one) && isOwn(one))) {
+    // Such a name may also be that of a generator's settings.
+    const document = await readDocument(join(files.directory, path)).catch(() => null);
+    if (document !== null) return { ...document, title: path };
+  }
+  return null;
+}

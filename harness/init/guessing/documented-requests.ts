@@ -1,0 +1,74 @@
+/** The requests that a project shows in its README, its docs, and its `.http` files. Their authors have tried them. */
+import { join } from "node:path";
+import { parseJson } from "../../core/json.ts";
+import { isMap, type Written } from "../../detect/sample.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { Headers } from "../../model/target/operation.ts";
+
+export interface Documented {
+  readonly path: string;
+  readonly headers: Headers;
+  readonly body: Written;
+}
+
+const PAGE = /(^|\/)(readme|api)[\w.-]*\.md$|\.(http|rest)$/i;
+/** A curl command, or a line such as `POST /orders`. Only this machine is the project's own service. */
+const REQUEST =
+  /(?:\bcurl\b(?:[^\n]|\\\n)*?|\bPOST\b[\s`*|"']*)(?:(?:https?:\/\/)?(?:localhost|127\.0\.0\.1)(?::\d+)?|\$\{?\w+\}?|\{\{\w+\}\}|(?<=POST[\s`*|]+))(\/[\w/{}:<>$.-]*)/g;
+const HEADER = /(?:^|-H +["']|--header +["'])([a-z]+(?:-[a-z]+)+|authorization): *([^"'\n]+)/gim;
+/** A paragraph about headers that a request does not need. One of them may be a switch for tests. */
+const OPTIONAL = /^\W*optional headers?\b.*\s*(?:.+\n?)+/gim;
+const REMARK = /\s+(?:\(|#|\/\/|<-).*/;
+const EXAMPLE_CHARACTERS = 1_500;
+
+export function documentedRequests(files: ProjectFiles, method = "POST"): readonly Documented[] {
+  return examplesIn(files, method).flatMap(({ path, text }) => {
+    const body = firstObjectIn(text.replace(path, "").replaceAll('\\"', '"'));
+    return body ? { path, headers: headersIn(text), body } : [];
+  });
+}
+
+/** Those of the first example for this path, also one without a body. `$NAME` gets the value of that variable. */
+export function documentedHeaders(files: ProjectFiles, path: string, env: Written): Headers {
+  const { text = "" } = examplesIn(files, "POST").find((one) => one.path === path) ?? {};
+  return headersWith(text, env);
+}
+
+/** The headers of a curl command. `$NAME` gets the value of that variable. */
+export function headersWith(text: string, env: Written): Headers {
+  return headersIn(
+    text.replaceAll(/\$\{?(\w+)\}?|<(\w+)>/g, (whole, one, other) => String(env[one ?? other] ?? whole)),
+  );
+}
+
+function examplesIn(files: ProjectFiles, method: string): readonly { readonly path: string; readonly text: string }[] {
+  const others = ["../README.md", ...["api.md", "API.md", "README.md"].map((name) => join("docs", name))];
+  return [...files.paths.filter((path) => PAGE.test(path)), ...others].flatMap((page) => {
+    const text = files.text(page).replaceAll(/^.{2000,}$/gm, "");
+    const found = [...text.matchAll(REQUEST)];
+    return found.flatMap(({ 0: whole, 1: path = "", index }, number) => {
+      const end = Math.min(found[number + 1]?.index ?? text.length, index + EXAMPLE_CHARACTERS);
+      const example =
+        text
+          .slice(index, end)
+          .split(whole.startsWith("curl") ? /\n\s*(?:\n|```)/ : /\n\W*(?:response|returns|GET )/i)[0] ?? "";
+      const [, shown = "POST"] = /(?:-X|--request) *(PUT|PATCH|DELETE|GET)/.exec(example) ?? [];
+      return shown === method ? { path, text: example } : [];
+    });
+  });
+}
+
+function headersIn(example: string): Headers {
+  const headers = [...example.replaceAll(OPTIONAL, "").matchAll(HEADER)]
+    .map(([, name = "", value = ""]) => [name.toLowerCase(), value.replace(REMARK, "").trim()] as const)
+    .filter(([name, value]) => !/^content-/.test(name) && !/[$<{`]|\.\.\.|[^ -~]/.test(value));
+  return Object.fromEntries(headers);
+}
+
+function firstObjectIn(text: string): Written | undefined {
+  const from = text.search(/\{\s*"/);
+  const ends = from < 0 ? [] : [...text.matchAll(/\}/g)].filter(({ index }) => index > from);
+  return ends
+    .map(({ index }) => parseJson(text.slice(from, index + 1).replaceAll(/"'"?\$\{?\w+\}?"?'"/g, '"1"')))
+    .find(isMap);
+}

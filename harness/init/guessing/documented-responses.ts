@@ -1,0 +1,18 @@
+/** The response of another service's route, if the README shows one. */
+import { parseJson } from "../../core/json.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+
+/** JSON in backticks, in the sentence or the block after the route. */
+const NEXT_JSON = /^(?:(?!\b(?:GET|POST|PUT|PATCH|DELETE)\b|\n#)[^{[]|\{\w+\}){0,200}?`(?:json)?\s*([{[][^`]*)`/;
+
+/** `route`: such as `GET /rates/*`. Only for a read, because the JSON after a write may be its request. */
+export function documentedResponse(files: ProjectFiles, route: string): unknown {
+  const [method, path = ""] = route.split(" ");
+  if (method !== "GET" || !/\w/.test(path)) return undefined;
+  const parts = path.split("*").map((part) => part.replaceAll(/\W/g, "\\$&"));
+  const named = new RegExp(`\\bGET \\S*?${parts.join("[^\\s/`?]+")}(?![\\w/-])`, "g");
+  const text = files.text(files.paths.find((one) => /^readme\b/i.test(one)) ?? "");
+  return [...text.matchAll(named)]
+    .map(({ 0: whole, index }) => parseJson(NEXT_JSON.exec(text.slice(index + whole.length))?.[1] ?? ""))
+    .find((body) => body !== undefined && !JSON.stringify(body).includes("${"));
+}

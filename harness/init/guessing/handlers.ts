@@ -1,0 +1,57 @@
+/** What the code says about one route. A service that ignores a key and one that takes none respond alike. */
+import type { ProjectFiles, SourceFile } from "../../detect/source/project-files.ts";
+import { type Route, routesIn } from "../../detect/source/routes.ts";
+
+export interface HandlerFacts {
+  /** `shared`: code outside all handlers names a key, such as a middleware, so any route may read one. */
+  readonly key: "own" | "shared" | "none";
+  /** The handler stands at its route, and does not look at the body. */
+  readonly ignoresBody: boolean;
+  /** Empty: the route was not found in the code. */
+  readonly code: string;
+}
+
+/** Not the word in a sentence, and not a key that the service makes up for a call of its own. */
+const NAMES_A_KEY =
+  /idempoten(?:cy|ce)(?! [a-z])(?![-_]?key["'`]?\s*[:=]\s*f?["'`])|idempotent[-_(]|idempotent(?:key|token|id)|@idempotent/i;
+const COMMENT = /^\s*(?:#|\/\/|\/?\*).*|\s(?:#|\/\/) .*/gm;
+const READS_A_BODY =
+  /body|form\b|payload|\bdata\b|re\w+\.(?:get_)?json\b(?<!res\.json)|request\.POST|(?<!async|function)(?<=\w)\(req(?:uest)?[,)]/i;
+
+/** Returns the facts for a path, which may have a prefix and any names or values for its parameters. */
+export function handlersIn(files: ProjectFiles): (path: string) => HandlerFacts {
+  const handlers = routesIn(files).map((route) => ({ ...route, code: handlerOf(route) }));
+  const outside = (source: SourceFile): string =>
+    handlers.reduce((text, one) => (one.source === source ? text.replace(one.code, "") : text), source.text);
+  const isShared = files.sources.some((source) => namesKey(source.text) && namesKey(outside(source)));
+  return (path) => {
+    const fitting = handlers.filter((one) => fits(path, one.path));
+    const code = fitting.map((one) => one.code).join("\n");
+    const mayBeOwn = fitting.length > 0 ? namesKey(code) : handlers.some((one) => namesKey(one.code));
+    return {
+      key: mayBeOwn ? "own" : isShared ? "shared" : "none",
+      ignoresBody: /=>|\bfunction\b|\bdef \w+\([^:]*\):/.test(code) && !READS_A_BODY.test(code),
+      code,
+    };
+  };
+}
+
+/** Up to the next line that is indented as little as the route. A decorator is followed by its function. */
+function handlerOf({ source: { text }, code }: Route): string {
+  const [before = ""] = /.*$/.exec(text.slice(0, Math.max(0, text.indexOf(code)))) ?? [];
+  const [indent = ""] = /^[ \t]*/.exec(before) ?? [];
+  const end = `\\n(?![ \\t]*(?:\\n|[)}\\]{@])|${indent}[ \\t])`;
+  const isDecorator = `${before}${code}`.trimStart().startsWith("@");
+  const parts = code.split(new RegExp(`(?=${end})`), 2);
+  return isDecorator ? parts.join("").replace(/\n\s*\n[ \t]*@[\s\S]*/, "") : (parts[0] ?? "");
+}
+
+function namesKey(code: string): boolean {
+  return NAMES_A_KEY.test(code.replaceAll(COMMENT, ""));
+}
+
+function fits(path: string, route: string): boolean {
+  const stepsOf = (text: string) => text.replace(/\?.*/, "").split("/").filter(Boolean).reverse();
+  const [given, own] = [stepsOf(path), stepsOf(route)];
+  return own.length > 0 && own.every((step, at) => step === given[at] || (step.includes("{") && at < given.length));
+}

@@ -1,0 +1,48 @@
+/** Marks the candidates that may take no key. A route whose code reads one is never marked, however it behaves. */
+
+import { looksScheduled } from "../../detect/route-words.ts";
+import { type Candidate, leavesIn, type Written } from "../../detect/sample.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { documentedHeaders } from "./documented-requests.ts";
+import { handlersIn } from "./handlers.ts";
+
+const KEY_HEADER = /["'`]((?:x-)?idempoten[a-z]+-key)["'`](?!\s*:)/i;
+const SECRET = /^(CRON|SCHEDULER|JOBS?|TASKS?|INTERNAL)_\w*(SECRET|TOKEN|KEY)$/;
+
+export function withKeyless(
+  candidates: readonly Candidate[],
+  files: ProjectFiles,
+  { place }: Given,
+): readonly Candidate[] {
+  const env = mapIn(place, ["start", "env"]);
+  const factsOf = candidates.some(({ isKeyAssumed }) => isKeyAssumed) ? handlersIn(files) : null;
+  return candidates.map(({ keyless: planned, ...candidate }) => {
+    const { method, path, body } = candidate.samples[0];
+    if (factsOf === null || !candidate.isKeyAssumed || method !== "POST") return candidate;
+    const { key, ignoresBody, code } = factsOf(path);
+    if (key === "own") return candidate;
+    const keyHeader = files.find(KEY_HEADER)?.match[1]?.toLowerCase();
+    const takesBody = !ignoresBody && leavesIn(body).length > 0;
+    // A curl line without a key says more about its route than code elsewhere does.
+    const mayReadKey = key === "shared" && !candidate.isFurther;
+    // At a service that runs already, a scheduled run would handle the items of others.
+    if (planned?.setups === undefined || !("start" in place) || !looksScheduled(path, takesBody))
+      return mayReadKey ? candidate : { ...candidate, keyless: { ignoresBody, keyHeader } };
+    const shown = documentedHeaders(files, path, env);
+    const sent = candidate.isFurther ? candidate.samples[0].headers : {};
+    const headers = [sent, shown].find((one) => Object.keys(one).length > 0) ?? secretHeader(code, files, env);
+    return { ...candidate, keyless: { setups: planned.setups, headers, keyHeader } };
+  });
+}
+
+/** The usual way in which a scheduler identifies itself. */
+function secretHeader(code: string, files: ProjectFiles, env: Written): Headers {
+  const [, secret] = Object.entries(env).find(([name]) => SECRET.test(name)) ?? [];
+  if (typeof secret !== "string" || secret.includes("${")) return {};
+  const pattern = /\bx[-_](cron|scheduler|job|task|internal)[-_](secret|token|key)\b/i;
+  const [header] = pattern.exec(code) ?? files.find(pattern)?.match ?? [];
+  return header ? { [header.toLowerCase().replaceAll("_", "-")]: secret } : { authorization: `Bearer ${secret}` };
+}

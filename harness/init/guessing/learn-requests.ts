@@ -1,0 +1,167 @@
+/**
+ * Completes a document by trying its requests at a service that `init` has started, and whose data is thrown away. The
+ * paths and bodies from the code are guesses, and a generated document often lacks examples and responses.
+ */
+import { Failure } from "../../core/fail.ts";
+import { parseJson } from "../../core/json.ts";
+import { Client, type Exchange } from "../../detect/client.ts";
+import {
+  isCredentialHeader,
+  isKeyField,
+  isKeyHeader,
+  placeInWords,
+  placeNamedIn,
+  USUAL_PLACE,
+} from "../../detect/key-place.ts";
+import { looksScheduled } from "../../detect/route-words.ts";
+import { isMap, leavesIn, nameAt, ranked, type Sample, type Written } from "../../detect/sample.ts";
+import type { Traffic } from "../../detect/traffic.ts";
+import { listOf, literal } from "../../environment/openapi/document.ts";
+import { exampleOf } from "../../environment/openapi/schema.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { isAboutAccounts } from "../openapi/accounts.ts";
+import { bodiesOf } from "../openapi/bodies.ts";
+import { isDestructive } from "../openapi/meaning.ts";
+import { successOf, type Write, writesOf } from "../openapi/operations.ts";
+import { requestFor } from "../openapi/request.ts";
+import { withoutKey } from "../operations/given-request.ts";
+import { draftTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { corrected } from "./corrections.ts";
+import type { Documented } from "./documented-requests.ts";
+
+const WRITES_MAX = 16;
+const CORRECTIONS_MAX = 10;
+
+export interface Hints {
+  readonly documented: readonly Documented[];
+  /** The code refuses requests for a lack of funds or stock, and a run sends hundreds. */
+  readonly hasLimits: boolean;
+  readonly hasKeyHeader: boolean;
+}
+
+interface Tried {
+  readonly sample: Sample;
+  readonly exchange: Exchange;
+}
+
+/** Changes `root`. Resolves to the first refusal if no request passed the authentication. */
+export async function learnRequests(
+  traffic: Traffic,
+  given: Given,
+  root: Written,
+  hints: Hints,
+): Promise<string | null> {
+  const writes = writesOf(root).filter(
+    (write) =>
+      write.method === "POST" && /json/.test(write.type ?? "") && !isDestructive(write) && !isAboutAccounts(write),
+  );
+  const shown: string[] = [];
+  for (const write of ranked(writes, ({ key }) => Number(key === null)).slice(0, WRITES_MAX)) {
+    const all: Tried[] = [];
+    for (const sample of samplesOf(write, hints))
+      if (!all.some(({ exchange }) => exchange.isSuccess))
+        all.push(...(await tryWithCorrections(traffic, given, write, sample)));
+    // A request that is valid may still lack a resource, which a setup makes later.
+    const [best] = ranked(all, ({ exchange }) =>
+      exchange.isSuccess ? 0 : isInvalid(exchange) || exchange.isError ? 2 : 1,
+    );
+    if (best === undefined) continue;
+    // A request that was not let in says nothing against the document's own example.
+    if (![401, 403].includes(best.exchange.answer.status) || exampleOf(write.media) === undefined) record(write, best);
+    declareKey(write, best.sample, hints);
+    // A scheduler has credentials of its own.
+    if (!looksScheduled(write.path, true)) shown.push(`POST ${write.path} got ${best.exchange.shown}`);
+  }
+  return /got 40[13]\b/.test(shown[0] ?? "") ? (shown[0] ?? null) : null;
+}
+
+/** The project's own example comes first. */
+function samplesOf(write: Write, { documented, hasLimits }: Hints): readonly Sample[] {
+  const shape = new RegExp(
+    `^${write.path
+      .replaceAll(/[^\w/{}]/g, ".")
+      .replaceAll(/\{.*?\}/g, "[^/]+")
+      .replace(/\/$/, "")}/?$`,
+  );
+  const plain = requestFor(write, bodiesOf(write)[0] ?? "{}", new Map(), true);
+  // A README often leaves out the prefix of its paths.
+  const isShort = ({ path }: Documented): boolean => path.length > 1 && write.path.endsWith(path);
+  const shown = [...documented.filter(({ path }) => shape.test(path)), ...documented.filter(isShort)].slice(0, 1);
+  const samples = shown.map(({ headers, body }) => ({
+    ...plain,
+    headers: { ...plain.headers, ...ownHeaders(headers) },
+    body: literal(JSON.stringify(body)),
+  }));
+  const small = (body: string): string => body.replaceAll(/("\w*(?:amount|quantity)\w*":"?)[\d.]+/gi, "$11");
+  return [...samples, plain].map((one) => (hasLimits ? { ...one, body: small(one.body) } : one));
+}
+
+function ownHeaders(headers: Headers): Headers {
+  return Object.fromEntries(
+    Object.entries(headers).filter(
+      ([name]) => !isKeyHeader(name) && !isCredentialHeader(name) && !/request-id|correlation|trace/.test(name),
+    ),
+  );
+}
+
+async function tryWithCorrections(
+  traffic: Traffic,
+  given: Given,
+  write: Write,
+  first: Sample,
+): Promise<readonly Tried[]> {
+  const all: Tried[] = [];
+  const tried = new Set<string>();
+  let placement = write.key ?? USUAL_PLACE;
+  try {
+    let client: Client | undefined;
+    for (let sample: Sample | null = first; sample !== null && all.length < CORRECTIONS_MAX; ) {
+      const target = draftTarget(given, withoutKey(sample, placement), { placement });
+      client = client?.for(target) ?? (await Client.open(traffic, target));
+      const exchange = await client.send({ operation: `learn-${traffic.sent}` });
+      all.push({ sample, exchange });
+      const { text } = exchange.answer.body;
+      if (!isInvalid(exchange) && !exchange.isError && !/\bx-\w+-id\b/i.test(exchange.shown)) break;
+      const named = write.key === null ? placeNamedIn(text, true) : null;
+      if (named !== null && placeInWords(named) !== placeInWords(placement)) placement = named;
+      else sample = corrected(sample, exchange.isError ? "" : text, tried);
+    }
+  } catch (error) {
+    // The trial of the operation meets the same failure, and reports it.
+    if (!(error instanceof Failure) || error.code === "target-lost") throw error;
+  }
+  return all;
+}
+
+function isInvalid({ answer, shown }: Exchange): boolean {
+  return [400, 422].includes(answer.status) && !/insufficient|not found|not exist|unknown account/i.test(shown);
+}
+
+/** As if the document had said so. */
+function record(write: Write, { sample, exchange }: Tried): void {
+  const { operation, media, parameters } = write;
+  Object.assign(media, { example: parseJson(sample.body.replaceAll("$${", "${")) });
+  const headers = Object.entries(sample.headers).map(([name, example]) => ({
+    name: parameters.find((one) => String(one["name"]).toLowerCase() === name)?.["name"] ?? name,
+    ...{ in: "header", required: true, example },
+  }));
+  Object.assign(operation, { parameters: [...listOf(operation["parameters"]), ...headers] });
+  if (!exchange.isSuccess || successOf(write).fields.length > 0) return;
+  const schema = schemaOf(parseJson(exchange.answer.body.text));
+  Object.assign(operation, {
+    responses: { [exchange.answer.status]: { content: { "application/json": { schema } } } },
+  });
+}
+
+function declareKey({ media }: Write, { body }: Sample, { hasKeyHeader }: Hints): void {
+  const field = leavesIn(body).find(({ pointer }) => !hasKeyHeader && isKeyField(pointer.slice(1)));
+  if (field === undefined) return;
+  const properties = { [nameAt(field.pointer)]: { type: "string", description: "The idempotency key" } };
+  Object.assign(media, { schema: { allOf: [media["schema"] ?? {}, { properties }] } });
+}
+
+function schemaOf(value: unknown): Written {
+  if (!isMap(value)) return {};
+  return { properties: Object.fromEntries(Object.entries(value).map(([name, one]) => [name, schemaOf(one)])) };
+}

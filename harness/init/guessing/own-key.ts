@@ -1,0 +1,15 @@
+/** A service that compares a header with a variable accepts the value that `init` gave that variable. */
+
+import type { Written } from "../../detect/sample.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { OWN_KEY } from "../project/settings/variables.ts";
+
+export function keyHeadersOf(env: Written, files: ProjectFiles): Headers {
+  if (!Object.entries(env).some(([name, value]) => OWN_KEY.test(name) && value === TEST_SECRET)) return {};
+  const [header] = files.find(/\bx[-_](api|auth|admin|access|merchant|client)[-_](key|token)\b/i)?.match ?? [];
+  return header
+    ? { [header.toLowerCase().replaceAll("_", "-")]: TEST_SECRET }
+    : { authorization: `Bearer ${TEST_SECRET}` };
+}

@@ -1,0 +1,49 @@
+import { createHmac } from "node:crypto";
+import { expect, test } from "vitest";
+import { TEST_USER_ID } from "../../detect/test-values.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { projectAt } from "../project/project.ts";
+import { ownTokens } from "./own-token.ts";
+
+const FILES = {
+  "package.json": JSON.stringify({ dependencies: { express: "5", jsonwebtoken: "9" } }),
+  "server.js": "jwt.verify(token, process.env.JWT_SECRET ?? 'dev')",
+};
+
+test("a token is signed with the secret that the service gets", async () => {
+  const [token] = ownTokens(projectAt(await temporaryFiles(FILES)), {}, []);
+  const [head, claims = "", signature] = token?.value.replace("Bearer ", "").split(".") ?? [];
+  const secret = String(token?.env["JWT_SECRET"]);
+  expect(signature).toBe(createHmac("sha256", secret).update(`${head}.${claims}`).digest("base64url"));
+  expect(JSON.parse(Buffer.from(claims, "base64url").toString())).toMatchObject({ sub: TEST_USER_ID });
+});
+
+test("a secret that the user gave signs no token, and is not replaced", async () => {
+  expect(ownTokens(projectAt(await temporaryFiles(FILES)), { JWT_SECRET: "mine" }, [])).toEqual([]);
+});
+
+test("recorded claims are signed again, with a new expiry and without their credentials", async () => {
+  const claims = {
+    sub: "u1",
+    roles: ["pay"],
+    iss: "https://auth.example",
+    exp: 5,
+    sid: "s-1",
+    user: { apiKey: "k-1" },
+  };
+  const parts = [{ alg: "HS512" }, claims].map((one) => Buffer.from(JSON.stringify(one)).toString("base64url"));
+  const request = { method: "POST", path: "/", headers: { authorization: `Bearer ${parts.join(".")}.old` }, body: "" };
+  const project = projectAt(await temporaryFiles(FILES));
+  const [token] = ownTokens(project, { JWT_ISSUER: "https://unset.invalid" }, [], [request]);
+  const [head, body = "", signature] = token?.value.replace("Bearer ", "").split(".") ?? [];
+  const secret = String(token?.env["JWT_SECRET"]);
+  expect(signature).toBe(createHmac("sha512", secret).update(`${head}.${body}`).digest("base64url"));
+  expect(JSON.parse(Buffer.from(body, "base64url").toString())).toEqual({
+    ...claims,
+    iss: "https://unset.invalid",
+    exp: 4_102_444_800,
+    sid: TEST_USER_ID,
+    user: { apiKey: TEST_USER_ID },
+  });
+  expect(ownTokens(project, { JWT_SECRET: "mine" }, [], [request])).toEqual([]);
+});

@@ -1,0 +1,111 @@
+/** Many services only verify a token that another service has issued. `init` chooses their secret, so it can sign one. */
+import { createHmac } from "node:crypto";
+import { parseJson } from "../../core/json.ts";
+import { isCredentialHeader } from "../../detect/key-place.ts";
+import { isMap, type Sample, type Written } from "../../detect/sample.ts";
+import { TEST_SECRET, TEST_USER_ID } from "../../detect/test-values.ts";
+import { SECRET_SHAPE } from "../../model/target/message-secrets.ts";
+import type { Project } from "../project/project.ts";
+import { namesSecret, testSecretOf, upperName } from "../project/settings/env-values.ts";
+import { readVariables } from "../project/settings/read-variables.ts";
+import type { Variable } from "../project/settings/variables.ts";
+
+export interface OwnToken {
+  /** The variables with the secret that has signed it. */
+  readonly env: Written;
+  readonly header: string;
+  readonly value: string;
+  readonly hasRecordedClaims: boolean;
+}
+
+const LIBRARY = /jwt|jose|jsonwebtoken/i;
+const SIGNS = /JWT\w*_(SECRET|KEY)|TOKEN_SECRET|AUTH_SECRET|^SECRET(_KEY)?$/;
+const JWT = /^((?:[A-Za-z]+ )?)(eyJ[\w-]+)\.(eyJ[\w-]+)\.[\w-]*$/;
+/** Such a claim may be a credential by itself. */
+const OF_A_SESSION = /SESSION|^(JTI|NONCE)$/;
+/** The first second of 2100. */
+const EXPIRES_AT_SECONDS = 4_102_444_800;
+
+/**
+ * `env`: that of the start. `proposed`: the values that `init` chose. A secret of the user never signs a token.
+ * The claims of the last token in `recorded` come first, because they have the roles that the requests need.
+ */
+export function ownTokens(
+  { files, stack }: Project,
+  env: Written,
+  proposed: readonly Variable[],
+  recorded: readonly Sample[] = [],
+): readonly OwnToken[] {
+  const known = [...readVariables(files), ...proposed].map(({ name }) => name);
+  const names = [...new Set(known)].filter((name) => SIGNS.test(name) && !/PUBLIC|PRIVATE|PATH|FILE/.test(name));
+  const lengthOf = (name: string): number => String(env[name] ?? "").length;
+  const isLengthened = (name: string): boolean =>
+    lengthOf(name) > TEST_SECRET.length && env[name] === testSecretOf(lengthOf(name));
+  const isOurs = (name: string): boolean =>
+    isLengthened(name) || env[name] === proposed.find((one) => one.name === name)?.value;
+  if (names.length === 0 || !names.every(isOurs)) return [];
+  const secret = testSecretOf(Math.max(0, ...names.filter(isLengthened).map(lengthOf)));
+  const secrets = Object.fromEntries(names.map((name) => [name, secret]));
+  const users = LIBRARY.test(stack?.libraries ?? "") ? [TEST_USER_ID, 1] : [];
+  const madeUp = users.map((user) => ({
+    header: "authorization",
+    scheme: "Bearer ",
+    bits: "256",
+    claims: claimsOf(user),
+  }));
+  const ofUser = recorded.flatMap(tokensIn).slice(-1);
+  return [...ofUser, ...madeUp].map(({ header, scheme, bits, claims }, index) => ({
+    env: secrets,
+    header,
+    value: scheme + signed({ ...claims, ...partiesIn(env), exp: EXPIRES_AT_SECONDS }, bits, secret),
+    hasRecordedClaims: index < ofUser.length,
+  }));
+}
+
+function tokensIn({ headers }: Sample) {
+  return Object.entries(headers).flatMap(([header, value]) => {
+    const [, scheme = "", ...parts] = (isCredentialHeader(header) && JWT.exec(value)) || [];
+    const [head, claims] = parts.map((one) => parseJson(Buffer.from(one, "base64url").toString()));
+    if (!isMap(head) || !isMap(claims)) return [];
+    const [, bits = "256"] = /^HS(384|512)$/.exec(String(head["alg"])) ?? [];
+    return [{ header, scheme, bits, claims: withoutCredentials(claims) }];
+  });
+}
+
+/** Anybody can read the claims of a token in the file. */
+function withoutCredentials(claims: Written): Written {
+  const hidden = (name: string, value: unknown, isSecret: boolean): unknown => {
+    const upper = upperName(name);
+    const isNamed = namesSecret(upper) && !/^(AUTHORIT|AUTH_TIME$|TOKEN_(USE|VERSION)$)/.test(upper);
+    const hides = isSecret || isNamed || OF_A_SESSION.test(upper);
+    if (Array.isArray(value)) return value.map((one) => hidden("", one, hides));
+    if (isMap(value))
+      return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, hidden(key, one, hides)]));
+    if (typeof value === "number") return hides ? 1 : value;
+    return typeof value === "string" && (hides || value.search(SECRET_SHAPE) >= 0) ? TEST_USER_ID : value;
+  };
+  return hidden("", claims, false) as Written;
+}
+
+/** The service compares these claims with its variables, to which `init` may have given other values. */
+function partiesIn(env: Written): Written {
+  const claims = Object.entries(env).flatMap(([name, value]) => {
+    const [, party] = /^(?:(?:JWT|TOKEN|AUTH)\w*_)?(ISS|AUD)(?:UER|IENCE)?$/.exec(upperName(name)) ?? [];
+    return party === undefined || String(value).includes("${") ? [] : [[party.toLowerCase(), value]];
+  });
+  return Object.fromEntries(claims);
+}
+
+/** Services differ in the claim from which they take the user. */
+function claimsOf(user: string | number): Written {
+  const ids = { sub: String(user), id: user, userId: user, user_id: user };
+  return { ...ids, email: "alice@example.com" };
+}
+
+/** RFC 7519, with HMAC. */
+function signed(claims: Written, bits: string, secret: string): string {
+  const parts = [{ alg: `HS${bits}`, typ: "JWT" }, claims].map((one) =>
+    Buffer.from(JSON.stringify(one)).toString("base64url"),
+  );
+  return [...parts, createHmac(`sha${bits}`, secret).update(parts.join(".")).digest("base64url")].join(".");
+}

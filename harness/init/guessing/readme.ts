@@ -1,0 +1,110 @@
+/** The user gives one curl line, and the README shows the other routes. They go only to a service that `init` starts. */
+import { Failure } from "../../core/fail.ts";
+import { withoutCredentials } from "../../detect/curl/credentials.ts";
+import { curlRequest, curlUrl } from "../../detect/curl/curl-request.ts";
+import { isCredentialHeader } from "../../detect/key-place.ts";
+import { isLoginPath } from "../../detect/route-words.ts";
+import type { Candidate, Sample, Written } from "../../detect/sample.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { InitSource } from "../operations/choices.ts";
+import { callerHeaders, givenCandidate } from "../operations/given-request.ts";
+import { envAssignments } from "../project/settings/env-files.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { hasMessageId, isWebhookRoute } from "../webhooks/payload.ts";
+
+/** A command ends with the first line break that is outside quotes and has no backslash. */
+const CURL = /^[ \t]*(?:\$ )?(curl (?:'[^']*'|"(?:\\[\s\S]|[^"\\])*"|\\[\s\S]|[^\n'"\\])*)/gm;
+/** An option that reads a file of the user. */
+const READS_A_FILE = /\s(-[bdH]|--[\w-]+)[\s=]*["']?\w*@|\s(-b|--cookie)\b/;
+const DESTRUCTIVE = /\b(delete|remove|destroy|purge|reset|clear|drop|wipe|shutdown|log-?out|revoke)\b/i;
+/** Each makes `init` and the runs longer. */
+const FURTHER_MAX = 5;
+
+/** `source`: that of a curl line. Sorts its requests and those of the README into operations and webhooks. */
+export function withReadme(source: InitSource, given: Given, files: ProjectFiles): InitSource {
+  const { origin, candidates } = source;
+  if (origin === null || !("start" in given.place)) return source;
+  const env = mapIn(given.place, ["start", "env"]);
+  const hasOwn = candidates.some(({ own }) => own !== undefined);
+  const ofCaller = mapIn(source.caller, ["headers"]);
+  const isReceiver = ({ own, isKeyAssumed, samples: [one] }: Candidate): boolean =>
+    own === undefined && isKeyAssumed === true && isWebhookRoute(one) && hasMessageId(one, files);
+  const named = candidates.map((one) => {
+    if (one.own !== undefined) return one;
+    if (isReceiver(one)) return withHeaders(one, withTestSecrets(ofCaller, files, env));
+    return hasOwn ? { ...one, isFurther: true, keyless: { setups: [] } } : one;
+  });
+  const documented = (hasOwn ? [] : curlLinesIn(files, origin)).flatMap((sample) => {
+    const one = orNothing(() => givenCandidate(sample, null));
+    if (one === undefined) return [];
+    const headers = Object.entries(withTestSecrets(callerHeaders(sample.headers, one.key), files, env));
+    // The caller has its headers already, and the file gets no credentials except those that `init` made up.
+    const isKept = ([name, value]: [string, string]): boolean =>
+      (isReceiver(one) || !(name in ofCaller)) && (!isCredentialHeader(name) || value !== sample.headers[name]);
+    const further = { ...one, isNamed: false, isGuess: one.isKeyAssumed === true, isFurther: true };
+    return withHeaders({ ...further, keyless: { setups: [] } }, Object.fromEntries(headers.filter(isKept)));
+  });
+  const all = [...named, ...documented]
+    .filter((one, index, list) => one.own || !list.slice(0, index).some((other) => isSameRoute(other, one)))
+    .slice(0, named.length + FURTHER_MAX);
+  const nameOf = (one: Candidate): string =>
+    all.some((other) => other !== one && other.name === one.name) ? `${one.name}-webhook` : one.name;
+  const webhooks = all.filter(isReceiver).map((one) => ({ ...one, name: nameOf(one) }));
+  const notes = JSON.stringify(webhooks).includes("${env:") ? source.notes : [];
+  // The headers of a webhook are those of its sender.
+  const ofSender = webhooks.some(({ isNamed }) => isNamed) && { caller: { headers: {} }, notes };
+  return { ...source, ...ofSender, candidates: all, webhooks };
+}
+
+/** Those that write, at the address of the user's line. */
+function curlLinesIn(files: ProjectFiles, origin: string): readonly Sample[] {
+  const text = files.paths.filter((path) => /^readme(\.\w+)?$/i.test(path)).map((path) => files.text(path));
+  return [...text.join("\n").replaceAll("\r\n", "\n").matchAll(CURL)].flatMap(([, line = ""]) => {
+    // A variable in a header is left out later. Elsewhere it would bring a value of the user's shell.
+    const hasVariable = line.replaceAll(/(-H|--header) +("[^"]*"|'[^']*')/g, "").includes("$");
+    if (READS_A_FILE.test(line) || hasVariable || orNothing(() => curlUrl([line]).origin) !== origin) return [];
+    const sample = orNothing(() => curlRequest([line]).sample);
+    if (sample === undefined || !/^(POST|PUT|PATCH)$/.test(sample.method)) return [];
+    const hasSecret = withoutCredentials({ ...sample, headers: {} }, {}).moved.length > 0;
+    if (hasSecret || isLoginPath(sample.path) || DESTRUCTIVE.test(sample.path.replaceAll("_", "-"))) return [];
+    const headers = Object.entries(sample.headers).map(([name, value]) => [name, value.replaceAll("${env:", "${")]);
+    return { ...sample, headers: Object.fromEntries(headers) };
+  });
+}
+
+/** `init` has replaced the secrets of the env files, so a request gets the value that the service now has. */
+function withTestSecrets(headers: Written, files: ProjectFiles, env: Written): Headers {
+  const assignments = envAssignments(files, [], "");
+  const entries = Object.entries(headers).flatMap(([name, text]) => {
+    const [, scheme = "", secret = ""] = /^(\w+ )?(.*)$/s.exec(String(text)) ?? [];
+    const [, moved, variable] = /^\$\{(?:env:(\w+)|(\w+))\}$/.exec(secret) ?? [];
+    const shown = moved === undefined ? secret : process.env[moved];
+    const own = env[assignments.find(({ value }) => value === shown)?.name ?? variable ?? moved ?? ""];
+    if (isCredentialHeader(name) && typeof own === "string") return [[name, `${scheme}${own}`]];
+    return /\$\{(?!env:)/.test(String(text)) ? [] : [[name, String(text)]];
+  });
+  return Object.fromEntries(entries);
+}
+
+function withHeaders({ samples: [sample], ...candidate }: Candidate, headers: Headers): Candidate {
+  return { ...candidate, samples: [{ ...sample, headers: { ...sample.headers, ...headers } }] };
+}
+
+function isSameRoute(one: Candidate, other: Candidate): boolean {
+  const [parts = [], others = []] = [one, other].map(({ line }) => line.split("/"));
+  const isSame = (part: string, index: number): boolean =>
+    part === others[index] || part.includes("${") || [part, others[index] ?? ""].every((text) => /\d/.test(text));
+  return parts.length === others.length && parts.every(isSame);
+}
+
+/** A line of a README may be only a sketch. */
+function orNothing<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof Failure) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,30 @@
+/** Writes the routes in the code of a service as an OpenAPI document, with guessed bodies. */
+import { isKeyField } from "../../detect/key-place.ts";
+import type { Written } from "../../detect/sample.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { type Route, readsKeyHeader } from "../../detect/source/routes.ts";
+import { bodyIn } from "./body-fields.ts";
+
+const JSON_TYPE = "application/json";
+const FORM = "application/x-www-form-urlencoded";
+
+/** Of two routes with one path, the first counts. */
+export function documentOf(files: ProjectFiles, routes: readonly Route[]): Written {
+  const distinct = routes.filter(({ path }, index) => routes.findIndex((one) => one.path === path) === index);
+  // A class that stores the key may also be that of the body.
+  const isInBody = ([name]: readonly [string, unknown]): boolean => !isKeyField(name) || !readsKeyHeader(files);
+  const bodyOf = (route: Route): Written => Object.fromEntries(Object.entries(bodyIn(files, route)).filter(isInBody));
+  const hasOnlyForms = files.find(/\.urlencoded\(/) && !files.find(/(express|parser)\.json\(|[ (]json\(/i);
+  const typeOf = (route: Route): string =>
+    hasOnlyForms || /^(?:(?!\n@|json)[\s\S])*\brequest\.(form|POST)\b/.test(route.code) ? FORM : JSON_TYPE;
+  return {
+    openapi: "3.0.3",
+    paths: Object.fromEntries(distinct.map((one) => [one.path, postWith(bodyOf(one), typeOf(one))])),
+  };
+}
+
+export function postWith(example: Written, type = JSON_TYPE): Written {
+  const key = Object.keys(example).find(isKeyField);
+  const content = { [type]: { example, ...(key && { schema: { properties: { [key]: {} } } }) } };
+  return { post: { requestBody: { content } } };
+}

@@ -1,0 +1,96 @@
+/** A collection or a curl line is often older than its service. If none of its requests works, `init` tries another way. */
+import { readFile } from "node:fs/promises";
+import { Failure } from "../../core/fail.ts";
+import { curlRequest } from "../../detect/curl/curl-request.ts";
+import { isCurl } from "../../detect/curl/words.ts";
+import { recorded } from "../../journeys/recorded.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { Arguments } from "../arguments.ts";
+import type { InitOptions } from "../options.ts";
+import type { Output } from "../output.ts";
+import { problemsOf } from "../proposal/left-out.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { givenWrites } from "../recorded.ts";
+import { withObservation } from "../recovery/observation.ts";
+import type { Service } from "../start/project.ts";
+
+export const NONE_WORKED = "no recorded request worked";
+
+interface Source {
+  readonly title: string;
+  readonly words: Arguments;
+}
+
+interface Session {
+  readonly service: Service;
+  readonly options: InitOptions;
+  readonly output: Output;
+}
+
+/** If the second source fails too, the failure and the draft are those of the first. */
+export async function withSecondSource<Result>(
+  first: Given,
+  words: Arguments,
+  { service, options, output }: Session,
+  attempt: (given: Given, words: Arguments) => Promise<Result>,
+): Promise<Result> {
+  const starts = new Map<unknown, Given>();
+  const writes = () => givenWrites(words);
+  try {
+    return await withObservation(
+      first,
+      service,
+      output,
+      (given) =>
+        attempt(given, words).catch((error: unknown) => {
+          starts.set(error, given);
+          throw error;
+        }),
+      writes,
+    );
+  } catch (failure) {
+    const base = starts.get(failure) ?? first;
+    // The second source may sign up a user, who is better than a token that `init` has made up.
+    const { authorization, ...headers } = base.headers ?? {};
+    const source =
+      failure instanceof Failure ? secondSource(failure, words, options, authorization !== undefined) : null;
+    if (!(failure instanceof Failure) || source === null) throw failure;
+    const draft = await readFile(output.path, "utf8");
+    const note = withoutEnvironment(
+      `${failure.message.replace(/(?<=, expected a 2xx): give credentials.*|\n.*/s, "")}. So init ${source.title}`,
+    );
+    process.stderr.write(`${note}\n`);
+    const given = {
+      ...base,
+      headers,
+      caller: { headers: {} },
+      isInstalled: true,
+      notes: [...(base.notes ?? []), note],
+    };
+    return withObservation(given, service, output, (one) => attempt(one, source.words), writes).catch(async (error) => {
+      if (!(error instanceof Failure)) throw error;
+      await output.save(draft);
+      throw failure;
+    });
+  }
+}
+
+function secondSource(
+  failure: Failure,
+  words: Arguments,
+  { request, body, record }: InitOptions,
+  needsToken: boolean,
+): Source | null {
+  const [cause = ""] = failure.message.split("\n");
+  const isRefused = problemsOf(failure).length > 0 || cause.startsWith(NONE_WORKED);
+  const isChosen = words.partial !== null || request !== undefined || body !== undefined || record;
+  // Another start would only wait for the rate limit again.
+  if (!isRefused || isChosen || /\b429\b/.test(cause)) return null;
+  if (words.traffic !== null)
+    return { title: "asks the service for its operations", words: { ...words, traffic: null } };
+  if (!isCurl(words.words[0] ?? "") || !(needsToken || /\bgot 40[134]\b/.test(cause))) return null;
+  // A replay signs up a user for a stale token, and finds the beginning of a path that a README leaves out.
+  const { method, path, headers, body: text } = curlRequest(words.words).sample;
+  const requests = [recorded({ method, url: path, headers: Object.entries(headers), body: text })];
+  return { title: "replays it like a recording", words: { ...words, words: [], traffic: { saved: { requests } } } };
+}

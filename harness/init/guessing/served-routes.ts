@@ -1,0 +1,44 @@
+/** Asks a service that `init` has started at which of the possible paths it serves each route of its code. */
+
+import { ranked } from "../../detect/sample.ts";
+import type { Route } from "../../detect/source/routes.ts";
+import { sendCounted, type Traffic } from "../../detect/traffic.ts";
+import { isDestructive } from "../openapi/meaning.ts";
+
+const ROUTES_MAX = 40;
+
+/** Without the routes that it does not serve, such as those of a mock. All of them if it serves none. */
+export async function servedRoutes(traffic: Traffic, routes: readonly Route[]): Promise<readonly Route[]> {
+  const responses = new Map<string, string>();
+  /** Without the path and the time, so that the responses to unknown paths are equal. */
+  const responseAt = async (route: string): Promise<string> => {
+    const path = route.replaceAll(/\{\w*\}/g, "1");
+    if (!responses.has(path)) {
+      const headers = { "content-type": "application/json" };
+      const outcome = await sendCounted(traffic, { method: "POST", path, headers, body: "{}" });
+      const text = outcome.kind === "responded" ? outcome.body.text : "";
+      const status = outcome.kind === "responded" ? outcome.status : 0;
+      responses.set(path, `${status} ${text.replaceAll(path.slice(1), "").replaceAll(/\d/g, "")}`);
+    }
+    return responses.get(path) ?? "";
+  };
+  const usual = await responseAt("/idemproof-no-such-path");
+  // Another 404 is the route's own, for a resource that it did not find.
+  const isMissing = (response: string): boolean =>
+    response.startsWith("405") || (response.startsWith("404") && (response === usual || !usual.startsWith("404")));
+  const maySend = (path: string): boolean => !isDestructive({ method: "POST", ownPath: path, operation: {} });
+  const found = new Map<Route, string>();
+  for (const route of ranked(routes.slice(0, ROUTES_MAX), ({ path }) => Number(!maySend(path)))) {
+    const paths = [route.path, ...route.otherPaths];
+    // A route that is not sent probably begins as the served ones do.
+    const isUnlike = (path: string): boolean =>
+      ![...found.values()].some((one) => one.split("/")[1] === path.split("/")[1]);
+    for (const path of maySend(route.path) ? paths : ranked(paths, (one) => Number(isUnlike(one)))) {
+      if (maySend(path) && isMissing(await responseAt(path))) continue;
+      found.set(route, path);
+      break;
+    }
+  }
+  const served = routes.filter((one) => found.has(one)).map((one) => ({ ...one, path: found.get(one) ?? one.path }));
+  return served.length === 0 ? routes : [...served, ...routes.slice(ROUTES_MAX)];
+}

@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { ProjectFiles } from "../../detect/source/project-files.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { lookupResponses } from "./webhook-lookup.ts";
+
+test("the README's response is tried first, then a success that the code compares with, then other states", async () => {
+  const directory = await temporaryFiles({
+    "README.md": 'We call `GET /payments/:id`, which returns `{"state":"open"}`.',
+    "app.py": 'if payment["state"] == "failed": fail()\nif payment.get("state") != "SUCCEEDED": return',
+  });
+  expect(lookupResponses(new ProjectFiles(directory), "GET /payments/*", "/hooks")).toEqual([
+    { state: "open" },
+    { id: "${id}", state: "SUCCEEDED" },
+    { id: "${id}", state: "failed" },
+  ]);
+});

@@ -1,0 +1,66 @@
+/** Finds in the code of a receiver how its sender signs, and which header has the id of a message. */
+
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { hmacOf, SCHEMES, type Scheme } from "../../model/target/signature.ts";
+
+/** Calls of the senders' libraries, which read the header themselves. */
+const LIBRARIES: Partial<Record<Scheme, RegExp>> = {
+  stripe: /webhooks?\.construct_?event/i,
+  github: /x.hub.signature|@octokit\/webhooks/i,
+  "standard-webhooks": /standardwebhooks/i,
+  svix: /svix|@clerk\/[\w-]+\/webhooks|resend\.webhooks\.verify/i,
+  shopify: /authenticate\.webhook|shopify\w*\.(processWebhooks|webhooks\.(validate|process))/i,
+  razorpay: /razorpay.*(validate|verify)_?webhook_?signature/i,
+  paddle: /webhooks\.unmarshal|paddle_billing\.Notifications/i,
+  slack: /slack[/_]bolt|slack_sdk\.signature/i,
+};
+const ID_HEADER =
+  /["'`](?:HTTP_)?((?:[a-z\d]+[-_])+(?:(?:event|message|webhook)[-_]id|delivery(?:[-_]id)?)|webhook[-_]id)["'`]/i;
+const SIGNATURE_HEADER = /["'`](x-[\w-]*(?:signature|hmac)[\w-]*)["'`]/i;
+
+/** Of several, the one whose name is in `hint`, such as the path of the webhook. Null: the code shows none. */
+export function schemeIn(files: ProjectFiles, hint: string): Scheme | null {
+  const scheme = likeliestScheme(files, hint.replace(/clerk|resend/i, "svix"));
+  if (scheme !== "svix" && scheme !== "standard-webhooks") return scheme;
+  // Both sign alike, and the library of one can check the other. The headers that the code names decide.
+  if (files.find(/svix[-_](id|signature)/i)) return "svix";
+  return files.find(/(?<![\w-])webhook-(id|signature)|webhook_signature\s*:|HTTP_WEBHOOK_/i)
+    ? "standard-webhooks"
+    : scheme;
+}
+
+function likeliestScheme(files: ProjectFiles, hint: string): Scheme | null {
+  const found = (Object.keys(SCHEMES) as Scheme[]).filter((scheme) => {
+    const { header } = hmacOf({ scheme, secret: "" });
+    if (header === "") return false;
+    return (
+      files.find(new RegExp(`(?<![\\w]-)${header.replaceAll("-", ".")}`, "i")) ?? files.find(LIBRARIES[scheme] ?? /$^/)
+    );
+  });
+  // Most events of Stripe show their sender, so any other sender that the code knows is likelier.
+  const isOnlyStripe = found.includes("stripe") && signatureHeaderIn(files) === undefined;
+  return (
+    found.find((scheme) => hint.toLowerCase().includes(scheme)) ??
+    found.find((scheme) => scheme !== "stripe") ??
+    (isOnlyStripe ? "stripe" : null)
+  );
+}
+
+/** The header with which this scheme sends the id, or else one that the code reads. */
+export function idHeaderOf(scheme: Scheme | null, files: ProjectFiles): string | undefined {
+  if (scheme === "stripe") return undefined;
+  const sent = Object.entries(scheme === null ? {} : hmacOf({ scheme, secret: "" }).headers);
+  const [own] = sent.find(([, value]) => value === "${message}") ?? [];
+  const lines = files.sources.flatMap(({ text }) => text.split("\n"));
+  const read = lines.flatMap((line) => {
+    const [whole = "", name] = ID_HEADER.exec(line) ?? [];
+    // A name with underscores is a field, except in the environment of a WSGI request.
+    return name && (name.includes("-") || whole.includes("HTTP_")) ? name.toLowerCase().replaceAll("_", "-") : [];
+  });
+  return own === undefined ? read[0] : (read.find((name) => name.includes(String(scheme))) ?? own);
+}
+
+/** That of a sender without a named scheme. */
+export function signatureHeaderIn(files: ProjectFiles): string | undefined {
+  return files.find(SIGNATURE_HEADER)?.match[1]?.toLowerCase();
+}

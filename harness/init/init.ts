@@ -1,0 +1,241 @@
+/** `idemproof init`: finds the service and its operations, tries them, and writes a target file. If that fails, it leaves a draft. */
+
+import { readFile } from "node:fs/promises";
+import { basename, dirname, resolve } from "node:path";
+import { Command } from "commander";
+import { Failure } from "../core/fail.ts";
+import { oneLine } from "../detect/client.ts";
+import { looksScheduled } from "../detect/route-words.ts";
+import { ProjectFiles } from "../detect/source/project-files.ts";
+import { keyNamesIn, readyPathsIn, webhookPaths } from "../detect/source/routes.ts";
+import { withoutEnvironment } from "../model/target/secrets.ts";
+import { mapIn, valueIn } from "../target-file/file-value.ts";
+import { type Arguments, argumentsOf } from "./arguments.ts";
+import { Dialog } from "./dialog.ts";
+import { withWebhooksApart } from "./guessing/found-webhooks.ts";
+import { handlersIn } from "./guessing/handlers.ts";
+import { withKeyless } from "./guessing/keyless-candidates.ts";
+import { keyHeadersOf } from "./guessing/own-key.ts";
+import { withReadme } from "./guessing/readme.ts";
+import { withSecondSource } from "./guessing/second-source.ts";
+import { hasLimits } from "./guessing/seed.ts";
+import { withJourneys } from "./journeys/journey-start.ts";
+import { wantsJourneys } from "./journeys/wanted-journeys.ts";
+import type { InitSource } from "./operations/choices.ts";
+import { initCommands } from "./operations/commands.ts";
+import { initOperations } from "./operations/operations.ts";
+import { adviceFor } from "./operations/runnable.ts";
+import { foundSource, initSource, webhookRoute } from "./operations/source.ts";
+import { withStart } from "./operations/trial.ts";
+import { addInitOptions, checkInitOptions, type InitOptions } from "./options.ts";
+import { Output } from "./output.ts";
+import { commandNamesIn } from "./partial.ts";
+import { sqlKindOf } from "./project/stacks/stack.ts";
+import type { Given } from "./proposal/proposal.ts";
+import { givenWrites } from "./recorded.ts";
+import { repositoryNotes } from "./repository.ts";
+import { confirmStart } from "./start/confirmation.ts";
+import { type DatabaseCheck, databaseCheck } from "./start/database-check.ts";
+import { checkOrigin, isVacant, withOtherProgram } from "./start/origin.ts";
+import { placeOf } from "./start/place.ts";
+import { type Service, serviceOf } from "./start/project.ts";
+import { NOTHING_SEEN, type Summary, summaryText, unsetVariables } from "./summary.ts";
+import { initDeliveries, initFoundWebhooks } from "./webhooks/deliveries.ts";
+
+const EXAMPLE_URL = "http://localhost:3000";
+const NO_SOURCE: InitSource = { candidates: [], caller: { headers: {} }, origin: null, notes: [] };
+const NO_PROJECT =
+  "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>' or --url <url>";
+
+export function initCommand(): Command {
+  return addInitOptions(
+    new Command("init").argument(
+      "[source...]",
+      "default: the project in this folder. Or an OpenAPI document, a HAR file, a Postman collection with its environment, an .http file, a URL, a webhook payload, or -- and a whole curl command. A partial target file may stand before it, or alone",
+    ),
+  ).action(async (words: readonly string[], options: InitOptions) => {
+    checkInitOptions(options);
+    // For its trial, init sets variables to the credentials that it was given.
+    const env = { ...process.env };
+    using dialog = new Dialog(options.yes ?? false);
+    const { summary: found, output, isStarted } = await initWith(words, options, dialog);
+    const isDone = found.file !== null && (found.journeys ?? found.operations).length > 0;
+    const written = isDone ? await readFile(output.path, "utf8") : "";
+    const offers = isDone ? await repositoryNotes(output.path, written, options.ci ?? false, dialog) : [];
+    const variables = unsetVariables(written, env);
+    const summary = { ...found, notes: [...found.notes, ...offers], ...(variables.length > 0 && { variables }) };
+    const text = options.json ? JSON.stringify(summary, null, 2) : summaryText(summary, options, isStarted);
+    process.stdout.write(`${withoutEnvironment(text)}\n`);
+    if (found.refusal !== undefined)
+      throw new Failure("not-ready", withoutEnvironment(`${found.refusal}\n  ${adviceFor(found.refusal)}`));
+  });
+}
+
+/** Writes the file, and prints no summary. */
+export async function initFile(words: readonly string[], options: InitOptions): Promise<{ readonly summary: Summary }> {
+  using dialog = new Dialog(true);
+  return await initWith(words, options, dialog);
+}
+
+async function initWith(words: readonly string[], options: InitOptions, dialog: Dialog) {
+  const given = await argumentsOf(words, options);
+  const output = await Output.at(options.output, given.partial, given.traffic?.words);
+  // Without a terminal and without --yes, a request alone still gives a file that was not tried.
+  const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
+  const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
+  const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
+  const session = { options, output, dialog };
+  const isWanted = service !== null && wantsJourneys(given, options);
+  const journeys = isWanted ? await withJourneys(basicsOf(given.partial, output), given, service, session) : null;
+  if (typeof journeys === "string")
+    process.stderr.write(`${withoutEnvironment(oneLine(`init writes operations, and no journey. ${journeys}`))}\n`);
+  const summary = journeys === null || typeof journeys === "string" ? await init(given, service, session) : journeys;
+  return { summary, output, isStarted: service !== null };
+}
+
+function basicsOf(partial: Arguments["partial"], { path }: Output): Given {
+  return {
+    name: String(partial?.value["name"] ?? nameOf(path)),
+    place: { urls: [EXAMPLE_URL] },
+    caller: NO_SOURCE.caller,
+    directory: dirname(resolve(path)),
+    ...(partial && { own: partial.value }),
+  };
+}
+
+interface Session {
+  readonly options: InitOptions;
+  readonly output: Output;
+  readonly dialog: Dialog;
+}
+
+async function init(words: Arguments, service: Service | null, session: Session): Promise<Summary> {
+  const { options, output, dialog } = session;
+  const { partial, payloads, traffic } = words;
+  const namesRequest = words.namesRequest && traffic === null;
+  const isAsked =
+    namesRequest && payloads.length === 0 && !(service !== null && needsSetup(words, options, service.project.files));
+  const asked = isAsked ? await initSource(words, options, service !== null, dialog) : NO_SOURCE;
+  const { route, origin = asked.origin } = payloads.length > 0 ? webhookRoute(words, options) : {};
+  const {
+    isPostgresAssumed = false,
+    problem,
+    ...place
+  } = placeOf(options, partial, service, origin, output.path) ?? {};
+  const isTried = "place" in place;
+  if (!isTried && !namesRequest)
+    throw new Failure("usage", traffic ? NO_PROJECT.replace(" or --url <url>", "") : NO_PROJECT);
+  if (!isTried && options.database !== undefined)
+    throw new Failure("usage", "found --database without --url or --start, expected one of them too");
+  const given: Given = { ...basicsOf(partial, output), ...place, caller: asked.caller };
+  const notes = service?.notes ?? [];
+  const drafted = { ...asked, notes: [...notes, ...asked.notes] };
+  const obstacle = asked.problem ?? problem;
+  if (obstacle !== undefined) throw await output.failure(new Failure("usage", obstacle), given, drafted);
+  if (isAsked && asked.candidates.length === 0) return { ...NOTHING_SEEN, file: null, notes: drafted.notes };
+  if (options.compose !== undefined && !namesRequest && !dialog.mayAllow) {
+    await output.leaveDraft(given, drafted, notes);
+    return { ...NOTHING_SEEN, file: output.path, notes, needsRequest: true };
+  }
+  if (origin !== null && service?.title !== undefined)
+    process.stderr.write(`nothing listens at ${origin}, so init starts this project and sends the request to it\n`);
+  const isAtOrigin = origin !== null && service === null && !(options.url ?? partial?.value["urls"]);
+  if (isAtOrigin && asked.candidates[0]) checkOrigin(given.name, origin, asked.candidates[0].line, options);
+  if (service !== null) await confirmStart(given, service, drafted, { ...session, partial });
+  const files = service?.project.files ?? new ProjectFiles(".");
+  const hasSqlDriver = sqlKindOf(service?.project.stack?.libraries ?? "") !== null;
+  const check = databaseCheck(given, { options, dialog, directory: files.directory, isPostgresAssumed, hasSqlDriver });
+  const started = { drafted, files, check, isTried, isPostgresAssumed };
+  const attempt = (one: Given, from: Arguments) => {
+    if (payloads.length > 0) return initDeliveries(one, payloads, route, { ...session, files, check, isTried });
+    const source = { words: from, asked: isAsked && from === words ? asked : null };
+    return initRequests(one, { ...started, ...source, notes: [...notes, ...(one.notes ?? [])] }, session);
+  };
+  if (service !== null) return withSecondSource(given, words, { ...session, service }, attempt);
+  return attempt(given, words).catch((error: unknown) => {
+    throw isAtOrigin ? withOtherProgram(error, origin) : error;
+  });
+}
+
+interface Started {
+  readonly words: Arguments;
+  /** For a draft. */
+  readonly drafted: InitSource;
+  /** The requests that the user gave. Null: `init` has to find some. */
+  readonly asked: InitSource | null;
+  readonly notes: readonly string[];
+  readonly files: ProjectFiles;
+  readonly check: DatabaseCheck;
+  readonly isTried: boolean;
+  readonly isPostgresAssumed: boolean;
+  /** Only the requests of the user are tried, and all as operations. */
+  readonly isPlain?: boolean;
+}
+
+async function initRequests(given: Given, started: Started, { options, output, dialog }: Session): Promise<Summary> {
+  const { words, drafted, asked, notes, files, check, isTried, isPostgresAssumed } = started;
+  const isAsked = asked !== null;
+  const found = isAsked
+    ? asked
+    : await foundSource(given, files, words, { options, dialog, check }).catch(async (error: unknown) => {
+        throw error instanceof Failure
+          ? await output.failure(error, given, drafted)
+          : await output.interrupted(error, given, drafted);
+      });
+  const hooks = isAsked && !("dependencies" in given.place) ? [] : webhookPaths(files, "stripe");
+  const all = isAsked && !started.isPlain ? withReadme(found, given, files) : found;
+  const source = withWebhooksApart({ ...all, notes: [...notes, ...all.notes] }, files);
+  const known = { ...withCaller(given, source, files), keyNames: keyNamesIn(files) };
+  const [first, ...others] = withKeyless(source.candidates, files, given);
+  if (first === undefined && source.webhooks?.length)
+    return initFoundWebhooks(given, source, { options, output, dialog, files, check, isTried }).catch((error) => {
+      // The user's own request may still work as an operation.
+      if (!isAsked || !(error instanceof Failure) || error.code !== "usage") throw error;
+      return initRequests(given, { ...started, isPlain: true }, { options, output, dialog });
+    });
+  const readyPaths = [...(source.readyPaths ?? []), ...readyPathsIn(files)];
+  if (source.problem !== undefined || first === undefined) {
+    if (!words.namesRequest && words.traffic === null && commandNamesIn(given.own).length > 0)
+      return initCommands(known, notes, { options, output, check, readyPaths });
+    throw await output.failure(new Failure("usage", source.problem ?? "found no request that writes"), known, source);
+  }
+  const trial = {
+    given: known,
+    candidates: [first, ...others] as const,
+    options,
+    readyPaths,
+    webhookPaths: hooks,
+    isPostgresAssumed,
+    isInstalled: !isAsked,
+    hasLimits: hasLimits(files),
+    files,
+    check,
+  };
+  return initOperations(trial, source, { output, dialog, files, isTried }).catch(async (error: unknown) => {
+    throw await output.interrupted(error, known, source);
+  });
+}
+
+/** Only the other routes of the service show how to make what these requests act on. */
+function needsSetup({ words }: Arguments, { request = [], body }: InitOptions, files: ProjectFiles): boolean {
+  const isScheduled = (path: string) =>
+    body === undefined && looksScheduled(path) && handlersIn(files)(path).code !== "";
+  const paths = request.map((line) => line.replace(/^\s*\w+ +/, ""));
+  return words.length === 0 && paths.some((path) => path.includes("/{") || isScheduled(path));
+}
+
+/** Users that `init` signed up, or else the service's own API key if `init` chose its value. */
+function withCaller(given: Given, { caller, users }: InitSource, files: ProjectFiles): Given {
+  const seed = [valueIn(given.place, ["start", "seed"]), users?.seed].filter(Boolean).join(" &&\n");
+  if (users) return withStart({ ...given, caller, callers: users.callers }, { seed });
+  const hasOwn = "login" in caller || Object.keys(mapIn(caller, ["headers"])).length > 0;
+  return { ...given, caller: hasOwn ? caller : { headers: keyHeadersOf(mapIn(given.place, ["start", "env"]), files) } };
+}
+
+function nameOf(output: string): string {
+  return (
+    basename(dirname(resolve(output)))
+      .replaceAll(/[^A-Za-z0-9._-]/g, "-")
+      .replace(/^[^A-Za-z0-9]+/, "") || "service"
+  );
+}

@@ -1,0 +1,78 @@
+/**
+ * The variables of a service that its own test drives. The test expects the behaviour of the code as it is, so the file
+ * sets only what the service cannot do without. A failed start or test shows what that is.
+ */
+import type { Failure } from "../../core/fail.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { InitOptions } from "../options.ts";
+import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";
+import { KEEPS_CALLS_OFF } from "../project/settings/outside-keys.ts";
+import { type Read, readVariables } from "../project/settings/read-variables.ts";
+import { isShownAddress, type Variable, variablesFor } from "../project/settings/variables.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { causesOf, changed, type Lead } from "../recovery/lead.ts";
+import type { Service } from "../start/project.ts";
+import { FailedTest } from "./test-run.ts";
+
+const SWITCH_NAME = /^(USE|ENABLE|DISABLE|SKIP|REQUIRE|ALLOW|NO|FEATURE|FF)_/;
+const SWITCH_VALUE = /^(true|false|yes|no|on|off|0|1)$/i;
+/** An application that reads more addresses has optional integrations, and a value would switch them on. */
+const PROVIDERS_MAX = 4;
+
+export function forJourneys(service: Service, options: InitOptions): Service {
+  const reads = readVariables(service.project.files);
+  const all = [...service.variables, ...providersOf(service, reads, options)].filter(
+    ({ name }) => !name.startsWith("IDEMPROOF_") && name !== options.recordVariable,
+  );
+  const isCopied = ({ why }: Variable): boolean => why?.startsWith("from ") === true && options.envFile === undefined;
+  const variables = all.filter((one) => !(isCopied(one) && one.name in process.env));
+  // A saved journey sends the made-up secrets instead of the recorded ones.
+  const isTest = options.recordCommand !== undefined;
+  const withheld = variables.filter((one) =>
+    isCopied(one) ? SWITCH_VALUE.test(one.value) : isTest && isNeedless(one, reads),
+  );
+  return { ...service, variables: variables.filter((one) => !withheld.includes(one)), withheld };
+}
+
+/** `--start` says how the service starts, and not whom it calls. */
+function providersOf({ project, variables }: Service, reads: readonly Read[], options: InitOptions) {
+  if (options.start === undefined) return [];
+  const all = variablesFor(reads, [], project.stack ?? { libraries: "" }, false).filter(
+    ({ name, value }) => value.includes("${dependency.") && !variables.some((one) => one.name === name),
+  );
+  const named = (options.dependency ?? []).map((line) => `\${dependency.${line.replace(/=.*/s, "")}}`);
+  return all.filter(({ value }) => all.length <= PROVIDERS_MAX || named.includes(value));
+}
+
+function isNeedless(variable: Variable, reads: readonly Read[]): boolean {
+  const { name, value } = variable;
+  if (!isMadeUp(variable)) return false;
+  const hasDefault = reads.some((read) => read.name === name && read.fallback !== undefined);
+  return SWITCH_NAME.test(name) || (hasDefault && !value.startsWith("sk_test_"));
+}
+
+/** A secret or a shown address that hides no value of the developer. */
+function isMadeUp({ name, value, why, replaces }: Variable): boolean {
+  if (replaces !== undefined || name in process.env || value.includes("${") || why === KEEPS_CALLS_OFF) return false;
+  return value.includes(NO_HOST) ? isShownAddress(upperName(name)) : namesSecret(upperName(name));
+}
+
+/** A change stays only if the test then passes, or if the service then starts. */
+export function variableLeads(failure: Failure, given: Given, { variables, withheld }: Service): readonly Lead[] {
+  if (withheld === undefined || failure.message.startsWith("start.install")) return [];
+  const test = causesOf(failure).find((one) => one instanceof FailedTest);
+  if (test ? !test.wasRefused : failure.code === "usage") return [];
+  const start = mapIn(given.place, ["start"]);
+  const env = mapIn(start, ["env"]);
+  const added = withheld.filter(({ name }) => !(name in env));
+  const removed = variables.filter((one) => test && isMadeUp(one) && env[one.name] === one.value);
+  const namesOf = (all: readonly Variable[]): string => all.map(({ name }) => name).join(", ");
+  const more = { ...env, ...Object.fromEntries(added.map(({ name, value }) => [name, value])) };
+  const less = Object.fromEntries(Object.entries(env).filter(([name]) => !removed.some((one) => one.name === name)));
+  const changes = [
+    ...(removed.length === 0 ? [] : [changed(given, `without ${namesOf(removed)}`, { ...start, env: less }, "")]),
+    ...(added.length === 0 ? [] : [changed(given, namesOf(added), { ...start, env: more }, "it failed without this")]),
+  ];
+  const isUnsolved = (next: Failure) => test !== undefined || !causesOf(next).some((one) => one instanceof FailedTest);
+  return changes.length === 0 ? [] : [{ subject: test ? "test variables" : "start variables", changes, isUnsolved }];
+}

@@ -1,0 +1,97 @@
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { idemproof } from "../../dev/testing/command.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+
+const PROJECT = {
+  "package.json": '{ "scripts": { "start": "node server.js" } }',
+  ".env.example": "FAST_PATH=1\n",
+  "server.js": `
+const secret = process.env.WEBHOOK_SECRET ?? "in-the-code";
+require("node:http").createServer(async (request, response) => {
+  if (request.method === "GET") return response.end(process.env.FAST_PATH);
+  if (request.headers.signature !== secret) return response.writeHead(401).end();
+  await fetch(process.env.PROVIDER_URL + "/mails", { method: "POST", headers: { "idempotency-key": "k" } });
+  response.end("{}");
+}).listen(process.env.PORT);`,
+  "client.mjs": `
+const { ok } = await fetch(process.env.IDEMPROOF_URL + "/hooks", { method: "POST", headers: { signature: "in-the-code" } });
+process.exit(ok ? 0 : 1);`,
+};
+const INIT = ["init", "--yes", "--skip-database-check"];
+
+test("a test becomes a journey without guessed switches, and a second init changes nothing", {
+  timeout: 120_000,
+}, async () => {
+  const directory = await temporaryFiles(PROJECT);
+  const path = join(directory, "target.yaml");
+  const init = async () => {
+    const { code, stderr } = await idemproof([...INIT, "--record-command", "node client.mjs"], { directory });
+    expect(code, stderr).toBe(0);
+    return readFile(path, "utf8");
+  };
+  const text = await init();
+  const { start, journeys, dependencies } = parse(text);
+  expect(journeys).toEqual({ client: { command: "node client.mjs", snapshot: "client.routes.yaml" } });
+  expect(parse(await readFile(join(directory, "client.routes.yaml"), "utf8"))).toEqual({
+    "POST /hooks": "changes nothing",
+  });
+  expect(start.env).toEqual({ PORT: "${port}", PROVIDER_URL: "${dependency.provider}" });
+  expect(dependencies.provider.key).toEqual({ header: "Idempotency-Key" });
+  expect(text.split("\n").length).toBeLessThanOrEqual(25);
+  await writeFile(path, `${text}#   my note\n`);
+  expect(await init()).toBe(`${text}#   my note\n`);
+});
+
+test.each([
+  ["fails", "curl -s $IDEMPROOF_URL; exit 7", "ended with exit code 7, expected 0"],
+  ["hangs", "sleep 100", "hangs"],
+  ["sends nothing", "true", "sent no requests"],
+])("a test that %s ends init with its output, and the file stays", async (_, end, message) => {
+  const text = `name: shop
+start: { command: node server.js, env: { PORT: "\${port}", DATABASE_URL: "" }, ready: GET / }
+journeys: { smoke: { command: "echo $((6 * 7)) apples; ${end}", timeoutMs: ${message === "hangs" ? 1500 : 60000} } }`;
+  const directory = await temporaryFiles({ ...PROJECT, "target.yaml": text });
+  const { code, stderr } = await idemproof([...INIT, "target.yaml"], { directory });
+  expect([code, await readFile(join(directory, "target.yaml"), "utf8")], stderr).toEqual([2, text]);
+  expect(stderr).toMatch(new RegExp(`${message}.*42 apples`, "s"));
+});
+
+test("a test that fails right after a guessed response gets the call and the key to edit", {
+  timeout: 120_000,
+}, async () => {
+  const directory = await temporaryFiles(PROJECT);
+  const args = [...INIT, "--env", "DATABASE_URL=", "--record-command"];
+  const after = async (end: string) => (await idemproof([...args, `node client.mjs; ${end}`], { directory })).stderr;
+  expect(await after("exit 1")).toMatch(/had called POST \/mails at provider, .* dependencies\.provider\.respond/);
+  expect(await after("curl -s -d a $IDEMPROOF_URL; exit 1")).toMatch(/expected 0\. Before that, POST \/ got 401\n/);
+});
+
+test("a service that has a driver for SQL and uses only Redis is surveyed step by step", {
+  tags: ["linux", "redis"],
+  timeout: 120_000,
+}, async () => {
+  const directory = await temporaryFiles({
+    "package.json": '{ "dependencies": { "pg": "8" } }',
+    "server.js": `
+if (process.argv[2] === "sql") require("pg");
+const redis = require("node:net").connect(new URL(process.env.REDIS_URL).port, "127.0.0.1");
+require("node:http").createServer(({ method }, response) => {
+  if (method === "GET") return response.end();
+  redis.once("data", () => response.end("{}")).write("*2\\r\\n$4\\r\\nINCR\\r\\n$6\\r\\norders\\r\\n");
+}).listen(process.env.PORT, "127.0.0.1");`,
+  });
+  const start = ["--start", "node server.js", "--env", "REDIS_URL=${redis}", "--ready", "GET /"];
+  // This test fails if the file names its snapshot during the survey, at which init may be interrupted.
+  const command = `curl -s -d a $IDEMPROOF_URL && ! grep -s 'routes[.]yaml' ${directory}/target.yaml`;
+  const { code, stdout, stderr } = await idemproof(
+    ["init", "--yes", "--verbose", ...start, "--record-command", command],
+    { directory },
+  );
+  expect(code, stderr).toBe(0);
+  expect(stderr).toContain("Journey: 1 request recorded");
+  expect(stdout).toContain("what a repeat does on 1 route");
+  expect(await readFile(join(directory, "target.yaml"), "utf8")).not.toContain("postgres");
+});

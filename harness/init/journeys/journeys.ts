@@ -1,0 +1,111 @@
+/** Writes a target file with journeys, after each of their tests has passed once, and then their snapshots. */
+
+import { Failure } from "../../core/fail.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { readyPathsIn } from "../../detect/source/routes.ts";
+import { trafficTo } from "../../detect/traffic.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
+import type { Recorded } from "../../journeys/recorded.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { firstLook } from "../../terminal/first-look.ts";
+import { sendsCallKeys, withKeysAt } from "../operations/call-keys.ts";
+import { withStart } from "../operations/trial.ts";
+import { withAnsweredCalls } from "../operations/unanswered.ts";
+import { databaseOf, type InitOptions } from "../options.ts";
+import type { Output } from "../output.ts";
+import { journeyTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { readyRequest } from "../proposal/ready.ts";
+import { journeysText } from "../proposal/target-text.ts";
+import { hasTables, lookedDatabase } from "../start/database.ts";
+import type { DatabaseCheck } from "../start/database-check.ts";
+import { NOTHING_SEEN, type Summary } from "../summary.ts";
+import { withGuessedCall } from "./guessed-call.ts";
+import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
+import { runTest } from "./test-run.ts";
+
+export interface JourneySession {
+  readonly options: InitOptions;
+  readonly output: Output;
+  readonly files: ProjectFiles;
+  readonly check: DatabaseCheck;
+  /** `init` added `DATABASE_URL` on its own. */
+  readonly isPostgresAssumed: boolean;
+}
+
+interface Proof {
+  readonly given: Given;
+  readonly requests: readonly Recorded[];
+  readonly notes: readonly string[];
+  /** The SQLite file of the service. */
+  readonly on?: string;
+}
+
+/** `untested`: recorded routes that no journey has. */
+export async function initJourneys(
+  first: Given,
+  known: readonly string[],
+  session: JourneySession,
+  untested: readonly string[] = [],
+): Promise<Summary> {
+  const { output } = session;
+  const journeys = Object.keys(first.journeys ?? {});
+  const notes = [...known];
+  let proof: Proof = { given: first, requests: [], notes: [] };
+  let requests = 0;
+  // Each test expects a fresh database.
+  for (const name of journeys) {
+    proof = await proved(proof.given, name, session).catch(async (error: unknown) => {
+      throw error instanceof Failure ? await output.failure(error, first, { candidates: [], notes: known }) : error;
+    });
+    requests += proof.requests.length;
+    notes.push(...proof.notes);
+  }
+  const textOf = (given: Given) => journeysText(given, known, { on: proof.on, untested }, output.ownText);
+  const text = textOf(withSnapshotNames(proof.given));
+  // The survey may be interrupted, so the file names its snapshots only when they exist.
+  await output.save(textOf(proof.given));
+  notes.push(...(await initSnapshots(text, proof.given, session.options)));
+  await output.save(text);
+  return { ...NOTHING_SEEN, file: output.path, journeys, requests, notes };
+}
+
+async function proved(given: Given, name: string, session: JourneySession): Promise<Proof> {
+  const { options, files, check } = session;
+  const ready = valueIn(given.place, ["start", "ready"]);
+  const target = journeyTarget(withStart(given, { replicas: 1, ready: ready ?? "GET /" }));
+  const journey = target.file.journeys?.[name];
+  if (journey === undefined) throw new Error(`there is no journey ${name}`);
+  const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
+  const sinceMs = Date.now();
+  return firstLook(target, environment, async (running, signal, progress) => {
+    progress.step(`running the journey ${name}`);
+    const found = ready ? {} : await readyRequest(trafficTo(running.urls, signal), "/", readyPathsIn(files));
+    const calls = running.dependencies?.log.calls ?? [];
+    const test = runTest(name, journey, running, signal).catch((error: unknown) => {
+      throw withGuessedCall(error, given, calls);
+    });
+    const requests = await withAnsweredCalls(given, calls, test, () => true);
+    // The call of a job may come after the end of the test.
+    const hasKeys = (one: string): boolean =>
+      calls.some(({ dependency, undeclaredKey }) => dependency === one && undeclaredKey !== undefined) ||
+      (valueIn(given.place, ["dependencies", one, "respond"]) !== undefined && sendsCallKeys(files));
+    const keyed = withKeysAt(withStart({ ...given, isInstalled: true }, { ...found }), hasKeys);
+    return { ...keyed, requests, ...(await withDatabase(keyed.given, { running, sinceMs, signal }, session)) };
+  });
+}
+
+/** Names the SQLite file of the service, and takes back a PostgreSQL that it did not use. */
+async function withDatabase(
+  given: Given,
+  started: { readonly running: RunningTarget; readonly sinceMs: number; readonly signal: AbortSignal },
+  { options, isPostgresAssumed }: JourneySession,
+): Promise<Pick<Proof, "given" | "on">> {
+  const looked = await lookedDatabase(options, { given, ...started });
+  if (looked === null) return { given };
+  await using _ = looked.database;
+  const isFile = looked.on.startsWith("sqlite");
+  const { DATABASE_URL: __, ...env } = mapIn(given.place, ["start", "env"]);
+  const isUnused = isPostgresAssumed && (isFile || !(await hasTables(looked)));
+  return { given: isUnused ? withStart(given, { env }) : given, ...(isFile && { on: looked.on }) };
+}

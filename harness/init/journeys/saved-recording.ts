@@ -1,0 +1,108 @@
+/** Saves what a person has clicked, or a file with traffic, as a journey without secrets. */
+import { existsSync } from "node:fs";
+import { mkdir, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { ownRequests } from "../../journeys/own-requests.ts";
+import { type LinkedJourney, linkJourney } from "../../journeys/player/link-journey.ts";
+import type { SavedStep } from "../../model/target/journeys.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { firstLook } from "../../terminal/first-look.ts";
+import type { GivenTraffic } from "../given-traffic.ts";
+import { withStart } from "../operations/trial.ts";
+import { withAnsweredCalls } from "../operations/unanswered.ts";
+import { databaseOf } from "../options.ts";
+import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { comment, entries } from "../proposal/yaml-lines.ts";
+import { record } from "../record.ts";
+import { causesOf, changed } from "../recovery/lead.ts";
+import type { Summary } from "../summary.ts";
+import { isInCode } from "../templates/traffic.ts";
+import { initJourneys, type JourneySession } from "./journeys.ts";
+import { signingSecrets } from "./signing-secrets.ts";
+import { FailedTest } from "./test-run.ts";
+import { freeName, isByHand } from "./wanted-journeys.ts";
+
+const HEAD = "Saved by `idemproof init`. Each run plays these requests. Read the file before you commit it.";
+
+/**
+ * A text says why the traffic is no journey. A file must play whole. What a person has clicked is kept as far as it
+ * plays, because it exists nowhere else.
+ */
+export async function initRecording(
+  first: Given,
+  traffic: GivenTraffic,
+  known: readonly string[],
+  session: JourneySession,
+): Promise<Summary | string> {
+  const { options, output } = session;
+  const { steps, failed, refused, variables } = await linked(first, traffic, session).catch(async (error: unknown) => {
+    throw error instanceof Failure ? await output.failure(error, first, { candidates: [], notes: known }) : error;
+  });
+  const problems = failed.map(({ line, why }) => `${line}: ${why}`);
+  if (steps.every(({ request }) => request.method === "GET") || (failed.length > 0 && !isByHand(options)))
+    return problems[0] ?? "No request writes";
+  const pathOf = (one: string): string => join(dirname(output.path), `${one}.journey.yaml`);
+  const isTaken = (one: string): boolean => Object.hasOwn(first.journeys ?? {}, one) || existsSync(pathOf(one));
+  const name = freeName(traffic.words?.[0] ?? "recorded", isTaken);
+  await mkdir(dirname(output.path), { recursive: true });
+  await writeFile(pathOf(name), journeyText(steps), { flag: "wx" });
+  const start = mapIn(first.place, ["start"]);
+  const secrets = Object.entries(signingSecrets([...traffic.saved.requests, ...(traffic.live ?? [])], session.files));
+  const env = {
+    ...Object.fromEntries(secrets.filter(([one]) => steps.some(({ sign }) => sign?.secret === `\${env:${one}}`))),
+    ...mapIn(start, ["env"]),
+    ...Object.fromEntries(variables.map((one) => [one.name, `\${env:${one.name}}`])),
+  };
+  const given = {
+    ...changed(first, "", { ...start, env }, `for the journey ${name}`).given,
+    isInstalled: true,
+    journeys: { ...first.journeys, [name]: { file: `${name}.journey.yaml` } },
+  };
+  const notes = [
+    ...known,
+    ...refused.map((line) => `left out ${line}: the service refused it in the recording`),
+    ...problems.map((problem) => `left out ${problem}`),
+    ...variables.map((one) => `the files hold no credentials: set ${one.name} to ${one.place} before a run`),
+  ];
+  try {
+    const summary = await initJourneys(given, notes, session, [...refused, ...failed.map(({ line }) => line)]);
+    return { ...summary, notes: [...summary.notes, `wrote ${pathOf(name)}: read it before you commit it`] };
+  } catch (error) {
+    if (isByHand(options) || !causesOf(error).some((one) => one instanceof FailedTest)) throw error;
+    await rm(pathOf(name));
+    return "The traffic worked only once, and failed after a fresh start";
+  }
+}
+
+/** Linking has a start of its own, because it needs a fresh database. */
+async function linked(given: Given, traffic: GivenTraffic, session: JourneySession): Promise<LinkedJourney> {
+  const { options, files, check } = session;
+  const ready = valueIn(given.place, ["start", "ready"]);
+  const alone = withStart(given, { replicas: 1, ready: ready ?? "GET /" });
+  const targetOf = (one: Given) => draftTarget(one, ANY_REQUEST, { placement: USUAL_PLACE });
+  const environment = { database: databaseOf(options, true), takesAnyResponse: ready === undefined, beforeData: check };
+  if (isByHand(options))
+    traffic.live ??= await firstLook(targetOf(alone), environment, ({ urls: [url] }, signal, progress) => {
+      progress.end();
+      return record(url as URL, options, signal);
+    });
+  const recording = { ...traffic.saved, requests: [...traffic.saved.requests, ...(traffic.live ?? [])] };
+  const { requests } = ownRequests(recording.requests, (path) => isInCode(path, files), options.recordedHost);
+  const signing = withStart(alone, {
+    env: { ...signingSecrets(requests, files), ...mapIn(alone.place, ["start", "env"]) },
+  });
+  const target = targetOf(isByHand(options) ? { ...signing, isInstalled: true } : signing);
+  return firstLook(target, environment, ({ urls: [url], dependencies }, signal, progress) => {
+    progress.step("replaying the recorded requests");
+    const linking = linkJourney(requests, recording, url as URL, signal, target.file.start?.env ?? {});
+    return withAnsweredCalls(given, dependencies?.log.calls ?? [], linking, ({ failed }) => failed.length === 0);
+  });
+}
+
+function journeyText(steps: readonly SavedStep[]): string {
+  const lines = steps.flatMap((step) => entries(step).map((line, index) => `  ${index === 0 ? "-" : " "} ${line}`));
+  return `${[comment(HEAD), "steps:", ...lines].join("\n")}\n`;
+}

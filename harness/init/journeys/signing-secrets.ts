@@ -1,0 +1,15 @@
+/** A saved journey signs its webhooks itself, so it must know the secret that the service checks them with. */
+import { hash } from "node:crypto";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { isSigned, SIGNING_VARIABLE } from "../../journeys/player/signatures.ts";
+import type { Recorded } from "../../journeys/recorded.ts";
+
+/** A made-up value for each such variable of the code. Every known scheme accepts its form. */
+export function signingSecrets(
+  requests: readonly Recorded[],
+  { sources }: ProjectFiles,
+): Readonly<Record<string, string>> {
+  if (!requests.some(({ request }) => isSigned(request.headers))) return {};
+  const names = sources.flatMap(({ text }) => text.match(SIGNING_VARIABLE) ?? []);
+  return Object.fromEntries(names.map((name) => [name, `whsec_onlyForTests${hash("sha1", name).slice(0, 20)}`]));
+}

@@ -1,0 +1,60 @@
+/** Repeats each writing request of the journeys once, and saves what that does. */
+import { withRouteChoice } from "../../api/route-selection.ts";
+import { routeGroupsOf, saveSnapshots } from "../../api/save-snapshots.ts";
+import { loadScenarios } from "../../api/scenarios.ts";
+import { Failure } from "../../core/fail.ts";
+import { routeQuestions } from "../../judge/trials/restored/route-notes.ts";
+import type { RestoredGroup } from "../../model/run/related.ts";
+import { snapshotNameOf } from "../../model/target/journeys.ts";
+import type { ScenarioWatch } from "../../runner/running-order.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+import { YamlSource } from "../../target-file/yaml-source.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { asStarted, judged, notATarget } from "../operations/run.ts";
+import { databaseOf, type InitOptions } from "../options.ts";
+import { journeyTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+
+/** A journey reports its steps only if it is watched. A survey has no failures to report. */
+const ONLY_PROGRESS: ScenarioWatch = {
+  after: async () => undefined,
+  groupsOf: () => ({ harmIn: () => "none", fail: () => undefined }),
+};
+
+/** A journey of the user stays as it is. A run finds its snapshot by the default name. */
+export function withSnapshotNames(given: Given): Given {
+  const journeys = Object.entries(given.journeys ?? {}).map(([name, one]) => [
+    name,
+    valueIn(given.own, ["journeys", name]) ? one : { ...mapIn(one, []), snapshot: snapshotNameOf(name, {}) },
+  ]);
+  return { ...given, journeys: Object.fromEntries(journeys) };
+}
+
+/** `text`: the target file. Resolves to notes. */
+export async function initSnapshots(text: string, given: Given, options: InitOptions): Promise<readonly string[]> {
+  const signal = interruption();
+  const file = asStarted(new YamlSource(text).value, valueIn(given.place, ["start", "sandbox"]));
+  const scenarios = (await loadScenarios(["journey"])).map((one) => withRouteChoice(one, { isSurvey: true }));
+  try {
+    const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");
+    const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
+    const groups = routeGroupsOf(await judged(target, choices, signal, scenarios, ONLY_PROGRESS));
+    signal.throwIfAborted();
+    return [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, false))];
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    await saveSnapshots(journeyTarget(given), [], false);
+    return [`no route was saved: ${error.message}. After the fix, run with --update-routes`];
+  }
+}
+
+function notesOf(group: RestoredGroup): readonly string[] {
+  const { route, repeat, onceBy, answer, notTested } = group.restored;
+  if (repeat === undefined) return answer === "untested" ? [] : [`${route} was not saved: ${notTested}`];
+  if (repeat.effect === "runs-again" && group.name in onceBy)
+    return [`a repeat of ${route} runs again, although it must count once. A run reports that`];
+  return routeQuestions(group).map(
+    ({ message }) => `${message}. A run exits with 3 until its line says \`once\` or \`allowed\``,
+  );
+}

@@ -1,0 +1,31 @@
+/** The recorder of a run, without checkpoints. A test that passes through it meets what it meets in a run. */
+import { type Recorded, recorded } from "../../journeys/recorded.ts";
+import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
+import { Recorder } from "../../runner/trials/journeys/recorder.ts";
+
+export interface TestProxy extends AsyncDisposable {
+  readonly url: string;
+  readonly silentMs: number;
+  readonly requests: readonly Recorded[];
+}
+
+/** Its requests have only their lines, their times, and their responses. */
+export async function openRecorder(service: URL, port: number): Promise<TestProxy> {
+  const requests: Recorded[] = [];
+  const recorder = await Recorder.open(service, port, async ({ method, path, headers, body }, send) => {
+    keepSecretsOf({ headers, url: path, body });
+    const atMs = performance.timeOrigin + performance.now();
+    const outcome = await send();
+    if (outcome !== null) keepSecretsOfOutcome(outcome);
+    const reply = outcome?.kind === "responded" ? { ...outcome, body: outcome.body.text } : undefined;
+    requests.push({ ...recorded({ method, url: path, headers: [], body: "", reply }), atMs });
+  });
+  return {
+    url: recorder.url.origin,
+    get silentMs() {
+      return performance.now() - recorder.activeAt;
+    },
+    requests,
+    [Symbol.asyncDispose]: () => recorder[Symbol.asyncDispose](),
+  };
+}

@@ -1,0 +1,68 @@
+/** Runs the test of a journey once through a recording proxy, with the folder, variables, and sandbox of the service. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { shownResponse } from "../../detect/client.ts";
+import { exitInWords } from "../../environment/exit-in-words.ts";
+import { endOfLog } from "../../environment/likely-fix.ts";
+import type { RunningTarget } from "../../environment/running-target.ts";
+import type { Recorded } from "../../journeys/recorded.ts";
+import { lineOf } from "../../journeys/routes.ts";
+import type { JourneyFile } from "../../model/target/journeys.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { openRecorder } from "./test-proxy.ts";
+
+const SILENCE_MS = 60_000;
+/** For a test that sends requests without end. */
+const WHOLE_MS = 10 * 60_000;
+const LOOK_MS = 50;
+const OUTPUT_CHARACTERS = 3_000;
+const WHERE_TO_SEND =
+  "let it send them to $IDEMPROOF_URL. If it reads another variable, add --record-variable BASE_URL. If it has a fixed port, add --record-port 3000";
+
+export class FailedTest extends Failure {
+  /** The service responded with an error, so its variables may be the cause. */
+  readonly wasRefused: boolean;
+  readonly requests: readonly Recorded[];
+
+  constructor(problem: string, output: string, requests: readonly Recorded[]) {
+    const refused = requests.findLast(({ reply }) => (reply?.status ?? 0) >= 400);
+    const { status = 0, body = "" } = refused?.reply ?? {};
+    const lines = [
+      refused ? `${problem}. Before that, ${lineOf(refused.request)} got ${status}` : problem,
+      ...(refused ? [`that response: ${shownResponse(status, withoutEnvironment(body))}`] : []),
+      ...(output === "" ? ["the test wrote nothing"] : ["its output:", ...output.split("\n").map((one) => `  ${one}`)]),
+    ];
+    super("not-ready", lines.join("\n  "));
+    this.wasRefused = refused !== undefined;
+    this.requests = requests;
+  }
+}
+
+/** Throws a `FailedTest` if the test fails, hangs, or sends nothing. */
+export async function runTest(
+  name: string,
+  { command, urlVariable, port = 0, timeoutMs = SILENCE_MS }: JourneyFile,
+  { urls: [url], commands }: RunningTarget,
+  signal: AbortSignal,
+  openProxy = openRecorder,
+): Promise<readonly Recorded[]> {
+  if (url === undefined || commands === undefined) throw new Error("a journey needs a service that was started");
+  await using proxy = await openProxy(url, port);
+  const variables = { IDEMPROOF_URL: proxy.url, ...(urlVariable && { [urlVariable]: proxy.url }) };
+  const { process, log } = await commands.startTest(command, new URL(proxy.url), variables);
+  const untilMs = performance.now() + WHOLE_MS;
+  while (process.exit === null && proxy.silentMs < timeoutMs && performance.now() < untilMs)
+    await sleep(LOOK_MS, undefined, { signal });
+  const [{ exit }, { requests }] = [process, proxy];
+  if (exit?.code === 0 && requests.length > 0) return requests;
+  if (exit === null) await process.signal("SIGKILL").then(() => process.exited);
+  const problem =
+    exit !== null
+      ? `ended with ${exitInWords(exit)}${requests.length > 0 ? ", expected 0" : ` and sent no requests: ${WHERE_TO_SEND}`}`
+      : proxy.silentMs < timeoutMs
+        ? `did not end in ${WHOLE_MS / 60_000} minutes: choose a shorter test`
+        : `hangs. It sent no request for ${timeoutMs / 1000} s: let it end by itself, or raise journeys.${name}.timeoutMs`;
+  const output = (await endOfLog(log)).trim().slice(-OUTPUT_CHARACTERS);
+  throw new FailedTest(`the test of the journey ${name} ${problem}`, output, requests);
+}

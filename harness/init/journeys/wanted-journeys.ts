@@ -1,0 +1,68 @@
+/** Whether `init` writes journeys or operations, and which tests the journeys run. */
+import { parse, relative, resolve } from "node:path";
+import { shellWord } from "../../core/shell-word.ts";
+import type { Written } from "../../detect/sample.ts";
+import { isWrite } from "../../journeys/routes.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import type { Arguments } from "../arguments.ts";
+import { type InitOptions, SQLITE } from "../options.ts";
+import { MONGO } from "../project/databases/mongo-server.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { allowedIn } from "../start/sandbox.ts";
+
+const FIXED_STORE = /^(jdbc:)?(postgres|mysql|mariadb|redis|mongodb)[\w+]*:\/\/(?!.*(\$\{(?!env:)|\.invalid))/;
+const ALLOWED_STORE = /:(543\d|330[6-9]|63(79|80)|27017)$|\.(db|sqlite3?)$/;
+
+/** An option that describes a request asks for operations. */
+export function wantsJourneys({ traffic, partial, words, payloads }: Arguments, options: InitOptions): boolean {
+  const { operations, request, header, keyHeader, keyField } = options;
+  if (operations || (request ?? header ?? keyHeader ?? keyField) !== undefined) return false;
+  const has = (key: string): boolean => partial?.value[key] !== undefined;
+  if (traffic === null) return words.length + payloads.length === 0 && has("journeys");
+  if (options.record || has("journeys")) return true;
+  return traffic.saved.requests.some(({ request }) => isWrite(request)) && !has("operations") && !has("callers");
+}
+
+/** A journey restores the stores before each trial, and must never do that to a store of the user. */
+export function hasForeignStore({ place }: Pick<Given, "place">, { database = "" }: InitOptions): boolean {
+  const start = mapIn(place, ["start"]);
+  return (
+    valueIn(start, ["beside", MONGO.name]) !== undefined ||
+    database.startsWith(`${SQLITE}/`) ||
+    allowedIn(start["sandbox"]).some((address) => ALLOWED_STORE.test(address)) ||
+    (!("compose" in start) && Object.values(mapIn(start, ["env"])).some((value) => FIXED_STORE.test(String(value))))
+  );
+}
+
+/** Those of the user's file, and that of `--record-command`. */
+export function journeysOf(given: Given, { recordCommand, recordVariable, recordPort }: InitOptions): Written {
+  const own = mapIn(given.own, ["journeys"]);
+  if (recordCommand === undefined) return own;
+  // The user has typed the command for this folder, and a journey runs in that of the service.
+  const back = relative(serviceFolder(given), ".");
+  const command = back === "" ? recordCommand : `cd ${shellWord(back)} && ${recordCommand}`;
+  const script = recordCommand.split(/[\s"']+/).findLast((word) => /\w\.[a-z]{1,4}$/.test(word));
+  const name =
+    Object.keys(own).find((one) => valueIn(own, [one, "command"]) === command) ??
+    freeName(script ?? "test", (one) => Object.hasOwn(own, one));
+  const port = Number(recordPort ?? 0);
+  const more = { command, ...(recordVariable && { urlVariable: recordVariable }), ...(port > 0 && { port }) };
+  return { ...own, [name]: { ...mapIn(own, [name]), ...more } };
+}
+
+function serviceFolder({ directory = ".", place }: Given): string {
+  return resolve(directory, String(valueIn(place, ["start", "directory"]) ?? "."));
+}
+
+/** `smoke` for `test/smoke.spec.ts`, or `smoke-2` if that is taken. */
+export function freeName(path: string, isTaken: (name: string) => boolean): string {
+  const stem = /[a-z][\w-]*/i.exec(parse(path).name)?.[0] ?? "test";
+  let name = stem;
+  for (let number = 2; isTaken(name); number += 1) name = `${stem}-${number}`;
+  return name;
+}
+
+/** A person sends the requests. */
+export function isByHand({ record = false, recordCommand }: InitOptions): boolean {
+  return record && recordCommand === undefined;
+}

@@ -1,0 +1,89 @@
+/** A further request, such as `POST /orders/1/cancel`, acts on what an earlier one made. That one becomes its `setup`. */
+import { withValue } from "../../core/payload-text.ts";
+import {
+  type Candidate,
+  leavesIn,
+  nameAt,
+  operationName,
+  ranked,
+  type Sample,
+  type Written,
+} from "../../detect/sample.ts";
+import { type Maker, stepsOf } from "./makers.ts";
+
+/** One way to name a new object. */
+interface Link {
+  readonly text: string;
+  readonly ownSetup: Written;
+}
+
+const OPERATION = "${operation}";
+
+/** The service shows which sample is right. The request as it was given is the last one. */
+export function linked(candidate: Candidate, makers: readonly Maker[]): Candidate {
+  const { samples, keyless } = candidate;
+  if (keyless?.setups !== undefined)
+    return { ...candidate, keyless: { ...keyless, setups: makers.map((one) => stepsOf(one, "item")) } };
+  // The longest path makes the innermost object.
+  const [first, ...others] = ranked(makers, ({ sample }) => -sample.path.length).flatMap((maker) => [
+    ...byPath(samples[0], maker),
+    ...byField(samples[0], maker),
+  ]);
+  return first === undefined ? candidate : { ...candidate, samples: [first, ...others, ...samples] };
+}
+
+function byPath(sample: Sample, maker: Maker): readonly Sample[] {
+  const [made, own] = [collectionOf(maker), sample.path.split("/")];
+  const id = own[made.length]?.replace(/\?.*/, "");
+  if (!id || !made.every((part, index) => part === own[index] || part.includes("${"))) return [];
+  const rest = sample.path.slice(own.slice(0, made.length).join("/").length + 1 + id.length);
+  return linksTo(id, maker).map(({ text, ownSetup }) => ({
+    ...sample,
+    path: `${made.join("/")}/${text}${rest}`,
+    ownSetup,
+  }));
+}
+
+/** Such as `order_id` after `POST /orders`. */
+function byField(sample: Sample, maker: Maker): readonly Sample[] {
+  const field = leavesIn(sample.body).find(({ pointer }) => isIdOf(nounOf(maker), nameAt(pointer)));
+  if (field === undefined) return [];
+  return linksTo(String(field.value), maker).map(({ text, ownSetup }) => ({
+    ...sample,
+    body: withValue(sample.body, field.pointer, text),
+    ownSetup,
+  }));
+}
+
+/** `id`: what the example has. Either the client chooses such an id, or the response has it. */
+function linksTo(id: string, maker: Maker): readonly Link[] {
+  const { sample, key, response = '{"id":1}' } = maker;
+  const noun = nounOf(maker);
+  const chosen = (body: string): Link => ({
+    text: OPERATION,
+    ownSetup: stepsOf({ ...maker, sample: { ...sample, body } }, noun),
+  });
+  if (sample.method === "PUT") return [chosen(sample.body)];
+  const field = leavesIn(sample.body).find(({ value }) => value === id);
+  const ids = leavesIn(response).filter(({ pointer }) => /\/(uu)?id$/.test(pointer) || isIdOf(noun, nameAt(pointer)));
+  const [returned] = ranked(ids, ({ pointer }) => pointer.split("/").length);
+  const step = `${noun}_id`;
+  return [
+    ...(field ? [chosen(withValue(sample.body, field.pointer, OPERATION))] : []),
+    ...(returned ? [{ text: `\${${step}}`, ownSetup: stepsOf(maker, step, { value: returned.pointer }) }] : []),
+    ...((key && "body" in key) || sample.body.includes(`"${OPERATION}"`) ? [chosen(sample.body)] : []),
+  ];
+}
+
+function collectionOf({ sample: { method, path } }: Maker): readonly string[] {
+  const parts = path.replace(/\/?(\?.*)?$/, "").split("/");
+  return method === "PUT" ? parts.slice(0, -1) : parts;
+}
+
+function nounOf(maker: Maker): string {
+  return operationName(collectionOf(maker).join("/")).replace(/ies$/, "y").replace(/s$/, "").replaceAll("-", "_");
+}
+
+function isIdOf(noun: string, field: string): boolean {
+  return operationName(field).replaceAll("-", "_") === `${noun}_id`;
+}

@@ -1,0 +1,167 @@
+/** Finds out whether a route that names an object takes no key, and what a second request for that object does. */
+import { randomUUID } from "node:crypto";
+import { Failure } from "../../core/fail.ts";
+import { namesIn } from "../../core/placeholder.ts";
+import { isLasting } from "../../detect/lasting-resources.ts";
+import { isAction, stateAfter } from "../../detect/route-words.ts";
+import { type Candidate, leavesIn, REDIRECTS, ranked, type Sample } from "../../detect/sample.ts";
+import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "../proposal/draft.ts";
+import { issuedKeysOf } from "../proposal/issued-key.ts";
+import { contentOf } from "../proposal/key-need.ts";
+import { KEY_SEARCH_REQUESTS } from "../proposal/key-search.ts";
+import type { KeylessOperation } from "../proposal/proposal.ts";
+import type { Explored } from "../proposal/tried-operation.ts";
+import { distinct, formsOf, withOwnSteps } from "./setups.ts";
+import { amountOf, type Watched, watched } from "./watch.ts";
+
+interface Twice {
+  readonly first: Watched;
+  readonly repeat: Watched;
+}
+
+const SAMPLES_MAX = 8;
+/** Without the requests of the setups. */
+export const ONCE_REQUESTS_MAX = SAMPLES_MAX * (2 + KEY_FORMS_MAX) + 2 + KEY_SEARCH_REQUESTS;
+const LACKS_FUNDS = /^402|insufficient|not.enough|balance|funds/i;
+
+/** Null: it names no object, has no effect, or reads a key. */
+export async function tryOnce(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
+  const draft = await accepted(explored, candidate);
+  const object = draft && objectOf(draft.sample);
+  if (!draft || !object) return null;
+  const seen = await sentTwice(explored, draft, null);
+  const { exchange } = seen.first;
+  const hasEffect = explored.database?.hasLog
+    ? amountOf(seen.first) > 0 || exchange.answer.status === 202
+    : !/log-?in|sign-?in/i.test(exchange.answer.headers["location"] ?? "");
+  if (!exchange.isSuccess || !hasEffect) return null;
+  // Only a refusal shows that a request counts once for a whole session.
+  const isSession = object === sessionOf(draft.sample) && !issuedKeysOf(draft.sample).includes(object);
+  if (isSession && seen.repeat.exchange.isSuccess) return null;
+  for (const placement of [draft.key.placement, ...draft.otherPlaces]) {
+    const keyed = await sentTwice(explored, draft.withKey({ placement }), `\${uuid:${randomUUID()}}`);
+    if (keyed.first.exchange.isSuccess && outcomeOf(keyed) !== outcomeOf(seen)) return null;
+  }
+  const { why, ...doubt } = verdictOn(seen, draft.sample, object, explored.database?.hasLog ?? false);
+  return {
+    name: candidate.name,
+    line: candidate.line,
+    sample: draft.sample,
+    lines: {
+      ...(REDIRECTS.includes(exchange.answer.status) && {
+        success: { value: [exchange.answer.status], seen: "the response to a plain request" },
+      }),
+      once: { value: object, seen: why },
+    },
+    ...doubt,
+  };
+}
+
+async function accepted(explored: Explored, candidate: Candidate): Promise<Draft | null> {
+  const [first, ...others] = samplesOf(candidate);
+  if (first === undefined) return null;
+  const own = { success: REDIRECTS, ...candidate.own };
+  const tried = { ...candidate, own, samples: [first, ...others] as const };
+  try {
+    return await acceptedDraft(explored.traffic, explored.given, tried, keyFormsAt(candidate.key));
+  } catch (error) {
+    // The trial with a key meets the same failure, and reports it.
+    if (error instanceof Failure && error.code !== "target-lost") return null;
+    throw error;
+  }
+}
+
+function samplesOf({ samples, own, keyless, isReplayed }: Candidate): readonly Sample[] {
+  if (isReplayed || own?.["setup"] !== undefined) return samples.filter(objectOf);
+  const bare = keyless?.ignoresBody ? samples.map(({ isForm: _, ...sample }) => ({ ...sample, body: "" })) : [];
+  return distinct(
+    [...bare, ...samples]
+      .map(withOwnSteps)
+      .filter(objectOf)
+      .flatMap((one) => formsOf(one, keyless?.keyHeader)),
+  ).slice(0, SAMPLES_MAX);
+}
+
+/** The step that issues its key, or makes what it acts on: the last one in its path, one in its body, or its session. */
+function objectOf(sample: Sample): string | undefined {
+  const { path, body, ownSetup = {} } = sample;
+  const names = [...namesIn(path).toReversed(), ...namesIn(body)].filter((name) => name in ownSetup);
+  const [named] = ranked(names, (name) => Number(isLasting(name) && !path.includes(`\${${name}}`)));
+  return issuedKeysOf(sample)[0] ?? namedByMarker(sample) ?? named ?? sessionOf(sample);
+}
+
+/** The client chooses the id of such an object, and the marker is that id. */
+function namedByMarker({ path, ownSetup = {} }: Sample): string | undefined {
+  if (namesIn(path).at(-1) !== "operation") return undefined;
+  return Object.keys(ownSetup).findLast((name) => JSON.stringify(ownSetup[name]).includes("${operation}"));
+}
+
+/** The token of a guest stands for its basket. */
+function sessionOf({ headers: { cookie: _, ...headers }, ownSetup = {} }: Sample): string | undefined {
+  return namesIn(Object.values(headers).join(" ")).find((name) => name in ownSetup);
+}
+
+async function sentTwice(explored: Explored, draft: Draft, key: string | null): Promise<Twice> {
+  const client = draft.clientFor(draft.sample);
+  const first = await watched(explored, client, { key });
+  return { first, repeat: await watched(explored, client, { key, operation: first.exchange.operation }) };
+}
+
+/** Equal with and without a key, unless the service reads it. */
+function outcomeOf(seen: Twice): string {
+  const [first, repeat] = [seen.first.exchange.answer, seen.repeat.exchange.answer];
+  // A time in the response may or may not differ.
+  const [one, other] = [first, repeat].map(({ body }) => body.text.replaceAll(/\d\d:\d\d:[\d.]+/g, ""));
+  return JSON.stringify([repeat.status, one === other, seen.repeat.exchange.isSuccess && isUnchanged(seen)]);
+}
+
+/** The second of two equal updates changes no value, except for the time that it stores. */
+function isUnchanged({ first, repeat }: Twice): boolean {
+  const timeless = (row: Watched["rows"][number]): string =>
+    contentOf({ ...row, cells: row.cells.filter(({ type }) => !/time/i.test(type)) });
+  const written = new Set(first.rows.map(timeless));
+  return repeat.calls === 0 && repeat.rows.every((row) => !row.isNew && written.has(timeless(row)));
+}
+
+function verdictOn(
+  seen: Twice,
+  sample: Sample,
+  object: string,
+  hasLog: boolean,
+): Pick<KeylessOperation, "note" | "whyOff" | "question"> & { readonly why: string } {
+  const { isRefusal, isSuccess, shown, answer } = seen.repeat.exchange;
+  const noun = object.replace(/_id$/, "").replaceAll("_", " ");
+  const second = `a second request for one ${noun}`;
+  if (isRefusal && LACKS_FUNDS.test(shown))
+    return {
+      why: `${second} got ${shown}`,
+      note: `${second} got ${shown}. A lack of funds would hide a second effect, so let its \`setup\` give enough for several`,
+    };
+  if (!isSuccess) return { why: `${second} got ${shown}` };
+  if (hasLog && answer.status !== 202 && isUnchanged(seen)) return { why: `${second} changed nothing` };
+  const tables = [...new Set(seen.repeat.rows.map(({ table }) => table))];
+  const deeds = [
+    ...(tables.length > 0 ? [`wrote to ${tables.join(", ")}`] : []),
+    ...(seen.repeat.calls > 0 ? ["made a call"] : []),
+  ];
+  const why = `${second} ${deeds.length > 0 ? `${deeds.join(" and ")} again` : "was accepted too"}`;
+  if (issuedKeysOf(sample).includes(object)) return { why: `the service issues the key, and ${why}` };
+  if (!isLasting(object) && isFinal(sample, seen.first))
+    return {
+      why: `a guess from its name: ${why}`,
+      note: `${why}. Its name suggests that it counts once for each ${noun}. If it may repeat, remove the operation`,
+    };
+  return {
+    why,
+    whyOff: `${why}, which is right if each request makes something new. If it must count once for each ${noun}, remove the # before its lines`,
+    question: `${why}. Must it count only once for each ${noun}?`,
+  };
+}
+
+/** An action, or an entry such as a payment. One with an amount may be a part, unless it left its object `paid`. */
+function isFinal({ path, body }: Sample, { rows }: Watched): boolean {
+  const state = stateAfter(path);
+  if (state === undefined) return isAction(path);
+  const isReached = rows.some(({ isNew, cells }) => !isNew && cells.some(({ text }) => text?.toLowerCase() === state));
+  return isAction(path) || isReached || !leavesIn(body).some(({ pointer }) => /amount|cents|total/i.test(pointer));
+}

@@ -1,0 +1,83 @@
+/** Finds the request that gives a scheduled route something to do. */
+import { randomUUID } from "node:crypto";
+import { Failure } from "../../core/fail.ts";
+import { Client } from "../../detect/client.ts";
+import type { Candidate, Sample, Written } from "../../detect/sample.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { draftTarget } from "../proposal/draft.ts";
+import { callersOf, type Given, type KeylessOperation } from "../proposal/proposal.ts";
+import type { Explored } from "../proposal/tried-operation.ts";
+import { distinct, formsOf } from "./setups.ts";
+import { amountOf, watched } from "./watch.ts";
+
+const SAMPLES_MAX = 16;
+/** Without the requests of the setups. */
+export const SCHEDULED_REQUESTS_MAX = 3 + 5 * SAMPLES_MAX;
+const EXAMPLE = { item: { request: { method: "POST", path: "/items", body: { note: "${operation}" } } } };
+
+/** Null: it wants a body or reads a key, so no scheduler calls it. */
+export async function tryScheduled(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
+  const { name, line, key, keyless, samples } = candidate;
+  const { method, path, headers } = samples[0];
+  const alone = { method, path, headers: { ...headers, ...keyless?.headers }, body: "" };
+  const clientFor = (sample: Sample, given = explored.given) =>
+    Client.open(explored.traffic, draftTarget(given, sample, { placement: key }));
+  const proposed = (ownSetup: Written, seen: string, whyOff?: string): KeylessOperation => ({
+    name,
+    line,
+    sample: { ...alone, ownSetup },
+    lines: { scheduled: { value: true, seen } },
+    whyOff,
+  });
+  const leftOut = (reason: string) =>
+    proposed(
+      EXAMPLE,
+      "a guess from its name",
+      `it looks like a scheduled run, but ${reason}, and remove the # before its lines`,
+    );
+  const scheduler = await clientFor(alone, asScheduler(explored.given, alone));
+  const { isSuccess, answer, shown } = await scheduler.send({ key: null });
+  if (answer.status === 401 || answer.status === 403)
+    return leftOut(
+      `it got ${shown}. Write the scheduler's header into its \`request\`, and a \`setup\` that makes one item due`,
+    );
+  if (!isSuccess) return null;
+  const prepared = (keyless?.setups ?? []).flatMap((ownSetup) => [inThePast(ownSetup), ownSetup]);
+  for (const sample of distinct(
+    prepared.flatMap((ownSetup) => formsOf({ ...alone, ownSetup }, keyless?.keyHeader)),
+  ).slice(0, SAMPLES_MAX)) {
+    const maker = await clientFor(sample);
+    await scheduler.send({ key: null });
+    // A broken run also handles the earlier items again, so only the difference shows the new one.
+    const usual = amountOf(await watched(explored, scheduler));
+    const used = `\${uuid:${randomUUID()}}`;
+    const handlesNew = async () =>
+      (await isSetUp(maker)) && amountOf(await watched(explored, scheduler, { key: used })) > usual;
+    if (!(await handlesNew())) continue;
+    if (!(await handlesNew())) return null;
+    return proposed(sample.ownSetup ?? {}, "it takes no object, and handled the item that its setup made");
+  }
+  return leftOut("init found no request that gives it work. Write a `setup` that makes one item due");
+}
+
+/** In a run, the header of a scheduled request replaces that of the caller. */
+function asScheduler(given: Given, { headers }: Sample): Given {
+  if (!("authorization" in headers)) return given;
+  const [first] = Object.values(callersOf(given));
+  return { ...given, caller: {}, callers: { scheduler: { headers: { ...mapIn(first, ["headers"]), ...headers } } } };
+}
+
+/** The dates that `init` makes up are in the future. */
+function inThePast(setup: Written): Written {
+  return JSON.parse(JSON.stringify(setup).replaceAll('"2030-01-01', '"2020-01-01')) as Written;
+}
+
+async function isSetUp(client: Client): Promise<boolean> {
+  try {
+    await client.trySetup();
+    return true;
+  } catch (error) {
+    if (error instanceof Failure && error.code !== "target-lost") return false;
+    throw error;
+  }
+}

@@ -1,0 +1,64 @@
+/** The forms of a `setup` that are tried for an operation without a key. A run makes a new object for each trial. */
+import { namesIn } from "../../core/placeholder.ts";
+import { isMap, type Sample, type Written } from "../../detect/sample.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+
+const FREE_TEXT = /^(reference|description|memo|note|comment|message|title|label|subject)$/i;
+/** The texts that `init` makes up for a field of which it knows nothing. */
+const MADE_UP = /^(text|string)$/;
+
+/** With the steps of the caller as its own, and without those that the request does not need. */
+export function withOwnSteps({ setup, ownSetup, ...sample }: Sample): Sample {
+  const steps = Object.entries({ ...setup, ...ownSetup });
+  const needed = new Set(usedBy(sample));
+  for (const [name, step] of steps.toReversed()) if (needed.has(name)) for (const one of usedBy(step)) needed.add(one);
+  // A step without a value, such as a deposit, prepares what an earlier one made.
+  const kept = steps.filter(
+    ([name, step]) => needed.has(name) || (!hasValue(step) && usedBy(step).every((one) => needed.has(one))),
+  );
+  return kept.length === 0 ? sample : { ...sample, ownSetup: Object.fromEntries(kept) };
+}
+
+/** The likeliest first: with `${operation}` in its texts, as it is, and both for a service that redirects to what it made. */
+export function formsOf(given: Sample, keyHeader?: string): readonly Sample[] {
+  const changed = (one: Sample, change: (step: Written) => Written): Sample => {
+    const steps = Object.keys(one.ownSetup ?? {}).map((name) => [name, change(mapIn(one.ownSetup, [name]))]);
+    return { ...one, ownSetup: Object.fromEntries(steps) };
+  };
+  const sample = keyHeader === undefined ? given : changed(given, (step) => withKey(step, keyHeader));
+  const plain = [changed(sample, marked), sample];
+  return distinct([...plain, ...plain.map((one) => changed(one, byLocation))]);
+}
+
+export function distinct(samples: readonly Sample[]): readonly Sample[] {
+  return [...new Map(samples.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+function usedBy(value: unknown): readonly string[] {
+  return namesIn(JSON.stringify(value)).filter((name) => name !== "key" && name !== "operation");
+}
+
+function hasValue(step: unknown): boolean {
+  return isMap(step) && (step["value"] ?? step["header"]) !== undefined;
+}
+
+function withKey(step: Written, header: string): Written {
+  const headers = { [header]: "${key}", ...mapIn(step, ["request", "headers"]) };
+  return { ...step, request: { ...mapIn(step, ["request"]), headers } };
+}
+
+/** The marker makes each object unique, and ties its rows and calls to its trial. */
+function marked(step: Written): Written {
+  const request = mapIn(step, ["request"]);
+  const holder = "form" in request ? "form" : "body";
+  if (!isMap(request[holder])) return step;
+  const fields = Object.entries(request[holder]).map(([name, value]) => {
+    const isFree = typeof value === "string" && !value.includes("${") && (FREE_TEXT.test(name) || MADE_UP.test(value));
+    return [name, isFree ? "${operation}" : value];
+  });
+  return { ...step, request: { ...request, [holder]: Object.fromEntries(fields) } };
+}
+
+function byLocation({ value, ...step }: Written): Written {
+  return value === undefined ? step : { ...step, header: "location" };
+}

@@ -1,0 +1,35 @@
+/** Sends a request, and sees what it writes and which calls it makes. */
+
+import type { Client, Exchange } from "../../detect/client.ts";
+import { settled } from "../../detect/promises/settled.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import type { WrittenRow } from "../../stores/written-row.ts";
+import type { Explored } from "../proposal/tried-operation.ts";
+
+export interface Watched {
+  readonly exchange: Exchange;
+  /** Empty without a change log. */
+  readonly rows: readonly WrittenRow[];
+  readonly calls: number;
+}
+
+/** Without a key, unless the plan has one. The writes of the operation's `setup` are not among its own. */
+export async function watched(explored: Explored, client: Client, plan: Partial<AttemptPlan> = {}): Promise<Watched> {
+  const { database, tap } = explored;
+  const operation = plan.operation ?? (await client.prepare()).operation;
+  if (plan.operation === undefined) await settled(client);
+  await database?.changes();
+  let calls = 0;
+  if (tap) tap.listener = () => () => void calls++;
+  try {
+    const exchange = await client.send({ key: null, ...plan, operation });
+    await settled(client);
+    return { exchange, rows: (await database?.changes()) ?? [], calls };
+  } finally {
+    if (tap) tap.listener = null;
+  }
+}
+
+export function amountOf({ rows, calls }: Watched): number {
+  return rows.length + calls;
+}

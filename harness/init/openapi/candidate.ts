@@ -1,0 +1,64 @@
+/**
+ * Turns an operation of a document into requests that can be tried: parameters get values, and the resources that they
+ * name are created first.
+ */
+import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
+import type { KeyPlace } from "../../detect/key-place.ts";
+import { type Candidate, operationName } from "../../detect/sample.ts";
+import { mapOf } from "../../environment/openapi/document.ts";
+import { ENTRY, fieldsOf, isText, keyword } from "../../environment/openapi/schema.ts";
+import { withoutKey } from "../operations/given-request.ts";
+import { bodiesOf, choicesOf } from "./bodies.ts";
+import { lineOf, successOf, type Write } from "./operations.ts";
+import { requestFor } from "./request.ts";
+import { withSetup } from "./setup-plan.ts";
+
+/** A step of `setup` has an example, a body with its required fields, and one with all. */
+const TURNS = [0, 1, 2];
+const PREPARED_MAX = 6;
+
+/**
+ * `writes`: all operations of the document. One of them may create a resource that this one needs. `mayInvent`: a path
+ * parameter that no operation creates gets an example value, which may name a real resource.
+ */
+export function candidateOf(write: Write, place: KeyPlace, writes: readonly Write[], mayInvent = true): Candidate {
+  const all = bodiesOf(write);
+  const key = inExample(place, all[0] ?? "");
+  const plainWith = (body: string) => withoutKey(requestFor(write, body, new Map(), mayInvent), key);
+  const plain = all.map(plainWith);
+  const prepared = TURNS.flatMap((turn) =>
+    plain.flatMap(({ body }) => withSetup(write, body, { writes, turn, mayInvent }) ?? []),
+  );
+  const distinct = [...new Map(prepared.map((one) => [JSON.stringify(one), one])).values()];
+  const [first = plainWith(""), ...others] = [...distinct.slice(0, PREPARED_MAX), ...plain];
+  const fields = fieldsOf(write.media["schema"]);
+  const texts = fieldsOf(write.media["schema"], 1).filter(
+    (field) => isText(field) && ["enum", "format", "readOnly"].every((name) => !keyword(field, name)),
+  );
+  return {
+    line: lineOf(write),
+    name: operationName(nameOf(write)),
+    key,
+    samples: [first, ...others],
+    success: successOf(write).status,
+    choices: choicesOf(fields),
+    spareTexts: texts.map(({ pointer }) => pointer),
+  };
+}
+
+/** FastAPI appends the path and the method to the name of the handler. */
+function nameOf({ operation, path, ownPath, method }: Write): string {
+  const id = String(operation["operationId"] ?? path);
+  const suffix = new RegExp(
+    `(_api)?${ownPath.replace(/^\/api\b/, "").replaceAll(/\W/g, "_")}_${method.toLowerCase()}$`,
+  );
+  return id.replace(suffix, "") || id;
+}
+
+/** A key inside a map is below the name that the example gives to its entry. */
+function inExample(place: KeyPlace, body: string): KeyPlace {
+  if (!("body" in place)) return place;
+  const [map = "", rest] = place.body.split(`/${ENTRY}`);
+  const [name = ENTRY] = Object.keys(mapOf(valueAt(parseJson(body), map)));
+  return rest === undefined ? place : { body: `${map}${pointerTo(name)}${rest}` };
+}

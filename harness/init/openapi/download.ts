@@ -1,0 +1,62 @@
+/** Gets an OpenAPI document over HTTP: from a URL of the user, or from the usual paths of a service. */
+
+import { checkHosts } from "../../api/hosts.ts";
+import { lossInWords, sendOnce } from "../../burst/send-once.ts";
+import { Failure } from "../../core/fail.ts";
+import { type ApiDocument, BYTES_MAX, readDocument } from "../../environment/openapi/document.ts";
+import type { Headers, Outcome } from "../../model/target/operation.ts";
+import { interruption } from "../../terminal/interruption.ts";
+
+/** Those of FastAPI, NestJS, Fastify, springdoc, drf-spectacular, Django Ninja, swag, and swagger-ui-express. */
+const PATHS = [
+  ...["/openapi.json", "/api-json", "/docs-json", "/api/docs-json", "/api-docs-json", "/swagger-json"],
+  ...["/documentation/json", "/docs/json", "/v3/api-docs", "/api/schema/", "/schema/", "/api/openapi.json"],
+  ...["/api/v1/openapi.json", "/swagger/doc.json", "/swagger.json", "/api-docs.json", "/openapi.yaml"],
+];
+/** A service builds its document at the first request. */
+const TIMEOUT_MS = 60_000;
+
+export async function documentAt(address: string, allowed: readonly string[]): Promise<ApiDocument> {
+  if (!URL.canParse(address)) throw new Failure("usage", `found ${address}, expected the URL of a document`);
+  const url = new URL(address);
+  const shown = `${url.origin}${url.pathname}`;
+  try {
+    checkHosts({ name: "", urls: [address] }, allowed);
+  } catch (error) {
+    const message = `${shown} is not on this machine. If init may download it, add --allow-host ${url.hostname}`;
+    throw new Failure("usage", message, { cause: error });
+  }
+  const outcome = await get(new URL(url.origin), `${url.pathname}${url.search}`, {}, interruption());
+  if (outcome.kind === "responded" && outcome.status === 200)
+    return readDocument(shown, Buffer.from(outcome.body.text));
+  const got = outcome.kind === "responded" ? outcome.status : lossInWords(outcome, TIMEOUT_MS);
+  const fix = "init follows no redirect and sends no credentials, so give the final URL, or save the document first";
+  throw new Failure("usage", `${shown} got ${got}, expected an OpenAPI document: ${fix}`);
+}
+
+/** Null: the service has none at these paths. `hints`: paths from its code. */
+export async function servedDocument(
+  base: URL,
+  hints: readonly string[],
+  headers: Headers,
+  signal: AbortSignal,
+): Promise<(ApiDocument & { readonly path: string }) | null> {
+  for (const path of new Set([...hints, ...PATHS])) {
+    const outcome = await get(base, path, headers, signal);
+    if (outcome.kind === "refused")
+      throw new Failure(
+        "target-lost",
+        `found ${lossInWords(outcome, TIMEOUT_MS)} at ${base.origin}, expected the service to run there`,
+      );
+    if (outcome.kind !== "responded" || outcome.status !== 200) continue;
+    // Some services respond to every path with their front page.
+    const document = await readDocument(path, Buffer.from(outcome.body.text)).catch(() => null);
+    if (document !== null) return { ...document, path };
+  }
+  return null;
+}
+
+function get(base: URL, path: string, own: Headers, signal: AbortSignal): Promise<Outcome> {
+  const request = { method: "GET", path, headers: { accept: "application/json, */*", ...own }, body: "" };
+  return sendOnce(base, request, { timeoutMs: TIMEOUT_MS, bytesMax: BYTES_MAX, signal });
+}

@@ -1,0 +1,58 @@
+/** What an operation of a document is for, by the words of its path, its id, and its summary. */
+import type { Written } from "../../detect/sample.ts";
+
+interface Described {
+  readonly method: string;
+  readonly ownPath: string;
+  readonly operation: Written;
+}
+
+const DESTROYS =
+  /^(delete|remove|purge|drop|destroy|wipe|truncate|reset|clear|erase|revoke|terminate|shutdown|flush|prune|archive|deactivate|disable|suspend|cancel|void|close|kill|abort|stop|restart|restore|rollback|rotate|redact|anonymi[sz]e|expire|evict|clean|cleanup|uninstall|unsubscribe|detach|overwrite|ban)s?$|^(deletion|removal|cancell?ation|termination|revocation)s?$/;
+const READS = /^(search|filter|query|count|list|lookup|find|paginate|history|preview|validate|read|get|fetch)$/;
+const MOVES_MONEY = /payment|order|charge|transfer|refund|payout|transaction|capture|checkout|invoice|cart|booking/i;
+const SERVES_THE_API =
+  /^(login|logout|auth|oauth|tokens?|sessions?|password|admin|settings|config|webhooks?|bulk|batch)$/;
+/** PUT and DELETE are idempotent without a key, so they come last. */
+export const METHODS = ["POST", "PATCH", "PUT", "DELETE"];
+
+/** `init` sends such an operation only if the user names it. */
+export function isDestructive(write: Described): boolean {
+  const { summary, operationId } = write.operation;
+  const words = wordsIn(`${fixedPart(write)} ${operationId ?? ""} ${summary ?? ""}`);
+  return write.method === "DELETE" || words.some((word) => DESTROYS.test(word));
+}
+
+/** A search that is sent as a POST. A field `idempotency_key` there is a filter. */
+export function onlyReads(write: Described): boolean {
+  const last = fixedPart(write).split(/[/:]/).filter(Boolean).at(-1) ?? "";
+  const [verb = ""] = wordsIn(String(write.operation["operationId"] ?? write.operation["summary"] ?? ""));
+  const isCreation = /^(create|add|new|post)$/.test(verb) || 201 in Object(write.operation["responses"]);
+  const isUpsert = /or.?create/i.test(`${last} ${write.operation["operationId"]}`);
+  return !isCreation && !isUpsert && [verb, wordsIn(last)[0] ?? ""].some((word) => READS.test(word));
+}
+
+/** The operation with the lowest rank is the most important to test. */
+export function rankOf(write: Described): number {
+  const { method, ownPath } = write;
+  const isAside = wordsIn(fixedPart(write)).some((word) => SERVES_THE_API.test(word));
+  return (
+    16 * METHODS.indexOf(method) +
+    8 * Number(isAside) +
+    4 * Number(!MOVES_MONEY.test(ownPath)) +
+    Math.min(3, ownPath.split("{").length - 1)
+  );
+}
+
+function fixedPart({ ownPath }: Described): string {
+  return ownPath.replaceAll(/\{[^}]*\}/g, "");
+}
+
+function wordsIn(text: string): readonly string[] {
+  return (
+    text
+      .replaceAll(/([a-z0-9])([A-Z])/g, "$1 $2")
+      .toLowerCase()
+      .match(/[a-z]+/g) ?? []
+  );
+}

@@ -1,0 +1,152 @@
+/** The operations of an OpenAPI document that write, and where each of them takes an idempotency key. */
+
+import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE } from "../../detect/key-place.ts";
+import { nameAt, ranked, type Written } from "../../detect/sample.ts";
+import { listOf, mapOf, pathIn } from "../../environment/openapi/document.ts";
+import { type Field, fieldsOf, isText, keyword } from "../../environment/openapi/schema.ts";
+import { METHODS, onlyReads, rankOf } from "./meaning.ts";
+
+export interface Write {
+  readonly method: string;
+  /** With the path of the server, and with `{name}` for parameters. */
+  readonly path: string;
+  /** Without the path of the server. */
+  readonly ownPath: string;
+  readonly operation: Written;
+  readonly parameters: readonly Written[];
+  /** The media type of the body. Null: there is no body. */
+  readonly type: string | null;
+  readonly media: Written;
+  /** Null: the document names none. */
+  readonly key: KeyPlace | null;
+  /** The parameter of the path that is the key. */
+  readonly keyParameter: string | undefined;
+  /** Only the description of the operation names the key. */
+  readonly isInProse: boolean;
+}
+
+const DESCRIBES_A_KEY = /idempoten(cy|t) (key|token|identifier|check)|for idempotency|ensur\w+ idempotency/i;
+const IN_A_FILTER = /(filters?|where|query|criteria|search)\//i;
+const HEADER_IN_PROSE = /\b(?:x-)?idempotency-key\b/i;
+
+/** The most important ones to test come first. Searches are left out. */
+export function writesOf(root: Written): readonly Write[] {
+  const writes = Object.entries(mapOf(root["paths"])).flatMap(([path, item]) =>
+    METHODS.filter((method) => method.toLowerCase() in mapOf(item)).map((method) =>
+      writeOf(root, path, mapOf(item), method),
+    ),
+  );
+  return ranked(
+    writes.filter((write) => !onlyReads(write) || (write.key !== null && "header" in write.key)),
+    rankOf,
+  );
+}
+
+export function lineOf({ method, path }: Write): string {
+  return `${method} ${path}`;
+}
+
+function writeOf(root: Written, path: string, item: Written, method: string): Write {
+  const operation = mapOf(item[method.toLowerCase()]);
+  const listed = [item, operation].flatMap(({ parameters }) => listOf(parameters)).map(mapOf);
+  const parameters = [...new Map(listed.map((one) => [`${one["in"]} ${one["name"]}`, one])).values()];
+  const content = mapOf(mapOf(operation["requestBody"])["content"]);
+  const [type = null] = ranked(Object.keys(content), (one) =>
+    one === "application/json" ? 0 : /json|urlencoded/.test(one) ? 1 : 2,
+  );
+  const media = mapOf(content[type ?? ""]);
+  const keyParameter = path.match(/(?<=\{)[^}]+/g)?.find(isKeyField);
+  const declared =
+    keyParameter === undefined
+      ? (headerIn(parameters) ?? fernHeader(root, operation) ?? fieldIn(media["schema"]))
+      : PATH_PLACE;
+  const [inProse] = HEADER_IN_PROSE.exec(`${operation["summary"]} ${operation["description"]}`) ?? [];
+  return {
+    method,
+    path: `${basePath(operation, item, root)}${path.startsWith("/") ? "" : "/"}${path}`,
+    ownPath: path,
+    operation,
+    parameters,
+    type,
+    media,
+    key: declared ?? (inProse === undefined ? null : { header: inProse }),
+    keyParameter,
+    isInProse: declared === null && inProse !== undefined,
+  };
+}
+
+/** The path of the first server that one of these parts of a document names. */
+function basePath(...holders: readonly Written[]): string {
+  const { url = "", variables } = mapOf(holders.flatMap(({ servers }) => listOf(servers))[0]);
+  const filled = String(url).replaceAll(/\{([^}]+)\}/g, (whole, name: string) =>
+    String(mapOf(mapOf(variables)[name])["default"] ?? whole),
+  );
+  return pathIn(filled).replace(/\/$/, "");
+}
+
+function headerIn(parameters: readonly Written[]): KeyPlace | null {
+  const headers = parameters.filter((one) => one["in"] === "header");
+  const header =
+    headers.find(({ name }) => isKeyHeader(String(name))) ??
+    headers.find(
+      ({ name, description }) => /key|id$|token/i.test(String(name)) && DESCRIBES_A_KEY.test(String(description)),
+    );
+  return header === undefined ? null : { header: String(header["name"]) };
+}
+
+/** The SDK generator Fern has extensions of its own for keys. */
+function fernHeader(root: Written, operation: Written): KeyPlace | null {
+  const [first] = listOf(root["x-fern-idempotency-headers"]);
+  if (operation["x-fern-idempotent"] !== true || first === undefined) return null;
+  return { header: String(mapOf(first)["header"] ?? first) };
+}
+
+function fieldIn(schema: unknown): KeyPlace | null {
+  const fields = fieldsOf(schema).filter(
+    (field) => field.schema["readOnly"] !== true && isSingleValue(field) && !IN_A_FILTER.test(field.pointer),
+  );
+  const isDescribed = (field: Field): boolean =>
+    isText(field) && DESCRIBES_A_KEY.test(String(keyword(field, "description")));
+  const field = fields.find(({ pointer }) => isKeyField(nameAt(pointer))) ?? fields.find(isDescribed);
+  return field === undefined ? null : { body: field.pointer };
+}
+
+/** A filter such as `{ any_: [...] }` has the name of a key too. */
+function isSingleValue(field: Field): boolean {
+  return (
+    isText(field) ||
+    (["properties", "items"].every((name) => !keyword(field, name)) && keyword(field, "type") !== "object")
+  );
+}
+
+/** The paths that may show when the service is ready. */
+export function healthPathsOf(root: Written): readonly string[] {
+  return Object.entries(mapOf(root["paths"]))
+    .filter(([path, item]) => "get" in mapOf(item) && /^[\w/.-]*(health|ready|readiness|ping|alive)[\w/]*$/i.test(path))
+    .map(([path]) => `${basePath(root)}${path}`);
+}
+
+/** The first documented success, with the fields at the top of its body. */
+export function successOf(
+  { operation }: Write,
+  levels = 1,
+): { readonly status: number; readonly headers: readonly string[]; readonly fields: readonly Field[] } {
+  const [status = "200", response] =
+    Object.entries(mapOf(operation["responses"])).find(([code]) => /^2\d\d$/.test(code)) ?? [];
+  const { content, headers } = mapOf(response);
+  const [media] = Object.values(mapOf(content));
+  return {
+    status: Number(status),
+    headers: Object.keys(mapOf(headers)),
+    fields: fieldsOf(mapOf(media)["schema"], levels),
+  };
+}
+
+/** What suggests that an API takes keys although no operation declares one. Null: nothing. */
+export function hintAtKeys(root: Written, writes: readonly Write[]): string | null {
+  const responses = writes.map((write) => successOf(write));
+  if (responses.some(({ headers }) => headers.some(isKeyHeader))) return "its responses have a header for one";
+  if (responses.some(({ fields }) => fields.some(({ pointer }) => isKeyField(nameAt(pointer)))))
+    return "its responses have a field for one";
+  return HEADER_IN_PROSE.test(String(mapOf(root["info"])["description"])) ? "its introduction names one" : null;
+}

@@ -1,0 +1,224 @@
+/**
+ * Proposes `setup` from a document: `POST /payments` creates the `{id}` of `/payments/{id}/capture`, and the
+ * `payment_id` of a body. The resources that these requests need are created before them.
+ */
+import { parseJson, stepsOf } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
+import { isLikelyKey } from "../../detect/key-place.ts";
+import { isLasting } from "../../detect/lasting-resources.ts";
+import {
+  isMap,
+  leavesIn,
+  nameAt,
+  operationName,
+  ranked,
+  type Sample,
+  type Written,
+  writtenRequest,
+} from "../../detect/sample.ts";
+import { fieldsOf, keyword } from "../../environment/openapi/schema.ts";
+import { isAboutAccounts } from "./accounts.ts";
+import { bodiesOf } from "./bodies.ts";
+import { isDestructive, onlyReads } from "./meaning.ts";
+import { successOf, type Write } from "./operations.ts";
+import { requestFor } from "./request.ts";
+
+/** A second request with the same value may be refused. */
+const UNIQUE = /^(name|slug|handle|username|reference|external_?id|sku|email|owner(_?(id|name))?)$/i;
+/** The sides of a transfer, which name an account without saying so. */
+const SIDE = /^(from|to|source|destination|sender|receiver|recipient|payer|payee|debit|credit)_id$/;
+const FUNDING = /\/(deposits?|credits?|top-?ups?|funds?)\/?$/i;
+const FUNDS = /balance|stock|inventory|^(available|initial|opening)/i;
+/** Enough for every operation of a run, and little enough for a column of ten digits. */
+const PLENTY = 1_000_000;
+/** The last turn does without funds, because a service may limit them. */
+const FUNDED_TURNS = 2;
+const DEPTH_MAX = 3;
+const UUID_CHARACTERS = 36;
+
+export interface PlanOptions {
+  readonly writes: readonly Write[];
+  /** Chooses among the bodies of each step. */
+  readonly turn: number;
+  readonly mayInvent: boolean;
+}
+
+interface Plan extends PlanOptions {
+  readonly steps: Map<string, Written>;
+  /** The operations whose setup is being planned right now. */
+  readonly open: readonly Write[];
+}
+
+interface Maker {
+  readonly write: Write;
+  readonly shape: string;
+  /** The end of the fields that name what it makes, such as `_payment_id`. */
+  readonly idName: string | null;
+}
+
+/** Cached, because a document can have thousands of operations, and each of them needs this list. */
+const makersOf = new WeakMap<readonly Write[], readonly Maker[]>();
+
+/** Null: no other operation makes what this one needs. */
+export function withSetup(write: Write, body: string, options: PlanOptions): Sample | null {
+  const steps = new Map<string, Written>();
+  const sample = supplied(write, body, { ...options, steps, open: [] });
+  if (steps.size === 0) return null;
+  const isShared = !/\$\{(?!key\})/.test(sample.path) && [...steps.keys()].every(isLasting);
+  return { ...sample, [isShared ? "setup" : "ownSetup"]: Object.fromEntries(steps) };
+}
+
+/** For each operation that creates a resource: a setup that ends with it. The lasting resources come last. */
+export function creatingSetups(writes: readonly Write[]): readonly Written[] {
+  const makers = makersIn(writes).filter(({ write }) => write.method === "POST" && !isAboutAccounts(write));
+  return ranked(makers, ({ write }) => Number(isLasting(resourceNameOf(write)))).map(({ write }) => {
+    const plan = { writes, turn: 0, mayInvent: true, steps: new Map<string, Written>(), open: [] };
+    const request = stepRequest(write, plan);
+    return { ...Object.fromEntries(plan.steps), [resourceNameOf(write)]: { request } };
+  });
+}
+
+/** Adds the steps that the request needs to the plan. */
+function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<string, string> = new Map()): Sample {
+  const plan = { ...outer, open: [...outer.open, write] };
+  const makers =
+    plan.open.length > DEPTH_MAX ? [] : makersIn(plan.writes).filter((one) => !plan.open.includes(one.write));
+  const values = new Map(known);
+  for (const { 0: whole, 1: parameter = "", index } of write.path.matchAll(/\/\{([^}]+)\}/g)) {
+    if (values.has(parameter) || parameter === write.keyParameter) continue;
+    const at = (end: number): readonly Write[] => {
+      const shape = shapeOf(write.path.slice(0, end));
+      return makers.filter((one) => one.shape === shape).map((one) => one.write);
+    };
+    const maker = at(index).find(({ method }) => method === "POST");
+    const byName = at(index + whole.length).find(creates);
+    if (maker !== undefined) values.set(parameter, made(`${resourceNameOf(maker)}_id`, maker, parameter, plan));
+    else if (byName !== undefined) values.set(parameter, madeByName(byName, plan));
+  }
+  const filled = leavesIn(body).reduce((text, { pointer, value }) => {
+    const field = operationName(nameAt(pointer)).replaceAll("-", "_");
+    const name = field.replace(/(_id)?$/, "_id");
+    const isId = name === field || (typeof value === "string" && stepsOf(pointer).length === 1);
+    const fitting = makers.filter(({ idName }) => isId && idName !== null && `_${name}`.endsWith(idName));
+    const holders = SIDE.test(name) ? makers.filter(({ idName }) => /^_(account|wallet)_id$/.test(idName ?? "")) : [];
+    const [maker] = [...ranked(fitting, ({ idName }) => -(idName?.length ?? 0)), ...holders];
+    const step = fitting.length > 0 ? name : name.replace(/_id$/, maker?.idName ?? "");
+    return maker ? withValue(text, pointer, made(step, maker.write, nameAt(pointer), plan)) : text;
+  }, body);
+  return requestFor(write, filled, values, plan.mayInvent);
+}
+
+function makersIn(writes: readonly Write[]): readonly Maker[] {
+  const makers =
+    makersOf.get(writes) ??
+    writes
+      .filter((write) => !isDestructive(write) && !onlyReads(write))
+      .map((write) => ({
+        write,
+        shape: shapeOf(write.path),
+        idName: write.method === "POST" && !write.path.includes("{") ? `_${resourceNameOf(write)}_id` : null,
+      }));
+  makersOf.set(writes, makers);
+  return makers;
+}
+
+/** Returns the name of the value, as `${name}`. */
+function made(name: string, maker: Write, wanted: string, plan: Plan): string {
+  const value = `\${${name}}`;
+  if (plan.steps.has(name)) return value;
+  plan.steps.set(name, { request: stepRequest(maker, plan), ...sourceOf(maker, wanted) });
+  const request = plan.turn < FUNDED_TURNS && plan.open.length === 1 ? fundingOf(maker, value, plan) : null;
+  if (request !== null) plan.steps.set(name.replace(/(_id)?$/, "_funds"), { request });
+  return value;
+}
+
+/** The request that pays into a new account. Null: the document has none, or it is the operation itself. */
+function fundingOf(maker: Write, id: string, plan: Plan): Written | null {
+  if (!/^(account|wallet|user|customer|merchant)$/.test(resourceNameOf(maker))) return null;
+  const below = `${shapeOf(maker.path)}/{}/`;
+  for (const write of plan.writes.filter((one) => one.method === "POST" && FUNDING.test(one.path))) {
+    const body = withPlenty(bodiesOf(write)[0] ?? "", /amount/i);
+    const [, parameter] = /\{([^}]+)\}/.exec(write.path) ?? [];
+    const field = leavesIn(body).find(({ pointer }) =>
+      new RegExp(`^/${resourceNameOf(maker)}_?id$`, "i").test(pointer),
+    );
+    if (plan.open.includes(write) || (parameter ? !shapeOf(write.path).startsWith(below) : !field)) continue;
+    const filled = field ? withValue(body, field.pointer, id) : body;
+    return withKey(write, requestFor(write, withUniqueTexts(write, filled), new Map([[parameter ?? "", id]]), true));
+  }
+  return null;
+}
+
+function withPlenty(body: string, names: RegExp): string {
+  return leavesIn(body)
+    .filter(({ pointer, value }) => names.test(nameAt(pointer)) && /^[\d.]+$/.test(String(value)))
+    .reduce(
+      (text, { pointer, value }) => withValue(text, pointer, typeof value === "string" ? `${PLENTY}` : PLENTY),
+      body,
+    );
+}
+
+/** `PUT /ledgers/{name}` takes the name from its client. */
+function madeByName(maker: Write, plan: Plan): string {
+  const [, parameter = ""] = /\{([^}]+)\}\/?$/.exec(maker.path) ?? [];
+  const request = stepRequest(maker, plan, new Map([[parameter, "${operation}"]]));
+  plan.steps.set(`new_${operationName(parameter).replaceAll("-", "_")}`, { request });
+  return "${operation}";
+}
+
+function creates({ method, operation }: Write): boolean {
+  return method !== "PATCH" && /create/i.test(`${operation["operationId"]} ${operation["summary"]}`);
+}
+
+function stepRequest(maker: Write, plan: Plan, known?: ReadonlyMap<string, string>): Written {
+  const bodies = bodiesOf(maker);
+  const funded = bodies.map((one) => withPlenty(one, FUNDS)).find((one, index) => one !== bodies[index]);
+  const body = (plan.turn === 0 ? funded : undefined) ?? bodies[plan.turn % bodies.length] ?? "";
+  return withKey(maker, supplied(maker, withUniqueTexts(maker, body), plan, known));
+}
+
+function withKey({ key }: Write, sample: Sample): Written {
+  if (key === null || "path" in key) return writtenRequest(sample);
+  if ("header" in key)
+    return writtenRequest({ ...sample, headers: { ...sample.headers, [key.header.toLowerCase()]: "${key}" } });
+  const body = isMap(parseJson(sample.body)) ? withValue(sample.body, key.body, "${key}") : sample.body;
+  return writtenRequest({ ...sample, body });
+}
+
+/** `${key}` is new for each step. */
+function withUniqueTexts({ media }: Write, body: string): string {
+  const fixed = fieldsOf(media["schema"], 1).filter(
+    (field) => keyword(field, "enum") !== undefined || Number(keyword(field, "maxLength")) < UUID_CHARACTERS,
+  );
+  return leavesIn(body)
+    .filter(
+      ({ pointer, value }) => typeof value === "string" && (UNIQUE.test(pointer.slice(1)) || isLikelyKey(pointer)),
+    )
+    .filter(({ pointer }) => !fixed.some((field) => field.pointer === pointer))
+    .reduce(
+      (text, { pointer }) => withValue(text, pointer, /mail/i.test(pointer) ? "${key}@example.com" : "${key}"),
+      body,
+    );
+}
+
+/** Where the response has the value: in a field with the wanted name, in an id, or in `Location`. */
+function sourceOf(maker: Write, wanted: string): Written {
+  const { fields, headers } = successOf(maker, 2);
+  const own = operationName(wanted);
+  const names = [own, own.replace(/.*-/, ""), "id", `${resourceNameOf(maker).replaceAll("_", "-")}-id`, "sid", "uuid"];
+  const placeOf = (pointer: string): number => names.indexOf(operationName(nameAt(pointer)));
+  const [value] = ranked(
+    fields.map(({ pointer }) => pointer).filter((pointer) => placeOf(pointer) >= 0),
+    (pointer) => names.length * stepsOf(pointer).length + placeOf(pointer),
+  );
+  const isLinked = value === undefined && headers.some((name) => /^location$/i.test(name));
+  return isLinked ? { header: "location" } : { value: value ?? "/id" };
+}
+
+function shapeOf(path: string): string {
+  return path.replaceAll(/\{[^}]*\}/g, "{}").replace(/\/$/, "");
+}
+
+function resourceNameOf({ path }: Write): string {
+  return operationName(path).replaceAll("-", "_").replace(/ies$/, "y").replace(/s$/, "");
+}

@@ -1,0 +1,60 @@
+/** Declares the key of a guessed dependency, if the calls of the short run had one. */
+
+import { RACE } from "../../detect/promises/duplicates.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import type { Given, Proposal } from "../proposal/proposal.ts";
+
+const KEY = { header: "Idempotency-Key" };
+const SETS_KEY = /["'`]idempotency-key["'`]\s*(:|=>|\]\s*=(?!=))|(set|add|append|header)\(["'`]idempotency-key["'`],/i;
+
+/** A dependency that the user has written stays as it is. A text says why there was no run. */
+export function withCallKeys(given: Given, judgement: Judgement | string = ""): { given: Given; notes: string[] } {
+  const calls =
+    typeof judgement === "string" ? [] : judgement.history.scenarios.flatMap(({ outbound }) => outbound?.calls ?? []);
+  return withKeysAt(given, (name) =>
+    calls.some(({ dependency, undeclaredKey }) => dependency === name && undeclaredKey !== undefined),
+  );
+}
+
+/** The code sets that header in a request. */
+export function sendsCallKeys(files: ProjectFiles): boolean {
+  return files.find(SETS_KEY) !== undefined;
+}
+
+export function withKeysAt(given: Given, hasKeys: (dependency: string) => boolean): { given: Given; notes: string[] } {
+  const all = mapIn(given.place, ["dependencies"]);
+  const names = Object.keys(all).filter(
+    (name) =>
+      valueIn(given.own, ["dependencies", name]) === undefined &&
+      valueIn(all, [name, "forward"]) === undefined &&
+      valueIn(all, [name, "key"]) === undefined &&
+      hasKeys(name),
+  );
+  if (names.length === 0) return { given, notes: [] };
+  const advice = "Remove `key` if the provider ignores that header, or a run misses its duplicates";
+  const keyed = names.map((name) => [name, { ...mapIn(all, [name]), key: KEY }]);
+  const reasons = names.map((name) => {
+    const before = given.reasons?.[`dependencies/${name}`];
+    return [`dependencies/${name}`, `${before ? `${before}. ` : ""}Calls carry an ${KEY.header}. ${advice}`];
+  });
+  return {
+    given: {
+      ...given,
+      place: { ...given.place, dependencies: { ...all, ...Object.fromEntries(keyed) } },
+      reasons: { ...given.reasons, ...Object.fromEntries(reasons) },
+    },
+    notes: names.map((name) => `calls carry an ${KEY.header}, so the file says that ${name} honours keys. ${advice}`),
+  };
+}
+
+/** A stand-in without `key` gives each duplicate another id, and a correct service may pass that on. */
+export function withoutStandInRace<Seen extends Pick<Proposal, "findings" | "contract">>(proposal: Seen): Seen {
+  const contract = proposal.contract.map((one) => {
+    if (!one.seen.startsWith(RACE)) return one;
+    const { actual: _, ...line } = one;
+    return { ...line, seen: "seen while a stand-in still ignored keys" };
+  });
+  return { ...proposal, contract, findings: proposal.findings.filter((one) => !one.includes(RACE)) };
+}

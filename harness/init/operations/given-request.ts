@@ -1,0 +1,86 @@
+/**
+ * A request that the user gave: detects whether its body is a form or JSON, finds the key, and keeps the caller's
+ * headers apart.
+ */
+
+import { Failure } from "../../core/fail.ts";
+import { parseJson, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
+import { checkDepth } from "../../detect/body-depth.ts";
+import {
+  isKeyField,
+  isKeyHeader,
+  isRequestId,
+  type KeyPlace,
+  PATH_PLACE,
+  USUAL_PLACE,
+} from "../../detect/key-place.ts";
+import { multipartFields } from "../../detect/multipart.ts";
+import { type Candidate, isMap, leavesIn, nameAt, operationName, type Sample } from "../../detect/sample.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { formJson } from "../../model/target/payload-form.ts";
+
+const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$|^(webhook|svix)-id$/i;
+
+/** `place`: where the user says that the key is. */
+export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate {
+  const type = given.headers["content-type"];
+  const isUsual = type === undefined || /^application\/(json|x-www-form-urlencoded)\s*(;|$)/i.test(type);
+  const sample = withBody({ ...given, headers: isUsual ? {} : { "content-type": type } }, given.body);
+  const found = place ?? keyIn({ ...sample, headers: given.headers });
+  const key = found ?? likelyKeyIn({ ...sample, headers: given.headers }) ?? USUAL_PLACE;
+  return {
+    line: `${given.method} ${given.path.replace(/\?.*/, "")}`,
+    name: operationName(given.path),
+    key,
+    isKeyAssumed: found === null,
+    isNamed: true,
+    // A field that is only likely to be the key may be needed beside the real one.
+    samples: [found === null ? sample : withoutKey(sample, key)],
+    success: 201,
+  };
+}
+
+/** All but the key, which belongs to one request, and the type of the body. */
+export function callerHeaders(headers: Headers, key: KeyPlace): Headers {
+  const others = ["content-type", "header" in key ? key.header.toLowerCase() : ""];
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !others.includes(name)));
+}
+
+/** Throws if the text is neither JSON nor a form, and no header says what it is. */
+export function withBody(sample: Sample, given: string): Sample {
+  checkDepth(given, "the body");
+  const body = /^multipart/i.test(sample.headers["content-type"] ?? "") ? given : given.trim();
+  if (body === "" || parseJson(body) !== undefined || "content-type" in sample.headers) return { ...sample, body };
+  if (/^[\w%.[\]-]+=/.test(body)) return { ...sample, body: formJson(new URLSearchParams(body)), isForm: true };
+  throw new Failure(
+    "usage",
+    "found a body that is neither valid JSON nor a form: correct it, or name its type with --header 'content-type: …'",
+  );
+}
+
+/** `${key}` marks the place. Null: the request shows none. */
+function keyIn({ path, headers, body }: Sample): KeyPlace | null {
+  if (path.includes("${key}")) return PATH_PLACE;
+  const header = Object.keys(headers).find((name) => isKeyHeader(name) || headers[name]?.includes("${key}"));
+  if (header !== undefined) return { header, ...(headers[header]?.startsWith('"') && { quoted: true }) };
+  const part = multipartFields(body).find(({ name, value }) => value === "${key}" || isKeyField(name));
+  if (part !== undefined) return { body: part.pattern };
+  const field = leavesIn(body).find(({ pointer, value }) => value === "${key}" || isKeyField(nameAt(pointer)));
+  return field === undefined ? null : { body: field.pointer };
+}
+
+/** An id of the request may be its key, or only a tracing id. The behaviour of the service decides. */
+function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
+  const header = Object.keys(headers).find((name) => LIKELY_KEY.test(name) || isRequestId(name));
+  if (header !== undefined) return { header };
+  const field = leavesIn(body).find(({ pointer, value }) => typeof value === "string" && LIKELY_KEY.test(pointer));
+  return field === undefined ? null : { body: field.pointer };
+}
+
+/** Removes the key. Otherwise a request "without a key" would still have the key of the sample. */
+export function withoutKey(sample: Sample, key: KeyPlace): Sample {
+  const fields = parseJson(sample.body);
+  if (!("body" in key) || !isMap(fields) || valueAt(fields, key.body) === undefined) return sample;
+  return { ...sample, body: withValue(sample.body, key.body, undefined) };
+}

@@ -1,0 +1,111 @@
+/** Runs the proposed file with one scenario and no fault, so that the judge of `run` says what a retry writes. */
+
+import { setMaxListeners } from "node:events";
+import { mkdtemp } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { run } from "../../api/engine.ts";
+import { type EngineChoices, engineOptionsOf } from "../../api/engine-options.ts";
+import { CONCURRENCY, sizeOf } from "../../api/run-size.ts";
+import { loadScenarios } from "../../api/scenarios.ts";
+import { onRequest } from "../../burst/opened-requests.ts";
+import { Failure, messageOf } from "../../core/fail.ts";
+import { TIMEOUT_MS } from "../../detect/traffic.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import type { Scenario } from "../../model/run/scenario.ts";
+import type { DescribedTarget } from "../../model/target/target.ts";
+import { removedAtEnd } from "../../recording/removed-at-end.ts";
+import { runAll, type ScenarioWatch } from "../../runner/running-order.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+import { YamlSource } from "../../target-file/yaml-source.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { progressOn } from "../../terminal/progress.ts";
+
+/** For one operation and one caller: the plain requests that begin a run, and the scenario. */
+export const RUN_REQUESTS = 100;
+/** Requests that are on their way when the run is stopped. */
+export const RUN_REQUESTS_SPARE = CONCURRENCY;
+
+export interface ShortRun {
+  /** A text says why the run did not begin or was stopped. */
+  readonly judgement: Judgement | string;
+  readonly requests: number;
+}
+
+interface Setting extends EngineChoices {
+  /** The folder of the target file. */
+  readonly directory: string;
+  /** The run is stopped before it sends more. */
+  readonly requestsMax: number;
+  /** It replaces `start.sandbox`, which the user may have switched off. */
+  readonly sandbox?: unknown;
+  readonly part?: "deliveries";
+}
+
+/** `text`: a target file. */
+export async function shortRun(text: string, setting: Setting): Promise<ShortRun> {
+  const interrupted = interruption();
+  const limit = new AbortController();
+  let requests = 0;
+  const outcome = async (): Promise<Judgement> => {
+    const target = parseTarget(
+      asStarted(new YamlSource(text).value, setting.sandbox),
+      setting.directory,
+      notATarget,
+      setting.part,
+    );
+    using _ = onRequest(({ method, path }) => {
+      // A replica is asked whether it is ready for as long as it needs to start.
+      if (`${method} ${path}` !== target.file.start?.ready) requests += 1;
+      if (requests > setting.requestsMax - RUN_REQUESTS_SPARE) limit.abort();
+    });
+    const signal = AbortSignal.any([interrupted, limit.signal]);
+    setMaxListeners(0, signal);
+    return await judged(target, setting, signal, await loadScenarios(["retry-after-answer"]));
+  };
+  const judgement = await outcome().catch((error: unknown) => {
+    if (error instanceof Failure || limit.signal.aborted) return messageOf(error);
+    throw error;
+  });
+  interrupted.throwIfAborted();
+  return { requests, judgement: limit.signal.aborted ? "it needed more requests than init had announced" : judgement };
+}
+
+export async function judged(
+  target: DescribedTarget,
+  choices: EngineChoices,
+  signal: AbortSignal,
+  scenarios: readonly Scenario[],
+  watch?: ScenarioWatch,
+): Promise<Judgement> {
+  const progress = progressOn(process.stderr);
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-init-"));
+  using _ = removedAtEnd(directory);
+  try {
+    progress.step("checking what a retry writes");
+    const setting = { size: sizeOf({ quick: true }, false), directory, signal, progress };
+    // `init` has checked the addresses before its first start.
+    const options = engineOptionsOf(
+      { target, source: null },
+      { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
+      setting,
+    );
+    const play: typeof runAll = (stages, all, size) => runAll(stages, all, size, progress, undefined, watch);
+    return await run(target, scenarios, invariants, { ...options, isPlain: true, ...(watch && { play }) });
+  } finally {
+    progress.end();
+  }
+}
+
+/** `init` has started the service before, so it is installed. */
+export function asStarted(file: unknown, sandbox: unknown): unknown {
+  const { install: _, ...start } = mapIn(file, ["start"]);
+  if (Object.keys(start).length === 0) return file;
+  return { ...mapIn(file, []), start: { ...start, ...(sandbox !== undefined && { sandbox }) } };
+}
+
+export function notATarget(mistakes: readonly { readonly message: string }[]): Failure {
+  return new Failure("usage", `the file does not describe a target: ${mistakes[0]?.message}`);
+}

@@ -1,0 +1,129 @@
+/** A guessed stand-in answers only `POST /*`. Names the other calls of the service, and adds their routes to the file. */
+import { Failure } from "../../core/fail.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { documentedResponse } from "../guessing/documented-responses.ts";
+import { GUESSED_BODY } from "../project/dependencies.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { causesOf, type Lead } from "../recovery/lead.ts";
+
+type Call = Pick<SeenCall, "dependency" | "route" | "result" | "noun">;
+
+class Unanswered extends Failure {
+  readonly calls: readonly Call[];
+  readonly hasWorked: boolean;
+
+  constructor(calls: readonly Call[], cause?: Failure) {
+    const advice = adviceOn(calls);
+    super(cause?.code ?? "not-ready", cause ? withAdvice(cause.message, advice) : advice, { cause });
+    this.calls = calls;
+    this.hasWorked = cause === undefined;
+  }
+}
+
+/** Throws if `init` can add a route that was missing. `log` grows during the trial. `isWhole`: every operation worked. */
+export async function withAnsweredCalls<Result>(
+  given: Given,
+  log: readonly Call[],
+  trial: Promise<Result>,
+  isWhole: (result: Result) => boolean,
+): Promise<Result> {
+  const result = await trial.catch((error: unknown) => {
+    throw error instanceof Failure ? explained(error, given, log) : error;
+  });
+  const open = unansweredIn(log).filter((call) => !isNoted(given, call));
+  // A service may ask whether an object exists, and create it only if it does not.
+  const mayPrecedeWrite = ({ dependency }: Call) =>
+    isWhole(result) &&
+    log.some((one) => one.dependency === dependency && one.noun !== null && one.result === "executed");
+  const missing = open.filter((call) => isGuessed(given, call) && !(call.noun === null && mayPrecedeWrite(call)));
+  if (missing.length > 0) throw new Unanswered(missing);
+  if (open.length > 0) process.stderr.write(`${withoutEnvironment(adviceOn(open))}\n`);
+  return result;
+}
+
+/** If the service worked without the responses and fails with them, the file does without them. */
+export function callLeads(failure: Failure, given: Given, files: ProjectFiles): readonly Lead[] {
+  const found = unansweredOf(failure);
+  const calls = found?.calls.filter((call) => isGuessed(given, call) && !isNoted(given, call)) ?? [];
+  if (calls.length === 0) return [];
+  const subject = calls.map(nameOf).join(", ");
+  const answer = {
+    title: withoutEnvironment(`a response to ${subject}`),
+    given: calls.reduce((one, call) => withRoute(one, call, files), given),
+  };
+  const lead = { subject, why: "a stand-in lacks a route", changes: [answer] };
+  if (!found?.hasWorked) return [lead];
+  const notes = [...(given.notes ?? []), ...calls.map((call) => adviceOn([call]))];
+  return [
+    { ...lead, isUnsolved: (next) => !unansweredOf(next)?.hasWorked },
+    { subject, changes: [{ title: "without that response", given: { ...given, notes } }] },
+  ];
+}
+
+/** The first GET for which a guessed stand-in had no route. */
+export function missingRead<One extends Call>(given: Given, log: readonly One[]): One | undefined {
+  return log.find((call) => call.result === "undeclared" && call.route.startsWith("GET ") && isGuessed(given, call));
+}
+
+export function withResponse(given: Given, call: Call, body: unknown): Given {
+  const all = mapIn(given.place, ["dependencies"]);
+  const route = withoutEnvironment(call.route).replaceAll("[redacted]", "*");
+  const respond = { ...mapIn(all, [call.dependency, "respond"]), [route]: { body } };
+  const dependencies = { ...all, [call.dependency]: { ...mapIn(all, [call.dependency]), respond } };
+  return { ...given, place: { ...given.place, dependencies } };
+}
+
+function explained(failure: Failure, given: Given, log: readonly Call[]): Failure {
+  const calls = unansweredIn(log);
+  if (calls.length > 0) return new Unanswered(calls, failure);
+  const guessed = log.find((call) => given.notes?.includes(guessNote(call)));
+  if (guessed === undefined || !/^.*\bgot 5\d\d\b/.test(failure.message)) return failure;
+  return new Failure(failure.code, withAdvice(failure.message, guessNote(guessed)), { cause: failure });
+}
+
+function withRoute(given: Given, call: Call, files: ProjectFiles): Given {
+  const documented = documentedResponse(files, call.route);
+  const note = documented ? `the service calls ${nameOf(call)}, which responds as the README says` : guessNote(call);
+  return { ...withResponse(given, call, documented ?? GUESSED_BODY), notes: [...(given.notes ?? []), note] };
+}
+
+function unansweredIn(log: readonly Call[]): readonly Call[] {
+  const calls = log.filter(({ result }) => result === "undeclared");
+  return [...new Map(calls.map((call) => [nameOf(call), call])).values()];
+}
+
+function unansweredOf(failure: Failure): Unanswered | undefined {
+  return causesOf(failure).find((one) => one instanceof Unanswered);
+}
+
+/** A dependency that the user has written stays as it is. */
+function isGuessed({ place, own }: Given, { dependency }: Call): boolean {
+  const path = ["dependencies", dependency];
+  return valueIn(own, path) === undefined && "respond" in mapIn(place, path);
+}
+
+function isNoted({ notes = [] }: Given, call: Call): boolean {
+  return notes.some((note) => note.startsWith(`the service calls ${nameOf(call)},`));
+}
+
+function nameOf({ route, dependency }: Call): string {
+  return `${route} at ${dependency}`;
+}
+
+function adviceOn(calls: readonly Call[]): string {
+  const places = [...new Set(calls.map(({ dependency }) => `dependencies.${dependency}.respond`))].join(" and ");
+  return `the service calls ${calls.map(nameOf).join(" and ")}, and the stand-in has no such route: write its response into ${places}`;
+}
+
+function guessNote(call: Call): string {
+  return `the service calls ${nameOf(call)}, whose response is a guess: write the real one into dependencies.${call.dependency}.respond`;
+}
+
+/** After a server error, the call is a likelier cause than those that the first line suggests. */
+function withAdvice(message: string, advice: string): string {
+  const blame = /^(.*\bgot 5\d\d\b.*?, expected a 2xx): .*/;
+  return blame.test(message) ? message.replace(blame, (_, seen) => `${seen}: ${advice}`) : `${message}\n  ${advice}`;
+}

@@ -1,0 +1,149 @@
+/** The options of `init`, and what they say about the service and its database. */
+import { type Command, Option } from "commander";
+import { Failure } from "../core/fail.ts";
+import { type Backend, EMBEDDED } from "../environment/backend.ts";
+import { keepSecret } from "../model/target/secrets.ts";
+import { SQL_SCHEMES, storeAt } from "../stores/list.ts";
+import { withEnvironment } from "../target-file/environment-values.ts";
+import { collect, several } from "../terminal/repeatable-options.ts";
+
+export interface InitOptions {
+  readonly request?: readonly string[];
+  readonly body?: string;
+  readonly header?: readonly string[];
+  readonly keyHeader?: string;
+  readonly keyField?: string;
+  readonly start?: string;
+  readonly compose?: readonly string[];
+  readonly service?: string;
+  readonly migrate?: string;
+  readonly prepare?: string;
+  readonly envFile?: readonly string[];
+  readonly dependency?: readonly string[];
+  readonly webhook?: readonly string[];
+  readonly record?: boolean;
+  readonly recordCommand?: string;
+  readonly recordPort?: string;
+  readonly recordVariable?: string;
+  readonly operations?: boolean;
+  readonly recordedHost?: string;
+  readonly ci?: boolean;
+  readonly ready?: string;
+  readonly env?: readonly string[];
+  readonly url?: readonly string[];
+  readonly database?: string;
+  readonly output?: string;
+  readonly allowHost?: readonly string[];
+  readonly allow?: readonly string[];
+  readonly skipDatabaseCheck?: boolean;
+  readonly skipAddressCheck?: boolean;
+  readonly yes?: boolean;
+  readonly json?: boolean;
+}
+
+export const SQLITE = "sqlite://";
+
+export function addInitOptions(command: Command): Command {
+  return command
+    .option("--request <line>", "the request of an operation, such as 'POST /orders' (repeatable)", collect)
+    .option("--body <text>", "its body as JSON or as a form, or @file")
+    .option("--header <line>", "a header of the request, such as 'authorization: Bearer …' (repeatable)", collect)
+    .option("--key-header <name>", "the header that carries the key (default: Idempotency-Key)")
+    .option("--key-field <pointer>", "the field of the body that carries the key, such as /request_id")
+    .option("--webhook <file>", "the saved JSON payload of a webhook; --request names its route (repeatable)", collect)
+    .option(
+      "--record",
+      "start the service behind a proxy, and save the requests that you send until Enter as a journey",
+    )
+    .addOption(
+      new Option(
+        "--record-command <command>",
+        "your test, which sends its requests to $IDEMPROOF_URL. It becomes a journey",
+      ).implies({ record: true }),
+    )
+    .addOption(
+      new Option(
+        "--record-port <port>",
+        "the port to record at, if your test or front end has a fixed one (default: a free one)",
+      ).implies({ record: true }),
+    )
+    .option("--record-variable <name>", "the variable from which your test reads the URL, such as BASE_URL")
+    .option("--operations", "write operations instead of a journey, such as for load and bench")
+    .option("--recorded-host <host>", "the host of your service in a file with traffic (default: the likeliest)")
+    .option("--start <command>", "how to start the service; PORT and DATABASE_URL are set (default: from the project)")
+    .option("--compose <file>", "start the service and its stores from this compose file (repeatable)", collect)
+    .option("--service <name>", "with --compose: the service to test (default: the one that looks like an API)")
+    .option("--migrate <command>", "the migration, which runs once before the service starts")
+    .option("--prepare <command>", "what to run in each environment, after the migration")
+    .option("--ready <line>", "a request that gets a 2xx when the service is ready (default: usual ones are tried)")
+    .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
+    .option("--env-file <file>", "take numbers, booleans, and plain words from this file (repeatable)", collect)
+    .option(
+      "--dependency <name>",
+      "a service that yours calls: stripe, smtp, another name, or name=<URL of a mock> (repeatable)",
+      collect,
+    )
+    .option("--url <url>", "a service that runs already, instead of --start (repeatable)", several)
+    .option(
+      "--database <where>",
+      "with --url: the URL of the service's PostgreSQL or MySQL. With --start: Idemproof's PostgreSQL, as for run. With both: sqlite://<path>",
+    )
+    .option("--output <file>", "the file to write (default: the partial target file, or target.yaml)")
+    .option("--allow-host <host>", "send requests to a host that is not this machine (repeatable)", several)
+    .option(
+      "--allow <address>",
+      "let the service in the sandbox use this too, such as localhost:9080 or ./test.db (repeatable)",
+      collect,
+    )
+    .option("--skip-database-check", "the service has no database, or connects only at its first request")
+    .option(
+      "--skip-address-check",
+      "where no sandbox protects the servers and files that the project names, start anyway",
+    )
+    .option("--ci", "also add the lines to .gitignore, and write a workflow for GitHub Actions")
+    .option("--yes", "accept the proposals, start the service, and send the requests without asking")
+    .option("--json", "print JSON");
+}
+
+/** Refuses options that contradict each other, or would have no effect. */
+export function checkInitOptions(options: InitOptions): void {
+  if (options.start !== undefined && options.url !== undefined)
+    throw new Failure("usage", "found both --start and --url, expected one of them");
+  const rival = (["start", "url", "database", "allow"] as const).find((name) => options[name] !== undefined);
+  if (options.compose !== undefined && rival !== undefined)
+    throw new Failure("usage", `found both --compose and --${rival}, expected one of them`);
+  if (options.compose === undefined && options.service !== undefined)
+    throw new Failure("usage", "found --service without --compose, expected --compose too");
+  const { recordPort = "0" } = options;
+  if (!/^\d{1,5}$/.test(recordPort) || Number(recordPort) > 65_535)
+    throw new Failure("usage", `--record-port: found ${recordPort}, expected a port such as 3000`);
+  const { recordCommand, recordVariable } = options;
+  if (recordCommand?.trim() === "")
+    throw new Failure("usage", "--record-command: found nothing, expected a command such as 'npm run test:api'");
+  if (recordVariable !== undefined && recordCommand === undefined)
+    throw new Failure("usage", "found --record-variable without --record-command, expected --record-command too");
+  if (recordVariable !== undefined && !/^[A-Za-z_]\w*$/.test(recordVariable))
+    throw new Failure(
+      "usage",
+      `--record-variable: found ${recordVariable || "nothing"}, expected a name such as BASE_URL`,
+    );
+  if (options.keyHeader !== undefined && options.keyField !== undefined)
+    throw new Failure("usage", "found both --key-header and --key-field, expected one of them");
+}
+
+/** `--database`, with the value of `${env:NAME}`. */
+export function databaseOf({ database }: InitOptions, isStarted: boolean): Backend {
+  if (database === undefined || database.startsWith(SQLITE)) return EMBEDDED;
+  if (isStarted && (database === "embedded" || database === "container")) return { kind: database };
+  const { value, secrets, mistakes } = withEnvironment(database, process.env);
+  if (mistakes[0] !== undefined) throw new Failure("usage", `--database: ${mistakes[0].problem}`);
+  // libpq allows a URL without a host, whose socket stands behind `?host=`.
+  const url = String(value).replace(/@\/(?=.*[?&]host=)/, "@localhost/");
+  keepSecret(secrets);
+  const store = storeAt(url);
+  if (URL.canParse(url) && (isStarted ? store?.id === "postgres" : store?.sql)) return { kind: "url", url };
+  const expected = !isStarted
+    ? `the ${SQL_SCHEMES} URL of the service's database`
+    : "embedded, container, or a postgres:// URL";
+  throw new Failure("usage", `--database: expected ${expected}`);
+}

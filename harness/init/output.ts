@@ -1,0 +1,128 @@
+/** The file that `init` writes. It replaces only the partial file that it was given, or a draft that has no edit. */
+import { mkdir, readFile, stat, writeFile } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import { ownCommand } from "../api/own-command.ts";
+import { Failure, messageOf } from "../core/fail.ts";
+import { shellWord } from "../core/shell-word.ts";
+import { withoutEnvironment } from "../model/target/secrets.ts";
+import type { InitSource } from "./operations/choices.ts";
+import type { PartialFile } from "./partial.ts";
+import { leftOutOf, problemsOf } from "./proposal/left-out.ts";
+import type { Given } from "./proposal/proposal.ts";
+import { draftText, isDraft, isUneditedDraft, type Operation } from "./proposal/target-text.ts";
+import { withInitBlocks } from "./start/sandbox.ts";
+
+/** The lines of a message that explain a block of the sandbox, or a check of `init`. */
+const WAY_ON = /^(the sandbox blocked|the service tried to connect| {2}(Either|Or, if|If|Let it|Stop that) )/;
+
+const STOPPED = "init stopped before it had finished this one";
+
+export class Output {
+  readonly path: string;
+  readonly #partial: PartialFile | null;
+  /** The command that completes this file. */
+  readonly #next: string;
+  #exists: boolean;
+
+  private constructor(path: string, partial: PartialFile | null, exists: boolean, recording: readonly string[]) {
+    this.path = path;
+    this.#next = [ownCommand("init"), ...[path, ...recording].map(shellWord)].join(" ");
+    this.#partial = partial;
+    this.#exists = exists;
+  }
+
+  /** `recording`: the arguments that name recorded traffic, which a draft does not hold. */
+  static async at(
+    chosen: string | undefined,
+    partial: PartialFile | null,
+    recording: readonly string[] = [],
+  ): Promise<Output> {
+    const path = chosen ?? partial?.path ?? "target.yaml";
+    const facts = await stat(path).catch(() => null);
+    const output = new Output(path, partial, facts !== null, recording);
+    if (facts === null || output.#isPartial || (facts.isFile() && isUneditedDraft(await readFile(path, "utf8"))))
+      return output;
+    throw new Failure(
+      "usage",
+      `${path} exists, and is not replaced: name another file with --output, or complete it with \`${output.#next}\``,
+    );
+  }
+
+  /** The text of the user's partial file. */
+  get ownText(): string | undefined {
+    return this.#partial?.text;
+  }
+
+  get #isPartial(): boolean {
+    return this.#partial !== null && resolve(this.#partial.path) === resolve(this.path);
+  }
+
+  async save(text: string): Promise<void> {
+    try {
+      await mkdir(dirname(this.path), { recursive: true });
+      await writeFile(this.path, text, { flag: this.#exists ? "w" : "wx" });
+      this.#exists = true;
+    } catch (error) {
+      const message = `${this.path} cannot be written (${messageOf(error)}): name another file with --output`;
+      throw new Failure("usage", message, { cause: error });
+    }
+  }
+
+  /** Of the operations that `init` chose, all but the first are comments: each would need a fix of its own. */
+  async leaveDraft(
+    given: Given,
+    { candidates, leftOut = [], webhooks = [] }: Pick<InitSource, "candidates" | "leftOut" | "webhooks">,
+    notes: readonly string[],
+    comments: readonly Operation[] = [],
+    problems: readonly string[] = [],
+  ): Promise<void> {
+    const kept = candidates.filter(({ isNamed }, index) => isNamed || index === 0);
+    const operations = kept.map(({ name, samples }) => ({ name, sample: samples[0] }));
+    const others = [
+      ...leftOutOf(
+        candidates.filter((one) => !kept.includes(one)),
+        problems.map(withoutEnvironment),
+        STOPPED,
+      ),
+      ...leftOut.filter(({ line }) => !candidates.some((one) => one.line === line)),
+      ...webhooks.map(({ line }) => ({ line, why: STOPPED })),
+    ];
+    const key = candidates[0]?.isKeyAssumed === false ? candidates[0].key : null;
+    await this.save(
+      draftText(given, [...operations, ...comments], key, notes.map(withoutEnvironment), this.#partial?.text, others),
+    );
+  }
+
+  /** Leaves a draft after Ctrl-C, unless it would replace the user's file. Resolves to the same error. */
+  async interrupted(error: unknown, given: Given, source: InitSource): Promise<unknown> {
+    if (!(error instanceof Error) || error.name !== "AbortError" || this.#isPartial) return error;
+    await this.leaveDraft(given, source, ["init was interrupted", ...source.notes]);
+    process.stderr.write(`wrote a draft to ${this.path}. To go on: ${this.#next}\n`);
+    return error;
+  }
+
+  /** Leaves a draft. Resolves to the failure, which then also says how to go on. */
+  async failure(
+    error: Failure,
+    given: Given,
+    source: Pick<InitSource, "candidates" | "notes" | "leftOut" | "webhooks">,
+  ): Promise<Failure> {
+    const message = withoutEnvironment(await withInitBlocks(error, given));
+    // A test that fails today must not turn a file that has worked into a draft.
+    if (given.journeys && this.#isPartial && !isDraft(this.ownText ?? ""))
+      return new Failure(error.code, `${message}\n  ${this.path} was not changed`, { cause: error });
+    const [first = ""] = message.split("\n");
+    // Without the last lines of the service, which may hold anything.
+    const cause = first.replace(/; its last lines:$/, ". The terminal shows its last lines");
+    const ways = message.split("\n").filter((line, index) => index > 0 && WAY_ON.test(line));
+    await this.leaveDraft(
+      given,
+      source,
+      [`FIX: ${cause}`, ...ways.map((line) => line.trim()), ...source.notes],
+      [],
+      problemsOf(error),
+    );
+    const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${this.#next}`;
+    return new Failure(error.code, [message, ...source.notes, next].join("\n  "), { cause: error });
+  }
+}

@@ -1,0 +1,99 @@
+/** A partial target file from which `init` starts: what the user knows already, such as the start-up and the logins. */
+
+import { stat } from "node:fs/promises";
+import { contracts } from "../contracts/list.ts";
+import { Failure } from "../core/fail.ts";
+import { suggestion } from "../core/nearest-name.ts";
+import type { KeyPlace } from "../detect/key-place.ts";
+import { type Candidate, isMap, type Written } from "../detect/sample.ts";
+import { targetSchema } from "../model/target/target.ts";
+import { isDottedKey } from "../target-file/dotted-keys.ts";
+import { fileAt, textIn } from "../target-file/file-text.ts";
+import { mapIn, valueIn } from "../target-file/file-value.ts";
+import { failureOf, withLongContract } from "../target-file/target-file.ts";
+import { YamlSource } from "../target-file/yaml-source.ts";
+import { givenCandidate } from "./operations/given-request.ts";
+
+export interface PartialFile {
+  readonly path: string;
+  readonly text: string;
+  readonly value: Written;
+}
+
+const OF_A_DOCUMENT = /(^|[{,]\s*)["']?(openapi|swagger)["']?\s*:\s*["']?\d/m;
+const TARGET_KEYS = Object.keys(targetSchema.shape);
+const MAPS = ["start", "callers", "operations", "journeys", "contract"];
+
+/** Null: the word names something else, such as an OpenAPI document. */
+export async function partialAt(word: string): Promise<PartialFile | null> {
+  const facts = await stat(word).catch(() => null);
+  // The reader of documents reports a large file, and one in another encoding.
+  const path = facts === null ? null : await fileAt(word).catch(() => null);
+  const text = path === null ? null : await textIn(path).catch(() => null);
+  if (path === null || text === null || OF_A_DOCUMENT.test(text)) return null;
+  const source = new YamlSource(text);
+  if (source.problems.length > 0) throw failureOf(path, source.problems);
+  const value = withLongContract(source.value ?? {});
+  if (!isMap(value) || (source.value !== null && !TARGET_KEYS.some((name) => name in value))) return null;
+  const problems = Object.entries(value).flatMap(([name, one]) => {
+    const problem =
+      !TARGET_KEYS.includes(name) && !isDottedKey(name)
+        ? `found the key ${name}, expected a key of a target file${suggestion(name, TARGET_KEYS)}`
+        : MAPS.includes(name) &&
+          one !== null &&
+          !isMap(one) &&
+          `${name}: found a single value or a list, expected a map`;
+    return problem ? [{ ...source.positionOf([name], true), problem }] : [];
+  });
+  if (problems.length > 0) throw failureOf(path, problems);
+  return { path, text, value };
+}
+
+/** Null: the file says nothing about it. */
+export function keyPlaceOf(own: Written): KeyPlace | null {
+  const profile = contracts.find(({ id }) => id !== "neutral" && id === valueIn(own, ["contract", "extends"]));
+  return (valueIn(own, ["contract", "key", "placement"]) as KeyPlace | undefined) ?? profile?.key.placement ?? null;
+}
+
+/** `init` leaves an operation that runs a command as it is. */
+export function requestNamesIn(own: Written | undefined): readonly string[] {
+  return Object.keys(mapIn(own, ["operations"])).filter(
+    (name) => valueIn(own, ["operations", name, "command"]) === undefined,
+  );
+}
+
+export function commandNamesIn(own: Written | undefined): readonly string[] {
+  return Object.keys(mapIn(own, ["operations"])).filter((name) => !requestNamesIn(own).includes(name));
+}
+
+export function ownCandidates({ path: file, value }: PartialFile, key: KeyPlace | null): readonly Candidate[] {
+  return requestNamesIn(value).map((name) => {
+    const own = mapIn(value, ["operations", name]);
+    const { method = "POST", path, form, body = form ?? "", ...rest } = mapIn(own, ["request"]);
+    const unknown = Object.keys(rest).find((one) => one !== "headers");
+    if (typeof path !== "string" || unknown !== undefined) {
+      const found = unknown === undefined ? "no path" : `the key ${unknown}`;
+      const example = "{ method: POST, path: /orders, body: { amount: 5 } }";
+      throw new Failure(
+        "usage",
+        `${file}: operations.${name}.request: found ${found}, expected a map such as ${example}`,
+      );
+    }
+    const written = Object.entries(mapIn(own, ["request", "headers"]));
+    const headers = Object.fromEntries(written.map(([header, text]) => [header.toLowerCase(), String(text)]));
+    const text = typeof body === "string" ? body : JSON.stringify(body);
+    const type = text.startsWith("<") ? { "content-type": "application/xml" } : {};
+    const candidate = givenCandidate(
+      { method: String(method), path, headers: { ...type, ...headers }, body: text },
+      key,
+    );
+    const keyHeader = "header" in candidate.key ? candidate.key.header.toLowerCase() : "";
+    const sample = {
+      ...candidate.samples[0],
+      headers: Object.fromEntries(Object.entries(headers).filter(([header]) => header !== keyHeader)),
+      ...(form !== undefined && { isForm: true }),
+      ...(isMap(own["setup"]) && { ownSetup: own["setup"] }),
+    };
+    return { ...candidate, name, own, samples: [sample] };
+  });
+}

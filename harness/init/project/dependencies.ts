@@ -1,0 +1,17 @@
+/** Proposes `dependencies`: a stand-in for each `${dependency.NAME}` of `start`. */
+import { namesIn } from "../../core/placeholder.ts";
+import type { Written } from "../../detect/sample.ts";
+
+export const STRIPE_BY_HOST = { preset: "stripe", host: "api.stripe.com" };
+
+export const GUESSED_BODY = { id: "${id}" };
+
+export function dependenciesIn(start: Written): Written {
+  const names = namesIn(JSON.stringify(start)).flatMap((name) => /^dependency\.(\w+)/.exec(name)?.[1] ?? []);
+  return Object.fromEntries(names.map((name) => [name, standInFor(name)]));
+}
+
+export function standInFor(name: string): Written {
+  if (name === "stripe" || name === "smtp") return { preset: name };
+  return { respond: { "POST /*": { body: GUESSED_BODY } } };
+}

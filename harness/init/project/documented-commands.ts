@@ -1,0 +1,105 @@
+/** The commands with which a project's authors start its service: in the README, a Makefile, a Procfile, or a Dockerfile. */
+import { parseJson } from "../../core/json.ts";
+import { isAside, type ProjectFiles } from "../../detect/source/project-files.ts";
+import { withoutSecrets } from "./stacks/package-scripts.ts";
+import { onFreePort } from "./stacks/stack.ts";
+
+const PAGE = /^(readme[\w.-]*|makefile|procfile|dockerfile)$/i;
+const BEFORE = /^\s*(?:[$>@]\s*|web: *)?(?:[A-Z_]+=\S* +)*(?:(?:uv|poetry|pipenv) run |\S*venv\/bin\/)?/;
+const PLAIN = /^[\w./-]+( [\w./:=,-]+| \$\{port\})+$/;
+const OTHER_WORK = /test|seed|migrat|worker|consumer|setup|init|install|create|reset|drop|clean|client|manage\.py/i;
+const PYTHON_WORKER = /^python[\d.]* (?:-m ([\w.]+)|([\w./-]+)\.py)$/;
+/** A script that ends by itself cannot run beside the service. */
+const KEEPS_RUNNING = /^\s*while (True|not |\w*running)|_forever\(|start_consuming\(|\.work\(/m;
+const SERVES = /\.(listen|run|run_app|serve_forever)\(|\bserve\(/;
+const SUBCOMMAND = /^(serve|server|start|run|api|http|rest|web)([-_:]?(server|api|http|rest))?$/;
+
+/** Each is a program and plain arguments, without a path to the program and without variables. */
+function allCommands(files: ProjectFiles): readonly string[] {
+  const commands = files.paths
+    .filter((path) => PAGE.test(path))
+    .flatMap((path) => files.text(path).split("\n"))
+    .flatMap((line) => [inOneLine(line), ...(line.match(/(?<=`)[^`]+(?=`)/g) ?? [])])
+    .map((line) => onFreePort(line.replace(BEFORE, "").replace(/\s+#.*| --reload\b/g, "")).trim())
+    .filter((line) => PLAIN.test(line) && withoutSecrets(line) === line);
+  return [...new Set(commands)];
+}
+
+function documentedCommands(files: ProjectFiles): readonly string[] {
+  return allCommands(files).filter((line) => !OTHER_WORK.test(line));
+}
+
+/** Such as `python worker.py`, by name. */
+export function pythonWorkers(files: ProjectFiles): readonly (readonly [name: string, command: string])[] {
+  return allCommands(files).flatMap((command) => {
+    const [, module, script = module?.replaceAll(".", "/") ?? ""] = PYTHON_WORKER.exec(command) ?? [];
+    const [name] = /(?<=^|[/_-])(worker|consumer|relay)$/.exec(script) ?? [];
+    const path = `${script.replace(/^\.\//, "")}.py`;
+    const isWorker = name !== undefined && !isAside(path) && KEEPS_RUNNING.test(files.text(path));
+    return isWorker ? [[name, command.replace(/^\S+/, "python3")] as const] : [];
+  });
+}
+
+/** Those that start a server of this project with Python. Then each script that starts one, documented or not. */
+export function pythonCommands(files: ProjectFiles, libraries: string): readonly string[] {
+  const isServer = (path: string): boolean => !isAside(path) && SERVES.test(files.text(path));
+  const documented = documentedCommands(files).flatMap((command) => {
+    const [program = "", first = "", ...others] = command.split(" ");
+    if (/^python[\d.]*$/.test(program)) {
+      const path = first === "-m" ? `${others[0]?.replaceAll(".", "/")}.py` : first;
+      return isServer(path) ? ["python3", first, ...others].join(" ") : [];
+    }
+    const isListed = libraries.split(/[^\w-]+/).includes(program);
+    const serves = /^(uvicorn|gunicorn|hypercorn)$/.test(program) || [first, ...others].some(isSubcommand);
+    return isListed && serves ? command : [];
+  });
+  const scripts = files.sources
+    .filter(({ path, text }) => /^[\w/-]+\.py$/.test(path) && !isAside(path) && !OTHER_WORK.test(path) && isMain(text))
+    .map(({ path }) => `python3 ${path}`);
+  return [...new Set([...documented, ...scripts])];
+}
+
+/** Those that run a server in the sources of this project. The result of a build may be old. */
+export function nodeCommands(files: ProjectFiles): readonly string[] {
+  return documentedCommands(files).filter((command) => {
+    const [program, path = ""] = command.split(" ");
+    return (
+      program === "node" &&
+      files.sources.some((one) => one.path === path.replace(/^\.\//, "")) &&
+      !isAside(path) &&
+      SERVES.test(files.text(path))
+    );
+  });
+}
+
+/** Such as `serve` in `go run . serve`, in `./wallet serve`, or in a command of Cobra. */
+export function documentedSubcommands(files: ProjectFiles): readonly string[] {
+  const words = documentedCommands(files).flatMap((command) => /^(?:go run |\.?\/)\S+ (\S+)$/.exec(command)?.[1] ?? []);
+  const ofCobra = files.sources.flatMap(({ text }) => text.match(/(?<=\bUse: +")[\w:-]+/g) ?? []);
+  return [...new Set([...words, ...ofCobra].filter(isSubcommand))];
+}
+
+/** The one with which the image of the project starts, such as `serve` in `CMD ["serve"]`. */
+export function imageSubcommand(files: ProjectFiles): string | undefined {
+  const lines = files.text(files.paths.find((path) => /^dockerfile$/i.test(path)) ?? "").split("\n");
+  const [entry, command] = ["ENTRYPOINT ", "CMD "].map((word) => lines.findLast((line) => line.startsWith(word)) ?? "");
+  const [program = "", word = ""] = [entry, command].flatMap((line = "") => inOneLine(line.trim()).match(/\S+/g) ?? []);
+  // A script or a wrapper takes the name of the program.
+  const isOwn = isSubcommand(word) && !/sh$|init$|tini$|(^|\/)go$/.test(program);
+  return isOwn && files.find(new RegExp(`"${word}[" ]`)) ? word : undefined;
+}
+
+/** Such as `serve`. */
+export function isSubcommand(word: string): boolean {
+  return SUBCOMMAND.test(word);
+}
+
+function isMain(text: string): boolean {
+  return /^if __name__[\s\S]*\b(app\w*\.run|uvicorn\.run|run_app|serve_forever)\(/m.test(text);
+}
+
+function inOneLine(line: string): string {
+  const rest = line.replace(/^(CMD|ENTRYPOINT) +/, "");
+  const words = rest === line ? undefined : parseJson(rest);
+  return Array.isArray(words) ? words.join(" ") : rest;
+}

@@ -1,0 +1,219 @@
+/** Finds the service in a folder, and proposes how to start it. Nothing is run here. */
+
+import { join, relative, resolve } from "node:path";
+import { namesIn } from "../../core/placeholder.ts";
+import { ranked } from "../../detect/sample.ts";
+import { isAside, ProjectFiles } from "../../detect/source/project-files.ts";
+import { portChanges } from "./databases/default-port.ts";
+import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./databases/kafka-broker.ts";
+import { MONGO, missingMongo, mongoServer, needsMongo } from "./databases/mongo-server.ts";
+import { scratchCopy } from "./databases/scratch-copy.ts";
+import { sqlMigration, sqlSeed } from "./databases/sql-files.ts";
+import { processesOf } from "./processes.ts";
+import { type Assignment, envAssignments } from "./settings/env-files.ts";
+import { isHarmless, upperName } from "./settings/env-values.ts";
+import { withEmptyOutsideKeys } from "./settings/outside-keys.ts";
+import { readVariables } from "./settings/read-variables.ts";
+import { hasStripeKey, type Variable, variablesFor } from "./settings/variables.ts";
+import { goStack } from "./stacks/go-stack.ts";
+import { nodeStack } from "./stacks/node-stack.ts";
+import { withDownloads } from "./stacks/npx-downloads.ts";
+import { scriptsRunBy } from "./stacks/package-scripts.ts";
+import { pythonStack } from "./stacks/python-stack.ts";
+import { springAssignments } from "./stacks/spring-settings.ts";
+import { springStack } from "./stacks/spring-stack.ts";
+import { chained, onFreePort, type Stack, type StackFinder, sqlKindOf } from "./stacks/stack.ts";
+
+export interface Project {
+  readonly files: ProjectFiles;
+  /** Null: it is no kind of project that `init` knows. */
+  readonly stack: Stack | null;
+}
+
+export interface ProjectStart {
+  /** Keys of `start`, without `env`. */
+  readonly steps: Readonly<Record<string, unknown>>;
+  readonly variables: readonly Variable[];
+  readonly usesStripe: boolean;
+  /** The lines of its env files whose values must appear in no output. */
+  readonly hidden: readonly Assignment[];
+  /** Why it cannot start. */
+  readonly problem?: string | undefined;
+}
+
+/** A package.json beside another project is usually that of its front end. */
+const FINDERS: readonly StackFinder[] = [springStack, goStack, pythonStack, nodeStack, procfileStack];
+const MANIFESTS =
+  /^(package\.json|requirements\.txt|pyproject\.toml|manage\.py|go\.mod|pom\.xml|build\.gradle(\.kts)?)$/;
+const LOADER = /dotenv|--env-file|@nestjs\/config|pydantic.settings|django-environ|decouple|viper|fastify-cli/i;
+/** Idemproof's own PostgreSQL lacks these. */
+const EXTENSION =
+  /(?:create extension(?: if not exists)?\W+|\b(?=pgvector))(?:pg)?(vector|postgis|pg_cron|timescaledb|pg_partman)\b/i;
+
+const LEADS_TO_SQL = /\$\{(postgres|mysql|scratch\}\/app\b)/;
+
+export function projectAt(directory: string): Project {
+  const files = new ProjectFiles(directory);
+  for (const finder of FINDERS) {
+    const stack = finder(files);
+    if (stack !== null) return { files, stack };
+  }
+  return { files, stack: null };
+}
+
+/** The service of this folder, or else those of the folders up to two levels below it, the likeliest first. */
+export function projectsIn(directory: string): readonly Project[] {
+  const top = projectAt(directory);
+  const below = top.files.paths
+    .filter((path) => /^([^/]+\/){1,2}[^/]+$/.test(path) && MANIFESTS.test(path.replace(/.*\//, "")))
+    .map((path) => join(path, ".."));
+  // The files at the top of a monorepo do not start the code in its packages.
+  const isHolder = top.stack?.title === "Node.js" && below.length > 0;
+  if (top.stack !== null && !isHolder) return [top];
+  const projects = ranked(
+    [...new Set(below)],
+    (folder) => 2 * Number(isAside(folder)) - Number(/api|backend|server|service/.test(folder)),
+  )
+    .map((folder) => projectAt(join(directory, folder)))
+    .concat(top);
+  const known = projects.filter(({ stack }) => stack !== null);
+  const packaged = known.length === 0 ? nodeStack(top.files, true) : null;
+  return packaged === null ? known : [{ files: top.files, stack: packaged }];
+}
+
+function procfileStack(files: ProjectFiles): Stack | null {
+  const { web } = processesOf(files);
+  if (web === undefined || !files.has("Procfile")) return null;
+  return { title: "a Procfile", command: onFreePort(web), libraries: "" };
+}
+
+/** `envFiles`: paths that the user gave. `given`: the names of the variables that the user has set. */
+export function startOf(
+  { files }: Project,
+  stack: Stack,
+  envFiles: readonly string[],
+  given: readonly string[] = [],
+): ProjectStart {
+  const processes = processesOf(files);
+  const local = stack.local ?? ((command: string) => command);
+  const others = Object.entries(stack.local || stack.libraries === "" ? processes.workers : {});
+  const workers =
+    others.length > 0 ? others.map(([name, one]) => [name, local(one)]) : Object.entries(stack.workers ?? {});
+  const isSpring = stack.env?.["SERVER_PORT"] !== undefined;
+  const schema =
+    stack.migrate ??
+    (processes.migrate && stack.local?.(processes.migrate)) ??
+    (isSpring ? undefined : sqlMigration(files, sqlKindOf(stack.libraries)));
+  // Without a migration, the tables exist only after the service has started.
+  const hasMongo = needsMongo(stack.libraries);
+  // MongoDB starts only with the replicas.
+  const isLate = schema === undefined || (hasMongo && sqlKindOf(stack.libraries) === null);
+  const data = stack.seed ?? sqlSeed(files, sqlKindOf(stack.libraries), schema);
+  const [prepare, seed] = isLate ? [undefined, chained(schema, data)] : [data, undefined];
+  const migrate = chained(stack.preparation, !isLate && schema);
+  const commands = withScripts(files, [stack.command, migrate, prepare, seed, ...workers.flat()].join("\n"));
+  const assignments = [
+    ...envAssignments(files, pathsFrom(files, envFiles), commands),
+    ...processes.assignments,
+    ...springAssignments(files),
+  ];
+  const loads = LOADER.test(`${stack.libraries}${commands}`) && envFiles.length === 0;
+  const found = variablesFor(readVariables(files), assignments, { ...stack, hasMongo }, loads);
+  const ports = portChanges(files, stack, withValues(stack.env, found));
+  const variables = withValues({ ...stack.env, ...ports.env }, withEmptyOutsideKeys(found, files, stack.libraries));
+  const isLed = LEADS_TO_SQL.test(JSON.stringify([variables, stack.files, stack.command]));
+  const copy = isLed ? null : scratchCopy(files, stack.install);
+  const ofKafka = variables.find(({ value }) => value === KAFKA_ADDRESS);
+  const kafka = ofKafka && kafkaBroker(files);
+  const running = (command = "") => chained(kafka?.started, copy?.entering, `exec ${command}`);
+  const ofMongo = variables.filter(({ value }) => value.includes(MONGO.port)).map(({ name }) => name);
+  const [mongo] = ofMongo.some((name) => given.includes(name)) ? [] : ofMongo;
+  const mongod = mongo ? mongoServer(files) : undefined;
+  const beside = [
+    ...(kafka ? [[BROKER, kafka.command]] : []),
+    ...(mongod ? [[MONGO.name, mongod.command]] : []),
+    ...workers.map(([name, one]) => [name, running(one)]),
+  ];
+  const steps = withDownloads(files, {
+    install: chained(stack.install, kafka?.install),
+    migrate: chained(copy?.making, migrate),
+    prepare: prepare && chained(copy?.entering, prepare),
+    seed: chained(kafka?.joined, seed && copy?.entering, seed),
+    command: running(stack.command),
+    beside: beside.length === 0 ? undefined : Object.fromEntries(beside),
+  });
+  return {
+    steps: {
+      ...steps,
+      install: withoutStores(steps.install, variables, files),
+      files:
+        kafka || ports.files || mongod?.files
+          ? { ...stack.files, ...ports.files, ...kafka?.files, ...mongod?.files }
+          : stack.files,
+    },
+    variables,
+    usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
+    hidden: hiddenIn(assignments),
+    problem: ofKafka && !kafka ? missingKafka(ofKafka) : mongo && missingMongo(mongo),
+  };
+}
+
+/** For a service that the user's own commands start: only what keeps it from the values of its env files. */
+export function guardOf({ files, stack }: Project, commands: string, envFiles: readonly string[]): ProjectStart {
+  const named = pathsFrom(files, envFiles);
+  const all = withScripts(files, commands);
+  const isOwn = ({ file, mayBeLoaded }: Assignment): boolean =>
+    named.includes(file) || (mayBeLoaded && (!file.includes("/") || /^(\.\.|prisma|config|src)\//.test(file)));
+  const assignments = envAssignments(files, named, all).filter(isOwn);
+  const isNamed = (name: string): boolean => assignments.some((one) => one.name === name && named.includes(one.file));
+  const drivers = stack ?? { libraries: "" };
+  const variables = withEmptyOutsideKeys(
+    variablesFor([], assignments, drivers, false),
+    files,
+    drivers.libraries,
+  ).filter(({ name, replaces }) => replaces !== undefined || isNamed(name));
+  return { steps: {}, variables, usesStripe: hasStripeKey(variables), hidden: hiddenIn(assignments) };
+}
+
+function hiddenIn(assignments: readonly Assignment[]): readonly Assignment[] {
+  return assignments.filter(({ name, value, mayBeLoaded }) => mayBeLoaded && !isHarmless(upperName(name), value));
+}
+
+/** The extension of PostgreSQL that a project needs and Idemproof's server lacks. */
+export function missingExtension({ files, stack }: Project): string | undefined {
+  const texts = files.paths
+    .filter((path) => /\.sql$|migrations?\/|versions\//.test(path))
+    .map((one) => files.text(one));
+  return [stack?.libraries ?? "", ...texts].map((text) => EXTENSION.exec(text)?.[1]).find(Boolean);
+}
+
+function withValues(env: Stack["env"] = {}, found: readonly Variable[]): readonly Variable[] {
+  const own = Object.entries(env).map(([name, value]) => ({ name, value }));
+  return [...own, ...found.filter(({ name }) => !(name in env))];
+}
+
+function pathsFrom({ directory }: ProjectFiles, paths: readonly string[]): readonly string[] {
+  return paths.map((path) => relative(directory, resolve(path)));
+}
+
+/** With the texts of the scripts that the commands run. */
+function withScripts(files: ProjectFiles, commands: string): string {
+  const scripts = scriptsRunBy(files, commands).map(({ text }) => text);
+  const shellFiles = (commands.match(/[\w./-]+\.sh\b/g) ?? []).map((path) => files.text(path));
+  return [commands, ...scripts, ...shellFiles].join("\n");
+}
+
+/** `install` runs before the stores exist, so its scripts would take their addresses from an env file. */
+function withoutStores(install: string | undefined, variables: readonly Variable[], files: ProjectFiles) {
+  const runsCode = /prisma|npm run/.test(install ?? "") || /"(postinstall|prepare)"/.test(files.text("package.json"));
+  const stores = variables.filter(({ value }) =>
+    namesIn(value).some((name) => /^(postgres|mysql)(\.host)?$/.test(name)),
+  );
+  if (install === undefined || !runsCode || stores.length === 0) return install;
+  return `export ${stores.map(({ name }) => `${name}=postgres://unset.invalid`).join(" ")}; ${install}`;
+}
+
+/** Without a broker no consumer works, and a run would pass without their effects. */
+function missingKafka({ name }: Variable): string {
+  return `the service reads ${name}, and a run without Kafka would miss the effects of its consumers: install Maven and Java 17, with which init starts a broker. Or add broker: <a command that starts Kafka on the port \${sharedPort.kafka}> below start.beside`;
+}

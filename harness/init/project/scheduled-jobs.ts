@@ -1,0 +1,75 @@
+/** What a scheduler starts in a project: the lines of its crontab, also in a README or a Procfile, and its package scripts. */
+import { basename } from "node:path";
+import { parseJson } from "../../core/json.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+
+export interface ScheduledJob {
+  /** Where it was found, such as `crontab`. */
+  readonly place: string;
+  /** The file of the project that it runs. */
+  readonly script: string;
+  /** Without the folders, wrappers, and redirections of the server on which it was written. */
+  readonly command: string;
+}
+
+const LIST = /(^|\/)(crontab[\w.-]*|[\w.-]+\.cron(tab)?|cron\.d\/[\w.-]+|readme[\w.-]*\.md)$/i;
+const CRON_LINE =
+  /^[ \t]*(?:(?:[\d*][\d*/,-]*[ \t]+){3}(?:[\w*/,-]+[ \t]+){2}|@(?:hourly|daily|weekly|monthly)\s)(.+)$/gm;
+/** The name of a package script, or of a process. */
+const SCHEDULED_NAME = /(^|[:_-])(cron|hourly|daily|nightly|weekly|monthly)($|[:_-])/;
+const PROGRAM = /(?:^|[\s/])(python[\d.]*|node|tsx|ts-node)((?: +-[\w=.-]+)*) +([\w./-]+)((?: +(?!\d>)[\w=.-]+)*)/;
+const ROUTE = /\bcurl\b.*?(?:https?:\/\/[\w.:-]+|localhost(?::\d+)?|\$\{?\w+\}?)(\/[\w/-]+)/;
+/** Such a program has its own clock, and never ends. */
+const OWN_CLOCK = /node-cron|node-schedule|CronJob|croner|setInterval\(|apscheduler|import schedule|while True/;
+
+/** Only programs of the project. A crontab may also have backups and other work that a test must not start. */
+export function scheduledJobsIn(files: ProjectFiles): readonly ScheduledJob[] {
+  const scripts = mapIn(parseJson(files.text("package.json")), ["scripts"]);
+  const processes = [...files.text("Procfile").matchAll(/^([\w-]+):(.+)$/gm)];
+  const lines = [
+    ...cronLinesIn(files),
+    ...processes.flatMap(([, name = "", line = ""]) => (SCHEDULED_NAME.test(name) ? { place: "Procfile", line } : [])),
+    ...Object.entries(scripts).flatMap(([name, line]) =>
+      SCHEDULED_NAME.test(name) ? { place: "package.json", line: String(line) } : [],
+    ),
+  ];
+  const jobs = lines.flatMap(({ place, line }) => {
+    const [, name = ""] = /\b(?:npm|yarn|pnpm)(?: +(?:run|-s|--silent))* +([\w:-]+)/.exec(line) ?? [];
+    const job = jobOf(String(scripts[name] ?? line), files);
+    return job === null ? [] : { place, ...job };
+  });
+  return jobs.filter((job, index) => jobs.findIndex(({ command }) => command === job.command) === index);
+}
+
+/** The routes of the project that a crontab calls with curl and without a body. `line` may show their headers. */
+export function scheduledRoutesIn(files: ProjectFiles) {
+  return cronLinesIn(files).flatMap(({ place, line }) => {
+    const [, path] = ROUTE.exec(line) ?? [];
+    const isOwn = path !== undefined && files.find(new RegExp(`["'\`]${path}["'\`]`)) !== undefined;
+    const method = /(?:-\w*X|--request) *([A-Z]+)/.exec(line)?.[1] ?? "GET";
+    return isOwn && method === "POST" && !/ (-d|--data|--json)/.test(line) ? { place, line, method, path } : [];
+  });
+}
+
+function cronLinesIn(files: ProjectFiles): readonly { readonly place: string; readonly line: string }[] {
+  return files.paths
+    .filter((path) => LIST.test(path))
+    .flatMap((place) => [...files.text(place).matchAll(CRON_LINE)].map(([, line = ""]) => ({ place, line })));
+}
+
+function jobOf(line: string, files: ProjectFiles): Omit<ScheduledJob, "place"> | null {
+  const [, program = "", flags = "", named = "", rest = ""] = PROGRAM.exec(line) ?? [];
+  const isModule = flags.endsWith(" -m");
+  const wanted = isModule ? `${named.replaceAll(".", "/")}.py` : named;
+  const script = files.paths
+    .filter((path) => `/${wanted}`.endsWith(`/${path}`))
+    .toSorted((one, other) => other.length - one.length)[0];
+  if (script === undefined || (basename(script) !== "manage.py" && OWN_CLOCK.test(files.text(script)))) return null;
+  const runner = program.startsWith("python")
+    ? "python3"
+    : program === "node"
+      ? program
+      : `node_modules/.bin/${program}`;
+  return { script, command: `${runner}${flags} ${isModule ? named : script}${rest}` };
+}

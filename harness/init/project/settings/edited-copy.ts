@@ -1,0 +1,142 @@
+/**
+ * No variable changes an address that is fixed in a config file or in a script. So each process runs in a copy of the
+ * project, which has the addresses of the run. The project's own files stay as they are.
+ */
+import { basename } from "node:path";
+import type { Written } from "../../../detect/sample.ts";
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { mapIn } from "../../../target-file/file-value.ts";
+import { BROKER } from "../databases/kafka-broker.ts";
+import { MONGO } from "../databases/mongo-server.ts";
+import { SQL_CLIENTS } from "../databases/sql-files.ts";
+import type { Stack } from "../stacks/stack.ts";
+import { isEnvFile } from "./env-files.ts";
+import { nodePortHook } from "./hooks.ts";
+import { portEdits, storeEdits } from "./setting-edits.ts";
+import { codeFiles, configFiles, SAMPLE_MARK, type SettingsFile } from "./settings.ts";
+
+export const ENTERS_COPY = ". ${files}/copy.sh && ";
+
+const SCRIPT = "copy.sh";
+/** They are large, and a link to them does as well. */
+const LINKED = ["node_modules", ".venv", "venv", "vendor", ".idemproof"];
+const LEFT_OUT = [...LINKED, ".git", "reports"].map((name) => `--exclude ./${name}`).join(" ");
+/** With -h, no link leads from the copy to a file that an edit would overwrite. */
+const COPYING = `project=$PWD
+mkdir \${files}/copy-$$ && cd \${files}/copy-$$ || exit 1
+tar -chf - -C "$project" ${LEFT_OUT} . | tar -xf -
+for one in ${LINKED.join(" ")}; do test ! -e "$project/$one" || ln -s "$project/$one" .; done
+`;
+const USUAL_PORTS = { postgres: 5432, mysql: 3306, redis: 6379 };
+
+/** The `start` with the stores of the run in each such file, and with the files that the project has only samples of. */
+export function withStoresInCopy(start: Written, files: ProjectFiles, stack: Stack | null): Written | null {
+  const edited = [...configFiles(files), ...codeFiles(files)]
+    .filter(({ path }) => realPath(path) === path || !files.has(realPath(path)))
+    .map((file) => [file, storeEdits(file, stack ?? { libraries: "" })] as const)
+    .filter(([{ path, isCode }, edits]) => edits.length > 0 || (!isCode && realPath(path) !== path));
+  const copied = withCopy(start, edited, envFileSteps(files, Object.keys(mapIn(start, ["env"]))));
+  return copied && edited.flatMap(([, edits]) => storesWithoutPort(edits)).reduce(withPort(files), copied);
+}
+
+/** The `start` with `${port}` in each config file that has this port. Null: no file has it. */
+export function withPortInCopy(start: Written, port: string, files: ProjectFiles): Written | null {
+  const edited = configFiles(files)
+    .filter(({ path }) => realPath(path) === path || !files.has(realPath(path)))
+    .map((file) => [file, portEdits(file, port)] as const)
+    .filter(([, edits]) => edits.length > 0);
+  return withCopy(start, edited, []);
+}
+
+function realPath(path: string): string {
+  return path.replace(/[^/]+$/, (name) => name.replace(SAMPLE_MARK, "").replace(/^env$/, ".env"));
+}
+
+/** A service may demand its env file, read only that, or let it win over its variables. */
+function envFileSteps(files: ProjectFiles, names: readonly string[]): readonly string[] {
+  const [, ofViper] = (files.find(/SetConfigType\("env"/) && files.find(/SetConfigName\("([\w.-]+)"/)?.match) ?? [];
+  const paths = [
+    ...files.paths.filter((path) => /^[\w./-]+$/.test(path) && isEnvFile(basename(path))).map(realPath),
+    ...(files.find(/dotenv|["'/]\.env["']/) ? [".env"] : []),
+    ...(ofViper === undefined ? [] : [`${ofViper}.env`]),
+  ];
+  const set = `'^(export )?(${names.filter((name) => /^\w+$/.test(name)).join("|")}) ?='`;
+  return [...new Set(paths)].map(
+    (path) => `{ grep -sEv ${set} "$project/${path}"; env | grep -E ${set}; true; } > ${path}`,
+  );
+}
+
+/** Null: nothing changes. `more`: further lines of the script that makes the copy. */
+export function withCopy(
+  start: Written,
+  edited: readonly (readonly [SettingsFile, readonly string[]])[],
+  more: readonly string[],
+): Written | null {
+  // The scratch folder holds a copy already, with the database of the service.
+  if (String(start["command"]).includes("cd ${scratch}")) return null;
+  const files = { ...mapIn(start, ["files"]) };
+  const append = (name: string, lines: readonly string[], first = ""): void => {
+    const before = String(files[name] ?? first);
+    files[name] = [before, ...lines.filter((line) => !before.includes(line)).map((line) => `${line}\n`)].join("");
+  };
+  for (const [{ path }, edits] of edited) {
+    const name = `${path.replace(/^\W+/, "").replaceAll("/", "-")}.sed`;
+    append(name, edits, `# for the copy of ${path}\n`);
+    append(SCRIPT, editingSteps(path, name), COPYING);
+  }
+  if (more.length > 0) append(SCRIPT, more, COPYING);
+  if (JSON.stringify(files) === JSON.stringify(mapIn(start, ["files"]))) return null;
+  return { ...start, ...inCopy(start), files };
+}
+
+/** Null: the copy also has env files of the run. */
+export function withoutCopy(start: Written): Written | null {
+  const { files: _, ...steps } = start;
+  const files = mapIn(start, ["files"]);
+  if (String(files[SCRIPT]).includes("env | grep")) return null;
+  const others = Object.entries(files).filter(([name]) => name !== SCRIPT && !name.endsWith(".sed"));
+  const plain = JSON.parse(JSON.stringify(steps).replaceAll(ENTERS_COPY, ""));
+  return { ...plain, ...(others.length > 0 && { files: Object.fromEntries(others) }) };
+}
+
+function editingSteps(path: string, script: string): readonly string[] {
+  const sed = `sed -E -f \${files}/${script}`;
+  const built = `$(find dist build -name ${basename(path).replace(/ts$/, "js")} 2>/dev/null)`;
+  return [
+    `${sed} "$project/${path}" > ${realPath(path)}`,
+    ...(path.endsWith("ts") ? [`for one in ${built}; do ${sed} "$project/$one" > "$one"; done`] : []),
+  ];
+}
+
+function inCopy(start: Written): Written {
+  const entering = (name: string, command: unknown): unknown => {
+    const isOwn = typeof command === "string" && name !== BROKER && name !== MONGO.name;
+    const isDone = isOwn && [ENTERS_COPY, ...Object.values(SQL_CLIENTS)].some((one) => command.includes(one));
+    return isOwn && !isDone ? `${ENTERS_COPY}${command}` : command;
+  };
+  const all = (map: Written, names: readonly string[]): Written =>
+    Object.fromEntries(names.filter((name) => name in map).map((name) => [name, entering(name, map[name])]));
+  const beside = mapIn(start, ["beside"]);
+  return {
+    ...all(start, ["migrate", "prepare", "seed", "command"]),
+    ...("beside" in start && { beside: all(beside, Object.keys(beside)) }),
+  };
+}
+
+/** Such a file leaves the port to the driver. */
+function storesWithoutPort(edits: readonly string[]): readonly (readonly [string, number])[] {
+  const count = (name: string): number => edits.filter((one) => one.includes(`\${${name}}`)).length;
+  return Object.entries(USUAL_PORTS).filter(([store]) => count(`${store}.host`) > count(`${store}.port`));
+}
+
+function withPort(project: ProjectFiles) {
+  return (start: Written, [store, port]: readonly [string, number]): Written => {
+    const [env, files] = [mapIn(start, ["env"]), mapIn(start, ["files"])];
+    const hook = `${store}-port.cjs`;
+    if (!project.has("package.json"))
+      return store === "postgres" ? { ...start, env: { ...env, PGPORT: "${postgres.port}" } } : start;
+    if (hook in files) return start;
+    const NODE_OPTIONS = `${env["NODE_OPTIONS"] ?? ""} --require \${files}/${hook}`.trim();
+    return { ...start, env: { ...env, NODE_OPTIONS }, files: { ...files, [hook]: nodePortHook(store, port) } };
+  };
+}

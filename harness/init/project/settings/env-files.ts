@@ -1,0 +1,47 @@
+/** Reads the env files that a project may load. */
+
+import { basename } from "node:path";
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { assignmentsIn, ENV_FILE, SAMPLE } from "../../../target-file/env-text.ts";
+
+export interface Assignment {
+  readonly name: string;
+  readonly value: string;
+  /** Such as `.env`. */
+  readonly file: string;
+  /** False: the file is a sample, which no application reads. */
+  readonly mayBeLoaded: boolean;
+}
+
+/** An application loads these only in another mode, or if its code names them. */
+const OF_ANOTHER_MODE = /prod|stag|test|\bci\b|\bbak|backup|\bold/;
+
+export function isEnvFile(name: string): boolean {
+  return ENV_FILE.test(name);
+}
+
+/** The files that win come first. `named`: files that the user gave. `commands`: those that start the service. */
+export function envAssignments(files: ProjectFiles, named: readonly string[], commands: string): readonly Assignment[] {
+  const isNamed = (path: string): boolean =>
+    commands.includes(basename(path)) || files.sources.some(({ text }) => text.includes(basename(path)));
+  const isBuilt = /\.env\.(\$\{|\{|["'] *\+)/;
+  const mode = process.env["NODE_ENV"] ?? "development";
+  const isUsed = (path: string): boolean =>
+    SAMPLE.test(path) ||
+    !OF_ANOTHER_MODE.test(basename(path)) ||
+    path.includes(mode) ||
+    isNamed(path) ||
+    files.find(isBuilt) !== undefined;
+  // python-dotenv and others also search the folders above.
+  const above = ["../.env", "../../.env"].filter((path) => files.has(path) && files.find(/\.env\b|dotenv|decouple/));
+  const found = files.paths.filter((path) => ENV_FILE.test(basename(path)) && isUsed(path));
+  const rankOf = (path: string): number => 2 * Number(SAMPLE.test(path)) - Number(path.endsWith(".local"));
+  return [...named, ...[...found, ...above].sort((one, other) => rankOf(one) - rankOf(other))].flatMap((file) =>
+    assignmentsIn(files.text(file)).map(([name, value]) => ({
+      name,
+      value,
+      file,
+      mayBeLoaded: !SAMPLE.test(basename(file)) || named.includes(file),
+    })),
+  );
+}

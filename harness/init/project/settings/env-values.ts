@@ -1,0 +1,78 @@
+/** Which values of an env file `init` may copy, and what it writes instead of the others. */
+import { TEST_SECRET } from "../../../detect/test-values.ts";
+
+/** No resolver knows this name (RFC 2606). */
+export const NO_HOST = "unset.invalid";
+/** For a value whose shape says nothing. */
+export const ANY_TEXT = "idemproof";
+
+const SECRET_WORD =
+  /SECRET|PASS|PWD|TOKEN|KEY|PRIVATE|CRED|SALT|PEPPER|AUTH|SIGN|HMAC|HASH|CERT|LICEN[CS]E|PHRASE|MNEMONIC|COOKIE|(^|_)(PW|PSK|PINS?|PUK|[HT]?OTP|SEED|SID|IV|CV[CV]|CARD|IBAN|SSN|JWT)(?![A-Z])|(?<!(CURRENCY|COUNTRY|LANGUAGE|STATUS)_|EN|DE)CODES?(?![A-Z])/;
+/** `TOKEN_TTL` and `KEY_HEADER` say something about a secret, and hold none. */
+const SETTING_WORD =
+  /(TTL|TIMEOUT|EXPIR[A-Z]*(_IN)?|_AGE|_ALG[A-Z]*|_MAX|_MIN|LIMIT|SIZE|HEADER(_NAME)?|PREFIX|LENGTH|ROUNDS|_MS|SECONDS|_SECS|MINUTES|HOURS|DAYS|_MODE|PROVIDER|BACKEND|STORE|_TYPE|ISSUER|AUDIENCE|SAME_?SITE|COOKIE_NAME)$/;
+const BOOLEAN = /^(true|false|yes|no|on|off|0|1)$/i;
+/** A month in milliseconds has ten digits. A longer number is that of a card or an account. */
+const NUMBER = /^-?\d{1,10}(\.\d{1,6})?$/;
+/** Such as `info`, `Berlin`, `HS256`, and `15m`. */
+const WORD = /^([A-Z]?[a-z]+|[A-Z]+|([a-z]{1,3}|[A-Z]{1,3})\d{1,3}|\d{1,4}[A-Za-z]{0,3})$/;
+const CHARACTERS_MAX = 16;
+/** The code or another process may have the same name as a fixed text, so a made-up one would lose the messages. */
+const OF_A_QUEUE = /(^|_)(TOPIC|QUEUE|EXCHANGE|CHANNEL|STREAM|GROUP)S?(_|$)(?!.*(HOST|SERVER|ADDR|UR[LI]|USER))/;
+const QUEUE_NAME = /^[a-z]{1,16}([-_.:]([a-z]{1,16}|v\d)){0,4}$/;
+/** These paths are those of a URL, and not of a file. */
+const OF_A_ROUTE =
+  /(METRICS|HEALTH(_?CHECK)?|READY|READINESS|LIVENESS|DOCS|SWAGGER|API|CONTEXT|WEBHOOK|GRAPHQL|URL|ROUTE)_PATH$|(ROUTE|ENDPOINT|PREFIX)$/;
+/** A service only reads these folders. Any other path of the project may get the files of a run. */
+const OF_SOURCES = /(^|_)(MIGRATION|SEED|SEEDER|FIXTURE|TEMPLATE|VIEW|LOCALE)S?(_(DIR|DIRECTORY|FOLDER|PATH))?$/;
+const OWN_FOLDER = /^\.(\/[a-z]{1,16}([-_][a-z]{1,16})?){1,5}\/?$/;
+/** Such as `gpt-4.1-mini`. */
+const MODEL_NAME = /^[a-z]{1,12}\d?([-.:/]([a-z]{1,12}|[a-z]?\d{1,8}[a-z]?)){1,6}$/;
+
+/** The other functions take a name in this form. */
+export function upperName(name: string): string {
+  return name.replaceAll(/(?<=[a-z])(?=[A-Z])|\W/g, "_").toUpperCase();
+}
+
+/** `TEST_SECRET`, or a longer form of it for a service that demands one. */
+export function testSecretOf(characters: number): string {
+  return TEST_SECRET.padEnd(characters, "0123456789");
+}
+
+export function namesSecret(name: string): boolean {
+  return SECRET_WORD.test(name) && !SETTING_WORD.test(name);
+}
+
+/** A boolean, a number, or a short plain word such as `eur`, `us-east-1`, or `/api/v1`. */
+export function isHarmless(name: string, value: string): boolean {
+  if (BOOLEAN.test(value)) return true;
+  if (OF_SOURCES.test(name) && OWN_FOLDER.test(value)) return true;
+  if (namesSecret(name)) return false;
+  if (/(^|_)MODEL(_NAME|_ID)?$/.test(name) && MODEL_NAME.test(value)) return true;
+  if (OF_A_QUEUE.test(name) && QUEUE_NAME.test(value)) return true;
+  const stem = name.endsWith("PREFIX") ? value.replace(/[-_:]$/, "") : value;
+  const words = stem.replace(OF_A_ROUTE.test(name) ? /^\// : /^\/(?=api|v\d)/, "").split(/[-_/,]/);
+  const isPlain = value.length <= CHARACTERS_MAX && /[a-z]/i.test(value) && words.every((word) => WORD.test(word));
+  return isPlain || NUMBER.test(value);
+}
+
+/** It has the shape of `value`, so that the service can parse it, and none of its content. */
+export function madeUpValue(name: string, value: string): string {
+  if (/^\d+$/.test(value)) return "".padEnd(value.length, value.startsWith("7") ? "3" : "7");
+  if (/^[\da-f]{16,}$/i.test(value)) return "".padEnd(value.length, "fedcba9876543210");
+  if (/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)) return "12345678-1234-4234-8234-123456789012";
+  if (/^[\w+/-]{16,}==?$/.test(value))
+    return Buffer.alloc(Buffer.byteLength(value, "base64"), TEST_SECRET).toString("base64");
+  if (/^(\[.*\]|\{.*\})$/s.test(value)) return `${value[0]}${value.at(-1)}`;
+  if (/(DIR|DIRECTORY|FOLDER|ROOT)$/.test(name)) return "${scratch}";
+  if (/(PATH|FILE)$/.test(name)) return `\${scratch}/${name.toLowerCase()}`;
+  if (namesSecret(name)) return TEST_SECRET;
+  // The made-up secret suits no other kind of signature.
+  if (/(^|(JWT|TOKEN)_(\w+_)?)ALG(ORITHM)?$/.test(name)) return "HS256";
+  if (/\S@\S+\.\w+/.test(value)) return "test@example.com";
+  // The first second of each year.
+  if (/^([\d*/,?-]+ ){4,5}[\w*/,?-]+$/.test(value)) return `${"0 ".repeat(value.split(" ").length - 3)}1 1 *`;
+  if (/^\+\d+$/.test(value)) return "+15555550100";
+  if (/^[A-Z][a-z]+\/[A-Z][A-Za-z_]+$/.test(value)) return "UTC";
+  return /^\S{24,}$/.test(value) ? TEST_SECRET : ANY_TEXT;
+}

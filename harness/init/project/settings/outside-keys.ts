@@ -1,0 +1,50 @@
+/** Any value of the key for a third party may make the service call that party. Without a sandbox, the call leaves the machine. */
+
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { upperName } from "./env-values.ts";
+import { readVariables } from "./read-variables.ts";
+import { isCallingKey, type Variable } from "./variables.ts";
+
+export const KEEPS_CALLS_OFF = "a value could switch on calls to a third party";
+
+/** These libraries take an empty variable for a missing one. */
+const IGNORES_EMPTY = /spf13\/viper|env_ignore_empty/;
+
+/** An empty variable wins over the line of an env file. A party with a stand-in keeps its key, because those calls are effects. */
+export function withEmptyOutsideKeys(
+  variables: readonly Variable[],
+  files: ProjectFiles,
+  libraries: string,
+): readonly Variable[] {
+  const standIns = variables.filter(({ value }) => value.includes("${dependency.")).map(({ name }) => partyOf(name));
+  return variables.map((variable) => {
+    const { name, value } = variable;
+    const party = partyOf(name);
+    const isMadeUp = isCallingKey(upperName(name)) && value === TEST_SECRET && !standIns.includes(party);
+    const isEmptied = isMadeUp && isOutside(party, files, libraries) && !hasOtherSource(name, files);
+    return isEmptied ? { ...variable, value: "", why: KEEPS_CALLS_OFF } : variable;
+  });
+}
+
+/** Such as `openai` for `OPENAI_API_KEY`. */
+export function partyOf(name: string): string {
+  return upperName(name).replace(/_.*/, "").toLowerCase();
+}
+
+/** The project has a library of that party, or names its host. Any other key may be one that the service demands. */
+function isOutside(party: string, files: ProjectFiles, libraries: string): boolean {
+  const listed = libraries.replaceAll(/^(name|description) *=.*/gm, "");
+  const hasLibrary = party !== "jwt" && new RegExp(`(^|["@,]|\\.com/)${party}\\b`, "im").test(listed);
+  return hasLibrary || files.find(new RegExp(`https://([\\w-]+\\.)*${party}\\.[a-z]+(?![\\w.])`)) !== undefined;
+}
+
+/** With an empty variable, the service could take a real key: from a file, from its code, or from the profile of a cloud. */
+function hasOtherSource(name: string, files: ProjectFiles): boolean {
+  const alternative = new RegExp(`${name}["'\\])]* *(\\|\\||or ) *(?!["']{2}|null|undefined|None| )`);
+  return (
+    name.includes("ACCESS_KEY") ||
+    [IGNORES_EMPTY, alternative].some((pattern) => files.find(pattern)) ||
+    readVariables(files).some((read) => read.name === name && read.fallback)
+  );
+}

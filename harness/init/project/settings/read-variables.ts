@@ -1,0 +1,95 @@
+/** The variables of the environment that a project's code reads. */
+import { parse } from "node:path";
+import type { ProjectFiles, SourceFile } from "../../../detect/source/project-files.ts";
+import { viperReads } from "../stacks/viper.ts";
+
+export interface Read {
+  readonly name: string;
+  /** Undefined: the code has none. Empty: it has one that is no plain text. */
+  readonly fallback: string | undefined;
+}
+
+const NAME = "([A-Z][A-Z0-9_]+)";
+/** What follows a name: a second argument, or an operator for a missing value. */
+const FALLBACK = `(\\s*(?:,|[\\])]*\\s*(?:\\?\\?|\\|\\||or ))\\s*(?:default\\s*=\\s*)?(?:["'\`]([^"'\`\\n]*))?)?`;
+const READS = [
+  `\\benv\\.${NAME}\\b(\\s*(?:\\?\\?|\\|\\|)\\s*(?:["'\`]([^"'\`\\n]*))?)?`,
+  `(?:env\\w*(?:\\.\\w+)?|config\\w*(?:\\.get\\w*)?|viper\\.\\w+)(?:<\\w+>)?[[(]\\s*["']${NAME}["']${FALLBACK}`,
+].map((source) => new RegExp(source, "gi"));
+/** Tags of Go structs, and schemas of the environment in zod, Joi, and envalid. */
+const DECLARED = [
+  new RegExp(`(?:env|envconfig|mapstructure):"${NAME}[^"]*"(.*[dD]efault:"([^"]*))?`, "g"),
+  new RegExp(
+    `^\\s*${NAME}:\\s*(?:z\\b|Joi\\b|str\\(|url\\(|port\\()(.*\\.(?:optional|default)\\((?:["']([^"']*))?)?`,
+    "gm",
+  ),
+];
+const IN_SPRING = new RegExp(`\\$\\{${NAME}(:([^}]*))?\\}`, "g");
+const TEST_SCRIPT = /(^|[-_])(tests?|smoke|stress|bench(mark)?)([-_A-Z]|$)|[a-z]Tests?$/;
+
+export function readVariables(files: ProjectFiles): readonly Read[] {
+  const { sources } = files;
+  const reads = sources.flatMap((source) => {
+    if (isTestScript(source, sources)) return [];
+    const text = source.text.replaceAll(/^\s*(#|\/\/|\/?\*).*/gm, "");
+    const patterns = /\.(properties|ya?ml|java|kt)$/.test(source.path)
+      ? [...READS, IN_SPRING]
+      : [...READS, ...DECLARED];
+    const matched = patterns
+      .flatMap((pattern) => [...text.matchAll(pattern)])
+      .map(([, name = "", hasFallback, fallback = ""]) => ({ name, fallback: hasFallback ? fallback : undefined }));
+    return [
+      ...matched.filter(({ name }) => name === name.toUpperCase()),
+      ...destructured(text),
+      ...throughHelper(text),
+      ...settingsIn(source).filter((read) => read.fallback === undefined || isUsed(read, source, sources)),
+    ];
+  });
+  return [...new Map([...viperReads(files), ...reads].map((read) => [read.name, read])).values()];
+}
+
+/** Such as `raceConditionTest.ts`, which no other code loads. It calls the service, and is no part of it. */
+function isTestScript({ path }: SourceFile, sources: readonly SourceFile[]): boolean {
+  const { name, ext } = parse(path);
+  if (!/^\.([cm]?[jt]s|py)$/.test(ext) || !TEST_SCRIPT.test(name)) return false;
+  const loads = (line: string): boolean => line.includes(name) && /\b(import|from|require)\b/.test(line);
+  return !sources.some((one) => one.path !== path && one.text.includes(name) && one.text.split("\n").some(loads));
+}
+
+/** Settings from a template have the addresses of databases that the service never opens. */
+function isUsed({ name }: Read, source: SourceFile, sources: readonly SourceFile[]): boolean {
+  if (!/(DATABASE|DB)_(UR[LI]|DSN)$/.test(name) || source.text.includes("env_prefix")) return true;
+  const word = new RegExp(`\\b${name}\\b`, "gi");
+  return sources.flatMap(({ text }) => text.match(word) ?? []).length > 1;
+}
+
+function destructured(text: string): readonly Read[] {
+  return [...text.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names = ""]) =>
+    [...names.matchAll(/(?:^|,)\s*([A-Z][A-Z0-9_]+)(?:\s*:\s*\w+)?(\s*=\s*(?:["']([^"']*))?)?/g)].map(
+      ([, name = "", hasFallback, fallback = ""]) => ({ name, fallback: hasFallback ? fallback : undefined }),
+    ),
+  );
+}
+
+/** Such as `required("SMTP_URL")`, where that function reads `process.env[name]`. */
+function throughHelper(text: string): readonly Read[] {
+  const helpers = text.matchAll(
+    /\b(?:function|const|def) (\w+)(?: = )?\((\w+)(?:: \w+)?\)[\s\S]{0,80}?\benv(?:iron)?\[\2\]/g,
+  );
+  return [...helpers]
+    .flatMap(([, helper]) => [...text.matchAll(new RegExp(`\\b${helper}\\(["']${NAME}["']\\)`, "g"))])
+    .map(([, name = ""]) => ({ name, fallback: undefined }));
+}
+
+/** The fields of pydantic's `BaseSettings`. */
+function settingsIn({ text }: SourceFile): readonly Read[] {
+  return [...text.matchAll(/^class \w+\(.*BaseSettings.*\n((?:(?: .*)?\n)*)/gm)].flatMap(([, body = ""]) => {
+    const [, prefix = ""] = /env_prefix\s*=\s*["'](\w+)/.exec(body) ?? [];
+    return [...body.matchAll(/^ {2,4}(\w+):[^=\n]+(=\s*(?!\s|Field\(\.\.\.)(?:[^"'\n]*["']([^"'\n]*))?)?/gm)].map(
+      ([, name, hasFallback, fallback = ""]) => ({
+        name: `${prefix}${name}`.toUpperCase(),
+        fallback: hasFallback ? fallback : undefined,
+      }),
+    );
+  });
+}

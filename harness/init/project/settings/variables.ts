@@ -1,0 +1,193 @@
+/**
+ * Proposes `start.env`. A variable that is set wins over an env file that the service loads. So each value of such a file
+ * gets another one here, unless it is known to be harmless.
+ */
+
+import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { withDatabasesApart } from "../databases/database-names.ts";
+import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
+import { type Drivers, nameInFamily, storeValue, usualKind } from "../databases/store-variables.ts";
+import type { Assignment } from "./env-files.ts";
+import { ANY_TEXT, isHarmless, madeUpValue, NO_HOST, namesSecret, upperName } from "./env-values.ts";
+import type { Read } from "./read-variables.ts";
+
+export interface Variable {
+  readonly name: string;
+  readonly value: string;
+  readonly why?: string;
+  /** The env file whose value must not be used. */
+  readonly replaces?: string;
+}
+
+/** Base64 after the prefix, as Standard Webhooks demand. */
+export const WEBHOOK_SECRET = "whsec_aWRlbXByb29mLXRlc3Qtc2VjcmV0";
+
+const OF_THE_MACHINE = /^(NODE_|NPM_|PYTHON|CI$|HOME$|PATH$|USER$|PWD$|TZ$|DJANGO_SETTINGS|FLASK_APP$)|_PROXY$/;
+const OF_OTHERS = /^(VITE|NEXT_PUBLIC|REACT_APP|PGADMIN|COMPOSE)_|SHADOW/;
+const OF_TESTS = /(^|_)TEST(_|$)/;
+const STAGE = /_(DEV|DEVELOPMENT|LOCAL|PROD|PRODUCTION)$/;
+const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|BIND|BACKEND|EXPRESS|FASTIFY|NEST)_)*";
+/** The key that the service demands of its callers. */
+export const OWN_KEY =
+  /^((APP|ADMIN|SERVICE|INTERNAL|MERCHANT|CLIENT|DEMO|MASTER)_)?(API|AUTH|ACCESS|ADMIN|BEARER)_?(KEY|TOKEN)S?$/;
+const RATE_LIMIT =
+  /^(\w+_)?(RATE_?LIMIT(ER)?|THROTTLE)(_(MAX|LIMIT|REQUESTS|POINTS|BURST|CAPACITY|RP[SM]|PER_(SECOND|MINUTE)))*$/;
+const TELEMETRY = /SENTRY|OTEL|DATADOG|^DD_|NEW_?RELIC|POSTHOG|HONEYCOMB|BUGSNAG|ROLLBAR/;
+/** The replicas must agree on these, and a stand-in has another address for each replica. */
+const SHOWN =
+  /(^|_)(CORS|ORIGINS?|ISSUER|AUDIENCE|DOMAIN|FRONT(END)?)(_|$)|(^|_)(CALLBACK|REDIRECT|SUCCESS|CANCEL|RETURN)_UR[LI]$|^((APP|WEB|SITE|PUBLIC|CLIENT|SERVER|BASE|HOST)_)*UR[LI]$/;
+/** The service may demand these. Any other variable without a value stays unset, because a value may switch a feature on. */
+const NEEDS_SECRET = /(SECRET|PASSWORD|_PASS|PHRASE|TOKEN|(^|_|API)KEY(_ID|_BASE)?|SALT|_SID)S?$/;
+/** The key for another service, unless it is an `OWN_KEY`. */
+const CALLING_KEY = /_(API_?KEY|(API|AUTH|BOT|ACCESS)_TOKEN|ACCOUNT_SID|ACCESS_KEY(_ID)?)$/;
+const ADDRESS =
+  /:\/\/|\b(host|server|data source)=|^(localhost|[\w-]+(\.[\w-]+)+):\d+|^\d+(\.\d+){3}$|^([\w-]+\.){2,}(com|net|org|io|cloud|tech|internal)$/i;
+
+interface Known {
+  readonly name: string;
+  readonly read: Read | undefined;
+  readonly assigned: Assignment | undefined;
+  /** The service may get it from an env file or from the user's shell. */
+  readonly isInherited: boolean;
+  readonly value: string;
+}
+
+/** `loadsEnvFiles`: the service reads the plain values of its env files by itself. */
+export function variablesFor(
+  reads: readonly Read[],
+  assignments: readonly Assignment[],
+  drivers: Drivers,
+  loadsEnvFiles: boolean,
+): readonly Variable[] {
+  const names = [...new Set([...reads, ...assignments].map(({ name }) => name))];
+  const all = names.map((name): Known => {
+    const own = assignments.filter((one) => one.name === name);
+    const assigned = own.find(({ mayBeLoaded, value }) => mayBeLoaded && value !== "") ?? own[0];
+    const read = reads.find((one) => one.name === name);
+    const isInherited = (assigned?.mayBeLoaded && assigned.value !== "") || Boolean(process.env[name]);
+    return { name, read, assigned, isInherited, value: assigned?.value || process.env[name] || read?.fallback || "" };
+  });
+  const values = all.map(({ value }) => value);
+  const usual = usualKind(values, drivers);
+  const byName = new Map(all.map(({ name, value }) => [upperName(name), value]));
+  const texts: string[] = [];
+  const variables = all.flatMap((known): Variable | readonly Variable[] => {
+    const { name, value, assigned, isInherited } = known;
+    if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
+    if (OF_TESTS.test(name) && !isInherited) return [];
+    const upper = { ...known, name: upperName(name) };
+    const port = portValue(upper);
+    if (port !== undefined) return { name, value: port };
+    if (RATE_LIMIT.test(upper.name) && /^\d*$/.test(value))
+      return { name, value: "1000000", why: "a run sends many requests" };
+    const named = storeValue(nameInFamily(upper.name.replace(STAGE, ""), byName, usual), value, usual, drivers);
+    const lacksDriver = named !== undefined && !hasDriver(named, drivers);
+    if (lacksDriver && !isInherited) return [];
+    // The code reads other variables, but not this one. It still must not keep the developer's address.
+    const store = lacksDriver && reads.length > 0 && known.read === undefined ? undefined : named;
+    const safe = store ?? stripeValue(upper) ?? smtpValue(upper) ?? otherValue(upper);
+    if (safe === undefined) return plainVariable(known, loadsEnvFiles);
+    // An empty line of a sample, or a default in the code, marks a feature that the service can do without.
+    const hasDefault = known.read?.fallback !== undefined;
+    const isOptional = assigned ? (value === "" && !known.read) || (hasDefault && safe === ANY_TEXT) : hasDefault;
+    const isNeeded = /^((https?|smtps?):|whsec_)/.test(value) || (OWN_KEY.test(upper.name) && value !== "");
+    if (store === undefined && !isInherited && isOptional && !isNeeded) return [];
+    if (store === undefined && safe === TEST_SECRET && switchesCallsOn(upper)) return [];
+    const replaces = assigned?.mayBeLoaded && assigned.value !== "" ? assigned.file : undefined;
+    const why = safe.includes(NO_HOST)
+      ? "no server has this name: write one for tests, if the service calls it"
+      : assigned?.value && `not copied from ${assigned.file}`;
+    if (safe === ANY_TEXT && !texts.includes(value)) texts.push(value);
+    // Values that differ, such as the names of two tables, must still differ.
+    const suffix = safe === ANY_TEXT && texts.indexOf(value) > 0 ? texts.indexOf(value) + 1 : "";
+    return { name, value: `${safe}${suffix}`, ...(why && { why }), ...(replaces && { replaces }) };
+  });
+  const used = all.filter(({ read }) => read !== undefined);
+  return withDatabasesApart(variables, used);
+}
+
+/** An address that a service shows or compares, such as an origin, and does not call. */
+export function isShownAddress(name: string): boolean {
+  return SHOWN.test(name) && !name.includes("ISSUER");
+}
+
+export function isCallingKey(name: string): boolean {
+  return CALLING_KEY.test(name) && !OWN_KEY.test(name);
+}
+
+export function hasStripeKey(variables: readonly Variable[]): boolean {
+  return variables.some(({ value }) => value.startsWith("sk_test_"));
+}
+
+/** Any value of such a key may make the service call an outside host. A service that needs it says so at its start. */
+function switchesCallsOn({ name, value, read, assigned, isInherited }: Known): boolean {
+  if (assigned === undefined || isInherited || !isCallingKey(name)) return false;
+  return value === "" || read?.fallback === "";
+}
+
+function hasDriver(store: string, { libraries }: Drivers): boolean {
+  if (store.includes("${redis")) return libraries === "" || /redis|valkey|bull|\brq\b|\barq\b/i.test(libraries);
+  return !store.includes("${amqp") || libraries === "" || /amqp|pika|rabbit|celery|kombu/i.test(libraries);
+}
+
+function portValue({ name, value, read }: Known): string | undefined {
+  if (new RegExp(`${OWN}PORT$`).test(name)) return value.startsWith(":") ? ":${port}" : "${port}";
+  const [, other] =
+    /^(?:\w+_)?(GRPC|METRICS|ADMIN|DEBUG|PPROF|MANAGEMENT|WORKER)_(?:SERVER_|HTTP_)?(?:PORT|ADDR|ADDRESS)$/.exec(
+      name,
+    ) ?? [];
+  if (other !== undefined) return `${/PORT$/.test(name) ? "" : "127.0.0.1:"}\${port.${other.toLowerCase()}}`;
+  if (/KAFKA\w*_(BROKERS?|SERVERS)$/.test(name)) return KAFKA_ADDRESS;
+  if (new RegExp(`${OWN}(ADDR|ADDRESS|LISTEN|BIND)$`).test(name) && !value.includes("://"))
+    return value === "" || value.includes(":") ? "127.0.0.1:${port}" : "127.0.0.1";
+  const isHost = new RegExp(`${OWN}HOST$|ALLOWED_HOSTS$`).test(name);
+  if (name === "HOST" && value === "" && read && read.fallback === undefined) return "127.0.0.1";
+  if (!isHost || value === "" || value.includes("://")) return undefined;
+  return value.startsWith("[") ? '["127.0.0.1"]' : "127.0.0.1";
+}
+
+function stripeValue({ name, value }: Known): string | undefined {
+  if (/[sr]k_(live|test)_/.test(value)) return "sk_test_idemproof";
+  if (value.startsWith("whsec_") || /(WEBHOOK|ENDPOINT|SIGNING|SVIX).*SECRET/.test(name)) return WEBHOOK_SECRET;
+  if (!name.includes("STRIPE") || SHOWN.test(name)) return undefined;
+  if (/PUBLI/.test(name)) return "pk_test_idemproof";
+  if (/(KEY|SECRET|TOKEN)$/.test(name)) return "sk_test_idemproof";
+  if (/(HOST|PORT)$/.test(name)) return `\${dependency.stripe.${name.slice(-4).toLowerCase()}}`;
+  if (name.endsWith("PROTOCOL")) return "http";
+  return /(BASE|URL)$/.test(name) ? `\${dependency.stripe}${value.endsWith("/v1") ? "/v1" : ""}` : undefined;
+}
+
+function smtpValue({ name, value }: Known): string | undefined {
+  if (/^smtp[\w+]*:\/\//.test(value) || /SMTP_(URL|URI|DSN)$/.test(name)) return "${dependency.smtp}";
+  if (!/(^|_)(SMTP|E?MAIL(ER)?)_/.test(name)) return undefined;
+  if (/(HOST|SERVER)$/.test(name)) return "${dependency.smtp.host}";
+  if (name.endsWith("PORT")) return "${dependency.smtp.port}";
+  return /(SECURE|SSL|TLS)$/.test(name) ? (value === "True" ? "False" : "false") : undefined;
+}
+
+function otherValue({ name, value, assigned, isInherited }: Known): string | undefined {
+  const isAddress =
+    ADDRESS.test(value) || /(_URL|_URI|_ENDPOINT|_DSN|.HOST(NAME)?|_API_BASE|_BROKERS|_SERVERS)$/.test(name);
+  const isSecret = isInherited ? namesSecret(name) : NEEDS_SECRET.test(name);
+  const isKept = isHarmless(name, value) || (!assigned?.value && !isSecret);
+  if (TELEMETRY.test(name) && (isAddress || !isKept)) return isInherited ? "" : undefined;
+  if (isAddress && !/^[[{/]/.test(value)) return addressValue(name, value);
+  if (isKept) return undefined;
+  return OWN_KEY.test(name) ? TEST_SECRET : madeUpValue(name, value);
+}
+
+function addressValue(name: string, value: string): string {
+  const [, scheme] = /^([\w+]+):\/\//.exec(value) ?? [];
+  const isHttp = scheme === undefined ? /(UR[LI]|ENDPOINT|BASE)$/.test(name) : /^https?$/.test(scheme);
+  if (isHttp && SHOWN.test(name)) return `${scheme ?? "http"}://${NO_HOST}`;
+  if (!isHttp || /MONGO/.test(name)) return scheme === undefined ? NO_HOST : `${scheme}://${NO_HOST}`;
+  const dependency = name.replace(/(_(API|BASE|SERVICE|URL|URI|ENDPOINT|HOST))+$/, "").replaceAll(/\W/g, "_");
+  return `\${dependency.${dependency.toLowerCase().replace(/^(?![a-z])|^(?=(host|port|user|password|database)$)/, "to_")}}`;
+}
+
+function plainVariable({ name, read, assigned }: Known, loadsEnvFiles: boolean): readonly Variable[] {
+  if (assigned === undefined || !isHarmless(upperName(name), assigned.value)) return [];
+  const isLoaded = assigned.mayBeLoaded && loadsEnvFiles;
+  const hasDefault = read?.fallback !== undefined && !assigned.mayBeLoaded;
+  return isLoaded || hasDefault ? [] : [{ name, value: assigned.value, why: `from ${assigned.file}` }];
+}

@@ -1,0 +1,36 @@
+/** Settings often name the developer's database in their code, where no variable can replace it. */
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { SqlKind } from "./stack.ts";
+
+const ENGINES = { postgres: "postgresql", mysql: "mysql", sqlite: "sqlite3" };
+const PARTS = { NAME: "database", USER: "user", PASSWORD: "password", HOST: "host", PORT: "port" };
+
+/** A module that loads the project's own `settings`, and changes them for a run. */
+export function djangoSettings(files: ProjectFiles, settings: string, kind: SqlKind): string {
+  const address =
+    kind === "sqlite"
+      ? ['NAME="${scratch}/app.db"']
+      : Object.entries(PARTS).map(([name, part]) => `${name}="\${${kind}.${part}}"`);
+  const isSameEngine = files.find(new RegExp(`backends\\.(${kind}|postgis)`)) && !files.find(/backends\.sqlite3/);
+  // Other options belong to another engine, or ask for TLS.
+  const keepsOptions = kind === "sqlite" || (isSameEngine && !files.find(/sslmode|ssl_require/));
+  const changes = [
+    ...(isSameEngine ? [] : [`ENGINE="django.db.backends.${ENGINES[kind]}"`]),
+    ...address,
+    ...(keepsOptions ? [] : ["OPTIONS={}"]),
+  ];
+  return [
+    `from ${settings} import *`,
+    `DATABASES["default"].update(${changes.join(", ")})`,
+    ...(files.find(/["']LOCATION["']: *["']redis/)
+      ? ['for cache in CACHES.values(): cache["LOCATION"] = "${redis}"']
+      : []),
+    ...(files.find(/^EMAIL_HOST *= *["']/)
+      ? [
+          'EMAIL_HOST, EMAIL_PORT = "${dependency.smtp.host}", ${dependency.smtp.port}',
+          "EMAIL_USE_TLS = EMAIL_USE_SSL = False",
+        ]
+      : []),
+    'ALLOWED_HOSTS, SECURE_SSL_REDIRECT = ["127.0.0.1"], False\n',
+  ].join("\n");
+}

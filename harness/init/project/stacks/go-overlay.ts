@@ -1,0 +1,101 @@
+/** Lets Go compile copies of some files, in which variables replace fixed addresses. The project's own files stay as they are. */
+
+import type { Written } from "../../../detect/sample.ts";
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { mapIn } from "../../../target-file/file-value.ts";
+import { type Stack, sqlKindOf } from "./stack.ts";
+
+export interface GoEdit {
+  readonly path: string;
+  /** Commands of `sed`. The copy can call `run_.Getenv`. */
+  readonly script: string;
+}
+
+const OVERLAY = / && echo '\{"Replace":(\{.*?\})\}' > \.idemproof\/overlay\.json/;
+const ADDRESS = 'run_.Getenv("RUN_DATABASE")';
+/** The calls that take the address of a database, their parameters, and their results. */
+const OPENERS = [
+  [["sql.Open"], "first, _ string", "(*sql.DB, error)"],
+  [["sqlx.Open", "sqlx.Connect"], "first, _ string", "(*sqlx.DB, error)"],
+  [["sqlx.MustOpen", "sqlx.MustConnect"], "first, _ string", "*sqlx.DB"],
+  [["postgres.Open", "mysql.Open"], "string", "gorm.Dialector"],
+  [["pgxpool.New", "pgxpool.Connect"], "first context.Context, _ string", "(*pgxpool.Pool, error)"],
+  [["pgxpool.ParseConfig"], "string", "(*pgxpool.Config, error)"],
+  [["pgx.Connect"], "first context.Context, _ string", "(*pgx.Conn, error)"],
+  [["migrate.New"], "first, _ string", "(*migrate.Migrate, error)"],
+] as const;
+const REDIS =
+  's|redis\\.NewClient(|func(to *redis.Options) *redis.Client { to.Addr, to.Password = run_.Getenv("RUN_REDIS"), ""; return &to) }(|';
+
+/** `install`: builds that may have an overlay already. */
+export function withOverlay(install: string, edits: readonly GoEdit[]): string {
+  if (edits.length === 0) return install;
+  const [found, listed = "{}"] = OVERLAY.exec(install) ?? [];
+  const copies: Record<string, string> = JSON.parse(listed);
+  const earlier = install.split("sed '").length - 1;
+  const steps = [...new Set(edits.map(({ path }) => path))].map((path, index) => {
+    const scripts = edits.filter((one) => one.path === path).map(({ script }) => script);
+    const importing = path in copies ? [] : ['s|^package [[:alnum:]_]*|&; import run_ "os"|'];
+    const source = copies[path] ?? path;
+    copies[path] = `.idemproof/${earlier + index}.go`;
+    return ` && sed '${[...importing, ...scripts].join("; ")}' ${source} > ${copies[path]}`;
+  });
+  const added = `${steps.join("")} && echo '${JSON.stringify({ Replace: copies })}' > .idemproof/overlay.json`;
+  if (found !== undefined) return install.replace(found, () => added);
+  return `mkdir -p .idemproof${added} && ${install.replaceAll(" -o .idemproof/", " -overlay .idemproof/overlay.json$&")}`;
+}
+
+/** The `start` in which each call that opens a store gets the address of the run, wherever the code takes its own from. */
+export function withStoresInBuild(start: Written, files: ProjectFiles, stack: Stack | null): Written | null {
+  const kind = sqlKindOf(stack?.libraries ?? "");
+  const ofSql = (kind === "postgres" || kind === "mysql" ? OPENERS : []).flatMap(([calls, parameters, result]) =>
+    calls.flatMap((call) => {
+      const opening = `&${parameters.startsWith("first") ? "first, " : ""}${ADDRESS})`;
+      const script = `s|${call.replace(".", "\\.")}(|func(${parameters}) ${result} { return ${opening} }(|`;
+      return editsOf(files, new RegExp(`[^\\w.]${call}\\(`), script);
+    }),
+  );
+  const ofRedis = editsOf(files, /[^\w.]redis\.NewClient\(/, REDIS);
+  return rebuilt(start, [...ofSql, ...ofRedis], {
+    ...(kind !== null && ofSql.length > 0 && { RUN_DATABASE: stack?.urlOf?.(kind) ?? `\${${kind}}` }),
+    ...(ofRedis.length > 0 && { RUN_REDIS: "${redis.host}:${redis.port}" }),
+  });
+}
+
+/** The `start` in which a variable replaces this port in the code, as a text or as a number. */
+export function withPortInBuild(start: Written, port: string, files: ProjectFiles): Written | null {
+  const text = `"\\([[:alnum:].]*:\\)\\{0,1\\}${port}"`;
+  const number = `\\([:=,] *\\)${port}\\([,)]\\{0,1\\}\\)$`;
+  const parsed = `func() (n int) { for _, digit := range run_.Getenv("RUN_PORT") { n = 10*n + int(digit-48) }; return }()`;
+  const edits = goFiles(files).flatMap(({ path, text: code }) => {
+    const found = new RegExp(`^[^/\`\\n]*("([\\w.]*:)?${port}"|[:=,] *${port}[,)]?$)`, "m").exec(code);
+    if (found === null) return [];
+    const isInBlock = /\nconst \([^)]*$/.test(code.slice(0, found.index));
+    const scripts = [
+      isInBlock ? "s|^const (|var (|" : `/${port}/s|const |var |`,
+      `/\`/!s|${text}|("\\1" + run_.Getenv("RUN_PORT"))|`,
+      `s|${number}|\\1${parsed}\\2|`,
+    ];
+    return { path, script: scripts.join("; ") };
+  });
+  return rebuilt(start, edits, { RUN_PORT: "${port}" });
+}
+
+function goFiles({ sources }: ProjectFiles) {
+  return sources.filter(({ path }) => /^[\w/.-]+\.go$/.test(path));
+}
+
+/** A copy that only has the call in a comment would not use its import. */
+function editsOf(files: ProjectFiles, call: RegExp, script: string): readonly GoEdit[] {
+  return goFiles(files)
+    .filter(({ text }) => call.test(text.replaceAll(/^\s*\/\/.*|\/\*[\s\S]*?\*\//gm, "")))
+    .map(({ path }) => ({ path, script }));
+}
+
+/** Null: there is nothing to replace, it was replaced before, or the build is not the one that `init` proposes. */
+function rebuilt(start: Written, edits: readonly GoEdit[], more: Written): Written | null {
+  const [install, env] = [String(start["install"]), mapIn(start, ["env"])];
+  const isDone = Object.keys(more).some((name) => name in env);
+  if (edits.length === 0 || isDone || !install.includes(" -o .idemproof/server")) return null;
+  return { ...start, install: withOverlay(install, edits), env: { ...env, ...more } };
+}

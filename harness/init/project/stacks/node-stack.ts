@@ -1,0 +1,210 @@
+/** A project for Node.js: Express, Fastify, NestJS, and others, with the migrations of Prisma or of a script. */
+
+import { parseJson } from "../../../core/json.ts";
+import { isMap, ranked } from "../../../detect/sample.ts";
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { schemaScript } from "../databases/sql-files.ts";
+import { nodeCommands } from "../documented-commands.ts";
+import { hasFixedRedis, NODE_REDIS_FILES } from "../settings/hooks.ts";
+import { rateLimitHook } from "../settings/rate-limiters.ts";
+import { isBuildStep, onlyPrints, withoutSecrets } from "./package-scripts.ts";
+import { chained, isInstalled, onFreePort, type Stack } from "./stack.ts";
+import { usesPrisma, withoutIdleDrivers } from "./used-packages.ts";
+
+type Scripts = Readonly<Record<string, string>>;
+
+const FRAMEWORKS = { "@nestjs/core": "NestJS", fastify: "Fastify", express: "Express", koa: "Koa", hono: "Hono" };
+const MANAGERS = [
+  ["pnpm-lock.yaml", "pnpm install"],
+  ["yarn.lock", "yarn install"],
+  ["package-lock.json", "npm ci"],
+] as const;
+const START_SCRIPTS = ["start:prod", "start", "serve", "dev"];
+/** A command that only runs a file. It names no env file, whose values `start.env` would have to replace. */
+const RUNS_FILE = /^(?!.*env)(node|node_modules\/\.bin\/\S+) /;
+const MIGRATES = /migrat|db[ :]push/;
+const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
+const WORKER_SCRIPT =
+  /^(?:start:)?((?:[a-z]+[:-])?(?<!(?:dev|test|build|watch|docker|debug|lint)[:-])(?:worker|consumer|relay)|jobs|queue)s?(?::(?:prod|start))?$/;
+/** Without arguments, `pg` reads these. */
+const OF_THE_DRIVER = Object.fromEntries(
+  ["host", "port", "user", "password", "database"].map((part) => [`PG${part.toUpperCase()}`, `\${postgres.${part}}`]),
+);
+
+const FRONT_END =
+  /\b(react-scripts|react-native|craco|vite|ng|expo|vue-cli-service|webpack|parcel|gatsby|docusaurus|electron)\b/;
+/** Such as `strapi start`, which runs what `strapi build` has made. */
+const STARTS_BUILD = /^(\S+) start\b/;
+
+/** `isLastResort`: no other service was found. A script `start` is then enough, because a package may hold the server. */
+export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | null {
+  const manifest = parseJson(files.text("package.json"));
+  const { scripts: listed, main, type, dependencies, devDependencies, workspaces } = isMap(manifest) ? manifest : {};
+  const scripts = (isMap(listed) ? listed : {}) as Scripts;
+  const packages = Object.keys(Object.assign({}, dependencies, devDependencies));
+  const [, framework] = Object.entries(FRAMEWORKS).find(([name]) => packages.includes(name)) ?? [];
+  const isPackaged = isLastResort && "start" in scripts && !FRONT_END.test(`${scripts["start"]}`);
+  const isServer =
+    framework !== undefined || isPackaged || (workspaces === undefined && files.find(/createServer\(|\.listen\(/));
+  const entry = entryOf(files, String(main), ["server", "index", "app", "main"]);
+  const script =
+    START_SCRIPTS.find((name) => name in scripts) ??
+    (entry === undefined
+      ? Object.keys(scripts).find((name) => /server\.[cm]?[jt]s$/.test(scripts[name] ?? ""))
+      : undefined);
+  if (!isServer || (script ?? entry) === undefined) return null;
+  const stepsOf = (name?: string): readonly string[] => (name ? scriptSteps(files, scripts, packages, name) : []);
+  const steps = script === undefined ? [`node ${entry}`] : stepsOf(script);
+  // Node.js ends if the file of this option is missing.
+  const command = onFreePort(steps.at(-1) ?? "")
+    .replace(/ --env-file[= ](\S+)/, (all, path) => (files.has(path) ? all : ""))
+    .replace(/^node dist\/main(\.js)?$/, (all) =>
+      hasCodeBesideSrc(files) ? "node $(ls dist/main.js dist/src/main.js 2>/dev/null | head -1)" : all,
+    );
+  const [, program] = STARTS_BUILD.exec(command) ?? [];
+  const needsBuild =
+    /\b(dist|build|out\/|lib\/|next start)|^node \.$/.test(command) ||
+    stepsOf("build").some((step) => step.startsWith(`${program} build`));
+  const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];
+  const others = before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step));
+  // `install` runs outside the sandbox, so it gets only the build.
+  const builds = others.filter((step) => isBuildStep(step) || stepsOf("build").includes(step));
+  const prisma = usesPrisma(files, scripts) ? files.sources.filter(({ path }) => path.endsWith(".prisma")) : [];
+  const migration =
+    prisma.length > 0
+      ? `npx prisma ${files.paths.some((path) => path.endsWith("/migration.sql")) ? "migrate deploy" : "db push"}`
+      : chained(...before.filter((step) => MIGRATES.test(step))) || otherMigration(files, scripts, packages);
+  const seed = ["db:seed", "seed", "prisma:seed", "seed:run", "seed:dev", "knex:seed"].find(
+    (name) => !onlyPrints(scripts[name] ?? ""),
+  );
+  const hasPrismaSeed =
+    prisma.length > 0 && /\bseed"?: *["']/.test(files.text("package.json") + files.text("prisma.config.ts"));
+  const [, provider = ""] = /datasource[^}]*provider\s*=\s*"(\w+)"/.exec(prisma.map(({ text }) => text).join()) ?? [];
+  const limits = rateLimitHook(packages, type === "module");
+  const hooks = {
+    ...(hasFixedRedis(files, packages.join(" ")) && NODE_REDIS_FILES),
+    ...(limits !== null && { "rate-limit.cjs": limits }),
+  };
+  const preloads = Object.keys(hooks).map((name) => `--require \${files}/${name}`);
+  return {
+    title: `${framework ?? "Node.js"}${prisma.length > 0 ? " with Prisma" : ""}`,
+    install: chained(
+      packages.length > 0 && `test -d node_modules || ${installOf(files)}`,
+      prisma.length > 0 && "npx prisma generate",
+      ...builds,
+    ),
+    preparation: chained(...others.filter((step) => !builds.includes(step))),
+    migrate: migration,
+    seed: seed ? `npm run ${seed}` : hasPrismaSeed ? "npx prisma db seed" : undefined,
+    command,
+    otherCommands: [
+      ...new Set([
+        ...[...START_SCRIPTS, "start:dev"].map((name) => onFreePort(stepsOf(name).at(-1) ?? "")),
+        ...nodeCommands(files),
+      ]),
+    ].filter((other) => other !== command && RUNS_FILE.test(other)),
+    workers: workersOf(files, scripts, stepsOf),
+    env: {
+      ...(preloads.length > 0 && { NODE_OPTIONS: preloads.join(" ") }),
+      // Prisma would look for a newer release.
+      ...(prisma.length > 0 && { CHECKPOINT_DISABLE: "1" }),
+      ...(files.find(/new (pg\.)?(Pool|Client)\(\)/) && packages.includes("pg") && OF_THE_DRIVER),
+    },
+    ...(preloads.length > 0 && { files: hooks }),
+    libraries:
+      provider === ""
+        ? JSON.stringify(manifest === undefined ? packagesAbove(files) : withoutIdleDrivers(files, packages))
+        : `${provider} ${packages.filter((one) => !/^pg$/.test(one))}`,
+    urlOf: (kind) => (kind === "sqlite" && prisma.length > 0 ? "file:${scratch}/app.db" : undefined),
+    local: (line) => localStep(packages, line),
+  };
+}
+
+/** A folder without a package.json gets its packages from the one above. */
+function packagesAbove(files: ProjectFiles): readonly string[] {
+  const manifest = parseJson(files.text("../package.json"));
+  return isMap(manifest) && isMap(manifest["dependencies"]) ? Object.keys(manifest["dependencies"]) : [];
+}
+
+/** The lock file of a monorepo is above its packages. */
+function installOf(files: ProjectFiles): string {
+  const [, command] =
+    MANAGERS.find(([lock]) => files.has(lock)) ??
+    MANAGERS.slice(0, 2).find(([lock]) => files.has(`../../${lock}`)) ??
+    [];
+  if (command === undefined) return "npm install --no-package-lock";
+  return isInstalled(command.replace(/ .*/, "")) ? command : `npx --yes ${command}`;
+}
+
+/** The compiler then writes src/main.ts to dist/src/main.js, unless its settings leave that code out. */
+function hasCodeBesideSrc({ sources }: ProjectFiles): boolean {
+  return sources.some(({ path }) => path.endsWith(".ts") && !path.startsWith("src/"));
+}
+
+function entryOf(files: ProjectFiles, main: string, names: readonly string[]): string | undefined {
+  const paths = names.flatMap((name) =>
+    ["", "src/"].flatMap((folder) => ["js", "mjs", "cjs"].map((ending) => `${folder}${name}.${ending}`)),
+  );
+  return [main, ...paths].find((path) => path !== "" && files.has(path));
+}
+
+/** The commands of a script, without npm between them and the signals of a run. */
+function scriptSteps(files: ProjectFiles, scripts: Scripts, packages: readonly string[], name: string): string[] {
+  const { [name]: script, ...others } = scripts;
+  if (script === undefined) return [];
+  if (/[|;$`]|(?<!&)&(?!&)|\bcd /.test(script)) return [`npm run ${name}`];
+  const steps = script.split("&&").flatMap((step) => {
+    const [, other = ""] = /^\s*(?:npm run|pnpm(?: run)?|yarn(?: run)?) ([\w:-]+)\s*$/.exec(step) ?? [];
+    return other in others ? scriptSteps(files, others, packages, other) : localStep(packages, step);
+  });
+  // The target file must not hold a secret of the script.
+  if (steps.some((step) => withoutSecrets(step) !== step)) return [`npm run ${name}`];
+  return [...scriptSteps(files, others, packages, `pre${name}`), ...steps];
+}
+
+/** Without variables, which would win over those of the target file, and without watching for changes. */
+function localStep(packages: readonly string[], step: string): string {
+  const plain = step
+    .trim()
+    .replace(/^(cross-env )?([A-Z_]+=("[^"]*"|\S*) +)*/, "")
+    .replace(/^nodemon .*(?:--exec|-x) (?:\\?["'](.*?)\\?["']|(\S+))(.*)/, "$1$2$3")
+    .replace(/^nodemon (?:.* )?(\S+\.ts)$/, "ts-node $1")
+    .replace(/^nodemon (?:.* )?(\S+\.[cm]?js)$/, "node $1")
+    .replace(/^(?:ts-node-dev|tsnd) (?:.*?( -r \S+))?.*?(\S+\.ts)$/, "node -r ts-node/register/transpile-only$1 $2")
+    .replace(/^tsx watch /, "tsx ")
+    .replace(/ --watch(?= |$)/, "");
+  const [program = ""] = plain.split(" ");
+  const isOfPackage = /^(tsc|nest|sequelize|babel|swc)$/.test(program) || packages.some((one) => one.includes(program));
+  return isOfPackage && !/^(node|npm|npx|cp|rm|sh)$/.test(program) ? `node_modules/.bin/${plain}` : plain;
+}
+
+function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonly string[]): string | undefined {
+  const names = Object.keys(scripts).filter((name) => MIGRATION_SCRIPT.test(name) && !onlyPrints(scripts[name] ?? ""));
+  // A script that starts a container, or names a server, works on the developer's database.
+  const [script] = ranked(
+    names.filter((name) => !/docker|psql|mysql /.test(scripts[name] ?? "")),
+    (name) => -Number(/migrat/.test(name)) - Number(/(deploy|run|up|latest)$/.test(name)),
+  );
+  if (script !== undefined) return `npm run ${script}${/node-pg-migrate$/.test(scripts[script] ?? "") ? " up" : ""}`;
+  const file = files.paths.find((path) => /^([\w-]+\/){0,2}migrate\.[cm]?js$/.test(path));
+  if (file !== undefined && !files.find(/["'][./\w]*\/migrate(\.\w+)?["']/)) return `node ${file}`;
+  const isDocumented = packages.includes("sequelize") && /sequelize(-cli)? db:migrate/.test(files.text("README.md"));
+  if (packages.includes("sequelize-cli") || isDocumented) return "npx sequelize-cli db:migrate";
+  if (files.paths.some((path) => /^knexfile\./.test(path))) return "npx knex migrate:latest";
+  if (files.paths.some((path) => /^drizzle\.config\./.test(path))) return "npx drizzle-kit push";
+  const { path } = schemaScript(files, /\.[cm]?[jt]s$/) ?? {};
+  const own = path && Object.keys(scripts).find((name) => scripts[name]?.includes(path));
+  if (own && WORKER_SCRIPT.test(own)) return undefined;
+  return own ? `npm run ${own}` : path?.endsWith("js") ? `node ${path}` : undefined;
+}
+
+function workersOf(files: ProjectFiles, scripts: Scripts, stepsOf: (name: string) => readonly string[]): Scripts {
+  const named = Object.keys(scripts).flatMap((script) => {
+    const [, name] = WORKER_SCRIPT.exec(script) ?? [];
+    return name === undefined ? [] : [[name.replaceAll(":", "-"), stepsOf(script).at(-1) ?? ""]];
+  });
+  if (named.length > 0) return Object.fromEntries(named);
+  const file = entryOf(files, "", ["worker"]);
+  // A file that the service loads by itself is no process.
+  return file === undefined || files.find(/["'][./\w]*\/worker(\.\w+)?["']/) ? {} : { worker: `node ${file}` };
+}

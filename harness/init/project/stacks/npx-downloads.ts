@@ -1,0 +1,21 @@
+/** Only `install` reaches the network. So it fetches each program that a later step runs with npx, and the project lacks. */
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { chained } from "./stack.ts";
+
+const NPX = /\bnpx (?:(?:--yes|-y) )?([@\w][\w@./-]*)/g;
+
+export function withDownloads<Steps extends { readonly install: string | undefined }>(
+  files: ProjectFiles,
+  { install, ...others }: Steps,
+): Steps {
+  const isListed = (name: string): boolean =>
+    files.has(`node_modules/.bin/${name}`) || new RegExp(`"${name}(-cli)?"\\s*:\\s*"`).test(files.text("package.json"));
+  const missing = new Set<string>();
+  const text = JSON.stringify(others).replaceAll(NPX, (all, name: string) => {
+    if (isListed(name)) return all;
+    missing.add(name);
+    return `npx --offline --yes ${name}`;
+  });
+  const fetches = [...missing].map((name) => `npx --yes --package ${name} -c true`);
+  return { ...others, ...JSON.parse(text), install: chained(install, ...fetches) };
+}

@@ -1,0 +1,73 @@
+/** How the packages of a Python project are installed, and where its programs are. */
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { chained, isInstalled } from "./stack.ts";
+
+export interface PythonEnvironment {
+  readonly install?: string | undefined;
+  /** What stands before the name of a program. */
+  readonly bin: string;
+}
+
+const OWN = [".venv", "venv", "env"];
+/** A new environment has these. */
+const OF_PIP = /^(pip|setuptools|wheel|pkg_resources|_distutils_hack)$/;
+/** `pip install .` refuses a folder with several packages, unless the project says how it is built. */
+const LISTED = `python3 -c 'import tomllib; print(*tomllib.load(open("pyproject.toml", "rb"))["project"]["dependencies"], sep="\\n")'`;
+
+/** The command with the program of this environment. A shell, or a program with another path, stays as it is. */
+export function inEnvironment(bin: string, command: string): string {
+  const bare = command.replace(/^((uv|poetry|pipenv) run |\S*venv\/bin\/)/, "");
+  return /^(\S*\/|(ba)?sh )/.test(bare) ? bare : `${bin}${bare}`;
+}
+
+/** The names of the packages in the project's own environment. */
+export function installedPackages(files: ProjectFiles): string {
+  return OWN.flatMap((one) => packagesIn(files, one)).join("\n");
+}
+
+function packagesIn(files: ProjectFiles, folder: string): readonly string[] {
+  const folders = files.foldersIn(`${folder}/lib`).flatMap((one) => files.foldersIn(`${one}/site-packages`));
+  return folders.map((one) => one.replace(/.*\//, ""));
+}
+
+/** The nearest environment that is not a rest of a failed install. Such a rest lacks most of the packages of the list. */
+function filledEnvironment(files: ProjectFiles, requirements: string | undefined): string | undefined {
+  const shared = ["..", ...files.above].flatMap((one) => [`${one}/.venv`, `${one}/venv`]);
+  const plain = (name: string): string => name.toLowerCase().replaceAll(/[-.]/g, "_");
+  const listed = (files.text(requirements ?? "").match(/^\w[\w.-]*(?=[ [=<>~;!]|$)/gm) ?? []).map(plain);
+  return [...OWN, ...shared].find((folder) => {
+    if (!files.has(`${folder}/bin/python`)) return false;
+    const names = packagesIn(files, folder).map((one) => plain(one.replace(/-.*/, "")));
+    const hasOthers = /^include-system-site-packages *= *true/m.test(files.text(`${folder}/pyvenv.cfg`));
+    if (hasOthers || !files.has(`${folder}/lib`)) return true;
+    const isEmpty = names.every((name) => OF_PIP.test(name));
+    return !isEmpty && 2 * listed.filter((name) => names.includes(name)).length >= listed.length;
+  });
+}
+
+/** An environment that has the packages is used as it is. `extra`: a package that the commands need and the project does not list. */
+export function environmentOf(files: ProjectFiles, requirements: string | undefined, extra: string): PythonEnvironment {
+  const folder = filledEnvironment(files, requirements);
+  if (folder === undefined && process.env["VIRTUAL_ENV"]) return { bin: "" };
+  if (folder === undefined && files.has("poetry.lock") && isInstalled("poetry"))
+    return { install: "poetry install --no-root", bin: "poetry run " };
+  if (folder === undefined && files.has("Pipfile") && !requirements)
+    return { install: "pipenv install", bin: "pipenv run " };
+  const venv = folder ?? ".venv";
+  const bin = `${venv}/bin/`;
+  const pip = `${bin}pip install --quiet${extra && ` ${extra}`}`;
+  const project = files.text("pyproject.toml");
+  const isListed = /^\[project\]/m.test(project) && !/^dynamic.*dependencies/m.test(project);
+  const fill = requirements
+    ? `${pip} -r ${requirements}`
+    : isListed
+      ? `${LISTED} | ${pip} -r /dev/stdin`
+      : `${pip} -e .`;
+  if (!requirements && project === "" && !files.has("setup.py")) return { bin: folder ? bin : "" };
+  const steps =
+    files.has("uv.lock") && !requirements && isInstalled("uv") ? "uv sync" : chained(`python3 -m venv ${venv}`, fill);
+  // The rest of a failed install would make each later run skip the install.
+  if (folder) return { install: `test -d ${venv} || (${steps} || (rm -rf ${venv}; false))`, bin };
+  const isMade = files.has(venv) ? `test -x ${bin}pip` : `test -d ${venv}`;
+  return { install: steps?.replace(/^python3/, `${isMade} || $&`), bin };
+}

@@ -1,0 +1,218 @@
+/** A project for Python: Django, FastAPI, Flask, or a script, with the migrations of Django or Alembic, and Celery. */
+
+import { basename, dirname, join, relative } from "node:path";
+import { ranked } from "../../../detect/sample.ts";
+import { isAside, type ProjectFiles, type SourceFile } from "../../../detect/source/project-files.ts";
+import { schemaScript } from "../databases/sql-files.ts";
+import { pythonCommands, pythonWorkers } from "../documented-commands.ts";
+import { scheduledJobsIn } from "../scheduled-jobs.ts";
+import { hasFixedRedis, PYTHON_REDIS_FILES } from "../settings/hooks.ts";
+import { djangoSettings } from "./django-settings.ts";
+import { environmentOf, inEnvironment, installedPackages } from "./python-environment.ts";
+import { type SqlKind, type Stack, sqlKindOf, urlWith } from "./stack.ts";
+
+const REQUIREMENTS = /^requirements(\.txt|[/_-](base|prod\w*|dev\w*|local)\.txt)$/;
+/** SQLAlchemy takes its driver from the scheme, and refuses `postgres://`. */
+const SCHEMES = {
+  postgres: ["postgresql", ["asyncpg", "psycopg2", "psycopg", "pg8000"]],
+  mysql: ["mysql", ["aiomysql", "asyncmy", "pymysql"]],
+  sqlite: ["sqlite", ["aiosqlite"]],
+} as const;
+const MADE = /^([ \t]*)(\w+)(?::[^=\n]+)?\s*=\s*(?:\w+\.)?(FastAPI|Starlette|Flask)\(/m;
+
+/** `root`: the folder from which its modules are imported. */
+type Server = Pick<Stack, "title" | "command" | "migrate" | "seed" | "env" | "files"> & { readonly root: string };
+
+export function pythonStack(files: ProjectFiles): Stack | null {
+  const own = files.paths.filter((path) => REQUIREMENTS.test(path));
+  const isAlone = own.length > 0 || ["package.json", "pyproject.toml"].some((one) => files.has(one));
+  const requirements = isAlone ? own : ["../requirements.txt"].filter((one) => files.has(one));
+  const listed = [...requirements, "pyproject.toml", "Pipfile", "setup.py"].map((one) => files.text(one)).join("\n");
+  const libraries = `${listed}${files.find(/^import sqlite3/) ? "\nsqlite" : ""}`;
+  const commands = pythonCommands(files, listed.toLowerCase());
+  // Beside another project, such a command may only serve its documentation.
+  const hasRival = files.paths.some((path) => /(^|\/)(package\.json|go\.mod|pom\.xml|mkdocs\.yml)$/.test(path));
+  const documented: Server | null =
+    commands[0] === undefined || hasRival ? null : { title: "Python", command: commands[0], root: "." };
+  const found = djangoOf(files, libraries) ?? applicationOf(files) ?? scriptOf(files) ?? documented;
+  const isDeclared = listed.trim() !== "" || files.has("manage.py");
+  // With a list of packages below, that folder is the project.
+  const hasOtherList = files.paths.some((path) =>
+    /(^|\/)(package\.json|requirements\.txt|pyproject\.toml)$/.test(path),
+  );
+  if (found === null || (!isDeclared && (hasOtherList || applicationOf(files) === null))) return null;
+  const { root, ...server } = found;
+  const lacksServer = server.command.startsWith("uvicorn") && !/uvicorn|fastapi\W.*(standard|all)/i.test(listed);
+  const { install, bin } = environmentOf(files, requirements[0], lacksServer ? "uvicorn" : "");
+  const local = (command: string): string => inEnvironment(bin, command);
+  const alembic = files.paths.find((path) => basename(path) === "alembic.ini");
+  const running = (one?: SourceFile): string | undefined =>
+    one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;
+  // A scheduled program may create the tables before it does its work.
+  const scheduled = scheduledJobsIn(files).map((job) => job.script);
+  const script = (name: RegExp, work?: RegExp): string | undefined => {
+    const isIt = ({ path, text }: SourceFile): boolean =>
+      name.test(basename(path)) ||
+      (work?.test(/^if __name__.*([\s\S]*)/m.exec(text)?.[1] ?? "") === true && !MADE.test(text));
+    const one = files.sources.find(
+      (source) =>
+        source.path.endsWith(".py") &&
+        !/management\/|versions\//.test(source.path) &&
+        !scheduled.includes(source.path) &&
+        !server.command.split(" ").includes(source.path) &&
+        isIt(source) &&
+        /^(if __name__|\w[\w.]*\()/m.test(source.text),
+    );
+    return running(one);
+  };
+  const migrate =
+    server.migrate ??
+    (alembic
+      ? alembicOf(files, alembic)
+      : (declaredMigration(files) ??
+        script(/^(migrate|(init|create|setup)_(db|tables))\.py$/, /schema|create_all|migrat|init_db/i) ??
+        running(schemaScript(files, /\.py$/))));
+  const seed = server.seed ?? script(/^seed\w*\.py$/);
+  const celery = files.find(/^(\w+)\s*=\s*(celery\.)?Celery\(/);
+  const broker = /redis/i.test(libraries) ? "${redis}" : "${amqp}";
+  const hooks = { ...server.files, ...(hasFixedRedis(files, libraries) && PYTHON_REDIS_FILES) };
+  const hasHooks = Object.keys(hooks).length > 0;
+  const paths = [...(hasHooks ? ["${files}"] : []), ...(root === "." ? [] : [root])];
+  const usable = isDeclared ? libraries : `${libraries}\n${installedPackages(files)}`;
+  return {
+    ...server,
+    title: `${server.title}${alembic === undefined ? "" : " with Alembic"}`,
+    install,
+    migrate: migrate && local(migrate),
+    seed: seed && local(seed),
+    command: local(server.command),
+    otherCommands: commands.filter((one) => one !== server.command).map(local),
+    workers: celery
+      ? { worker: local(`celery -A ${moduleOf(celery, root)} worker --concurrency 2`) }
+      : Object.fromEntries(
+          pythonWorkers(files).flatMap(([name, one]) => (one === server.command ? [] : [[name, local(one)]])),
+        ),
+    env: {
+      ...server.env,
+      ...(/slowapi/i.test(libraries) && { RATELIMIT_ENABLED: "false" }),
+      // pipenv would let .env win over the variables of the run.
+      ...(bin.startsWith("pipenv") && { PIPENV_DONT_LOAD_ENV: "1" }),
+      ...(paths.length > 0 && { PYTHONPATH: paths.join(":") }),
+      // Celery prefers these to its settings.
+      ...(celery && files.find(/broker\w*\s*=\s*["'](redis|amqp)/i) && { CELERY_BROKER_URL: broker }),
+      ...(celery && files.find(/backend\s*=\s*["']redis/i) && { CELERY_RESULT_BACKEND: "${redis}" }),
+    },
+    ...(hasHooks && { files: hooks }),
+    libraries,
+    urlOf: (kind) => (/sqlalchemy|sqlmodel|alembic/i.test(usable) ? alchemyUrl(files, usable, kind) : undefined),
+    local,
+  };
+}
+
+/** Such as `migrate = "app.main:migrate"` among the scripts of pyproject.toml. */
+function declaredMigration(files: ProjectFiles): string | undefined {
+  const [, module, name] = /^(?:db[-_])?migrate *= *["']([\w.]+):(\w+)["']/m.exec(files.text("pyproject.toml")) ?? [];
+  return module && `python3 -c 'from ${module} import ${name}; ${name}()'`;
+}
+
+function moduleOf({ path }: SourceFile, root: string): string {
+  return relative(root, path)
+    .replace(/(\/__init__)?\.py$/, "")
+    .replaceAll("/", ".");
+}
+
+/** The folder above a file in which most of its imports are found. */
+function rootOf(files: ProjectFiles, { path, text }: SourceFile): string {
+  const imported = [...text.matchAll(/^(?:from|import) (\w+)/gm)].map(([, name]) => `${name}`);
+  const folders = path.split("/").map((_, index, all) => all.slice(0, index).join("/") || ".");
+  const [root = "."] = ranked(
+    folders,
+    (one) => -imported.filter((name) => files.has(join(one, name)) || files.has(join(one, `${name}.py`))).length,
+  );
+  return root === "." && path.startsWith("src/") && !files.find(/^(from|import) src\b/) && /^src\/.*\//.test(path)
+    ? "src"
+    : root;
+}
+
+function applicationOf(files: ProjectFiles): Server | null {
+  const [made] = ranked(
+    files.sources.filter(({ path, text }) => path.endsWith(".py") && MADE.test(text)),
+    ({ path }) => 2 * Number(isAside(path)) - Number(/(main|app|server|api|__init__)\.py$/.test(path)),
+  );
+  if (made === undefined) return null;
+  const [, indent, variable, kind = ""] = MADE.exec(made.text) ?? [];
+  const [, factory] = [...made.text.slice(0, made.text.search(MADE)).matchAll(/^def (\w+)\(/gm)].at(-1) ?? [];
+  const called = indent === "" ? undefined : files.find(new RegExp(`^(\\w+)\\b[^=]*=\\s*${factory}\\(`));
+  const source = called ?? made;
+  const root = rootOf(files, source);
+  const application = `${moduleOf(source, root)}:${indent === "" ? variable : (called?.match[1] ?? factory)}`;
+  const isFactory = indent !== "" && called === undefined;
+  const command =
+    kind === "Flask" ? `flask --app ${application} run` : `uvicorn ${application}${isFactory ? " --factory" : ""}`;
+  return { title: kind, command: `${command} --port \${port}`, root };
+}
+
+/** A server without a framework that `init` knows. */
+function scriptOf(files: ProjectFiles): Server | null {
+  const found = files.find(/\.serve_forever\(|\b(uvicorn\.run|web\.run_app)\(/);
+  return found && !isAside(found.path) ? { title: "Python", command: `python3 ${found.path}`, root: "." } : null;
+}
+
+function djangoOf(files: ProjectFiles, libraries: string): Server | null {
+  const manage = files.paths.find(
+    (path) => /^([\w-]+\/){0,2}manage\.py$/.test(path) && /django/i.test(files.text(path)),
+  );
+  const root = dirname(manage ?? "");
+  const wsgi = files.find(/^(\w+)\s*=.*get_wsgi_application\(/);
+  const hasGunicorn = wsgi !== undefined && /gunicorn/i.test(libraries);
+  if (manage === undefined && !hasGunicorn) return null;
+  const command = hasGunicorn
+    ? `gunicorn ${moduleOf(wsgi, root)}:${wsgi.match[1]} --bind 127.0.0.1:\${port} --threads 20`
+    : `python3 ${manage} runserver --noreload 127.0.0.1:\${port}`;
+  if (manage === undefined) return { title: "Django", command, root };
+  const [, settings] = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(files.text(manage)) ?? [];
+  const [seeder] = files.paths.flatMap((path) => /(?<=management\/commands\/)seed\w*(?=\.py$)/.exec(path) ?? []);
+  return {
+    title: "Django",
+    command,
+    root,
+    migrate: `python3 ${manage} migrate --run-syncdb`,
+    seed: seeder && `python3 ${manage} ${seeder}`,
+    ...(settings !== undefined && {
+      env: { DJANGO_SETTINGS_MODULE: "idemproof_settings" },
+      files: { "idemproof_settings.py": djangoSettings(files, settings, sqlKindOf(libraries) ?? "sqlite") },
+    }),
+  };
+}
+
+function alchemyUrl(files: ProjectFiles, libraries: string, kind: SqlKind): string | undefined {
+  // Such code corrects the scheme by itself.
+  if (kind === "postgres" && files.find(/(replace|startswith)\(\s*\(?["']postgres:\/\//)) return undefined;
+  const [dialect, drivers] = SCHEMES[kind];
+  const isAsync = files.find(/create_async_engine/) !== undefined;
+  const installed = drivers.filter((one) => libraries.toLowerCase().includes(one));
+  const driver = installed.find((one) => /^(async|aio)/.test(one) === isAsync) ?? installed[0];
+  const scheme = driver === undefined ? dialect : `${dialect}+${driver}`;
+  if (kind === "sqlite") return `${scheme}:///\${scratch}/app.db`;
+  // A driver that is also used directly accepts only the plain scheme.
+  return files.find(/create_(async_)?engine|SQLAlchemy\(/) ? urlWith(scheme, kind) : urlWith(dialect, kind);
+}
+
+/** If only the ini file names the database, the usual command would change the developer's. */
+function alembicOf(files: ProjectFiles, ini: string): string {
+  const [, scheme] = /^sqlalchemy\.url\s*=\s*(?!driver:)(\w[\w+]*):\/\/(?!.*%\()/m.exec(files.text(ini)) ?? [];
+  const script = files.sources.find(({ path, text }) => path.endsWith("/env.py") && text.includes("alembic"));
+  const kind = sqlKindOf(scheme ?? "");
+  const isReplaced =
+    /set_(main|section)_option|\[["']sqlalchemy\.url["']\]\s*=/.test(script?.text ?? "") &&
+    !/^\s+if .*\n.*set_main_option/m.test(script?.text ?? "");
+  const settings = [
+    ...(kind === null || isReplaced
+      ? []
+      : [["sqlalchemy.url", kind === "sqlite" ? `${scheme}:///\${scratch}/app.db` : urlWith(`${scheme}`, kind)]]),
+    // Alembic looks for its scripts from the working directory.
+    ...(ini !== "alembic.ini" && script ? [["script_location", dirname(script.path)]] : []),
+  ].map(([name, value]) => `c.set_main_option("${name}", "${value}"); `);
+  if (settings.length === 0) return `alembic ${ini === "alembic.ini" ? "" : `-c ${ini} `}upgrade head`;
+  return `python3 -c 'from alembic import command, config; c = config.Config("${ini}"); ${settings.join("")}command.upgrade(c, "head")'`;
+}

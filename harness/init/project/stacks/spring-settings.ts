@@ -1,0 +1,95 @@
+/** The settings that a Spring Boot application reads from its files, with those of its active profiles. */
+
+import { parseAllDocuments } from "yaml";
+import { leavesIn } from "../../../detect/sample.ts";
+import type { ProjectFiles, SourceFile } from "../../../detect/source/project-files.ts";
+import { assignmentsIn } from "../../../target-file/env-text.ts";
+import type { Assignment } from "../settings/env-files.ts";
+
+interface Setting {
+  readonly name: string;
+  readonly value: string;
+  readonly file: string;
+  /** Undefined: it holds in every profile. */
+  readonly profile: string | undefined;
+}
+
+export interface SpringSettings {
+  /** With the defaults of its placeholders. Undefined: no file sets it. */
+  readonly get: (name: string) => string | undefined;
+  /** Those that win come last. */
+  readonly all: readonly Setting[];
+  /** The profile to switch on, because only it has the database. */
+  readonly profile: string | undefined;
+}
+
+const FILE = /(?:^|\/)application(?:-([\w-]+))?\.(?:properties|ya?ml)$/;
+const OF_A_DEVELOPER = ["local", "dev", "development"];
+
+/** `module`: the folder of the application with its slash, or an empty text. */
+export function springSettings({ sources }: ProjectFiles, module = ""): SpringSettings {
+  const written = sources.filter(({ path }) => FILE.test(path));
+  const own = written.filter(({ path }) => path.startsWith(module));
+  const settings = (own.length > 0 ? own : written).flatMap(settingsIn);
+  const of = (profile?: string) => settings.filter((one) => one.profile === profile);
+  const named = valueIn(of(), "spring.profiles.active") || valueIn(of(), "spring.profiles.default") || "default";
+  const active = named.split(/\s*,\s*/);
+  const usual = [...of(), ...active.flatMap(of)];
+  const hasDatabase = (some: readonly Setting[]) => valueIn(some, "spring.datasource.url") !== undefined;
+  const profile =
+    named === "default" && !hasDatabase(usual) ? OF_A_DEVELOPER.find((one) => hasDatabase(of(one))) : undefined;
+  const all = profile === undefined ? usual : [...of(), ...of(profile)];
+  return { get: (name) => valueIn(all, name), all, profile };
+}
+
+/** The application's own properties, such as `stripe.api-key`, under the names of the variables that win over them. */
+export function springAssignments(files: ProjectFiles): readonly Assignment[] {
+  const modules = files.sources.filter(({ path }) => FILE.test(path)).map(({ path }) => moduleOf(path));
+  return [...new Set(modules)]
+    .flatMap((module) => springSettings(files, module).all.toReversed())
+    .filter(
+      ({ name, value }) =>
+        !/^(spring(doc)?|server|logging|management|eureka)\./.test(name) &&
+        /:\/\/|^(sk_|rk_|whsec_|SG\.)/.test(value) &&
+        !value.includes("${"),
+    )
+    .map(({ name, value, file }) => ({ name: variableOf(name), value, file, mayBeLoaded: true }));
+}
+
+/** The variable that wins over a property. */
+export function variableOf(name: string): string {
+  return name.toUpperCase().replaceAll(/\W/g, "_");
+}
+
+/** `api/` for `api/src/main/java/App.java`. */
+export function moduleOf(path: string): string {
+  return /^(.*?)src\/main\//.exec(path)?.[1] ?? "";
+}
+
+function settingsIn({ path, text }: SourceFile): readonly Setting[] {
+  const documents = path.endsWith(".properties") ? text.split(/^#---$/m).map(assignmentsIn) : documentsInYaml(text);
+  return documents.flatMap((pairs) => {
+    const [, inside] = pairs.find(([name]) => /^spring\.(config\.activate\.on-profile|profiles)$/.test(name)) ?? [];
+    const profile = FILE.exec(path)?.[1] ?? inside;
+    return pairs.map(([name, value]) => ({ name, value, file: path, profile }));
+  });
+}
+
+function documentsInYaml(text: string): readonly (readonly (readonly [string, string])[])[] {
+  // Maven replaces a text such as @project.version@, which is not valid YAML.
+  const documents = parseAllDocuments(text.replaceAll(/(?<=: )@[\w.-]+@/g, '"$&"'), { logLevel: "silent" });
+  return documents
+    .filter(({ errors }) => errors.length === 0)
+    .map((document) =>
+      leavesIn(JSON.stringify(document)).map(({ pointer, value }) => [
+        pointer.slice(1).replaceAll("/", "."),
+        String(value ?? ""),
+      ]),
+    );
+}
+
+/** Spring takes `driverClassName` for `driver-class-name`, and a list for a text with commas. */
+function valueIn(settings: readonly Setting[], name: string): string | undefined {
+  const plain = (one: string): string => one.toLowerCase().replaceAll(/[-_]|\.0$/g, "");
+  return settings.findLast((one) => plain(one.name) === plain(name))?.value.replaceAll(/\$\{[\w.-]+:([^}]*)\}/g, "$1");
+}

@@ -1,0 +1,68 @@
+/** What the files of one kind of project say about starting it. */
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+
+export type SqlKind = "postgres" | "mysql" | "sqlite";
+
+export interface Stack {
+  /** Such as `FastAPI with Alembic`. */
+  readonly title: string;
+  readonly install?: string | undefined;
+  /** The steps of its start script before the last one, unless they build or migrate. */
+  readonly preparation?: string | undefined;
+  readonly migrate?: string | undefined;
+  /** The project's own command for sample data. */
+  readonly seed?: string | undefined;
+  readonly command: string;
+  /** To try if `command` gives no working service. */
+  readonly otherCommands?: readonly string[];
+  /** Go: the main packages that may be the service, with their commands. `install` builds the first. */
+  readonly programs?: readonly { readonly path: string; readonly command: string }[];
+  readonly workers?: Readonly<Record<string, string>>;
+  /** Variables that the framework reads. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly files?: Readonly<Record<string, string>>;
+  /** What the user must know about this way to start. */
+  readonly notes?: readonly string[];
+  /** The text of the files that list its libraries. */
+  readonly libraries: string;
+  /** The URL of a store, if its driver needs another form than `${postgres}`. */
+  readonly urlOf?: (kind: SqlKind) => string | undefined;
+  /** A command of a Procfile or a compose file, as it runs in this folder. */
+  readonly local?: (command: string) => string;
+}
+
+export type StackFinder = (files: ProjectFiles) => Stack | null;
+
+const DRIVERS: readonly (readonly [SqlKind, RegExp])[] = [
+  ["postgres", /"pg"|postgres|psycopg|asyncpg|pg8000|pgx|lib\/pq/i],
+  ["mysql", /mysql|mariadb/i],
+  ["sqlite", /sqlite/i],
+];
+
+/** Null: the project has no driver for SQL. */
+export function sqlKindOf(libraries: string): SqlKind | null {
+  return DRIVERS.find(([, pattern]) => pattern.test(libraries))?.[0] ?? null;
+}
+
+/** The URL of a store with a scheme of the driver's choice. */
+export function urlWith(scheme: string, store: string): string {
+  return `${scheme}://\${${store}.user}:\${${store}.password}@\${${store}.host}:\${${store}.port}/\${${store}.database}`;
+}
+
+export function isInstalled(program: string): boolean {
+  return (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, program)));
+}
+
+/** The commands that exist, one after another. */
+export function chained(...commands: readonly (string | false | undefined)[]): string | undefined {
+  return [...new Set(commands.filter(Boolean))].join(" && ") || undefined;
+}
+
+/** A command from the project's files, with its fixed port replaced. */
+export function onFreePort(command: string): string {
+  return command
+    .replaceAll(/\$\{PORT(:?-\d+)?\}|\$PORT\b/g, () => "${port}")
+    .replace(/((?:--port|-p)[ =]|(?:--bind|-b)[ =]\S*:)\d+/, (_, flag: string) => `${flag}\${port}`);
+}

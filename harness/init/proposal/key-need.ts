@@ -1,0 +1,81 @@
+/** Whether an operation needs a key at all, and whether the service looks at one. */
+
+import type { Client } from "../../detect/client.ts";
+import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
+import { Identity } from "../../detect/identity.ts";
+import { isRefusedAlike } from "../../detect/promises/refused-alike.ts";
+import { sendSettled, settled } from "../../detect/promises/settled.ts";
+import type { WrittenRow } from "../../stores/written-row.ts";
+
+export interface KeyNeed {
+  /** Why the operation needs no key. Null: it needs one. */
+  readonly needless: string | null;
+  /** Some request was treated differently because of its key. */
+  readonly isKeyRead: boolean;
+  /** It inserts a row, and knows a repeat by its payload. Concurrent duplicates can get past such a check. */
+  readonly isKnownByPayload?: boolean;
+  /** It refuses a repeat whatever its key is, as a checkout does after it has emptied the basket. */
+  readonly refusesRepeats?: boolean;
+}
+
+export const NEED_REQUESTS = 8;
+
+/** Null: the method says nothing. With the key in its path, a PUT creates something and relies on that key. */
+export function needlessByMethod({ method, path }: { readonly method: string; readonly path: string }): string | null {
+  if (method !== "GET" && path.includes("${key}")) return null;
+  return ["GET", "HEAD", "OPTIONS", "PUT", "DELETE"].includes(method)
+    ? `${method} is idempotent by its method (RFC 9110, section 9.2.2)`
+    : null;
+}
+
+/** Sends one request with two keys. `changed` sends another payload. */
+export async function keyNeedOf(client: Client, changed: Client, database: WatchedDatabase | null): Promise<KeyNeed> {
+  const other = await sendSettled(client);
+  await database?.changes();
+  const first = await sendSettled(client);
+  const rows = (await database?.changes()) ?? [];
+  const written = new Set(rows.map(contentOf));
+  const twin = await client.sendTwin(first);
+  await settled(client);
+  const identity = new Identity(first, other);
+  const getsSameResponse = identity.isSame(first, twin);
+  const changesNothing = async (): Promise<boolean> =>
+    ((await database?.changes()) ?? []).every((row) => !row.isNew && written.has(contentOf(row)));
+  // With a setup, the id in a response may be that of the resource, which every effect shares.
+  const hasSetup = client.operation.setup !== undefined;
+  let isUnchanged = await changesNothing();
+  // What was written may be a job of the first request, which another twin does not meet again.
+  if (!isUnchanged && !hasSetup && getsSameResponse && identity.isVisible && (await client.sendTwin(first)).isSuccess) {
+    await settled(client);
+    isUnchanged = await changesNothing();
+  }
+  const isSameEffect = getsSameResponse && isUnchanged && !hasSetup && (written.size > 0 || identity.isVisible);
+  const isOtherEffect = twin.isSuccess && (!getsSameResponse || !isUnchanged);
+
+  const retry = await sendSettled(client, { operation: first.operation });
+  // The responses of two operations may be equal, and a replay may have another form than the first response.
+  const isStopped = retry.isSuccess && !isUnchanged && ((await database?.changes()) ?? []).length === 0;
+  if ("path" in client.target.contract.key.placement) return { needless: null, isKeyRead: true };
+  const missing = await client.send({ key: null });
+  const reused = await changed.send(hasSetup ? { operation: first.operation } : { key: first.key });
+  const isKeyRefused =
+    reused.isRefusal && !isRefusedAlike(reused, await (hasSetup ? changed.sendTwin(first) : changed.send()));
+  const isKnownByPayload = isSameEffect && rows.some(({ isNew }) => isNew);
+  const byEffect =
+    isSameEffect && !isKnownByPayload
+      ? "its effect is idempotent: the same request with another key got the same response, and no further change was seen"
+      : null;
+  return {
+    needless: isOtherEffect ? null : (needlessByMethod(client.operation.request) ?? byEffect),
+    isKnownByPayload,
+    refusesRepeats: isRefusedAlike(retry, twin),
+    isKeyRead:
+      first.isSuccess &&
+      (isStopped || missing.isRefusal || isKeyRefused || (!getsSameResponse && identity.isSame(first, retry))),
+  };
+}
+
+/** Without the time of the last change. */
+export function contentOf({ table, cells }: WrittenRow): string {
+  return JSON.stringify([table, cells.filter(({ column }) => !/updated|modified/i.test(column))]);
+}

@@ -1,0 +1,36 @@
+/** The places at which a request may have its key. Only an experiment tells which of them the service reads. */
+import { parseJson } from "../../core/json.ts";
+import { isLikelyKey, type KeyPlace, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
+import { isLasting } from "../../detect/lasting-resources.ts";
+import { isMap, leavesIn, nameAt, operationName, ranked, type Sample } from "../../detect/sample.ts";
+
+export const KEY_PLACES_MAX = 12;
+const FIELDS_MAX = 4;
+const USUAL_NAMES = ["X-Idempotency-Key", "idempotency_key", "idempotencyKey", "X-Request-Id"];
+const ID = /(^|-)(id|key|token|ref|reference|nonce|uuid|number|no)$/;
+
+/** The likeliest first, without `tried`. `names`: of headers and fields that the code of the service has. */
+export function keyPlacesFor({ body }: Sample, tried: KeyPlace, names: readonly string[] = []): readonly KeyPlace[] {
+  const hasFields = isMap(parseJson(body));
+  const named = (name: string): KeyPlace | [] =>
+    name.includes("-") ? { header: name } : hasFields ? { body: `/${name}` } : [];
+  const ids = leavesIn(body)
+    .filter(({ value }) => typeof value === "string" && !/\$\{(?!operation\})/.test(value))
+    .map(({ pointer }) => pointer)
+    .filter((pointer) => {
+      const name = operationName(nameAt(pointer));
+      return isLikelyKey(pointer) || (ID.test(name) && !isLasting(name.replaceAll("-", "_")));
+    });
+  const fields = ranked(ids, (pointer) => Number(!isLikelyKey(pointer))).slice(0, FIELDS_MAX);
+  const all = [
+    USUAL_PLACE,
+    ...[...names.filter(isUnusual), ...USUAL_NAMES].flatMap(named),
+    ...fields.map((one) => ({ body: one })),
+  ];
+  const words = [tried, ...all].map(placeInWords);
+  return all.filter((place, index) => words.indexOf(placeInWords(place)) === index + 1).slice(0, KEY_PLACES_MAX);
+}
+
+function isUnusual(name: string): boolean {
+  return !USUAL_NAMES.some((one) => one.toLowerCase() === name.toLowerCase());
+}

@@ -1,0 +1,82 @@
+/** Finds by experiment where a service reads its key, if neither the user nor a document says so. */
+import { parseJson, valueAt } from "../../core/json.ts";
+import { withValue } from "../../core/payload-text.ts";
+import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
+import { isLikelyKey, USUAL_PLACE } from "../../detect/key-place.ts";
+import { otherValueOf } from "../../model/target/payload-value.ts";
+import type { Draft } from "./draft.ts";
+import { plainFields } from "./fields.ts";
+import { KEY_PLACES_MAX } from "./key-places.ts";
+import { RETRY_REQUESTS, retryAt } from "./retry-evidence.ts";
+
+const OTHER_PAYLOADS_MAX = 3;
+/** The headers may be tried twice, and the other places with other payloads. */
+export const KEY_SEARCH_REQUESTS = 2 * RETRY_REQUESTS * (1 + KEY_PLACES_MAX) + 1;
+
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+
+/**
+ * Takes the first place at which a key stops a retry. If none does, the service may be broken. Then the key goes into a
+ * field in which the client names its request, or else into the usual header.
+ */
+export async function withKeyFound(draft: Draft, database: WatchedDatabase | null): Promise<Draft> {
+  let failing: Draft | undefined;
+  let named: Draft | undefined;
+  const undecided: Draft[] = [];
+  for (const one of [draft, ...draft.otherPlaces.map((placement) => draft.withKey({ placement }))]) {
+    const { placement } = one.key;
+    const { first, retry } = await retryAt(one, database);
+    if (retry === "replayed" || (retry === "refused" && !("body" in placement))) return { ...one, first };
+    if (retry === "refused" && "body" in placement && isLikelyKey(placement.body))
+      return (await besideUniqueField(draft, placement.body, database)) ?? { ...one, first };
+    // A server error may be sporadic, or be the service's response to a used key.
+    if (retry === "error" && (!("body" in placement) || isLikelyKey(placement.body))) failing ??= { ...one, first };
+    if (retry === "executed" && "body" in placement && namesRequest(draft, placement.body))
+      named ??= { ...one, first, isKeyGuessed: true };
+    if (retry === "unknown" && first.isSuccess && (one === draft || isOwnField(draft, one)))
+      undecided.push({ ...one, first });
+  }
+  // A replay that only repeats the key looks like a new execution.
+  if (undecided.some((one) => isOwnField(draft, one)))
+    for (const one of undecided) if (await refusesOtherPayload(one)) return one;
+  const guessed = failing ?? named;
+  if (guessed !== undefined || "header" in draft.key.placement) return guessed ?? draft;
+  const usual = draft.withKey({ placement: USUAL_PLACE });
+  const first = await usual.clientFor(usual.sample).send();
+  return first.isSuccess ? { ...usual, first } : draft;
+}
+
+/** Has `other` its key in a field that the request of `draft` has? */
+function isOwnField({ sample }: Draft, { key: { placement } }: Draft): boolean {
+  return "body" in placement && valueAt(parseJson(sample.body), placement.body) !== undefined;
+}
+
+/** Is another payload accepted with a new key, and refused with a used one? */
+async function refusesOtherPayload({ sample, first, clientFor }: Draft): Promise<boolean> {
+  const others = plainFields(sample.body).flatMap(({ pointer, value }) => {
+    const other = otherValueOf(pointer, value);
+    return other === undefined ? [] : withValue(sample.body, pointer, other);
+  });
+  // With `${operation}`, the same text is another payload too.
+  for (const body of [...others.slice(0, OTHER_PAYLOADS_MAX - 1), sample.body]) {
+    const client = clientFor({ ...sample, body });
+    if ((await client.send()).isSuccess) return (await client.send({ key: first.key })).isRefusal;
+  }
+  return false;
+}
+
+/** The service has accepted new values in the field, so its UUID is one that the client made up. */
+function namesRequest({ sample }: Draft, field: string): boolean {
+  return UUID.test(String(valueAt(parseJson(sample.body), field)));
+}
+
+/** A field that must be unique refuses a retry too. A header that gets the retry its first response is the real key. */
+async function besideUniqueField(draft: Draft, field: string, database: WatchedDatabase | null): Promise<Draft | null> {
+  for (const placement of [draft.key.placement, ...draft.otherPlaces].filter((place) => "header" in place)) {
+    const moved = draft.withKey({ placement });
+    const one = { ...moved, sample: { ...moved.sample, body: withValue(moved.sample.body, field, "${operation}") } };
+    const { first, retry } = await retryAt(one, database);
+    if (retry === "replayed") return { ...one, first };
+  }
+  return null;
+}

@@ -1,0 +1,53 @@
+/** The top of a proposed file: how the service starts, and what it calls. Each variable has a line and a reason. */
+import { stringify } from "yaml";
+import { isMap, type Written } from "../../detect/sample.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { Given } from "./proposal.ts";
+import { below, comment, entries } from "./yaml-lines.ts";
+
+/** The order in which the steps run. */
+const ORDER = [
+  "directory",
+  "compose",
+  "sandbox",
+  "install",
+  "migrate",
+  "prepare",
+  "files",
+  "command",
+  "beside",
+  "env",
+  "seed",
+];
+const BLOCKS = /^(start(\/(env|beside|files))?|dependencies)$/;
+
+export function placeLines({ place, reasons = {}, workers = [], own }: Given): readonly string[] {
+  const linesOf = (map: Written, path: string): readonly string[] =>
+    Object.entries(map).flatMap(([name, value]) => {
+      const at = `${path}${name}`;
+      if (value === undefined) return [];
+      if (BLOCKS.test(at) && isMap(value))
+        return Object.keys(value).length === 0 ? [] : below(name, linesOf(value, `${at}/`));
+      const isText = typeof value === "string" && !value.startsWith("$");
+      const [first, ...rest] = isText
+        ? stringify({ [name]: value }, { lineWidth: 0 })
+            .trimEnd()
+            .split("\n")
+        : entries({ [name]: value });
+      return [`${first}${reasons[at] === undefined ? "" : ` ${comment(reasons[at])}`}`, ...rest];
+    });
+  const start = mapIn(place, ["start"]);
+  const ordered = { ...Object.fromEntries(ORDER.map((name) => [name, undefined])), ...start };
+  return [
+    ...linesOf({ ...place, ...("start" in place && { start: ordered }) }, ""),
+    ...(workers.length === 0 || own?.["work"] !== undefined ? [] : workLines(workers)),
+  ];
+}
+
+function workLines(workers: readonly string[]): readonly string[] {
+  return [
+    "# work:",
+    `#   several: [${workers.join(", ")}] # if several may run at once: a run then starts two`,
+    "#   comesBackMs: 90000 # how long the job of a killed worker takes to come back (BullMQ: 90 s; most queues: far longer)",
+  ];
+}

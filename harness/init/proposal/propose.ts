@@ -1,0 +1,231 @@
+/** Proposes a target file: from what a service does, or from a document alone. */
+import { counted } from "../../core/counted.ts";
+import { Failure } from "../../core/fail.ts";
+import { oneLine } from "../../detect/client.ts";
+import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
+import { withEffectsSeen } from "../../detect/promises/duplicates.ts";
+import type { Observation } from "../../detect/promises/observation.ts";
+import { contractFrom } from "../../detect/promises/observe.ts";
+import { type Candidate, ranked } from "../../detect/sample.ts";
+import { chosenKeyless } from "../keyless/chosen.ts";
+import { linked } from "../keyless/further.ts";
+import { makersAmong } from "../keyless/makers.ts";
+import { isDeclaredKeyless, tryKeyless } from "../keyless/try-keyless.ts";
+import { withoutKey } from "../operations/given-request.ts";
+import { otherValues } from "./fields.ts";
+import { groundTruthOf, withoutGroundTruth } from "./ground-truth.ts";
+import { issuesKey, withIssuedKeys } from "./issued-key.ts";
+import { keyPlacesFor } from "./key-places.ts";
+import { leftOutOf, NoneAccepted } from "./left-out.ts";
+import { isOn, type KeylessOperation, type Proposal, type ProposedOperation } from "./proposal.ts";
+import { spotsIn } from "./spots.ts";
+import type { Explored, TriedOperation } from "./tried-operation.ts";
+import { NO_KEY_SEEN, tryOperation } from "./try-operation.ts";
+import { refusedRepeatNotes, withoutKeyPromises } from "./without-keys.ts";
+
+/** All have their key at one place. */
+export type Candidates = readonly [Candidate, ...Candidate[]];
+
+const NO_DATABASE = "no database was looked at. For a running service, --database <url> lets a run count the effects";
+const ISSUES_KEY =
+  "it issues the key of another operation, so it is only a step of `setup`. Its retries are not tested";
+const GUESSED_PLACE = "a guess: the service was not seen to read a key here";
+const GUESSED_FIELD = "a guess: no place was seen to stop a retry, and this field seems to name one request";
+
+/** Without operations if none is worth a test. Throws if none works. `on` names the database in the file. */
+export async function triedProposal(explored: Explored, candidates: Candidates, on: string): Promise<Proposal> {
+  const seen: TriedOperation[] = [];
+  const notes: string[] = [];
+  const failures: string[] = [];
+  // These come first: the others make many items, and a scheduled run may take only some of them.
+  const unkeyed: KeylessOperation[] = [];
+  const rest: Candidate[] = [];
+  const marked = withIssuedKeys(candidates);
+  const further = marked.filter(({ isFurther }, index) => isFurther && index > 0);
+  for (const candidate of marked.filter((one) => !further.includes(one))) {
+    const found = await keylessOrNull(explored, candidate);
+    if (found !== null) unkeyed.push(found);
+    if (found === null && issuesKey(candidate, marked)) failures.push(`${candidate.line}: ${ISSUES_KEY}`);
+    else if (found === null || !isOn(found)) rest.push(candidate);
+  }
+  const tryWithKey = async (candidate: Candidate): Promise<void> => {
+    try {
+      const found = await tryOperation(explored, candidate, seen[0]);
+      const needless = typeof found === "string" ? found : found.needless;
+      if (needless !== null) notes.push(`${candidate.line} needs no key: ${needless}`);
+      if (typeof found === "string") return;
+      if (found.isKeyGuessed || (found.isKeyRead === false && found.sample.ownSetup === undefined))
+        notes.push(unreadKeyNote(candidate, found, seen.length === 0));
+      seen.push(found);
+    } catch (error) {
+      if (!(error instanceof Failure) || error.code === "target-lost") throw error;
+      const mayLackData = error.refusal !== undefined && ![401, 403, 302, 303].includes(error.refusal.status);
+      if (!candidate.isFurther && mayLackData) explored.onRefused?.(candidate);
+      // The user's operation stays in the file, and would stop every run.
+      if (candidate.own !== undefined)
+        throw new Failure(error.code, oneLine(`${candidate.line}: ${error.message}`), { cause: error });
+      failures.push(`${candidate.line}: ${error.message}`);
+    }
+  };
+  for (const candidate of rest) await tryWithKey(candidate);
+  // In a recording without any key, the likeliest write is tested as if the user had named it.
+  const ignoresKeys = ({ line }: Candidate): string => `${line}: ${NO_KEY_SEEN}`;
+  const recorded = rest.find((one) => one.hasWorked && failures.includes(ignoresKeys(one)));
+  if (recorded && seen.length + unkeyed.length === 0 && rest.every(({ isKeyAssumed }) => isKeyAssumed)) {
+    failures.splice(failures.indexOf(ignoresKeys(recorded)), 1);
+    await tryWithKey({ ...recorded, isGuess: false });
+  }
+  const firstFailures = failures.length;
+  for (const plain of firstFailures === 0 ? further : []) {
+    const candidate = linked(plain, makersAmong(marked.slice(0, marked.indexOf(plain)), seen));
+    const found = await keylessOrNull(explored, candidate);
+    if (found !== null) unkeyed.push(found);
+    if (found !== null && isOn(found)) continue;
+    rest.push(candidate);
+    await tryWithKey(candidate);
+  }
+  // These never stop `init`.
+  const ofFurther = failures.splice(firstFailures);
+  // A key that a request or a document has is a promise, also if the service ignores it.
+  const hasNoKey =
+    !seen.some(({ isKeyRead }) => isKeyRead) &&
+    rest.every(({ line, isKeyAssumed }) => isKeyAssumed || !seen.some((one) => one.line === line));
+  const tried = hasNoKey ? seen.map(withoutKeyPromises) : seen;
+  if (hasNoKey) notes.push(...seen.flatMap(refusedRepeatNotes));
+  const { keyless, obstacles, ...chosen } = chosenKeyless(
+    unkeyed,
+    marked,
+    tried.map(({ line }) => line),
+    failures,
+  );
+  const isKeyless = (text: string): boolean => keyless.some(({ line }) => text.startsWith(`${line}: `));
+  const problems = [...chosen.problems, ...ofFurther.filter((one) => !isKeyless(one))];
+  const [problem, ...more] = obstacles.map(oneLine);
+  if (problem !== undefined) {
+    const others = more.length === 0 ? "" : ` (${counted(more.length, "other operation")} failed too)`;
+    throw new NoneAccepted(`${problem}${others}`, [...problems, ...notes]);
+  }
+  const { kept, ...groundTruth } =
+    explored.database === null || explored.given.own?.["effects"] !== undefined
+      ? { ...withoutGroundTruth(NO_DATABASE), kept: tried }
+      : await groundTruthOf(tried, explored.database, on);
+  for (const { line } of tried.filter((one) => !kept.includes(one))) {
+    problems.push(
+      `${line}: its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`,
+    );
+  }
+  const seesEffects = explored.given.own?.["effects"] !== undefined || groundTruth.effects?.isOff !== true;
+  const observationsOf = ({ observations, lines }: TriedOperation): readonly Observation[] =>
+    seesEffects || lines["downstream"] ? observations.map(withEffectsSeen) : observations;
+  const findings = tried.flatMap((operation) => {
+    const { line, findings: own, isKeyRead } = operation;
+    // A service that ignores the key does not know that it was used.
+    const harms = observationsOf(operation).filter(
+      ({ actual, promise }) => actual !== undefined && (isKeyRead !== false || promise !== "fingerprint"),
+    );
+    return [...own, ...harms.map((one) => one.seen)].map((finding) => `${line}: ${finding}`);
+  });
+  // A run watches the databases that it starts, and those of its queries.
+  const isFound =
+    ("start" in explored.given.place && /^[\w.-]+$/.test(on)) || (groundTruth.effects && !groundTruth.effects.isOff);
+  return {
+    key: keyLine(tried, candidates, hasNoKey),
+    // Many scenarios use only the first operation.
+    operations: ranked(kept, ({ isKeyRead }) => Number(isKeyRead === false)),
+    keyless,
+    leftOut: leftOutOf(
+      candidates.filter(({ line }) => ![...kept, ...keyless].some((one) => one.line === line)),
+      [...problems, ...notes],
+      "it was not seen to take a key, or to count once",
+    ),
+    contract: contractFrom([...kept.flatMap(observationsOf), ...shortKeys(tried[0])]),
+    ...groundTruth,
+    tables: explored.database?.hasLog && !isFound ? { on } : {},
+    findings,
+    notes: [...notes, ...problems.map((one) => `left out ${one}`)],
+  };
+}
+
+/** A failure must not end the trial of the others. The trial with a key meets it too, and reports it. */
+async function keylessOrNull(explored: Explored, candidate: Candidate): Promise<KeylessOperation | null> {
+  try {
+    return await tryKeyless(explored, candidate);
+  } catch (error) {
+    if (error instanceof Failure && error.code !== "target-lost" && candidate.own === undefined) return null;
+    throw error;
+  }
+}
+
+/** Asks for the place of the key only if `init` had to guess it, and the request has a place that may be meant. */
+function unreadKeyNote(
+  { line, isKeyAssumed }: Candidate,
+  { key, sample, isKeyGuessed }: TriedOperation,
+  isSearched: boolean,
+): string {
+  const { placement } = key;
+  const seen = `${line} was not seen to read a key in the ${placeInWords(placement)}`;
+  if (isKeyGuessed)
+    return `${line}: no key stopped a retry, so the ${placeInWords(placement)} is a guess. If the key is elsewhere, give --key-header or --key-field`;
+  if (!isKeyAssumed) return seen;
+  const [field] = keyPlacesFor(sample, placement).flatMap((one) =>
+    "body" in one && withoutKey(sample, one) !== sample ? one.body : [],
+  );
+  return field === undefined
+    ? `${seen}, or elsewhere. A run checks that the same request, sent again, takes effect once`
+    : `${seen}${isSearched ? `, or in ${field}` : ""}. If ${field} should be its key, give --key-field ${field}`;
+}
+
+/** A place that no user or document has named is written only if it was seen to work. */
+function keyLine(tried: readonly TriedOperation[], candidates: Candidates, hasNoKey: boolean): Proposal["key"] {
+  const value = tried[0]?.key.placement ?? candidates[0].key;
+  const isDefault =
+    placeInWords(value) === placeInWords(USUAL_PLACE) && tried[0]?.key.maxLength === undefined && !("quoted" in value);
+  return isDefault && hasNoKey
+    ? {
+        value,
+        seen: "the default. No header and no field was seen to stop a retry: name the place if there is one",
+        isOff: true,
+      }
+    : {
+        value,
+        seen: tried[0]?.isKeyGuessed ? GUESSED_FIELD : hasNoKey ? GUESSED_PLACE : "where the requests had their key",
+      };
+}
+
+/** The service refused a UUID with its dashes, and no other request measured the length. */
+function shortKeys(tried?: TriedOperation): readonly Observation[] {
+  const value = tried?.key.maxLength;
+  if (value === undefined || tried?.observations.some(({ promise }) => promise === "key.maxLength")) return [];
+  return [{ promise: "key.maxLength", value, seen: "a UUID was accepted only without its dashes" }];
+}
+
+export function untriedProposal(candidates: Candidates): Proposal {
+  return {
+    key: { value: candidates[0].key, seen: "not tried" },
+    operations: candidates.filter((one) => !isDeclaredKeyless(one)).map(untried),
+    keyless: candidates
+      .filter(isDeclaredKeyless)
+      .map(({ name, line, samples }) => ({ name, line, sample: samples[0], lines: {} })),
+    leftOut: [],
+    // Without a database, only equal responses show that a retry was not executed.
+    contract: contractFrom([{ promise: "replay.body", value: "verbatim", seen: "not tried" }]),
+    ...withoutGroundTruth(NO_DATABASE),
+    tables: {},
+    findings: [],
+    notes: [
+      "nothing was tried, and `urls` is an example. With --start or --url, init tries its proposals and writes the contract that it sees",
+    ],
+  };
+}
+
+function untried(candidate: Candidate): ProposedOperation {
+  const { name, line, samples, success, key } = candidate;
+  const plain = withoutKey(samples[0], key);
+  const sample = spotsIn(plain, candidate).find(({ isFreeText, isAdded }) => isFreeText && !isAdded)?.sample ?? plain;
+  const others = otherValues(sample, candidate).map(({ pointer, value }) => [pointer, value]);
+  const lines = {
+    success: { value: [success], seen: "not tried" },
+    outcome: { value: Object.fromEntries(others), seen: "not tried: each needs another valid value" },
+  };
+  return { name, line, sample, lines };
+}

@@ -1,0 +1,63 @@
+/** Finds a request that shows when a replica is ready. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { sendCounted, type Traffic } from "../../detect/traffic.ts";
+
+const PATHS = [
+  ...[
+    "/health",
+    "/healthz",
+    "/ready",
+    "/readyz",
+    "/healthcheck",
+    "/_health",
+    "/_healthcheck",
+    "/actuator/health",
+    "/up",
+  ],
+  ...["/status", "/ping", "/api/health", "/", "/version", "/robots.txt", "/openapi.json"],
+  ...["/health/", "/admin/login/"],
+];
+const HINTS_MAX = 4;
+/** The wait before each round. A service may respond with 503 while it warms up. */
+const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
+/** After these, any response below 500 shows that the service is up. */
+const PATIENT_ROUNDS = 3;
+export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 7);
+
+interface Ready {
+  readonly ready: string;
+  readonly readyStatus?: number;
+}
+
+/** `path`: that of an operation. Express responds to OPTIONS for every route. `hints`: paths from a document. */
+export async function readyRequest(traffic: Traffic, path: string, hints: readonly string[] = []): Promise<Ready> {
+  const bases = [/^\/[\w-]+(?=\/)/, /^.*?\/v\d+(?=\/)/].flatMap((base) => base.exec(path) ?? []);
+  const own = [...bases, path.replace(/\/?([?{$].*)?$/, "")].filter(Boolean);
+  const paths = new Set([...hints.slice(0, HINTS_MAX), ...PATHS, ...own.map((base) => `${base}/health`), ...own]);
+  const requests = [
+    ...[...paths].map((one) => ({ method: "GET", path: one })),
+    { method: "OPTIONS", path: path.replace(/\?.*/, "").replaceAll(/\$?\{[^}]*\}/g, "1") },
+  ];
+  for (const [round, ms] of WAITS_MS.entries()) {
+    await sleep(ms, undefined, { signal: traffic.signal });
+    const others: Ready[] = [];
+    let isWarming = false;
+    for (const request of requests) {
+      const outcome = await sendCounted(traffic, { ...request, headers: {}, body: "" });
+      const status = outcome.kind === "responded" ? outcome.status : 503;
+      const ready = `${request.method} ${request.path}`;
+      if (status >= 200 && status < 300) return { ready };
+      if (status < 500) others.push({ ready, readyStatus: status });
+      isWarming ||= status === 503;
+    }
+    // A health check may stay red for the lack of a server that the operations do not need.
+    const other = others.find(({ ready }) => ready === "GET /") ?? others[0];
+    if (other !== undefined && (!isWarming || round >= PATIENT_ROUNDS)) return other;
+    if (!isWarming) break;
+  }
+  throw new Failure(
+    "not-ready",
+    "found only server errors at /health and other usual paths, expected a request that shows when the service is ready: write `ready: GET /path` below `start`, or give --ready",
+  );
+}

@@ -1,0 +1,229 @@
+/** Finds a field that takes any text for `${operation}`, and the table where that text arrives once for each effect. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Client, Exchange } from "../../detect/client.ts";
+import { effectsQuery, type Ledger, ledgersIn, totalsQuery } from "../../detect/ground-truth/ledger.ts";
+import { traces } from "../../detect/ground-truth/records.ts";
+import { resourceLedgers } from "../../detect/ground-truth/resource-ledger.ts";
+import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
+import { Identity } from "../../detect/identity.ts";
+import { settled } from "../../detect/promises/settled.ts";
+import { type Candidate, leavesIn, nameAt, ranked, type Sample } from "../../detect/sample.ts";
+import type { CallTap } from "../../environment/dependencies/call-tap.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import { bare, sqlText } from "../../stores/written-row.ts";
+import type { Draft } from "./draft.ts";
+import { furtherSpots, OPERATION, type Spot, spotsIn } from "./spots.ts";
+import type { UsualWrites } from "./usual-writes.ts";
+
+export interface Referenced {
+  /** With `${operation}`, if a field takes it. */
+  readonly sample: Sample;
+  /** An operation that the service has acknowledged. */
+  readonly sent: Exchange;
+  /** The likeliest first. */
+  readonly ledgers: readonly Ledger[];
+  /** What the ledgers hold for one operation instead of its marker: a value of its `setup`. */
+  readonly mark?: string;
+}
+
+/** For each spot: one request, three that check a table, and those that try it together with others. */
+export const REQUESTS_PER_SPOT = 8;
+
+/** `jobMs`: how long the work goes on after a response. */
+export async function findReference(
+  draft: Draft,
+  candidate: Candidate,
+  database: WatchedDatabase | null,
+  jobMs: number,
+  writes: UsualWrites,
+  tap?: CallTap,
+): Promise<Referenced> {
+  const { ownSetup } = draft.sample;
+  // The rows of such a setup contain the marker too, and would be mistaken for effects.
+  const isInSetup = JSON.stringify(ownSetup ?? {}).includes(OPERATION);
+  const find = (one: Draft) => findText(one, candidate, isInSetup ? null : database, jobMs, writes, tap);
+  let byText = await find(draft);
+  if (byText.sample === draft.sample && !draft.sample.body.includes(OPERATION)) {
+    const sample = await withUniqueFields(draft, candidate, writes);
+    if (sample !== null) byText = await find({ ...draft, sample });
+  }
+  if (tap !== undefined && byText.sample !== draft.sample && (writes.isIgnored || !writes.isRepeatable))
+    byText = { ...byText, ...(await withMarkedCalls(draft, byText.sample, candidate, writes, tap)) };
+  if (ownSetup === undefined || database === null || byText.ledgers.length > 0) return byText;
+  return { ...byText, ...(await resourceLedgers(draft.clientFor(byText.sample), database)) };
+}
+
+/** Several fields may have to be unique, so that a marker in one of them is not enough. Null: markers do not help. */
+async function withUniqueFields(draft: Draft, candidate: Candidate, { refusal }: UsualWrites): Promise<Sample | null> {
+  if (refusal === undefined) return null;
+  const send = (sample: Sample) => draft.clientFor(sample).send();
+  const marked = (spots: readonly Spot[]): Sample => ({
+    ...draft.sample,
+    body: spots.reduce((body, { mark }) => mark(body), draft.sample.body),
+  });
+  // A field that takes no such text gets another refusal.
+  let spots: readonly Spot[] = [];
+  for (const spot of furtherSpots(draft.sample, candidate))
+    if ((await send(spot.sample)).answer.status === refusal) spots = [...spots, spot];
+  if (spots.length < 2 || !(await send(marked(spots))).isSuccess) return null;
+  for (const spot of spots.toReversed()) {
+    const others = spots.filter((one) => one !== spot);
+    if ((await send(marked(others))).isSuccess) spots = others;
+  }
+  return marked(spots);
+}
+
+/** A unique field, such as a slug, is often in no mail. If the calls come later, a free text is likeliest to be in them. */
+async function withMarkedCalls(draft: Draft, sample: Sample, candidate: Candidate, writes: UsualWrites, tap: CallTap) {
+  const texts = furtherSpots(sample, candidate).filter(({ isLookup }) => !isLookup);
+  for (const spot of [{ sample, isFreeText: false }, ...texts]) {
+    const { sent, lacks, calls } = await withCalls(tap, () => writes.send(draft.clientFor(spot.sample)));
+    const isTied = calls.some((call) => call.includes(sent.reference)) || spot.isFreeText;
+    if (sent.isSuccess && lacks === undefined && isTied) return { sample: spot.sample, sent };
+  }
+  return null;
+}
+
+async function findText(
+  draft: Draft,
+  candidate: Candidate,
+  database: WatchedDatabase | null,
+  jobMs: number,
+  writes: UsualWrites,
+  tap?: CallTap,
+): Promise<Referenced> {
+  const waiting: Referenced[] = [];
+  let plain: Referenced | undefined;
+  /** Its marker is in the rows, and in no call. */
+  let untied: Referenced | undefined;
+  /** Its marker makes the service take the request as a new one. */
+  let unique: Referenced | undefined;
+  let isCalling = false;
+  for (const { sample, isAdded, isLookup } of spotsIn(draft.sample, { ...candidate, key: draft.key.placement })) {
+    // Operations that share a user or a product meet at its row. That is given up only if nothing else ties their calls.
+    // With its key in the body, a request has often no other free text than an address.
+    const isAddress =
+      "body" in draft.key.placement &&
+      !candidate.own?.["outcome"] &&
+      sample.body.includes(`${OPERATION}@`) &&
+      plain === undefined;
+    const isLastResort = isLookup && writes.isRepeatable && !isAddress;
+    if (isLastResort && !writes.isIgnored && (!isCalling || plain !== undefined)) continue;
+    const { sent, lacks, hasInserted, calls } = await withCalls(tap, () => writes.send(draft.clientFor(sample)));
+    isCalling ||= calls.length > 0;
+    const isInCall = calls.some((call) => call.includes(sent.reference));
+    const isNeeded = !isLastResort || isInCall || (writes.isIgnored && hasInserted);
+    if (!sent.isSuccess || (lacks !== undefined && sample !== draft.sample) || !isNeeded) continue;
+    const tried = { sample, sent, ledgers: [] };
+    if (writes.isIgnored && hasInserted) unique ??= tried;
+    if (!isAdded || sent.answer.body.text.includes(sent.reference)) plain ??= tried;
+    if (database === null) {
+      if (plain === undefined) continue;
+      break;
+    }
+    const ledgers = await checkedLedgers(draft, tried, database, jobMs);
+    if (ledgers === null) waiting.push(tried);
+    else if (ledgers.length > 0 && (isInCall || !isCalling)) return { ...tried, ledgers };
+    else if (ledgers.length > 0) untied ??= { ...tried, ledgers };
+  }
+  if (untied !== undefined) return untied;
+  const late = database === null ? null : await lateLedgers(draft, waiting, database);
+  return late ?? unique ?? plain ?? { sample: draft.sample, sent: draft.first, ledgers: [] };
+}
+
+/** `calls`: the text of each call that the stand-ins got meanwhile. */
+async function withCalls<Result>(tap: CallTap | undefined, send: () => Promise<Result>) {
+  const calls: string[] = [];
+  if (tap !== undefined)
+    tap.listener = ({ path, query, headers, body }) => {
+      calls.push(`${path}${query} ${JSON.stringify(headers)} ${body}`);
+      return () => {};
+    };
+  try {
+    return { ...(await send()), calls };
+  } finally {
+    if (tap !== undefined) tap.listener = null;
+  }
+}
+
+/** An effect may be written a moment after its response. */
+async function lateLedgers(
+  draft: Draft,
+  waiting: readonly Referenced[],
+  database: WatchedDatabase,
+): Promise<Referenced | null> {
+  if (waiting.length > 0) await sleep(EFFECT_WITHIN_MS);
+  for (const tried of waiting) {
+    const ledgers = await checkedLedgers(draft, tried, database, 0, EFFECT_WITHIN_MS);
+    if (ledgers !== null && ledgers.length > 0) return { ...tried, ledgers };
+  }
+  return null;
+}
+
+/**
+ * A table that has one row for two effects, such as that of customers, would hide every duplicate. One that gets a row
+ * with each retry would accuse a correct service, unless it is the only one. Null: no table has the marker yet.
+ */
+async function checkedLedgers(
+  draft: Draft,
+  { sample, sent }: Referenced,
+  database: WatchedDatabase,
+  beforeMs: number,
+  afterMs = beforeMs,
+): Promise<readonly Ledger[] | null> {
+  const client = draft.clientFor(sample);
+  await settled(client, beforeMs);
+  const rows = await database.rowsWith([sent.reference, ...traces(sent.key)]);
+  const ledgers = ledgersIn(rows, sent, sample.body, database.dialect);
+  if (ledgers.length === 0) return null;
+  await client.send({ operation: sent.operation });
+  const one = await client.send();
+  const twin = await client.sendTwin(one);
+  await settled(client, afterMs);
+  const identity = new Identity(one, sent);
+  const effects = !twin.isSuccess || (identity.isVisible && identity.isSame(one, twin)) ? 1 : 2;
+  const counted: { readonly ledger: Ledger; readonly afterRetry: number }[] = [];
+  for (const plain of ledgers) {
+    const rows = await effectsOf(one.reference, [plain], database);
+    const total = rows === 1 && twin.isSuccess ? await raisedColumn(plain, one, client, database) : undefined;
+    if (rows !== effects && total === undefined) continue;
+    const ledger =
+      total === undefined ? plain : { ...plain, total, columns: plain.columns.filter((one) => one !== total) };
+    counted.push({ ledger, afterRetry: await effectsOf(sent.reference, [ledger], database) });
+  }
+  return ranked(
+    counted.filter(({ afterRetry }) => afterRetry > 0),
+    ({ afterRetry }) => afterRetry,
+  ).map(({ ledger }) => ledger);
+}
+
+/** The column in which the two effects of `twice` add up. */
+async function raisedColumn(
+  ledger: Ledger,
+  twice: Exchange,
+  client: Client,
+  database: WatchedDatabase,
+): Promise<string | undefined> {
+  const leaves = leavesIn(String(JSON.stringify(client.operation.request.body)));
+  for (const column of ledger.numbers ?? []) {
+    const sent = Number(leaves.find(({ pointer }) => nameAt(pointer) === bare(column))?.value);
+    const where = `operation = ${sqlText(twice.reference)} and ${column} = ${2 * sent}`;
+    if (
+      sent > 0 &&
+      (await database.query(`select 1 from (${totalsQuery(ledger, column)}) totals where ${where}`)).length > 0
+    )
+      return column;
+  }
+  return undefined;
+}
+
+/** How many rows a run would find for this operation. */
+export async function effectsOf(
+  reference: string,
+  ledgers: readonly Ledger[],
+  database: WatchedDatabase,
+): Promise<number> {
+  const sql = `select 1 from (${effectsQuery(ledgers, database.dialect)}) effects where operation = ${sqlText(reference)}`;
+  return (await database.query(sql)).length;
+}

@@ -1,0 +1,61 @@
+/** Shows whether a key stops a retry: by the responses, or else by the rows that were written. */
+import { fieldText } from "../../core/field.ts";
+import type { Client, Exchange } from "../../detect/client.ts";
+import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
+import { Identity } from "../../detect/identity.ts";
+import { sendSettled } from "../../detect/promises/settled.ts";
+import type { Draft } from "./draft.ts";
+
+export const RETRY_REQUESTS = 4;
+const TIME = /\d\d:\d\d:[\d.]+|\b1\d{9}\b/g;
+
+interface Retried {
+  readonly first: Exchange;
+  /** `unknown`: the first request was no new operation, or a retry looks the same with and without a key. */
+  readonly retry: "replayed" | "refused" | "executed" | "error" | "unknown";
+}
+
+/** Sends a new operation to the first replica, and its retry to `replica`. */
+export async function retryAt(draft: Draft, database: WatchedDatabase | null, replica = 0): Promise<Retried> {
+  const client = draft.clientFor(draft.sample);
+  const rows = async (): Promise<number> => (await database?.changes())?.length ?? 0;
+  const other = await sendSettled(client);
+  await rows();
+  const first = await sendSettled(client);
+  const written = await rows();
+  if (!first.isSuccess || !other.isSuccess) return { first, retry: "unknown" };
+  const retry = await sendSettled(client, { operation: first.operation, replica });
+  const writtenAgain = await rows();
+  if (!retry.isSuccess) return { first, retry: await failureOf(client, first, retry) };
+  const identity = new Identity(first, other);
+  // A response without an id may still differ for each operation, as a balance does.
+  const isVisible = identity.isVisible || withoutEcho(first) !== withoutEcho(other);
+  if (
+    (isVisible && identity.isSame(first, retry)) ||
+    (written > 0 && writtenAgain === 0 && !hasNewId(identity, first, retry))
+  )
+    return { first, retry: "replayed" };
+  return {
+    first,
+    retry: hasNewId(identity, first, retry) || (written > 0 && writtenAgain >= written) ? "executed" : "unknown",
+  };
+}
+
+/** A service may send back any field of the request, also one that it does not read. A time may differ by chance. */
+function withoutEcho({ answer, key, reference }: Exchange): string {
+  return answer.body.text.replaceAll(key, "").replaceAll(reference, "").replaceAll(TIME, "");
+}
+
+/** A replay in another form has none of the ids. */
+function hasNewId({ ids }: Identity, first: Exchange, retry: Exchange): boolean {
+  return ids.some((pointer) => {
+    const [before, after] = [first, retry].map(({ answer }) => fieldText(answer.body.text, pointer));
+    return after !== null && after !== before;
+  });
+}
+
+/** The state of a resource may refuse a second request, whatever its key is. */
+async function failureOf(client: Client, first: Exchange, retry: Exchange): Promise<Retried["retry"]> {
+  if ((await client.sendTwin(first)).shown === retry.shown) return "unknown";
+  return retry.isError ? "error" : retry.isRefusal ? "refused" : "unknown";
+}

@@ -1,0 +1,31 @@
+/**
+ * A `setup` gives each operation a new resource, so a run never sends a second refund for one payment. If that refund
+ * gets a server error, the proposal must not hide it.
+ */
+import type { Candidate, Written } from "../../detect/sample.ts";
+import type { TriedOperation } from "./tried-operation.ts";
+
+export async function withSecondOperation(tried: TriedOperation, { own }: Candidate): Promise<TriedOperation> {
+  const { client, sample, findings } = tried;
+  const { ownSetup, ...shared } = sample;
+  if (ownSetup === undefined) return tried;
+  const first = await client.send();
+  const second = await client.sendTwin(first);
+  if (!first.isSuccess || !second.isError) return tried;
+  const seen = `a second operation on one resource, with a new key, got ${second.shown}`;
+  // Operations on one resource need a marker of their own, and the user's setup must not be moved.
+  const isMovable =
+    own === undefined && sample.body.includes("${operation}") && !JSON.stringify(ownSetup).includes("${operation}");
+  if (!isMovable)
+    return {
+      ...tried,
+      findings: [...findings, `${seen}. A run gives each operation its own resource, so it will not report this`],
+    };
+  const setup: Written = { ...sample.setup, ...ownSetup };
+  return {
+    ...tried,
+    sample: { ...shared, setup },
+    ledgers: tried.mark === undefined ? tried.ledgers : [],
+    findings: [...findings, `${seen}, which a run reports: all operations of this file share that resource`],
+  };
+}

@@ -1,0 +1,69 @@
+/** Finds the value that a step of a `setup` has to give, by trying the values of its response. */
+import { Failure } from "../../core/fail.ts";
+import { fieldText } from "../../core/field.ts";
+import type { Client } from "../../detect/client.ts";
+import { leavesIn, nameAt, operationName, ranked, type Sample, type Written } from "../../detect/sample.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+
+const MAKERS_MAX = 3;
+const VALUES_MAX = 4;
+/** How often the request with its setup is sent, at most. */
+export const VALUE_TRIES_MAX = MAKERS_MAX * (VALUES_MAX + 3);
+const WHOLE_BODY = "^(.*)$";
+const TIME = /^\d{4}-\d\d-\d\d|^1\d{9}(\d{3})?(\.\d+)?$/;
+const ID = /(^|-)(id|uuid|sid)$/;
+
+/** Yields the sample with other `value`s. `open`: a client for a sample. */
+export async function* withOtherValues(
+  first: Sample,
+  open: (sample: Sample) => Promise<Client>,
+): AsyncGenerator<Sample> {
+  let sample = first;
+  const steps = (): Written => ({ ...sample.setup, ...sample.ownSetup });
+  const pathOf = (name: string): unknown => mapIn(steps(), [name, "request"])["path"];
+  const giving = Object.keys(steps()).filter((name) => "value" in mapIn(steps(), [name]));
+  // Steps that make the same kind of thing, such as the two accounts of a transfer, have it at the same place.
+  for (const path of [...new Set(giving.map(pathOf))].slice(0, MAKERS_MAX)) {
+    const names = giving.filter((name) => pathOf(name) === path);
+    const [name = ""] = names;
+    const present = String(mapIn(steps(), [name])["value"]);
+    const pointers = await valuesOf(name, steps(), open);
+    const others = pointers.filter((pointer) => pointer !== present).slice(0, VALUES_MAX);
+    for (const pointer of others) yield withPointer(sample, names, pointer);
+    // The next steps may need this value.
+    if (!pointers.includes(present) && others[0] !== undefined) sample = withPointer(sample, names, others[0]);
+  }
+}
+
+/** The places at which two responses to the step differ, the likeliest first. */
+async function valuesOf(
+  name: string,
+  steps: Written,
+  open: (sample: Sample) => Promise<Client>,
+): Promise<readonly string[]> {
+  const before = Object.entries(steps).slice(0, Object.keys(steps).indexOf(name));
+  const ownSetup = { ...Object.fromEntries(before), [name]: { ...mapIn(steps, [name]), value: WHOLE_BODY } };
+  try {
+    const client = await open({ method: "POST", path: `/\${${name}}`, headers: {}, body: "{}", ownSetup });
+    await client.trySetup();
+    const response = async (): Promise<string> => String((await client.prepare()).marks[name]);
+    const [one, other] = [await response(), await response()];
+    const pointers = leavesIn(one)
+      .filter(({ pointer, value }) => String(value) !== fieldText(other, pointer) && value && !TIME.test(String(value)))
+      .map(({ pointer }) => pointer);
+    return ranked(pointers, (pointer) => Number(!ID.test(operationName(nameAt(pointer)))));
+  } catch (error) {
+    // The step itself is refused, which the trial of the operation reports.
+    if (error instanceof Failure && error.code !== "target-lost") return [];
+    throw error;
+  }
+}
+
+function withPointer(sample: Sample, names: readonly string[], value: string): Sample {
+  const changed = (steps: Written): Written =>
+    Object.fromEntries(
+      Object.entries(steps).map(([name, step]) => [name, names.includes(name) ? { ...mapIn(step, []), value } : step]),
+    );
+  const { setup, ownSetup } = sample;
+  return { ...sample, ...(setup && { setup: changed(setup) }), ...(ownSetup && { ownSetup: changed(ownSetup) }) };
+}

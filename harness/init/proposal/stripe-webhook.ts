@@ -1,0 +1,35 @@
+/** Lets the stand-in for Stripe send its events, if the service has a secret and a route for them. */
+
+import { ranked } from "../../detect/sample.ts";
+import { sendCounted, type Traffic } from "../../detect/traffic.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { Given } from "./proposal.ts";
+
+export const WEBHOOK_ROUTES_MAX = 3;
+
+/** The value of the variable that holds it. */
+export function webhookSecretOf({ place }: Given, sender: string): unknown {
+  const isOwn = (name: string): boolean => name.includes(sender.toUpperCase());
+  const secrets = Object.entries(mapIn(place, ["start", "env"])).filter(
+    // Stripe's other secret is its API key.
+    ([name, one]) => String(one).startsWith("whsec_") || (sender !== "stripe" && isOwn(name) && /SECRET$/.test(name)),
+  );
+  const rankOf = (name: string): number =>
+    isOwn(name) ? -1 - Number(/HOOK|SIGNING/.test(name)) : Number(/STRIPE/.test(name));
+  return ranked(secrets, ([name]) => rankOf(name))[0]?.[1];
+}
+
+/** `paths`: those in the code, the likeliest first. The right one refuses an event without a signature. */
+export async function withStripeWebhook(given: Given, paths: readonly string[], traffic: Traffic): Promise<Given> {
+  const dependencies = mapIn(given.place, ["dependencies"]);
+  const [stripe, secret] = [mapIn(dependencies, ["stripe"]), webhookSecretOf(given, "stripe")];
+  if (stripe["preset"] !== "stripe" || "webhook" in stripe || secret === undefined) return given;
+  for (const path of paths.slice(0, WEBHOOK_ROUTES_MAX)) {
+    const headers = { "content-type": "application/json" };
+    const outcome = await sendCounted(traffic, { method: "POST", path, headers, body: "{}" });
+    if (outcome.kind !== "responded" || outcome.status < 400 || [404, 405].includes(outcome.status)) continue;
+    const webhook = { route: `POST ${path}`, secret };
+    return { ...given, place: { ...given.place, dependencies: { ...dependencies, stripe: { ...stripe, webhook } } } };
+  }
+  return given;
+}

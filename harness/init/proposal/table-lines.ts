@@ -1,0 +1,38 @@
+/** The key `tables` of a proposed file, and the comments that say what was written to each table. */
+
+import { oneLine } from "../../detect/client.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import type { Given, ProposedTables, Question } from "./proposal.ts";
+import { below, commented, entries } from "./yaml-lines.ts";
+
+const UNDECIDED = {
+  value: "inconclusive",
+  seen: "a run exits with 3 if a write is undecided, or if it watched no effect",
+};
+
+/** The answers are added to the lists of a partial file. */
+export function tableLines({ own }: Given, tables: ProposedTables): readonly string[] {
+  const answers = (["count", "ignore"] as const).flatMap((list) => {
+    const names = tables[list] ?? [];
+    const value = [...new Set([valueIn(own, ["tables", list]) ?? [], names].flat())];
+    return names.length === 0 ? [] : commented(list, { value, seen: "your answer" });
+  });
+  return below("tables", [
+    ...commented("undecided", UNDECIDED),
+    ...(tables.on === undefined ? [] : entries({ on: tables.on })),
+    ...answers,
+  ]);
+}
+
+export function tableComments({ seen = [], open = [] }: ProposedTables): readonly string[] {
+  const lines = [
+    ...(seen.length === 0 ? [] : below("writes", seen.map(oneLine))),
+    ...open.flatMap((question) => questionText(question).split("\n")),
+  ];
+  return lines.map((line) => `# ${line}`);
+}
+
+/** The question, and below it the lines of the target file that settle it. */
+export function questionText({ message, choices }: Question): string {
+  return [`? ${oneLine(message)}`, ...choices.map(({ when, line }) => `  ${oneLine(`${when}: ${line}`)}`)].join("\n");
+}

@@ -1,0 +1,38 @@
+/** An operation after it was tried at a service. */
+
+import type { Client } from "../../detect/client.ts";
+import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
+import type { Observation } from "../../detect/promises/observation.ts";
+import type { Candidate } from "../../detect/sample.ts";
+import type { Traffic } from "../../detect/traffic.ts";
+import type { CallTap } from "../../environment/dependencies/call-tap.ts";
+import type { Processor } from "../../environment/dependencies/running-processor.ts";
+import type { KeyForm } from "./draft.ts";
+import type { Given, ProposedOperation } from "./proposal.ts";
+import type { Referenced } from "./reference.ts";
+
+/** A service that runs, and what shows its effects. */
+export interface Explored {
+  /** Called for an operation of which the service accepts no request, although it lets the caller in. */
+  readonly onRefused?: (candidate: Candidate) => void;
+  readonly given: Given;
+  readonly traffic: Traffic;
+  readonly database: WatchedDatabase | null;
+  readonly processor: Processor | null;
+  /** Shows the calls to the stand-ins. */
+  readonly tap?: CallTap | undefined;
+}
+
+export interface TriedOperation extends ProposedOperation, Referenced {
+  readonly client: Client;
+  readonly key: KeyForm;
+  readonly isKeyGuessed?: boolean | undefined;
+  readonly observations: readonly Observation[];
+  /** Defects that are about no promise of the contract. */
+  readonly findings: readonly string[];
+  /** Why it needs no key although it takes one. */
+  readonly needless: string | null;
+  /** Null: it failed before that could be tried. */
+  readonly isKeyRead: boolean | null;
+  readonly isNamed: boolean;
+}

@@ -1,0 +1,51 @@
+/** Names the routes that a file leaves untested: `init` left them out, or the user's request or recording lacked them. */
+
+import { isLoginPath } from "../../detect/route-words.ts";
+import type { Route } from "../../detect/source/routes.ts";
+import { route as routeSchema } from "../../model/target/schema-text.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { routesBeside } from "../../model/target/untested.ts";
+import type { Given } from "./proposal.ts";
+
+const NAMED_MAX = 6;
+
+/** `lines`: such as `POST /orders`, of each operation that the file tests or explains. */
+export function unseenRoutes(
+  routes: readonly Pick<Route, "path" | "otherPaths">[],
+  lines: readonly string[],
+): readonly string[] {
+  const known = lines.map((line) => line.split(" ")[1] ?? "");
+  const open = routes.filter(
+    ({ path, otherPaths }) =>
+      !isLoginPath(path) && ![path, ...otherPaths].some((route) => known.some((one) => endsWithRoute(one, route))),
+  );
+  return [...new Set(open.map(({ path }) => `POST ${path}`))];
+}
+
+export function untestedNotes(paths: readonly string[]): readonly string[] {
+  if (paths.length === 0) return [];
+  const more = paths.length > NAMED_MAX ? `, and ${paths.length - NAMED_MAX} more` : "";
+  return [
+    `not tested: the code also seems to have ${paths.slice(0, NAMED_MAX).join(", ")}${more}. To test one, give init this file and its curl line`,
+  ];
+}
+
+/** The value of `untested`. It keeps the routes that the user's file has there. A command is no route. */
+export function untestedRoutes(
+  { own }: Pick<Given, "own">,
+  leftOut: readonly string[],
+  tested: readonly string[],
+): readonly string[] {
+  const routes = [...[own?.["untested"] ?? []].flat().map(String), ...leftOut]
+    // A run must not need a variable for a route that it does not test.
+    .map((line) => withoutEnvironment(line).replaceAll("${", "{"))
+    .filter((line) => routeSchema.safeParse(line).success && !isLoginPath(line.split(" ")[1] ?? ""));
+  return routesBeside(tested, routes);
+}
+
+/** The code may not show the prefix of a route. */
+function endsWithRoute(path: string, route: string): boolean {
+  const [sent = [], own = []] = [path, route].map((one) => one.split("/").filter(Boolean).toReversed());
+  if (own.every((part) => part.startsWith("{")) && own.length !== sent.length) return false;
+  return own.every((part, index) => part === sent[index] || (part.startsWith("{") && index < sent.length));
+}

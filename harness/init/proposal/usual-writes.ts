@@ -1,0 +1,63 @@
+/**
+ * A made-up text in a product code or an e-mail address matches no row, and an update then changes nothing without an
+ * error. A run would not see that write at all. So a changed request must write to every table that the user's own does.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Client, Exchange } from "../../detect/client.ts";
+import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
+import { Identity } from "../../detect/identity.ts";
+import { settled } from "../../detect/promises/settled.ts";
+import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import type { Draft } from "./draft.ts";
+
+export const USUAL_WRITES_REQUESTS = 2;
+
+interface Sent {
+  readonly sent: Exchange;
+  /** A table to which it did not write. */
+  readonly lacks: string | undefined;
+  readonly hasInserted: boolean;
+}
+
+export interface UsualWrites {
+  /** The request can be sent again as it is, so none of its fields has to be unique. */
+  readonly isRepeatable: boolean;
+  /** Sent again as it is, it got this status and no success. */
+  readonly refusal: number | undefined;
+  /** Sent again as it is, it succeeded and wrote nothing. The service may know it by a unique field. */
+  readonly isIgnored: boolean;
+  /** Sends a new operation. */
+  send(client: Client): Promise<Sent>;
+}
+
+/** `jobMs`: how long the work goes on after a response. */
+export async function usualWrites(draft: Draft, database: WatchedDatabase | null, jobMs: number): Promise<UsualWrites> {
+  const written = async (): Promise<readonly string[]> => ((await database?.changes()) ?? []).map(({ table }) => table);
+  const watched = async (client: Client) => {
+    await written();
+    const sent = await client.send();
+    if (database?.hasLog) await settled(client, jobMs);
+    const rows = (await database?.changes()) ?? [];
+    return { sent, tables: rows.map(({ table }) => table), hasInserted: rows.some(({ isNew }) => isNew) };
+  };
+  const client = draft.clientFor(draft.sample);
+  const [one, other] = [await watched(client), await watched(client)];
+  const identity = new Identity(one.sent, draft.first);
+  const isMerged = one.sent.answer.body.text === draft.first.answer.body.text && /"id"/.test(one.sent.answer.body.text);
+  // What only one of them wrote is the work of a background job.
+  const usual = one.tables.filter((table) => other.tables.includes(table) && one.sent.isSuccess);
+  return {
+    isRepeatable: one.sent.isError || (one.sent.isSuccess && (identity.isVisible || !isMerged)),
+    refusal: one.sent.isRefusal ? one.sent.answer.status : undefined,
+    isIgnored: one.sent.isSuccess && database?.hasLog === true && usual.length === 0,
+    async send(changed) {
+      const { sent, tables, hasInserted } = await watched(changed);
+      const missing = sent.isSuccess ? usual.filter((table) => !tables.includes(table)) : [];
+      if (missing.length === 0) return { sent, hasInserted, lacks: undefined };
+      await sleep(EFFECT_WITHIN_MS, undefined, { signal: client.traffic.signal });
+      const late = await written();
+      return { sent, hasInserted, lacks: missing.find((table) => !late.includes(table)) };
+    },
+  };
+}

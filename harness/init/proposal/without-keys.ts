@@ -1,0 +1,19 @@
+/** A client that sends no key to a service that reads none was promised nothing about keys or replays. */
+import type { Observation } from "../../detect/promises/observation.ts";
+import type { TriedOperation } from "./tried-operation.ts";
+
+/** What stays is harm that needs no promise, and another status that a repeat may have. */
+export function withoutKeyPromises(tried: TriedOperation): TriedOperation {
+  return { ...tried, observations: tried.observations.filter(needsNoKey) };
+}
+
+/** Without a key, it is correct to refuse a repeat. */
+export function refusedRepeatNotes({ line, observations }: TriedOperation): readonly string[] {
+  return observations.flatMap(({ refusedRetry }) => (refusedRetry === undefined ? [] : `${line}: ${refusedRetry}`));
+}
+
+function needsNoKey({ promise, value, actual, refusedRetry }: Observation): boolean {
+  if (promise === "replay.statuses") return Array.isArray(value) && value.length > 0;
+  if (promise === "replay.body") return actual !== undefined && value !== "verbatim" && refusedRetry === undefined;
+  return promise === "inFlight.answers" && actual !== undefined;
+}

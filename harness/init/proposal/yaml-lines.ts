@@ -1,0 +1,50 @@
+/** Writes YAML line by line, so that a comment can follow each value. */
+import { stringify } from "yaml";
+import { oneLine } from "../../detect/client.ts";
+import { isMap, type Written } from "../../detect/sample.ts";
+import type { Line } from "./proposal.ts";
+
+/** A longer map gets a line for each of its keys. */
+const VALUE_CHARACTERS_MAX = 100;
+
+export function commented(name: string, { value, seen, isOff }: Line): readonly string[] {
+  if (isOff) return [`# ${name}: ${inline(value)} ${comment(seen)}`];
+  const [first, ...rest] = entries({ [name]: value });
+  return [`${first} ${comment(seen)}`, ...rest];
+}
+
+export function entries(map: Written): readonly string[] {
+  return Object.entries(map).flatMap(([name, value]) => {
+    const text = inline(value);
+    return isMap(value) && text.length > VALUE_CHARACTERS_MAX
+      ? below(name, entries(value))
+      : [`${inline(name)}: ${text}`];
+  });
+}
+
+export function below(name: string, lines: readonly string[]): readonly string[] {
+  return [`${inline(name)}:`, ...indented(lines)];
+}
+
+export function indented(lines: readonly string[]): readonly string[] {
+  return lines.map((line) => `  ${line}`);
+}
+
+/** A value on one line, where a comment can follow it. JSON is YAML too, and can escape every character. */
+function inline(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
+  if (isMap(value)) {
+    const pairs = Object.entries(value).map(([name, one]) => `${inline(name)}: ${inline(one)}`);
+    return pairs.length === 0 ? "{}" : `{ ${pairs.join(", ")} }`;
+  }
+  if (typeof value === "string" && /^[a-z/][\w ./-]*$/i.test(value))
+    return stringify(value, { lineWidth: 0 }).trimEnd();
+  return JSON.stringify(value).replaceAll(
+    /[\u007f-\u00a0\u2028\u2029\ufeff]/g,
+    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}
+
+export function comment(text: string): string {
+  return `# ${oneLine(text)}`;
+}

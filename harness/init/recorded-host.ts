@@ -1,0 +1,54 @@
+/** A recording may name several services of one project. The one that `init` has started shows which host it was. */
+import { randomUUID } from "node:crypto";
+import { sendCounted, type Traffic } from "../detect/traffic.ts";
+import { type OwnRequests, ownRequests } from "../journeys/own-requests.ts";
+import type { Recorded } from "../journeys/recorded.ts";
+
+const HOSTS_MAX = 4;
+const ROUTES_MAX = 6;
+
+/** The likeliest host stays, unless the service has none of its routes and has a route of another host. */
+export async function servedRequests(
+  traffic: Traffic,
+  all: readonly Recorded[],
+  isInCode: (path: string) => boolean,
+): Promise<OwnRequests> {
+  const likeliest = ownRequests(all, isInCode);
+  let left = all.filter((one) => one.host !== likeliest.host && one.host !== "" && isProbe(one));
+  if (left.length === 0 || likeliest.host === "") return likeliest;
+  const own = await statusesOf(traffic, likeliest.requests);
+  if (own.some((status) => status !== 404)) return likeliest;
+  // Some services refuse a caller before they look at the path.
+  const unknown = [0, 404, 405, await statusOf(traffic, "POST", `/${randomUUID()}`)];
+  for (let tries = 1; tries < HOSTS_MAX && left.length > 0; tries += 1) {
+    const { host, requests } = ownRequests(left, isInCode);
+    if ((await statusesOf(traffic, requests)).some((status) => !unknown.includes(status))) {
+      const served = all.filter((one) => one.host === host || one.host === "");
+      return { ...ownRequests(served, isInCode), host, others: all.length - served.length };
+    }
+    left = left.filter((one) => one.host !== host);
+  }
+  return likeliest;
+}
+
+function isProbe({ request }: Recorded): boolean {
+  return /^(POST|PUT|PATCH)$/.test(request.method) && request.path.startsWith("/");
+}
+
+/** Ends at the first route that is there. The requests have no data and no credentials. */
+async function statusesOf(traffic: Traffic, requests: readonly Recorded[]): Promise<readonly number[]> {
+  const lines = requests.filter(isProbe).map(({ request }) => `${request.method} ${request.path.replace(/\?.*/, "")}`);
+  const statuses: number[] = [];
+  for (const line of [...new Set(lines)].slice(0, ROUTES_MAX)) {
+    const [method = "", path = ""] = line.split(/ (.*)/s);
+    statuses.push(await statusOf(traffic, method, path.replaceAll(/\$?\{+[^}]*\}+|[^!-~]/g, "1")));
+    if (![404, 405].includes(statuses.at(-1) ?? 0)) break;
+  }
+  return statuses;
+}
+
+async function statusOf(traffic: Traffic, method: string, path: string): Promise<number> {
+  const headers = { "content-type": "application/json" };
+  const outcome = await sendCounted(traffic, { method, path, headers, body: "{}" });
+  return outcome.kind === "responded" ? outcome.status : 0;
+}

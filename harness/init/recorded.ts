@@ -1,0 +1,31 @@
+/** What the requests that the user gave say about the service, before anything starts. */
+
+import { curlRequest } from "../detect/curl/curl-request.ts";
+import { isCurl } from "../detect/curl/words.ts";
+import { ranked, type Sample } from "../detect/sample.ts";
+import { routesIn } from "../detect/source/routes.ts";
+import { isWrite } from "../journeys/routes.ts";
+import type { Arguments } from "./arguments.ts";
+import type { Project } from "./project/project.ts";
+
+/** Those of a recording or of a curl line. They may hold secrets. */
+export function givenWrites({ words, traffic }: Arguments): readonly Sample[] {
+  const recorded = [...(traffic?.saved.requests ?? []), ...(traffic?.live ?? [])].map(({ request }) => request);
+  return (isCurl(words[0] ?? "") ? [curlRequest(words).sample] : recorded).filter(isWrite);
+}
+
+/** Of several services, the one whose code has the routes of most requests comes first. */
+export function byRoutes(projects: readonly Project[], writes: readonly Sample[]): readonly Project[] {
+  if (projects.length < 2 || writes.length === 0) return projects;
+  const stepsOf = (path: string) => path.replace(/\?.*/, "").split("/").filter(Boolean);
+  const fits = (route: readonly string[], given: readonly string[]): boolean =>
+    route.length === given.length && route.every((step, index) => step === given[index] || step.startsWith("{"));
+  const counts = new Map(
+    projects.map((project) => {
+      const routes = routesIn(project.files).map(({ path }) => stepsOf(path));
+      return [project, writes.filter(({ path }) => routes.some((route) => fits(route, stepsOf(path)))).length];
+    }),
+  );
+  // The folder above the others has all their routes.
+  return ranked(projects, (one) => (one.files.directory === "." ? 0 : -(counts.get(one) ?? 0)));
+}

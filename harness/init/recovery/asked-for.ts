@@ -1,0 +1,88 @@
+/** The variables and headers that a service says it lacks, in its log or in a refusal, and values to try for them. */
+
+import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
+import type { Written } from "../../detect/sample.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
+import { valuesFor } from "../guessing/field-values.ts";
+import type { Project } from "../project/project.ts";
+import { madeUpValue, testSecretOf, upperName } from "../project/settings/env-values.ts";
+import { readVariables } from "../project/settings/read-variables.ts";
+import { type Variable, variablesFor } from "../project/settings/variables.ts";
+import { sqlKindOf } from "../project/stacks/stack.ts";
+
+const COMPLAINT =
+  /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|placeholder|\bset the\b/i;
+const NAME = /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[a-z]\w+(?=\n\s*Field required)/gm;
+const ERROR_CODE = /^(ERR|EAI)_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
+const NUMBER = /(TTL|TIMEOUT|_MS|SECONDS|MINUTES|HOURS|DAYS|_MAX|LIMIT|SIZE|ROUNDS|_IN)$/;
+const HEADER =
+  /\bx-[a-z][\w-]*|\b[a-z]+(?:-[a-z]+)+(?=\W* header)|(?<=header\W+)[a-z]+(?:-[a-z]+)+|\bauthorization\b/gi;
+const LEAST_LENGTH = /(?:at least|min(?:imum)?(?: length)?(?: of)?|longer than or equal to|>=)\W*(\d{2,3})\b/i;
+
+/** `log`: its last lines. `known`: the variables that are set. */
+export function askedVariables(log: string, known: readonly string[], { files, stack }: Project): readonly Variable[] {
+  const lines = log.split("\n").filter((line) => !/^\s*(at |File ")/.test(line));
+  // A validator may put the name on a line of its own.
+  const isNear = (index: number) => lines.slice(Math.max(0, index - 3), index + 4).some((one) => COMPLAINT.test(one));
+  const text = lines.filter((_, index) => isNear(index)).join("\n");
+  const named = (text.match(NAME) ?? []).map((one) => one.toUpperCase()).filter((one) => !ERROR_CODE.test(one));
+  // A library names its own setting, such as `dialect`, and not the variable from which the code takes it.
+  const words = lines
+    .filter((line) => COMPLAINT.test(line))
+    .flatMap((line) => line.toUpperCase().match(/[A-Z]{4,}/g) ?? []);
+  const meant = readVariables(files)
+    .filter(({ name, fallback }) => fallback === undefined && endingsOf(name).some((one) => words.includes(one)))
+    .map(({ name }) => name);
+  const drivers = stack ?? { libraries: "" };
+  const [certain = [], likely = []] = [named, meant].map((all) => all.filter((name) => !known.includes(name)));
+  return [...new Set(certain.length > 0 ? certain : likely)].map((name) => {
+    if (/(^|_)(DB|DATABASE|SQLITE)_(FILE|PATH)$/.test(name)) return { name, value: "${scratch}/app.db" };
+    const [usual] = variablesFor([{ name, fallback: undefined }], [], drivers, false);
+    const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
+    return { name, value: usual?.value ?? kind ?? (NUMBER.test(name) ? "3600" : madeUpValue(name, "")) };
+  });
+}
+
+/** `ID` and `CLIENTID` for `GOOGLE_CLIENT_ID`. */
+function endingsOf(name: string): readonly string[] {
+  return [1, 2].map((count) => name.split("_").slice(-count).join(""));
+}
+
+/** The variables of `env` with the test secret that the log calls too short, each with a longer one. */
+export function longerSecrets(log: string, env: Written): readonly Variable[] {
+  const names = Object.keys(env).filter((name) => env[name] === TEST_SECRET);
+  return names.flatMap((name) => {
+    // A validator may put the name on a line of its own.
+    const lines = log.match(new RegExp(`\\b${name.replaceAll(/\W/g, ".")}\\b(\\W*\\n)?.*`, "gi")) ?? [];
+    const least = Math.max(0, ...lines.map((line) => Number(LEAST_LENGTH.exec(line)?.[1] ?? 0)));
+    return least > TEST_SECRET.length ? { name, value: testSecretOf(least) } : [];
+  });
+}
+
+/**
+ * The variables with which the service may compare a caller's credentials: SERVICE_API_KEY for `X-Service-Api-Key`.
+ * One that only ends like the header may be the key for another service, so it is tried only if the caller was refused.
+ */
+export function comparedVariables(headers: Written, isRefused: boolean, { files }: Project): readonly Variable[] {
+  return Object.entries(headers).flatMap(([header, value]) => {
+    const own = upperName(header).replace(/^X_/, "");
+    if (!isCredentialHeader(header) || !own.includes("_") || typeof value !== "string") return [];
+    if (/\$\{(?!env:)/.test(value)) return [];
+    const exact = files.find(new RegExp(`(["'\`]|env\\.)${own}\\b`)) ? [own] : [];
+    const reads = isRefused && value === TEST_SECRET ? readVariables(files) : [];
+    const similar = reads.map(({ name }) => name).filter((name) => name.endsWith(`_${own}`));
+    return [...exact, ...similar].map((name) => ({ name, value }));
+  });
+}
+
+/** The first header that a refusal names, with each value to try. A secret is the one that `init` gives to variables. */
+export function askedHeaders(refusal: string): readonly (readonly [name: string, value: string])[] {
+  const name = refusal
+    .match(HEADER)
+    ?.find((one) => !isKeyHeader(one) && !/^content-|signature/i.test(one))
+    ?.toLowerCase();
+  if (name === undefined) return [];
+  if (isCredentialHeader(name)) return [[name, name === "authorization" ? `Bearer ${TEST_SECRET}` : TEST_SECRET]];
+  const values = ["string", "uuid"].map((about) => String(valuesFor(name, about)[0]));
+  return values.map((value) => [name, value]);
+}

@@ -1,0 +1,269 @@
+/** Takes back a guess of `init` that has made a start fail: a variable, a step, or the command. */
+
+import type { Written } from "../../detect/sample.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { BROKER } from "../project/databases/kafka-broker.ts";
+import { makingIn } from "../project/databases/scratch-copy.ts";
+import { readmeSqlCommand, sqlFilesCommand } from "../project/databases/sql-files.ts";
+import { ENTERS_COPY } from "../project/settings/edited-copy.ts";
+import { NO_HOST, upperName } from "../project/settings/env-values.ts";
+import { KEEPS_CALLS_OFF, partyOf } from "../project/settings/outside-keys.ts";
+import { readVariables } from "../project/settings/read-variables.ts";
+import { isShownAddress, type Variable } from "../project/settings/variables.ts";
+import { sqlKindOf } from "../project/stacks/stack.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { NOT_SEEN } from "../start/database-check.ts";
+import type { Service } from "../start/project.ts";
+import { blockNotes } from "../start/sandbox.ts";
+
+export interface Retraction {
+  /** The name of the variable, or the key of `start`. */
+  readonly subject: string;
+  readonly title: string;
+  readonly given: Given;
+}
+
+const STEPS = [
+  ["migrate", "without the migration", "Check that the service creates the same tables"],
+  ["prepare", "without start.prepare", "Check that the service has the data that it needs"],
+  ["seed", "without start.seed", "Check that the service has the data that it needs"],
+] as const;
+const ERROR_CHARACTERS_MAX = 200;
+const NO_FILE = /cannot find module|no such file|ERR_UNSUPPORTED_DIR_IMPORT/i;
+const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|^.*\bgot 500\b/;
+const COMPILER = /(?<=^|&& )(?:npx |node_modules\/\.bin\/)tsc(?: [^&|;]*[^&|; ])?(?= &&|$)/;
+const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma generate)?/;
+
+/** `text`: the message of the failure, with the last lines of the process. */
+export function retractions(text: string, given: Given, service: Service): readonly Retraction[] {
+  const finders = text.startsWith("start.install")
+    ? [withoutEngine, withoutGenerate, withTypeErrors, withoutBuild]
+    : text.startsWith(NOT_SEEN)
+      ? [withSqlFiles]
+      : [withOutsideKeys, withoutVariables, withSqlFiles, withoutStep, withOtherCommands];
+  return finders.flatMap((find) => find(text, given, service));
+}
+
+/** Settings often have the name of their variable in small letters. */
+export function namesVariable(text: string, name: string): boolean {
+  return text.split(/\W+/).some((word) => word === name || (name.includes("_") && word.toUpperCase() === name));
+}
+
+/** The client of a third party may refuse an empty key. Its error, or its stack, then names that party. */
+function withOutsideKeys(text: string, given: Given, { variables }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const words = text.toLowerCase().split(/[\W_]+/);
+  const empty = variables.filter(({ name, why }) => why === KEEPS_CALLS_OFF && isProposed(given, ["env", name], ""));
+  const named = empty.filter(({ name }) => words.includes(partyOf(name)));
+  const names = (named.length === 0 && /api.?key/i.test(text) ? empty : named).map(({ name }) => name);
+  if (names.length === 0) return [];
+  const env = { ...mapIn(start, ["env"]), ...Object.fromEntries(names.map((name) => [name, TEST_SECRET])) };
+  const title = `a made-up ${names.join(", ")}`;
+  const note = `the service needs a value of ${names.join(", ")}, so it may call a third party where no sandbox runs`;
+  return [{ subject: "outside keys", title, given: noted(given, { ...start, env }, note) }];
+}
+
+function withoutVariables(text: string, given: Given, service: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const log = text.replace(/.*/, "");
+  const named = service.variables.filter((one) => namesVariable(log, one.name) && !isShield(one, service));
+  return [...new Set([...named, ...quotedVariables(log, service)])]
+    .filter(({ name, value, why }) => why !== KEEPS_CALLS_OFF && isProposed(given, ["env", name], value))
+    .map(({ name }) => {
+      const { [name]: _, ...env } = mapIn(start, ["env"]);
+      const note = `the service failed with the value that init chose for ${name}, so the file does not set it`;
+      return { subject: name, title: `without ${name}`, given: noted(given, { ...start, env }, note) };
+    });
+}
+
+/** An error may quote a value without its name. That shows the variable only if no other one has this value. */
+function quotedVariables(log: string, service: Service): readonly Variable[] {
+  const { variables, project } = service;
+  const errors = log.split("\n").filter((line) => /error|invalid|exception/i.test(line));
+  return variables.filter((variable) => {
+    const { name, value } = variable;
+    if (value === "" || variables.some((one) => one !== variable && one.value === value)) return false;
+    const [, store] = /^\$\{(redis|amqp|postgres|mysql)\}$/.exec(value) ?? [];
+    if (store === undefined)
+      return errors.some((line) => line.split(/["'`]/).slice(1, -1).includes(value)) && !isShield(variable, service);
+    // A client that wants HTTP does not fall back to the usual port of the store. A default in the code may name any server.
+    const wantsHttp = errors.some((line) => line.includes(`${store}://`) && /\bhttps?\b(?!:\/\/\w)/i.test(line));
+    const read = wantsHttp ? readVariables(project.files).find((one) => one.name === name) : undefined;
+    return read !== undefined && read.fallback === undefined && !isInherited(variable, service);
+  });
+}
+
+/** Without this variable, the service would use the developer's value, or a server that is not one of the run. */
+function isShield(variable: Variable, service: Service): boolean {
+  const { name, value } = variable;
+  const hidesServer = value.includes("${") || (value.includes(NO_HOST) && !isShownAddress(upperName(name)));
+  return hidesServer || isInherited(variable, service);
+}
+
+function isInherited({ name, replaces }: Variable, { hidden }: Service): boolean {
+  return replaces !== undefined || name in process.env || hidden.some((one) => upperName(one.name) === upperName(name));
+}
+
+/** Only Prisma's migrations need the engine that it downloads, and the project's files of SQL can replace them. */
+function withoutEngine(text: string, given: Given, { steps, project }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  if (!text.includes("schema-engine") || !isProposed(given, ["install"], steps["install"])) return [];
+  const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
+  const migrate = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : start["migrate"];
+  if (migrate === undefined) return [];
+  // Prisma only checks that this file exists.
+  const install = `export PRISMA_SCHEMA_ENGINE_BINARY=/usr/bin/false; ${start["install"]}`;
+  const note = "Prisma could not download its engine for migrations, so the file does without it";
+  return [
+    { subject: "install", title: "without Prisma's engine", given: noted(given, { ...start, install, migrate }, note) },
+  ];
+}
+
+/** An earlier install may have generated the client, or the service may not need it. */
+function withoutGenerate(text: string, given: Given, { steps, project }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const install = String(start["install"]).replace(" && npx prisma generate", "");
+  const isOfPrisma = /prisma/i.test(text.replace(/.*/, "")) && install !== start["install"];
+  if (!isOfPrisma || !isProposed(given, ["install"], steps["install"])) return [];
+  const isOurs = isProposed(given, ["migrate"], steps["migrate"]);
+  const ofFiles = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : undefined;
+  const next = { ...start, install, ...(ofFiles !== undefined && { migrate: ofFiles }) };
+  const note = "`npx prisma generate` failed, so the file does without it";
+  return [{ subject: "install", title: "without `prisma generate`", given: noted(given, next, note) }];
+}
+
+/** The compiler ends with 2 if it has found errors and has written its files. */
+function withTypeErrors(text: string, given: Given, { steps }: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const install = String(start["install"]).replace(COMPILER, (tsc) => `(${tsc} || test $? = 2)`);
+  const isCompiled = /error TS\d+/.test(text) && /exit code 2\b/.test(text) && install !== start["install"];
+  if (!isCompiled || !isProposed(given, ["install"], steps["install"])) return [];
+  const note = "the project has type errors, so start.install goes on after them";
+  return [
+    {
+      subject: "install",
+      title: "the build in spite of its type errors",
+      given: noted(given, { ...start, install }, note),
+    },
+  ];
+}
+
+/** A team that always runs its sources does not notice a broken build. The files of an old build must not be tested. */
+function withoutBuild(_: string, given: Given, service: Service): readonly Retraction[] {
+  const start = mapIn(given.place, ["start"]);
+  const [install] = DOWNLOADS.exec(String(start["install"])) ?? [];
+  const isBuilt = install !== undefined && install !== start["install"] && start["beside"] === undefined;
+  if (!isBuilt || !isProposed(given, ["install"], service.steps["install"])) return [];
+  const unbuilt = { ...given, place: { ...given.place, start: { ...start, install } } };
+  return otherCommands(unbuilt, service, "the build failed")
+    .filter(({ title }) => /\.[cm]?ts\b/.test(title))
+    .map((one) => ({ ...one, subject: "install" }));
+}
+
+/** The tool of a migration may be missing, and a compose file may be all that runs the project's files of SQL. */
+function withSqlFiles(text: string, given: Given, service: Service): readonly Retraction[] {
+  const { steps, project, title } = service;
+  const start = mapIn(given.place, ["start"]);
+  const kind = sqlKindOf(project.stack?.libraries ?? "");
+  const hasFailed = text.startsWith("start.migrate") && isProposed(given, ["migrate"], steps["migrate"]);
+  // A service that connects only at its first request has created no tables at its start.
+  const isLate =
+    text.startsWith(`${NOT_SEEN}\n`) && service.variables.some(({ value }) => value.includes(`\${${kind}`));
+  const isMissing = title !== undefined && start["migrate"] === undefined && (isLate || NO_TABLE.test(text));
+  const ofFiles = hasFailed || isMissing ? sqlFilesCommand(project.files, kind) : undefined;
+  const migrate = ofFiles ?? (isMissing ? readmeSqlCommand(project.files, kind) : undefined);
+  const source = ofFiles === undefined ? "the SQL of the README" : "the files of SQL";
+  const isUsed = JSON.stringify(start["env"] ?? {}).includes(`\${${kind}`);
+  if (migrate === undefined || migrate === start["migrate"] || !isUsed || blockNotes(given).length > 0) return [];
+  const note = `${hasFailed ? `\`${start["migrate"]}\` failed` : isLate ? "the service created no tables" : "the service failed without a migration"}, so start.migrate runs ${source}`;
+  return [
+    {
+      subject: "migrate",
+      title: ofFiles ? "the project's files of SQL" : source,
+      given: noted(given, { ...start, migrate }, note),
+    },
+  ];
+}
+
+/** A script may be out of use, because the service creates its tables or its data by itself. */
+function withoutStep(text: string, given: Given, { steps }: Service): readonly Retraction[] {
+  const [subject, title, advice] = STEPS.find(([name]) => text.startsWith(`start.${name}`)) ?? [];
+  const isGuessed = (name: string): boolean =>
+    isProposed(given, [name], steps[name]) || (name === "seed" && isProposed(given, [name], steps["prepare"]));
+  if (subject === undefined || title === undefined || !isGuessed(subject)) return [];
+  const { [subject]: step, ...rest } = mapIn(given.place, ["start"]);
+  const { prepare, ...unprepared } = rest;
+  const making = subject === "migrate" ? makingIn(String(step)) : undefined;
+  if (making !== undefined && making !== step && blockNotes(given).length === 0) {
+    const failed = String(step).replace(`${making} && `, "");
+    const note = `\`${failed}\` failed, so start.migrate only copies the project. ${advice}${errorIn(text)}`;
+    return [{ subject, title, given: noted(given, { ...rest, migrate: making }, note) }];
+  }
+  // Without a migration, the tables exist only after the service has started.
+  const isLate = subject === "migrate" && prepare !== undefined;
+  const mayMove = isProposed(given, ["prepare"], steps["prepare"]) && rest["seed"] === undefined;
+  const isNeeded = (isLate && !mayMove) || (subject === "migrate" && String(step).includes("${scratch}"));
+  const joinsBroker = subject === "seed" && mapIn(rest, ["beside"])[BROKER] !== undefined;
+  if (isNeeded || joinsBroker || blockNotes(given).length > 0) return [];
+  const start = isLate ? { ...unprepared, seed: prepare } : rest;
+  return [
+    {
+      subject,
+      title,
+      given: noted(given, start, `\`${step}\` failed, so the file has no start.${subject}. ${advice}${errorIn(text)}`),
+    },
+  ];
+}
+
+/** A sentence with the line of a step's log that most likely says why it failed. */
+function errorIn(text: string): string {
+  const lines = text
+    .split("\n")
+    .slice(1)
+    .map((line) => withoutEnvironment(line).trim());
+  const log = lines.filter((line) => line !== "" && !/^(likely fix:|npm |at |\(Background)/.test(line));
+  const line = log.findLast((one) => /error|fail|fatal|exception/i.test(one)) ?? log.at(-1);
+  return line === undefined ? "" : `. Its error: ${line.slice(0, ERROR_CHARACTERS_MAX)}`;
+}
+
+/** A build may lack the file of the command, a file that the compiler does not copy, or a path behind an alias. */
+function withOtherCommands(text: string, given: Given, service: Service): readonly Retraction[] {
+  const { command = "" } = service.project.stack ?? {};
+  const paths = command.split(" ").filter((word) => /\w[./]\w/.test(word));
+  const lines = text.split("\n").filter((line) => NO_FILE.test(line));
+  const missing = paths.find((path) => lines.some((line) => line.includes(path.replace(/^\.\//, ""))));
+  if (missing !== undefined) return otherCommands(given, service, `\`${command}\` found no ${missing}`);
+  const isOwnFile = lines.some((line) => /'(\.{0,2}|[@~]|src)\/(?!.*node_modules)/.test(line));
+  const isOfReplica = isOwnFile && !text.startsWith("start.");
+  return isOfReplica ? otherCommands(given, service, `\`${command}\` did not find a file of the project`) : [];
+}
+
+export function otherCommands(given: Given, { steps, project }: Service, why: string): readonly Retraction[] {
+  const { command = "", otherCommands: others = [] } = project.stack ?? {};
+  const start = mapIn(given.place, ["start"]);
+  const whole = String(start["command"]);
+  if (!isProposed(given, ["command"], steps["command"]) || !whole.includes(command)) return [];
+  return others.map((other) => ({
+    subject: "command",
+    title: `\`${other}\``,
+    given: noted(
+      given,
+      { ...start, command: whole.replace(command, () => other) },
+      `${why}, so start.command is another command of the project`,
+    ),
+  }));
+}
+
+/** `start` still has the value that `init` proposed there, and the user's file has none. */
+export function isProposed({ place, own }: Given, path: readonly string[], proposed: unknown): boolean {
+  const at = ["start", ...path];
+  const value = valueIn(place, at);
+  const plain = typeof value === "string" ? value.replace(ENTERS_COPY, "") : value;
+  return proposed !== undefined && plain === proposed && valueIn(own, at) === undefined;
+}
+
+export function noted(given: Given, start: Written, note: string): Given {
+  return { ...given, place: { ...given.place, start }, notes: [...(given.notes ?? []), note] };
+}

@@ -1,0 +1,37 @@
+/** What a failed start or request suggests to change. */
+import { Failure } from "../../core/fail.ts";
+import type { Written } from "../../detect/sample.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { dependenciesIn } from "../project/dependencies.ts";
+import type { Given } from "../proposal/proposal.ts";
+
+export interface Change {
+  readonly title: string;
+  readonly given: Given;
+}
+
+/** Two failures with one `subject` have the same cause. */
+export interface Lead {
+  readonly subject: string;
+  readonly changes: readonly Change[];
+  /** For the terminal. Default: that failed. */
+  readonly why?: string;
+  /** Whether a failure with another subject is the fault of the change. */
+  readonly isUnsolved?: (failure: Failure) => boolean;
+}
+
+export function causesOf(error: unknown): readonly Failure[] {
+  return error instanceof Failure ? [error, ...causesOf(error.cause)] : [];
+}
+
+export function changed(given: Given, title: string, start: Written, why: string): Change {
+  const before = mapIn(given.place, ["start"]);
+  const reasons = ["env", "files"].flatMap((part) =>
+    Object.entries(mapIn(start, [part]))
+      .filter(([name, value]) => value !== valueIn(before, [part, name]))
+      .map(([name]) => [`start/${part}/${name}`, why]),
+  );
+  const dependencies = { ...dependenciesIn(start), ...mapIn(given.place, ["dependencies"]) };
+  const place = { ...given.place, start, ...(Object.keys(dependencies).length > 0 && { dependencies }) };
+  return { title, given: { ...given, place, reasons: { ...given.reasons, ...Object.fromEntries(reasons) } } };
+}

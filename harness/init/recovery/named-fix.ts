@@ -1,0 +1,56 @@
+/** The `likely fix` of a failed start may name a value for a variable. `init` then tries it. */
+import type { Failure } from "../../core/fail.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { Given } from "../proposal/proposal.ts";
+import type { Service } from "../start/project.ts";
+import { isProposed } from "./guesses.ts";
+import { type Change, changed, type Lead } from "./lead.ts";
+
+const FIX = /^\s*likely fix: (.*)/m;
+const ADDRESS = /"([^"]*\$\{(postgres|mysql)\.host\}[^"]*)"/;
+const SETTING = /\bAdd (\w+): ([\w-]+) to start\.env/;
+/** A fix names one driver of SQLAlchemy as an example. */
+const DRIVERS: Readonly<Record<string, readonly string[]>> = {
+  psycopg: ["psycopg2", "pg8000"],
+  asyncpg: ["psycopg"],
+  pymysql: ["mysqlconnector"],
+};
+const NO_DRIVER = /No module named '(psycopg2?|pg8000|asyncpg|pymysql|mysql)'/;
+
+export function namedFixLeads({ message }: Failure, given: Given, service: Service): readonly Lead[] {
+  const [, fix] = FIX.exec(message) ?? [];
+  if (fix === undefined) return [];
+  const changes = [...withAddresses(fix, given, service), ...withSetting(fix, given)];
+  const isUnsolved = (next: Failure) => next.message.includes(fix) || NO_DRIVER.test(next.message);
+  return changes.length === 0 ? [] : [{ subject: fix, changes, isUnsolved }];
+}
+
+function withAddresses(fix: string, given: Given, { variables }: Service): readonly Change[] {
+  const [, address, store] = ADDRESS.exec(fix) ?? [];
+  if (address === undefined) return [];
+  const start = mapIn(given.place, ["start"]);
+  const env = mapIn(start, ["env"]);
+  const whole = new RegExp(`^\\$\\{${store}\\}(\\?|$)|\\$\\{${store}\\.host\\}.*\\$\\{${store}\\.database\\}(\\?|$)`);
+  const isOurs = (name: string): boolean =>
+    (given.reasons?.[`start/env/${name}`] ?? "given") !== "given" ||
+    isProposed(given, ["env", name], variables.find((one) => one.name === name)?.value);
+  const names = Object.keys(env).filter((name) => whole.test(String(env[name])) && isOurs(name));
+  const [driver = ""] = /(?<=\+)\w+(?=:)/.exec(address) ?? [];
+  return [address, ...(DRIVERS[driver] ?? []).map((other) => address.replace(driver, other))]
+    .filter((form) => names.some((name) => env[name] !== form))
+    .map((form) => {
+      const next = { ...start, env: { ...env, ...Object.fromEntries(names.map((name) => [name, form])) } };
+      const title = `${names.join(", ")} ${driver === "" ? "in another form" : `with ${form.replace(/:.*/, "://")}`}`;
+      return changed(given, title, next, "in the form that the driver takes");
+    });
+}
+
+function withSetting(fix: string, given: Given): readonly Change[] {
+  const [, name, value] = SETTING.exec(fix) ?? [];
+  const start = mapIn(given.place, ["start"]);
+  const env = mapIn(start, ["env"]);
+  if (name === undefined || name in env) return [];
+  return [
+    changed(given, `${name}=${value}`, { ...start, env: { ...env, [name]: value } }, "the start failed without it"),
+  ];
+}

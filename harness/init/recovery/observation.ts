@@ -1,0 +1,170 @@
+/** After a start or a request has failed, tries again with what the service has shown: its port, a variable, or a header. */
+import { readFile } from "node:fs/promises";
+import { Failure } from "../../core/fail.ts";
+import type { Sample } from "../../detect/sample.ts";
+import { takenPortIn } from "../../environment/likely-fix.ts";
+import { OtherPort } from "../../environment/other-port.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { ownTokens } from "../guessing/own-token.ts";
+import { variableLeads } from "../journeys/journey-variables.ts";
+import { callLeads } from "../operations/unanswered.ts";
+import type { Output } from "../output.ts";
+import { STRIPE_BY_HOST } from "../project/dependencies.ts";
+import { hasStripeKey } from "../project/settings/variables.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { NOT_SEEN } from "../start/database-check.ts";
+import type { Service } from "../start/project.ts";
+import { askedHeaders, askedVariables } from "./asked-for.ts";
+import { namesVariable, retractions } from "./guesses.ts";
+import { type Change, causesOf, changed, type Lead } from "./lead.ts";
+import { evidentLeads, lastLeads } from "./other-plans.ts";
+import { portMoves, provenMove } from "./port-moves.ts";
+import { secretLeads } from "./secrets.ts";
+
+/** Each is a start of the service. */
+const TRIES_MAX = 16;
+const PORT = "port";
+
+/**
+ * `attempt` leaves a draft when it fails. A change stays only if it has removed the failure that suggested it.
+ * `recorded`: gives the requests of the user.
+ */
+export async function withObservation<Result>(
+  first: Given,
+  service: Service,
+  output: Output,
+  attempt: (given: Given) => Promise<Result>,
+  recorded: () => readonly Sample[],
+): Promise<Result> {
+  let given = first;
+  let open: { failure: Failure; draft: string; base: Given; left: (Change & { lead: Lead })[] } | undefined;
+  let tried: Lead | undefined;
+  for (let tries = 1; ; tries += 1) {
+    const failure = await attempt(given).then(
+      (result) => ({ result }),
+      (error: unknown) => (error instanceof Failure ? error : Promise.reject(error)),
+    );
+    if (!(failure instanceof Failure)) return failure.result;
+    const leads = [
+      ...callLeads(failure, given, service.project.files),
+      ...evidentLeads(failure, given, service),
+      ...secretLeads(failure, given, service.project, recorded()),
+      ...[leadOf(failure, given, service, recorded()) ?? []].flat(),
+      ...variableLeads(failure, given, service),
+      ...lastLeads(failure, given, service),
+    ];
+    const isSolved = !leads.some(({ subject }) => subject === tried?.subject) && !tried?.isUnsolved?.(failure);
+    if (open === undefined || isSolved) {
+      const draft = await readFile(output.path, "utf8").catch(() => "");
+      const left = leads.flatMap((lead) => lead.changes.map((change) => ({ ...change, lead })));
+      open = { failure, draft, base: given, left: withoutRepeats(left) };
+    }
+    const proven = provenMove(mapIn(open.base.place, ["start"]), otherPortOf(failure) ?? "");
+    const next = proven
+      ? { ...changed(open.base, proven.title, proven.start, "moves the port"), lead: tried }
+      : open.left.shift();
+    if (next === undefined || tries === TRIES_MAX) {
+      if (open.draft !== "") await output.save(open.draft);
+      throw open.failure;
+    }
+    tried = next.lead;
+    process.stderr.write(
+      `${tried?.subject === PORT ? "the service does not listen on its ${port}" : (tried?.why ?? "that failed")}, so init tries ${next.title}\n`,
+    );
+    const installs = [open.base, given, next.given].map(({ place }) => valueIn(place, ["start", "install"]));
+    given = { ...next.given, isInstalled: new Set(installs).size === 1 };
+  }
+}
+
+function withoutRepeats<One extends Change>(changes: readonly One[]): One[] {
+  const texts = changes.map(({ given }) => JSON.stringify([given.place, given.headers]));
+  return changes.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
+}
+
+function leadOf(failure: Failure, given: Given, service: Service, recorded: readonly Sample[]): Lead | null {
+  const { project } = service;
+  const start = mapIn(given.place, ["start"]);
+  const [, cause = failure] = causesOf(failure);
+  const text = cause.message.replace(/\nlikely fix: .*/, "");
+  if ("compose" in start) return null;
+  if (cause.step === "install" || text.startsWith(NOT_SEEN)) return guessLead(cause, text, given, service);
+  const port = otherPortOf(failure) ?? (cause.service?.replica === 0 ? takenPortIn(text) : undefined);
+  if (port !== undefined) {
+    const moves = portMoves(start, port, project.files);
+    const changes = moves.map((one) => changed(given, one.title, one.start, "moves the port"));
+    // A command may end at an argument that it does not know.
+    const isUnsolved = (next: Failure) =>
+      causesOf(next).some((one) => one.service?.replica === 0 || one.step === "install");
+    return { subject: PORT, changes, isUnsolved };
+  }
+  const [, status, refusal = ""] = /\bgot ([45]\d\d) (.*), expected a 2xx/.exec(text) ?? [];
+  const headers = status?.startsWith("4") ? askedHeaders(refusal) : [];
+  const wantsToken = status === "401" || (status === "403" && /token/i.test(refusal));
+  const header = headers[0]?.[0] ?? (wantsToken ? "authorization" : undefined);
+  // The user's own value must not be replaced.
+  if (header !== undefined && !JSON.stringify([given.caller, given.own]).toLowerCase().includes(`"${header}"`)) {
+    const changes = [
+      ...(header === "authorization" ? withOwnTokens(given, service, recorded) : []),
+      ...headers.map(([, value]) => ({ title: `the header ${header}`, given: withHeader(given, header, value) })),
+    ];
+    return {
+      subject: header,
+      changes,
+      isUnsolved: ({ message }) =>
+        /\bgot 40[13]\b/.test(message) && !askedHeaders(message.replace(/, expected.*/s, ""))[0],
+    };
+  }
+  if (status === undefined ? cause.service === undefined : !status.startsWith("5")) return null;
+  const env = mapIn(start, ["env"]);
+  const log = status === undefined ? text.replace(/.*\n/, "") : text.replace(/, expected a 2xx.*/, "");
+  const variables = askedVariables(log, Object.keys(env), project);
+  if (variables.length > 0) {
+    const names = variables.map(({ name }) => name).join(", ");
+    const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
+    const change = changed(given, names, { ...start, env: { ...env, ...more } }, "the service asked for it");
+    return { subject: names, changes: [hasStripeKey(variables) ? withStripe(change) : change] };
+  }
+  return guessLead(cause, text, given, service);
+}
+
+function guessLead(cause: Failure, text: string, given: Given, service: Service): Lead | null {
+  const env = mapIn(given.place, ["start", "env"]);
+  const changes = retractions(text, given, service);
+  const subject = changes[0]?.subject;
+  if (subject === undefined) return null;
+  // The failure ends with the notes of `init`, and one of them names the variable.
+  const notes = changes.flatMap((one) => one.given.notes ?? []);
+  const withoutNotes = (message: string) => notes.reduce((rest, note) => rest.replaceAll(note, ""), message);
+  // The service may need the variable, or may have named it by chance.
+  const isUnsolved = (next: Failure) =>
+    causesOf(next).some(
+      ({ message, step }) =>
+        message === cause.message ||
+        step === subject ||
+        (subject in env && namesVariable(withoutNotes(message), subject)),
+    );
+  return { subject: `guessed ${subject}`, changes, isUnsolved };
+}
+
+function withHeader(given: Given, name: string, value: string): Given {
+  return { ...given, headers: { ...given.headers, [name]: value } };
+}
+
+function withOwnTokens(given: Given, { project, variables }: Service, recorded: readonly Sample[]): readonly Change[] {
+  const start = mapIn(given.place, ["start"]);
+  const before = mapIn(start, ["env"]);
+  return ownTokens(project, before, variables, recorded).map(({ env, header, value, hasRecordedClaims }) => {
+    const title = `${hasRecordedClaims ? "the recorded claims in " : ""}a token that it signs with the test secret`;
+    const signing = changed(given, title, { ...start, env: { ...before, ...env } }, "signs the token of the caller");
+    return { title, given: withHeader(signing.given, header, value) };
+  });
+}
+
+function otherPortOf(failure: Failure): string | undefined {
+  return causesOf(failure).find((one) => one instanceof OtherPort)?.written;
+}
+
+function withStripe({ title, given }: Change): Change {
+  const dependencies = { stripe: STRIPE_BY_HOST, ...mapIn(given.place, ["dependencies"]) };
+  return { title, given: { ...given, place: { ...given.place, dependencies } } };
+}

@@ -1,0 +1,169 @@
+/** Other ways to start a service, for a failure that no variable and no header explains. */
+import type { Failure } from "../../core/fail.ts";
+import { ranked, type Written } from "../../detect/sample.ts";
+import { takenPortIn } from "../../environment/likely-fix.ts";
+import { OtherPort } from "../../environment/other-port.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { isSubcommand } from "../project/documented-commands.ts";
+import { withStoresInCopy } from "../project/settings/edited-copy.ts";
+import { withoutRaisedLimit } from "../project/settings/own-limiter.ts";
+import { withStoresInBuild } from "../project/stacks/go-overlay.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { NOT_SEEN } from "../start/database-check.ts";
+import type { Service } from "../start/project.ts";
+import { isProposed, noted, otherCommands } from "./guesses.ts";
+import { type Change, causesOf, changed, type Lead } from "./lead.ts";
+import { namedFixLeads } from "./named-fix.ts";
+
+/** The service wants a store, a database, or a login that is not that of the run, or its address in another form. */
+const OTHER_STORE = new RegExp(
+  [
+    /(?:tried to connect|blocked a connection) to \S*(?::|\.PGSQL\.)(?:543\d|330[6-9]|63(?:79|80)|5672)\b/,
+    /(?:database|role) \\?"[^"\n]+" does not exist|Unknown database|Access denied for user/,
+    /lookup [\w-]+(?: on |: )|(?:ENOTFOUND|EAI_AGAIN) [\w-]+\b(?!\.)|could not translate host name/,
+    /too many colons in address|invalid DSN|default addr for network|SSL is not enabled on the server/,
+    /a database file from before this run|\. It wrote to \.\//,
+  ]
+    .map(({ source }) => source)
+    .join("|"),
+);
+const NO_CONFIG =
+  /(load|read|open)\w* .*\.env\b|(\.env|config|settings).*(no such file|not found|not exist)|(ENOENT|no such file|cannot find module).*(\.env|config|settings)/i;
+const NO_FILE = /cannot find (module|package)|no such file|No module named/i;
+const HAS_ENDED = /^replica \d+ ended with exit code 0\b/;
+const NO_TABLE = /relation \S+ does not exist|Table \S+ doesn't exist|no such table|^.*\bgot 500\b/;
+const USAGE = /^\s*(usage|(available )?commands):/im;
+const IS_TOOL = new RegExp(`${HAS_ENDED.source}|${USAGE.source}`, "im");
+/** Each is a start of the service. */
+const SWITCHES_MAX = 3;
+const COMMANDS_MAX = 2;
+
+/** For a failure that shows its cause. These come before any other lead. */
+export function evidentLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
+  if (!mayChange(failure, given)) return [];
+  const leads = [
+    lead("stores", OTHER_STORE, () => [...inCopy(given, service), ...inBuild(given, service)]),
+    lead("config", NO_CONFIG, () => inCopy(given, service)),
+    lead("copy", NO_FILE, () => inProject(given)),
+    lead("usage", USAGE, () => withSubcommands(failure.message, given, service)),
+    lead("switch", HAS_ENDED, () => withoutSwitches(given, service)),
+  ];
+  return [...namedFixLeads(failure, given, service), ...leads.flatMap((one) => one(failure))];
+}
+
+/** The project's other commands come last. One stays only if the service then responds, and finds its tables. */
+export function lastLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
+  if (!mayChange(failure, given) || !isStopped(failure) || OTHER_STORE.test(failure.message)) return [];
+  const why = `\`${service.project.stack?.command}\` gave no working service`;
+  // The files of an old build must not be tested.
+  const changes = otherCommands(given, service, why).filter(({ title }) => !/\b(dist|build|out|lib)\//.test(title));
+  const isUnsolved = (next: Failure) =>
+    !OTHER_STORE.test(next.message) &&
+    !causesOf(next).some((one) => one instanceof OtherPort || takenPortIn(one.message) !== undefined) &&
+    (isStopped(next) || causesOf(next).some(({ service }) => service?.at === "start"));
+  return [
+    ...(changes.length === 0 ? [] : [{ subject: "command", changes: changes.slice(0, COMMANDS_MAX), isUnsolved }]),
+    ...lead("program", IS_TOOL, () => otherPrograms(given, service))(failure),
+  ];
+}
+
+/** A program that crashes may be the service, so only a tool gives way to the next main package. */
+function otherPrograms(given: Given, { steps, project }: Service): readonly Change[] {
+  const [first, ...others] = project.stack?.programs ?? [];
+  const isOurs = ["install", "command"].every((key) => isProposed(given, [key], steps[key]));
+  if (first === undefined || !isOurs) return [];
+  const start = mapIn(given.place, ["start"]);
+  return others.slice(0, COMMANDS_MAX).map(({ path, command }) => {
+    const next = {
+      ...start,
+      install: String(start["install"]).replace(
+        `-o .idemproof/server ${first.path}`,
+        () => `-o .idemproof/server ${path}`,
+      ),
+      command: String(start["command"]).replace(first.command, () => command),
+    };
+    const note = `${first.path} ended without serving, so start.install builds ${path}`;
+    return { title: `the main package ${path}`, given: noted(given, next, note) };
+  });
+}
+
+/** A replica that is late would take as long again. */
+function isStopped(failure: Failure): boolean {
+  const hasEnded = /^replica \d+ ended/.test(failure.message);
+  return hasEnded || failure.message.startsWith(NOT_SEEN) || NO_TABLE.test(failure.message);
+}
+
+/** The user's own file stays as it is. */
+function mayChange({ step }: Failure, { place, own }: Given): boolean {
+  const isOwn = valueIn(own, ["start"]) !== undefined || valueIn(place, ["start", "compose"]) !== undefined;
+  return !isOwn && step !== "install";
+}
+
+function lead(subject: string, sign: RegExp, changesOf: () => readonly Change[]) {
+  return (failure: Failure): readonly Lead[] => {
+    const changes = sign.test(failure.message) ? changesOf() : [];
+    const isUnsolved = ({ message, step }: Failure) => sign.test(message) || step === "install";
+    return changes.length === 0 ? [] : [{ subject, changes, isUnsolved }];
+  };
+}
+
+function inCopy(given: Given, service: Service): readonly Change[] {
+  const start = withStoresInCopy(mapIn(given.place, ["start"]), service.project.files, service.project.stack);
+  const title = "a copy of the project whose settings name the stores of the run";
+  return start === null
+    ? []
+    : [changed(given, title, withoutOffer(start, given, service), "for a copy with the run's addresses")];
+}
+
+/** A copy lacks what is beside the project's folder. */
+function inProject(given: Given): readonly Change[] {
+  const start = withoutRaisedLimit(mapIn(given.place, ["start"]));
+  const note = "the service did not start in a copy with a higher rate limit, so raise that limit for the test";
+  return start === null ? [] : [{ title: "the project's own folder", given: noted(given, start, note) }];
+}
+
+function inBuild(given: Given, service: Service): readonly Change[] {
+  const start = withStoresInBuild(mapIn(given.place, ["start"]), service.project.files, service.project.stack);
+  const title = "a build that opens the stores of the run";
+  return start === null
+    ? []
+    : [changed(given, title, withoutOffer(start, given, service), "instead of the address in the code")];
+}
+
+/** Without the PostgreSQL that `init` offers in case the service uses one, if the settings now name its true store. */
+function withoutOffer(start: Written, { reasons }: Given, { variables }: Service): Written {
+  const { DATABASE_URL: _, ...env } = mapIn(start, ["env"]);
+  const isRead =
+    variables.some(({ name }) => name === "DATABASE_URL") || reasons?.["start/env/DATABASE_URL"] === "given";
+  const isLed = /\$\{(postgres|mysql|scratch)/.test(JSON.stringify([env, start["files"]]));
+  return isLed && !isRead ? { ...start, env } : start;
+}
+
+/** The program has printed its commands. */
+function withSubcommands(text: string, given: Given, { steps }: Service): readonly Change[] {
+  const start = mapIn(given.place, ["start"]);
+  if (!isProposed(given, ["command"], steps["command"])) return [];
+  const words = (text.slice(text.search(USAGE)).match(/[\w:-]+/g) ?? []).filter(isSubcommand);
+  const listed = ranked([...new Set(words)], (word) => Number(!new RegExp(`^\\s+${word}\\b`, "m").test(text)));
+  return listed.slice(0, COMMANDS_MAX).map((word) => ({
+    title: `its command \`${word}\``,
+    given: noted(given, { ...start, command: `${start["command"]} ${word}` }, `the program serves with \`${word}\``),
+  }));
+}
+
+/** With a switch from a sample file, the program may only fill its database. That is then its preparation. */
+function withoutSwitches(given: Given, { variables }: Service): readonly Change[] {
+  const start = mapIn(given.place, ["start"]);
+  const switches = variables.filter(
+    ({ name, value }) => /^(true|yes|on|1)$/i.test(value) && isProposed(given, ["env", name], value),
+  );
+  return ranked(switches, ({ name }) => Number(!/SEED|MIGRAT|INIT|ONLY/.test(name)))
+    .slice(0, SWITCHES_MAX)
+    .map(({ name, value }) => {
+      const { [name]: _, ...env } = mapIn(start, ["env"]);
+      const once = `(export ${name}=${value}; ${start["command"]})`;
+      const prepare = [once, start["prepare"]].filter(Boolean).join(" && ");
+      const note = `with ${name}=${value} the program ends by itself, so only start.prepare has that switch`;
+      return { title: `${name} only in start.prepare`, given: noted(given, { ...start, prepare, env }, note) };
+    });
+}

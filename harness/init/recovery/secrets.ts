@@ -1,0 +1,41 @@
+/** What a failure suggests about the service's own secrets: one is too short, or the key of its callers is not set. */
+import type { Failure } from "../../core/fail.ts";
+import type { Sample, Written } from "../../detect/sample.ts";
+import { TEST_SECRET } from "../../detect/test-values.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { Project } from "../project/project.ts";
+import type { Variable } from "../project/settings/variables.ts";
+import { callersOf, type Given } from "../proposal/proposal.ts";
+import { comparedVariables, longerSecrets } from "./asked-for.ts";
+import { type Change, causesOf, changed, type Lead } from "./lead.ts";
+
+export function secretLeads(failure: Failure, given: Given, project: Project, recorded: readonly Sample[]): Lead[] {
+  const start = mapIn(given.place, ["start"]);
+  if ("compose" in start) return [];
+  const env = mapIn(start, ["env"]);
+  const change = (title: string, variables: readonly Variable[], why: string): Change => {
+    const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
+    return changed(given, title, { ...start, env: { ...env, ...more } }, why);
+  };
+  const [, { message } = failure] = causesOf(failure);
+  const longer = longerSecrets(message, env).filter(({ name }) => !(name in mapIn(given.own, ["start", "env"])));
+  if (longer.length > 0) {
+    const subject = `a longer ${longer.map(({ name }) => name).join(", ")}`;
+    return [{ subject, changes: [change(subject, longer, "as long as the service demands")] }];
+  }
+  const [refusal, status = ""] = /\bgot (40[13]|5\d\d)\b.*?, expected a 2xx/.exec(message) ?? [];
+  if (refusal === undefined) return [];
+  const changes = comparedVariables(sentHeaders(given, recorded), status.startsWith("4"), project)
+    .filter(({ name }) => !(name in env))
+    .map((one) => change(`the caller's key in ${one.name}`, [one], "the key that the caller sends"));
+  const isUnsolved = (next: Failure) => causesOf(next).some((one) => one.message.includes(refusal));
+  return changes.length === 0 ? [] : [{ subject: "the caller's key", changes, isUnsolved }];
+}
+
+/** A replay sends the test secret instead of a recorded credential. */
+function sentHeaders(given: Given, recorded: readonly Sample[]): Written {
+  const names = recorded.flatMap(({ headers }) => Object.keys(headers));
+  const [caller] = Object.values(callersOf(given));
+  const entries = [...names.map((name) => [name, TEST_SECRET] as const), ...Object.entries(mapIn(caller, ["headers"]))];
+  return Object.fromEntries(entries.map(([name, value]) => [name.toLowerCase(), value]));
+}

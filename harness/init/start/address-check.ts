@@ -1,0 +1,64 @@
+/** A migration, or the start of a service, can already write. Where no sandbox stops that, `init` does not begin. */
+import { resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { liveStores } from "../../environment/sandbox/live-stores.ts";
+import { isAmong, risksInWords, risksOf } from "../../environment/sandbox/risks.ts";
+import { type Allowed, allowedBy } from "../../model/target/target-sandbox.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { Dialog } from "../dialog.ts";
+import { databaseOf, type InitOptions } from "../options.ts";
+import { riskyScriptIn } from "../project/stacks/package-scripts.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { allowedIn, startedTarget } from "./sandbox.ts";
+
+interface Setting {
+  readonly options: InitOptions;
+  readonly dialog: Dialog;
+  readonly files: ProjectFiles;
+  /** Null: this machine has a sandbox. */
+  readonly noSandbox: string | null;
+  /** The partial file and the file to write. */
+  readonly targetFiles: readonly string[];
+}
+
+const WAYS_ON = [
+  "Stop that server or move that file away while init runs, or remove the address from the project.",
+  "If a test may change the data there, add --allow <address>.",
+  "If you have checked that the commands of start do not use it, add --skip-address-check",
+];
+
+/** Throws a `usage` failure if a command outside the sandbox could reach a store of the developer's. */
+export async function checkAddresses(given: Given, setting: Setting): Promise<void> {
+  const { options, dialog, files, targetFiles } = setting;
+  const start = mapIn(given.place, ["start"]);
+  const gap = gapOf(String(start["install"] ?? ""), setting);
+  const servers = givenServers(options);
+  if (options.skipAddressCheck || (gap === null && servers.length === 0)) return;
+  const allowed = allowedIn(start["sandbox"]).flatMap((entry) => allowedBy(entry) ?? []);
+  const skipped = targetFiles.map((path) => resolve(path));
+  const target = setting.noSandbox === null ? null : startedTarget(given);
+  const stores = await (target === null ? liveStores(resolve(files.directory), skipped) : risksOf(target, skipped));
+  const exposed = stores.filter(
+    (store) => !isAmong(store, allowed, files.directory) && (gap !== null || isAmong(store, servers, files.directory)),
+  );
+  if (exposed.length === 0) return;
+  const why = gap ?? "the sandbox does not cover other databases on a server that you gave to init";
+  const found = risksInWords(why, exposed);
+  if (await dialog.insists(found, "Have you checked that it does not?")) return;
+  throw new Failure("usage", [`nothing was started: ${found}`, ...WAYS_ON].join("\n  "));
+}
+
+/** Null: the sandbox covers all code of the project that may use a database. */
+function gapOf(install: string, { noSandbox, files }: Setting): string | null {
+  if (noSandbox !== null) return "this machine has no sandbox";
+  const script = riskyScriptIn(files, install);
+  return script === undefined ? null : `start.install runs the script ${script} outside the sandbox`;
+}
+
+/** The sandbox lets the service reach these, with all their databases. */
+function givenServers(options: InitOptions): readonly Allowed[] {
+  const database = databaseOf(options, true);
+  const urls = [database.kind === "url" ? database.url : undefined, process.env["IDEMPROOF_MYSQL_URL"]];
+  return urls.flatMap((url) => allowedBy(url ?? "") ?? []);
+}

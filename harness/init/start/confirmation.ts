@@ -1,0 +1,79 @@
+/** What happens before `init` runs any command of a project: it shows its plan, asks, and looks for stores at risk. */
+import { Failure } from "../../core/fail.ts";
+import { sandboxProblem } from "../../environment/sandbox/availability.ts";
+import { keepSecret, passwordIn } from "../../model/target/secrets.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import type { Dialog } from "../dialog.ts";
+import type { InitSource } from "../operations/choices.ts";
+import type { InitOptions } from "../options.ts";
+import type { Output } from "../output.ts";
+import type { PartialFile } from "../partial.ts";
+import { namesSecret, upperName } from "../project/settings/env-values.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { checkAddresses } from "./address-check.ts";
+import { planText } from "./plan.ts";
+import type { Service } from "./project.ts";
+
+interface Session {
+  readonly options: InitOptions;
+  readonly output: Output;
+  readonly dialog: Dialog;
+  readonly partial: PartialFile | null;
+}
+
+const NOT_ALLOWED = "nothing was started, because the answer was not y. Run init again, and answer y";
+/** A shorter word or number also occurs by chance, and its place would give it away. */
+const HIDDEN_CHARACTERS_MIN = 6;
+/** A longer path may be a credential, like that of a chat's webhook. */
+const PATH_CHARACTERS_MAX = 20;
+const JSON_VALUE = /"((?:[^"\\]|\\.)*)"\s*[,\]}]/g;
+const HOST = /^(localhost|[a-z\d-]+(\.[a-z\d-]+)+)(:\d+)?$/;
+
+/** Throws a failure if the service must not start. `source`: for the draft. */
+export async function confirmStart(
+  given: Given,
+  service: Service,
+  source: InitSource,
+  session: Session,
+): Promise<void> {
+  const { options, output, dialog, partial } = session;
+  const isProcess = valueIn(given.place, ["start", "compose"]) === undefined;
+  const noSandbox = isProcess ? await sandboxProblem() : null;
+  keepSecret(secretsIn(service, JSON.stringify([given, source.candidates])));
+  process.stderr.write(planText(given, service, options, noSandbox));
+  if (!(await dialog.allows("init will start the service like this, and send it test requests"))) {
+    if (service.title === undefined) throw new Failure("usage", NOT_ALLOWED);
+    await output.leaveDraft(given, source, service.notes);
+    throw new Failure("usage", `${NOT_ALLOWED}. To change a command first, edit the draft ${output.path}`);
+  }
+  if (!isProcess) return;
+  const targetFiles = [output.path, partial?.path ?? output.path];
+  await checkAddresses(given, { options, dialog, files: service.project.files, noSandbox, targetFiles }).catch(
+    async (error: unknown) => {
+      throw error instanceof Failure ? await output.failure(error, given, source) : error;
+    },
+  );
+}
+
+/**
+ * A service may read its env file by itself, and repeat a value in its log or in a response. A word that the code or the
+ * `proposal` holds too, such as `postgres`, is no secret. A host stays readable, because the message about a block names it.
+ */
+function secretsIn({ hidden, project }: Service, proposal: string): readonly string[] {
+  const texts = [proposal, ...project.files.sources.map(({ text }) => text)];
+  return hidden
+    .flatMap(({ name, value }) => {
+      // The service may print the parts of a JSON value in another form.
+      if (/^[[{]/.test(value)) return [value, ...[...value.matchAll(JSON_VALUE)].map(([, text = ""]) => text)];
+      if (!value.includes("://") || !URL.canParse(value))
+        return HOST.test(value) && !namesSecret(upperName(name)) ? [] : value;
+      const { username, password, pathname, search } = new URL(value);
+      return [
+        ...passwordIn(value),
+        password === "" ? username : "",
+        pathname.length > PATH_CHARACTERS_MAX ? pathname : "",
+        search,
+      ];
+    })
+    .filter((one) => one.length >= HIDDEN_CHARACTERS_MIN && !texts.some((text) => text.includes(one)));
+}

@@ -1,0 +1,122 @@
+/**
+ * A service that ignores the database of the run may use the developer's. So `init` runs no seed, and sends only its ready
+ * check, until it has seen the migration or the service use a store of the run.
+ */
+import { statSync } from "node:fs";
+import { basename } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure } from "../../core/fail.ts";
+import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
+import { trafficTo } from "../../detect/traffic.ts";
+import type { EnvironmentOptions } from "../../environment/environment-options.ts";
+import { sandboxProblem } from "../../environment/sandbox/availability.ts";
+import { isDatabaseFile } from "../../environment/sandbox/database-file.ts";
+import { filesIn } from "../../environment/sandbox/project-search.ts";
+import { databasesIn } from "../../environment/store.ts";
+import { STORES } from "../../stores/list.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import type { Dialog } from "../dialog.ts";
+import type { InitOptions } from "../options.ts";
+import { MONGO } from "../project/databases/mongo-server.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { readyRequest } from "../proposal/ready.ts";
+import { allowedIn, blockNotes, namedMocks } from "./sandbox.ts";
+
+export type DatabaseCheck = NonNullable<EnvironmentOptions["beforeData"]>;
+type Started = Parameters<DatabaseCheck>[0];
+
+interface Setting {
+  readonly options: InitOptions;
+  readonly dialog: Dialog;
+  /** The folder of the project. */
+  readonly directory: string;
+  /** `init` added `DATABASE_URL` on its own. */
+  readonly isPostgresAssumed: boolean;
+  readonly hasSqlDriver: boolean;
+}
+
+export const NOT_SEEN =
+  "init sent no request and ran no seed, because the service was not seen to use a database of the run";
+
+/** Between the looks. A service may respond before its pool has connected. */
+const WAITS_MS = [0, 250, 500, 1_000];
+const FROM_A_VARIABLE =
+  'Let it take its database from a variable, and set that in start.env or with --env, such as DATABASE_URL: "${postgres}" or DB_FILE: "${scratch}/app.db".';
+const OR_MIGRATE =
+  "If it needs tables, name the command that creates them in start.migrate or with --migrate '<command>'. If it creates them when another command starts it, add --start '<command>'.";
+const OR_SKIP =
+  "If it has no database, or connects to that of the run only at its first request, add --skip-database-check";
+
+/** For all starts of one `init`. It passes at once after it has passed once. */
+export function databaseCheck(given: Given, setting: Setting): DatabaseCheck {
+  const { options, dialog, directory, isPostgresAssumed, hasSqlDriver } = setting;
+  const { migrate, prepare, ready, compose, env, sandbox } = mapIn(given.place, ["start"]);
+  // A compose stack reaches only its own stores.
+  let hasPassed = options.skipDatabaseCheck === true || compose !== undefined;
+  const variables = JSON.stringify(env ?? {});
+  // `DATABASE_URL` may hold the address of MongoDB.
+  const lacksSql =
+    (isPostgresAssumed && !hasSqlDriver) || (variables.includes(MONGO.port) && !/\$\{(postgres|mysql)/.test(variables));
+  const allowsOnlyMocks = Boolean(sandbox) && allowedIn(sandbox).every((one) => namedMocks(options).includes(one));
+  const isConfined = async () => allowsOnlyMocks && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
+  return async (started) => {
+    const isRunning = started.urls.length > 0;
+    // Without a migration, `prepare` may be the step that creates the tables.
+    if (hasPassed || (!isRunning && (migrate === undefined || prepare === undefined))) return;
+    const signal = interruption();
+    const isSeen = () => usesStore(started, lacksSql, signal);
+    hasPassed = await isSeen();
+    // A health check often makes the first connection.
+    if (!hasPassed && isRunning && ready === undefined)
+      await readyRequest(trafficTo(started.urls, signal), "/").catch(notReady);
+    for (const ms of isRunning ? WAITS_MS : []) hasPassed ||= await sleep(ms, null, { signal }).then(isSeen);
+    // Many clients of Redis and MongoDB connect at their first command, and the sandbox keeps them from any other server.
+    const mayBeLate = lacksSql && ["${redis", MONGO.port].some((one) => variables.includes(one)) && sandbox === true;
+    hasPassed ||= isRunning && mayBeLate && (await isConfined());
+    // A project may have drivers for several stores and use only Redis. The sandbox blocks any other database.
+    hasPassed ||= isPostgresAssumed && (await isConfined()) && (await usesRedis(started, signal));
+    if (hasPassed) return;
+    const found = isRunning
+      ? NOT_SEEN
+      : "init did not run start.prepare, because the migration was not seen to use a database of the run";
+    const [file] = await sqliteFilesIn(started.directory ?? directory, performance.timeOrigin);
+    const seen = file === undefined ? found : `${found}. It wrote to ./${file}`;
+    // The failure gets the blocks, which say more.
+    if (blockNotes(given).length > 0) throw new Failure("not-ready", seen);
+    hasPassed = await dialog.insists(seen, "Does it have no database, or use that of the run from its first request?");
+    if (!hasPassed)
+      throw new Failure(
+        "not-ready",
+        [seen, FROM_A_VARIABLE, ...(migrate === undefined ? [OR_MIGRATE] : []), OR_SKIP].join("\n  "),
+      );
+  };
+}
+
+/** Redis and plain files are evidence only for a service without SQL. */
+async function usesStore({ databases, names }: Started, isSqlUnlikely: boolean, signal: AbortSignal): Promise<boolean> {
+  const all = databasesIn(STORES, databases);
+  const sql = all.filter(({ store }) => store.sql !== undefined);
+  for (const { store, url } of isSqlUnlikely || sql.length === 0 ? all : sql)
+    if (await store.isInUse(url, signal)) return true;
+  const inScratch = names["scratch"] === undefined ? [] : await filesIn(names["scratch"]);
+  // The scratch folder may hold a copy of the project, with the times of its files.
+  const isNew = (path: string) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= performance.timeOrigin;
+  return inScratch.some(
+    ({ path }) =>
+      isNew(path) &&
+      !MONGO.ownFiles.test(path) &&
+      (isDatabaseFile(path) || (isSqlUnlikely && !/log/i.test(basename(path)))),
+  );
+}
+
+async function usesRedis({ databases }: Started, signal: AbortSignal): Promise<boolean> {
+  for (const { store, url } of databasesIn(STORES, databases))
+    if (store.id === "redis" && (await store.isInUse(url, signal))) return true;
+  return false;
+}
+
+/** The trial looks for a ready check again, with more hints. */
+function notReady(error: unknown): void {
+  if (!(error instanceof Failure) || error.code !== "not-ready") throw error;
+}

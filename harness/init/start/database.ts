@@ -1,0 +1,77 @@
+/** Which database `init` looks at. */
+import { join, resolve } from "node:path";
+import { filledIn } from "../../core/placeholder.ts";
+import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
+import { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
+import { probeDirectory, type RunningTarget } from "../../environment/running-target.ts";
+import { storeAt } from "../../stores/list.ts";
+import { withEnvironment } from "../../target-file/environment-values.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import { databaseOf, type InitOptions, SQLITE } from "../options.ts";
+import type { Given } from "../proposal/proposal.ts";
+
+export interface Looked {
+  /** Its name in the target file. */
+  readonly on: string;
+  readonly database: WatchedDatabase;
+}
+
+interface Context {
+  readonly given: Given;
+  readonly running: RunningTarget;
+  /** When the service was started. */
+  readonly sinceMs: number;
+  readonly signal: AbortSignal;
+  /** Sends one request that writes. */
+  readonly send?: () => Promise<unknown>;
+}
+
+/** Null: there is none, or there are several, of which one would show only a part of the effects. */
+export async function lookedDatabase(options: InitOptions, context: Context): Promise<Looked | null> {
+  const { given, running, signal } = context;
+  const isStarted = "start" in given.place;
+  const inFile = ["tables", "effects", "totals"].map((name) => valueIn(given.own, [name, "on"]));
+  const named = [!isStarted || options.database?.startsWith(SQLITE) ? options.database : undefined, ...inFile].find(
+    (one) => typeof one === "string",
+  );
+  const [only, second] = Object.keys(running.databases).filter((name) => storeAt(running.databases[name] ?? "")?.sql);
+  const on = named ?? (second === undefined ? only : undefined);
+  const open = async (name: string): Promise<Looked> => {
+    const isOwnDatabase = name in running.databases;
+    const isOwnServer = isOwnDatabase && databaseOf(options, true).kind !== "url";
+    const ownership = valueIn(given.own, ["tables", "watch"]) === false ? undefined : { isOwnDatabase, isOwnServer };
+    return { on: name, database: await WatchedDatabase.open(urlOf(name, options, context), signal, ownership) };
+  };
+  const looked = on === undefined ? null : await open(on);
+  if (named !== undefined || !isStarted || second !== undefined || (await hasTables(looked))) return looked;
+  // Many services open their SQLite file only when a request needs it.
+  const file = (await sqliteFile(context)) ?? (await context.send?.().then(() => sqliteFile(context))) ?? null;
+  if (file === null) return looked;
+  await looked?.database[Symbol.asyncDispose]();
+  return open(`${SQLITE}${file}`);
+}
+
+export async function hasTables(looked: Looked | null): Promise<boolean> {
+  return looked !== null && (await looked.database.query(looked.database.dialect.columns)).length > 0;
+}
+
+function urlOf(on: string, options: InitOptions, { given, running }: Context): string {
+  if (on.startsWith(SQLITE))
+    return `${SQLITE}${resolve(probeDirectory(given.directory ?? ".", running), filledIn(on.slice(SQLITE.length), running.names))}`;
+  const backend = on === options.database ? databaseOf(options, false) : null;
+  if (backend?.kind === "url") return backend.url;
+  return running.databases[on] ?? String(withEnvironment(on, process.env).value);
+}
+
+/** As a target file names it. */
+async function sqliteFile({ given, running, sinceMs }: Context): Promise<string | null> {
+  const scratch = running.names["scratch"];
+  const directory = String(valueIn(given.place, ["start", "directory"]) ?? ".");
+  const inScratch = scratch === undefined ? [] : await sqliteFilesIn(scratch, 0);
+  const inDirectory = await sqliteFilesIn(running.folder?.path ?? resolve(given.directory ?? ".", directory), sinceMs);
+  const [file = null, other] = [
+    ...inScratch.map((one) => `\${scratch}/${one}`),
+    ...inDirectory.map((one) => join(directory, one)),
+  ];
+  return other === undefined ? file : null;
+}

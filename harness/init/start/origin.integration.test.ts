@@ -1,0 +1,48 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { idemproof, MAIN } from "../../dev/testing/command.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { freePort } from "../../environment/port.ts";
+import { argumentsOf } from "../arguments.ts";
+import { isVacant } from "./origin.ts";
+
+test("an address on this machine is vacant while nothing listens there, unless --url names the service", async () => {
+  const port = await freePort();
+  const words = await argumentsOf(["curl", `localhost:${port}/orders`, "-d", "amount=5"], {});
+  expect(await isVacant(words, {})).toBe(true);
+  expect(await isVacant(words, { url: [`http://localhost:${port}`] })).toBe(false);
+  await using server = createServer((socket) => socket.destroy());
+  await once(server.listen(port, "127.0.0.1"), "listening");
+  expect(await isVacant(words, {})).toBe(false);
+});
+
+test("beside a project, the refusal of another host offers --request", async () => {
+  const directory = await temporaryFiles({ Procfile: "web: ./server" });
+  const { code, stderr } = await idemproof(["init", "--yes", "--", "curl", "api.invalid/orders", "-d", "a=5"], {
+    directory,
+  });
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/--allow-host api\.invalid\n.*--request 'POST \/orders'/);
+});
+
+test("a curl line starts the project, its rate limit is named, and Ctrl-C leaves a draft", async () => {
+  const server = `require("node:http").createServer(({ method }, response) => {
+    response.writeHead(method === "GET" ? 200 : 429, { "retry-after": "5" }).end(process.env.THROTTLE_HITS);
+  }).listen(process.env.PORT, "127.0.0.1");`;
+  const directory = await temporaryFiles({ "package.json": "{}", "server.js": server });
+  const curl = ["curl", `localhost:${await freePort()}/orders`, "-d", "amount=5"];
+  const args = [MAIN, "init", "--yes", "--skip-database-check", "--env", "DATABASE_URL=none", "--", ...curl];
+  const child = spawn(process.execPath, args, { cwd: directory, stdio: ["ignore", "ignore", "pipe"] });
+  let stderr = "";
+  child.stderr.on("data", (text) => {
+    stderr += text;
+    if (stderr.includes("with 429") && !child.killed) child.kill("SIGINT");
+  });
+  await once(child, "close");
+  expect(stderr).toMatch(/so init starts this project.*with 429.*THROTTLE_HITS.*wrote a draft.*interrupted/s);
+  expect(await readFile(join(directory, "target.yaml"), "utf8")).toMatch(/node server\.js.*path: \/orders/s);
+}, 120_000);

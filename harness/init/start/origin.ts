@@ -1,0 +1,50 @@
+/** The address in a curl command or a URL: whether a service runs there, or the project in this folder is meant. */
+import { checkHosts } from "../../api/hosts.ts";
+import { Failure } from "../../core/fail.ts";
+import { curlUrl } from "../../detect/curl/curl-request.ts";
+import { isCurl } from "../../detect/curl/words.ts";
+import { accepts } from "../../environment/port.ts";
+import { isLoopback } from "../../environment/sandbox/policy.ts";
+import type { Arguments } from "../arguments.ts";
+import type { InitOptions } from "../options.ts";
+import { projectsIn } from "../project/project.ts";
+
+/** The address is on this machine, and nothing listens there. So it is that of a README, and names no running service. */
+export async function isVacant({ words, isDocument, partial }: Arguments, options: InitOptions): Promise<boolean> {
+  const [first] = words;
+  if (first === undefined || isDocument || (options.url ?? partial?.value["urls"]) !== undefined) return false;
+  if (!isCurl(first) && !URL.canParse(first)) return false;
+  const { hostname, port, protocol } = isCurl(first) ? curlUrl(words) : new URL(first);
+  const host = hostname.replaceAll(/[[\]]/g, "");
+  if (!isLoopback(host)) return false;
+  const number = Number(port || (protocol === "https:" ? 443 : 80));
+  const hosts = host.endsWith("localhost") ? ["127.0.0.1", "::1"] : [host];
+  return !(await Promise.all(hosts.map((one) => accepts(number, one)))).includes(true);
+}
+
+/** Throws for another machine, as the trial would. Beside a project, the message also says how to test that. */
+export function checkOrigin(name: string, origin: string, line: string, { allowHost = [] }: InitOptions): void {
+  try {
+    checkHosts({ name, urls: [origin] }, allowHost);
+  } catch (error) {
+    if (!(error instanceof Failure) || projectsIn(".").length === 0) throw error;
+    const offer = `To start the project in this folder instead, give no address: --request '${line}' --body '<its body>'`;
+    throw new Failure(error.code, `${error.message}\n  ${offer}`);
+  }
+}
+
+/** `origin`: that of a curl command. Beside a project, whatever listens there may be another program. */
+export function withOtherProgram(error: unknown, origin: string): unknown {
+  const isLocal = isLoopback(new URL(origin).hostname.replaceAll(/[[\]]/g, ""));
+  if (error instanceof Failure && isLocal && error.message.includes("ECONNREFUSED")) {
+    const way = "init found no project that it can start in this folder. Start the service, or add --start '<command>'";
+    return projectsIn(".").length > 0 ? error : new Failure(error.code, `${error.message}\n  ${way}`, { cause: error });
+  }
+  if (!(error instanceof Failure) || !/\bgot [345]\d\d\b/.test(error.message)) return error;
+  if (!isLocal || projectsIn(".").length === 0) return error;
+  const advice = [
+    `init did not start this project, because a program listens at ${origin} already. That may be another program.`,
+    "To let init start the project, repeat the command with a port at which nothing listens",
+  ];
+  return new Failure(error.code, [error.message, ...advice].join("\n  "), { cause: error });
+}

@@ -1,0 +1,149 @@
+/** What `init` takes from the project's folder: how the service starts, or what keeps it from its env files. */
+
+import { statSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import type { Sample, Written } from "../../detect/sample.ts";
+import { ProjectFiles } from "../../detect/source/project-files.ts";
+import { engine } from "../../environment/testcontainers.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import type { InitOptions } from "../options.ts";
+import type { PartialFile } from "../partial.ts";
+import { BROKER } from "../project/databases/kafka-broker.ts";
+import { MONGO } from "../project/databases/mongo-server.ts";
+import { composeFileOf } from "../project/processes.ts";
+import {
+  guardOf,
+  missingExtension,
+  type Project,
+  type ProjectStart,
+  projectAt,
+  projectsIn,
+  startOf,
+} from "../project/project.ts";
+import { readVariables } from "../project/settings/read-variables.ts";
+import { hasStripeKey, type Variable, variablesFor } from "../project/settings/variables.ts";
+import { sqlKindOf } from "../project/stacks/stack.ts";
+import { byRoutes } from "../recorded.ts";
+import { proposeCompose } from "./compose.ts";
+
+export interface Service extends ProjectStart {
+  readonly project: Project;
+  /** What was found, such as `FastAPI with Alembic`. Undefined: the user said how the service starts. */
+  readonly title?: string;
+  /** The form of `DATABASE_URL` that its driver needs. */
+  readonly databaseUrl?: string | undefined;
+  /** Guesses that a file with journeys gets only if the service fails without them. */
+  readonly withheld?: readonly Variable[];
+  readonly workers: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** Null: `init` starts no service. `maySearch`: nothing that the user gave names one. `output`: the file to write. */
+export async function serviceOf(
+  options: InitOptions,
+  partial: PartialFile | null,
+  output: string,
+  maySearch: boolean,
+  writes: readonly Sample[] = [],
+): Promise<Service | null> {
+  const envFiles = options.envFile ?? [];
+  const missing = envFiles.find((path) => !statSync(path, { throwIfNoEntry: false })?.isFile());
+  if (missing !== undefined) throw new Failure("usage", `--env-file: found no file ${missing}`);
+  if (options.compose !== undefined) return composed(options.compose, options, output);
+  const own = partial?.value["start"] === undefined ? null : mapIn(partial.value, ["start"]);
+  if (own === null && options.start === undefined) return maySearch ? found(options, output, writes) : null;
+  const project = projectAt(partial && own ? resolve(dirname(partial.path), String(own["directory"] ?? ".")) : ".");
+  const { env: _, ...steps } = own ?? {};
+  const commands = [options.start, options.migrate, options.prepare, ...textsIn(steps)].join("\n");
+  const isComposed = own?.["compose"] !== undefined;
+  const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
+  // To fix such a draft, the user may have changed the code to read another variable.
+  const stack =
+    !isComposed &&
+    /^# (FIX: .*(sandbox|a database of)|the sandbox blocked|the service tried to)/m.test(partial?.text ?? "")
+      ? project.stack
+      : null;
+  const ofRedis = own === null ? redisVariables(project, guard, options) : [];
+  const { variables } =
+    stack === null ? { variables: [...guard.variables, ...ofRedis] } : startOf(project, stack, envFiles);
+  return {
+    ...guard,
+    variables,
+    project,
+    databaseUrl: project.stack?.urlOf?.("postgres"),
+    workers: [],
+    notes: [],
+  };
+}
+
+/** A client of Redis waits for its usual server without an end, and says little. */
+function redisVariables({ files, stack }: Project, guard: ProjectStart, options: InitOptions): readonly Variable[] {
+  if (JSON.stringify([options.start, options.env]).includes("${redis")) return [];
+  return variablesFor(readVariables(files), [], stack ?? { libraries: "" }, false).filter(
+    ({ name, value }) => value.includes("${redis") && !guard.variables.some((one) => one.name === name),
+  );
+}
+
+const NOTHING = { variables: [], usesStripe: false, hidden: [] };
+
+export function textsIn(value: unknown): readonly string[] {
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [String(value)];
+}
+
+async function found(options: InitOptions, output: string, writes: readonly Sample[]): Promise<Service | null> {
+  const [project, ...others] = byRoutes(projectsIn("."), writes);
+  const folder = project?.files.directory ?? ".";
+  const compose = [".", folder].flatMap((one) => {
+    const name = composeFileOf(new ProjectFiles(one));
+    return name === undefined ? [] : join(one, name);
+  })[0];
+  // The team's own description of its stack is better than a guess, if this machine can run it.
+  const obstacle =
+    compose === undefined
+      ? null
+      : await engine().then(
+          () => null,
+          (error: Error) => error.message,
+        );
+  if (compose !== undefined && (obstacle === null || !project?.stack))
+    return { ...(await composed([compose], options, output)), title: compose };
+  if (!project?.stack) return null;
+  const { stack } = project;
+  const given = (options.env ?? []).map((line) => line.replace(/=.*/s, ""));
+  const start = startOf(project, stack, options.envFile ?? [], given);
+  const beside = Object.keys(mapIn(start.steps, ["beside"]));
+  const directory = relative(dirname(resolve(output)), resolve(folder));
+  const rivals = others.map(({ files }) => files.directory).filter((one) => one !== ".");
+  return {
+    ...start,
+    steps: { ...start.steps, ...(directory !== "" && { directory }) },
+    project,
+    title: `${stack.title}${folder === "." ? "" : ` in ${folder}`}`,
+    databaseUrl: sqlKindOf(stack.libraries) === "postgres" ? stack.urlOf?.("postgres") : undefined,
+    workers: beside.filter((name) => name !== BROKER && name !== MONGO.name),
+    notes: [
+      ...(stack.notes ?? []),
+      ...(beside.includes(MONGO.name) && start.problem === undefined ? [MONGO.note] : []),
+      ...(obstacle === null ? [] : [`the service starts without ${compose}. To use that file: ${obstacle}`]),
+      ...(rivals.length === 0 ? [] : [`other services, each for an init in its folder: ${rivals.join(", ")}`]),
+    ],
+    problem: start.problem ?? lackingExtension(project, options),
+  };
+}
+
+function lackingExtension(project: Project, { database }: InitOptions): string | undefined {
+  const extension = database === undefined ? missingExtension(project) : undefined;
+  const fix = "add --database postgres://user@host with a server that has it";
+  return extension && `the project needs the extension ${extension}, which Idemproof's PostgreSQL lacks: ${fix}`;
+}
+
+/** The stack has stores of its own and reaches no other machine, so only Stripe and mail need other values. */
+async function composed(files: readonly string[], options: InitOptions, output: string): Promise<Service> {
+  const { start, notes, workers, variables } = await proposeCompose(files, options.service, output);
+  const project = projectsIn(".")[0] ?? projectAt(".");
+  const named = guardOf(project, "", options.envFile ?? []).variables.filter(() => options.envFile !== undefined);
+  const steps: Written = start;
+  const usesStripe = hasStripeKey(variables);
+  return { ...NOTHING, steps, variables: [...variables, ...named], usesStripe, project, workers, notes };
+}

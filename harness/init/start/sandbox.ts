@@ -1,0 +1,91 @@
+/** The sandbox of each start that `init` makes: its line in the file, and what it has blocked. */
+import { Failure } from "../../core/fail.ts";
+import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { sandboxNotes, withBlocks } from "../../environment/sandbox/blocks.ts";
+import { isLoopback } from "../../environment/sandbox/policy.ts";
+import type { Target } from "../../model/target/target.ts";
+import { allowedBy } from "../../model/target/target-sandbox.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import type { InitOptions } from "../options.ts";
+import { upperName } from "../project/settings/env-values.ts";
+import { isShownAddress } from "../project/settings/variables.ts";
+import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+
+const MOCK_URL = /\b(?:https?|wss?|smtps?|grpc):\/\/(?:[^\s/@]*@)?([\w.-]+:\d+|\[::1\]:\d+)/g;
+const WITH_INIT =
+  "  init writes that line for --allow <address>. If you allow the service's only database, also add --skip-database-check";
+/** A guess at why the service failed, at the end of a first line. */
+const GUESS = /(got 5\d\d\b.*, expected a 2xx): .*/;
+
+/** The value of `start.sandbox`. `own`: that of a partial file. */
+export function sandboxOf(options: InitOptions, own: unknown): unknown {
+  const { allow = [] } = options;
+  const wrong = allow.find((entry) => allowedBy(entry) === null);
+  if (wrong !== undefined) {
+    const expected = "an address with a port such as localhost:9080, or a path with a slash such as ./test.db";
+    throw new Failure("usage", `--allow: found ${wrong || "nothing"}, expected ${expected}`);
+  }
+  const added = [...allow, ...namedMocks(options)];
+  return added.length === 0 ? own || true : { ...mapIn(own, []), allow: [...new Set([...allowedIn(own), ...added])] };
+}
+
+/** The addresses on this machine in `--env` and `--start`. An origin is no mock: the developer's own server runs there. */
+export function namedMocks({ env = [], start = "" }: InitOptions): readonly string[] {
+  const called = [...env, ...start.split(/\s+/)].filter(
+    (word) => !isShownAddress(upperName(/^([\w-]+)=/.exec(word)?.[1] ?? "")),
+  );
+  return [...called.join(" ").matchAll(MOCK_URL)]
+    .map(([, address = ""]) => address)
+    .filter((address) => isLoopback(address.replaceAll(/:\d+$|[[\]]/g, "")));
+}
+
+/** Says what the sandbox allows although the user has not asked for it. */
+export function openingNote(options: InitOptions, own: unknown): string | undefined {
+  const asked = [...(options.allow ?? []), ...allowedIn(own)];
+  const opened = [...new Set(namedMocks(options))].filter((one) => !asked.includes(one));
+  if (opened.length === 0) return undefined;
+  return `the sandbox is open to ${opened.join(" and ")}, which --env or --start names. Tests may change data there, so remove each address that is not a mock from start.sandbox.allow`;
+}
+
+export function allowedIn(sandbox: unknown): readonly string[] {
+  return [valueIn(sandbox, ["allow"]) ?? []].flat().map(String);
+}
+
+/** For a service that worked although the sandbox blocked it. */
+export function blockNotes(given: Given): readonly string[] {
+  const target = startedTarget(given);
+  return target === null ? [] : sandboxNotes(target);
+}
+
+/** The message of a failure with the blocks of the service, and without a guess at another cause. */
+export async function withInitBlocks({ code, message }: Failure, given: Given): Promise<string> {
+  const target = startedTarget(given);
+  if (target === null) return message;
+  const whole = (await withBlocks(new Failure(code, message, { service: { at: "request" } }), target)) as Failure;
+  if (sandboxNotes(target).length === 0) return whole.message;
+  return [whole.message.replace(GUESS, "$1"), ...overrideHint(whole.message, given), WITH_INIT].join("\n");
+}
+
+/** A variable of the run has not replaced the line of an env file, so the service lets that file win. */
+function overrideHint(message: string, { reasons = {} }: Given): readonly string[] {
+  const [, file] = /That (?:address|path) is in ([\w./-]*\.env[\w.-]*):\d/.exec(message) ?? [];
+  if (file === undefined || !Object.values(reasons).some((why) => why.endsWith(` ${file}`))) return [];
+  return [
+    `  If start.env has that variable already, the service lets ${file} override it: load the file without overriding, or move it away`,
+  ];
+}
+
+export function startedTarget(given: Given): Target | null {
+  const start = mapIn(given.place, ["start"]);
+  if (start["sandbox"] === undefined) return null;
+  const place = { ...given.place, start: { ready: "GET /", ...start } };
+  const { callers: _, ...rest } = given;
+  try {
+    return draftTarget({ ...rest, place, own: {}, caller: {} }, ANY_REQUEST, { placement: USUAL_PLACE });
+  } catch (error) {
+    // Such a file has started nothing.
+    if (error instanceof Failure) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,77 @@
+/** What `init` prints at its end. */
+import { environmentArguments } from "../api/backends.ts";
+import { ownCommand } from "../api/own-command.ts";
+import { counted } from "../core/counted.ts";
+import { shellWord } from "../core/shell-word.ts";
+import { oneLine } from "../detect/client.ts";
+import { YamlSource } from "../target-file/yaml-source.ts";
+import { databaseOf, type InitOptions } from "./options.ts";
+import type { Question } from "./proposal/proposal.ts";
+import { questionText } from "./proposal/table-lines.ts";
+
+export interface Summary {
+  /** Null: no request writes. */
+  readonly file: string | null;
+  readonly requests: number;
+  readonly operations: readonly string[];
+  readonly journeys?: readonly string[];
+  /** Defects that were seen. `notes` has them too. */
+  readonly findings: readonly string[];
+  readonly notes: readonly string[];
+  /** Writes that may or may not be effects. A run exits with 3 until the file settles them. */
+  readonly questions: readonly Question[];
+  readonly additions: readonly string[];
+  /** A run of the file cannot begin, because the service refuses this. */
+  readonly refusal?: string;
+  /** The file needs these variables of the environment, and they were not set when `init` began. */
+  readonly variables?: readonly string[];
+  /** The file is a draft that has only `start`. */
+  readonly needsRequest?: true;
+}
+
+export const NOTHING_SEEN = { requests: 0, operations: [], findings: [], notes: [], questions: [], additions: [] };
+
+const REPORTED = /, which a run reports/;
+
+/** `text`: a target file. */
+export function unsetVariables(text: string, env: NodeJS.ProcessEnv): readonly string[] {
+  const names = JSON.stringify(new YamlSource(text).value ?? "").match(/(?<=(?<!\$)\$\{env:)\w+/g) ?? [];
+  return [...new Set(names)].filter((name) => !env[name]);
+}
+
+export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
+  const { file, requests, operations, journeys, questions, additions } = summary;
+  const reported = summary.notes.filter((note) => note.startsWith("FOUND") && REPORTED.test(note));
+  const notes = [
+    ...reported.map((note) => note.replace(REPORTED, "")),
+    ...(reported.length === 0 ? [] : [`a run reports ${reported.length === 1 ? "this defect" : "these defects"}`]),
+    ...summary.notes.filter((note) => !reported.includes(note)),
+  ].map(oneLine);
+  if (file === null) return [...notes, "wrote no file: there is no key to test"].join("\n");
+  if (summary.needsRequest) {
+    const next = `${ownCommand("init")} ${shellWord(file)} --request 'POST /orders' --body '{"amount": 100}'`;
+    return [...notes, `wrote a draft to ${file}`, `next, with your own request or an OpenAPI document: ${next}`].join(
+      "\n",
+    );
+  }
+  if ((journeys ?? operations).length === 0)
+    return [...notes, `wrote only a draft to ${file}: there is no operation to test`].join("\n");
+  if (summary.refusal !== undefined) return [...notes, `wrote ${file}, which does not run yet`].join("\n");
+  const environment =
+    isStarted && options.database !== undefined ? environmentArguments({ database: databaseOf(options, true) }) : [];
+  const words = [
+    file,
+    "--quick",
+    ...environment,
+    ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
+  ];
+  return [
+    ...notes,
+    ...questions.map(questionText),
+    ...(questions.length === 0 ? [] : ["a run exits with 3 until the file has one line of each question"]),
+    `wrote ${file} with ${journeys ? counted(journeys.length, "journey") : counted(operations.length, "operation")} after ${counted(requests, "request")}`,
+    `next: ${(summary.variables ?? []).map((name) => `${name}=… `).join("")}${ownCommand()} ${words.map(shellWord).join(" ")}`,
+    ...(additions.length === 0 ? [] : ["these additions to the file let a run check more:"]),
+    ...additions.map((addition, index) => `  ${index + 1}. ${addition}`),
+  ].join("\n");
+}

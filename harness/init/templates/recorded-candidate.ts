@@ -1,0 +1,97 @@
+/** Makes a candidate of a recorded request: finds its key, and the field that must be new in each operation. */
+import { randomUUID } from "node:crypto";
+import { isKeyHeader, isRequestId, type KeyPlace } from "../../detect/key-place.ts";
+import { type Candidate, leavesIn, type Sample } from "../../detect/sample.ts";
+import { AMOUNT } from "../../journeys/linking/keyed.ts";
+import { isId } from "../../journeys/linking/links.ts";
+import type { Player } from "../../journeys/linking/player.ts";
+import { slotName, withSlots } from "../../journeys/linking/slots.ts";
+import type { Step } from "../../journeys/linking/step.ts";
+import { marksOf, withTexts } from "../../journeys/linking/unique-values.ts";
+import { lineOf, nameOf } from "../../journeys/routes.ts";
+import { givenCandidate, withoutKey } from "../operations/given-request.ts";
+import { hasIssuedKey, placeBesideIssuedKey } from "../proposal/issued-key.ts";
+import { isRepeatable, type Role } from "./roles.ts";
+
+/** A service may have a minimum. */
+const SMALL_AMOUNTS = [1, 100, 1000];
+
+/** `recorded`: the request as it was recorded, which names the operation. `place`: what the user says. */
+export function candidateOf(recorded: Sample, written: Sample, place: KeyPlace | null): Candidate {
+  const ids = Object.keys(written.headers).flatMap((name) =>
+    isRequestId(name) ? [[name, randomUUID()] as const] : [],
+  );
+  const sample = { ...written, headers: { ...written.headers, ...Object.fromEntries(ids) } };
+  // Only the headers and the fields matter here, and the body may be any text.
+  const plain = { ...sample, headers: { "content-type": "application/json", ...sample.headers } };
+  const isIssued = hasIssuedKey(sample);
+  const { key: found, isKeyAssumed } =
+    isIssued && place === null
+      ? { key: placeBesideIssuedKey(sample), isKeyAssumed: true }
+      : givenCandidate({ ...plain, body: sample.body.startsWith("{") ? sample.body : "" }, place);
+  const key = "header" in found && place === null ? { ...found, header: capitalized(found.header) } : found;
+  const keyHeader = "header" in key ? key.header.toLowerCase() : "";
+  const headers = Object.entries(sample.headers).filter(
+    ([name, value]) => name !== keyHeader && (!isKeyHeader(name) || (isIssued && !value.includes("${key}"))),
+  );
+  return {
+    line: lineOf(recorded),
+    name: nameOf(recorded),
+    key,
+    isKeyAssumed: isKeyAssumed ?? false,
+    isGuess: isKeyAssumed ?? false,
+    isReplayed: true,
+    samples: [withoutKey(withOneKey({ ...sample, headers: Object.fromEntries(headers) }, key), key)],
+    success: 201,
+  };
+}
+
+/**
+ * An id that the client chooses, and that the service accepts once, may be the key. Other such values get the marker.
+ * `mayBeKey`: no other operation has a key, for which a file has one place. `isSetup`: the caller's `setup` sends it
+ * too, and needs the recorded values. Null: it works with no others.
+ */
+export async function withNewValues(
+  candidate: Candidate,
+  step: Step,
+  { role, mayBeKey, isSetup }: { readonly role: Role; readonly mayBeKey: boolean; readonly isSetup: boolean },
+  player: Player,
+): Promise<Candidate | null> {
+  const [sample] = candidate.samples;
+  const [field, second] = leavesIn(sample.body).filter(({ value }) => role.unique.includes(String(value)));
+  if (
+    field !== undefined &&
+    mayBeKey &&
+    candidate.isKeyAssumed &&
+    second === undefined &&
+    isId(slotName(field.pointer))
+  ) {
+    const key = { body: field.pointer };
+    if (await isRepeatable(step, marksOf(step.request, role.unique, "${key}"), player)) return { ...candidate, key };
+  }
+  const marks = marksOf(step.request, role.unique, "${operation}");
+  const marked = withTexts(sample, marks);
+  if (isSetup) return (await isRepeatable(step, marks, player)) ? { ...candidate, samples: [marked] } : null;
+  return field === undefined ? candidate : { ...candidate, samples: [marked, sample] };
+}
+
+/** A lack of funds would refuse a duplicate, and so hide it. A run also sends hundreds of requests. */
+export function withSmallAmounts(candidate: Candidate): Candidate {
+  const [sample] = candidate.samples;
+  const withAmount = (amount: number): Sample =>
+    withSlots(sample, ({ kind, name, value }) =>
+      kind === "field" && AMOUNT.test(name) && Number(value) > amount ? String(amount) : undefined,
+    );
+  const [first, ...others] = SMALL_AMOUNTS.map(withAmount).filter(({ body }) => body !== sample.body);
+  return first === undefined ? candidate : { ...candidate, samples: [first, ...others, ...candidate.samples] };
+}
+
+/** A request may have its key in a header and in a field. The field then gets the marker, which a retry repeats too. */
+function withOneKey(sample: Sample, key: KeyPlace): Sample {
+  const text = "header" in key ? "${operation}" : randomUUID();
+  return { ...sample, body: sample.body.replaceAll("${key}", () => text) };
+}
+
+function capitalized(header: string): string {
+  return header.replaceAll(/\b[a-z]/g, (letter) => letter.toUpperCase());
+}

@@ -1,0 +1,172 @@
+/**
+ * Sends the recorded requests to a service with a fresh database, in their order. One that is refused is sent in other
+ * ways, and again after the others, because a collection may list a login last.
+ */
+
+import { shownResponse } from "../../detect/client.ts";
+import { ranked } from "../../detect/sample.ts";
+import { withScriptAdvice } from "../../journeys/files/script-variables.ts";
+import type { Variables } from "../../journeys/files/variables.ts";
+import { basesFor, SAME_BASE } from "../../journeys/linking/base-path.ts";
+import { type Known, Linking, type Way } from "../../journeys/linking/linking.ts";
+import { tokenLinks } from "../../journeys/linking/links.ts";
+import { offersIn } from "../../journeys/linking/offers.ts";
+import { hasWorked, type Player, refusesCaller } from "../../journeys/linking/player.ts";
+import type { Secrets } from "../../journeys/linking/secrets.ts";
+import { type Link, type Linked, Names, type Step } from "../../journeys/linking/step.ts";
+import { uniqueValuesOf, variantsOf, withTexts } from "../../journeys/linking/unique-values.ts";
+import type { Recorded, Reply } from "../../journeys/recorded.ts";
+import { isAboutAccount, isLogin, isWrite, lineOf } from "../../journeys/routes.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { switchesIn } from "./switches.ts";
+
+export interface Refused extends Linked {
+  readonly reason: string;
+  /** `data`: rows that `init` can seed may help. `isolation`: it works, but spoils other requests. */
+  readonly lacks: "credentials" | "value" | "data" | "isolation";
+}
+
+const WAYS_MAX = 10;
+const TOKENS_MAX = 3;
+const PASSES_MAX = 3;
+
+export class Replay implements Known {
+  readonly steps: Step[] = [];
+  readonly guesses = new Map<string, Link>();
+  readonly refused = new Map<Recorded, Refused>();
+  readonly secrets: Secrets;
+  readonly defaults: Variables;
+  base = SAME_BASE;
+  readonly #routes: readonly string[];
+  readonly #player: Player;
+  readonly #names = new Names();
+  readonly #copied = new Set<Step>();
+
+  constructor(player: Player, secrets: Secrets, defaults: Variables, routes: readonly string[]) {
+    this.#routes = routes;
+    this.#player = player;
+    this.secrets = secrets;
+    this.defaults = defaults;
+  }
+
+  /** `signUps`: the requests for a new user, if the recorded one does not exist here. */
+  async run(requests: readonly Recorded[], signUps: () => Promise<readonly Recorded[]>): Promise<void> {
+    await this.#playAll(requests, false);
+    const isLockedOut = [...this.refused.values()].some(({ lacks }) => lacks === "credentials");
+    if (isLockedOut && !this.steps.some(({ request }) => isLogin(request))) {
+      const hasUser = this.steps.some(({ request }) => isAboutAccount(request));
+      const own = hasUser && tokenLinks(this.steps).length > 0 ? [] : await signUps();
+      for (const recorded of own) await this.#play(recorded, false);
+      for (const recorded of own) this.refused.delete(recorded);
+      if (own.length > 0) await this.#playAll([...this.refused.keys()], false);
+    }
+    await this.#playAll([...this.refused.keys()], true);
+  }
+
+  /** `isChosen`: the user has asked for that operation, so it stays. */
+  async dropSwitches(isChosen: (step: Step) => boolean): Promise<void> {
+    const blocked = [...this.refused.values()].filter(({ lacks }) => lacks === "data");
+    const switches = await switchesIn(this.steps, blocked, isChosen, this.#player);
+    for (const { off, victim } of switches) {
+      const { recorded, request, links } = off;
+      const reason = `after it the service refuses ${lineOf(victim.recorded.request)}. Give it a file of its own with --request '${lineOf(recorded.request)}'`;
+      this.steps.splice(this.steps.indexOf(off), 1);
+      this.refused.set(recorded, { recorded, request, links, reason, lacks: "isolation" });
+    }
+    if (switches.length > 0)
+      await this.#playAll(
+        blocked.map(({ recorded }) => recorded),
+        true,
+      );
+  }
+
+  /** `isLast`: recorded secrets and made-up ids may be sent, because nothing else has worked. */
+  async #playAll(requests: readonly Recorded[], isLast: boolean): Promise<void> {
+    let open = requests;
+    for (let pass = 1; pass <= PASSES_MAX; pass += 1) {
+      for (const recorded of open) await this.#play(recorded, isLast);
+      const left = open.filter((one) => this.refused.has(one));
+      if (left.length === open.length) return;
+      open = left;
+    }
+  }
+
+  async #play(recorded: Recorded, isLast: boolean): Promise<void> {
+    const ways: Way[] = [{}];
+    const sent = new Set<string>();
+    const refusals: Refused[] = [];
+    for (const way of ways) {
+      const linking = await this.#linked(recorded, way);
+      const { request, links, open } = linking;
+      if (sent.size === WAYS_MAX || sent.size === sent.add(JSON.stringify(request)).size) continue;
+      const reply = open.length > 0 && !isLast ? null : await this.#player.send(linking);
+      if (reply !== null && hasWorked(request, reply, recorded.reply)) {
+        this.base = way.base ?? this.base;
+        return this.#keep(linking, reply);
+      }
+      refusals.push({ recorded, request, links, ...this.#reasonOf(linking, reply) });
+      if (reply !== null) ways.push(...this.#waysAfter(reply, recorded, isLast).map((more) => ({ ...way, ...more })));
+    }
+    const [best] = ranked(refusals, ({ lacks }) => Number(lacks === "credentials"));
+    if (best !== undefined) this.refused.set(recorded, best);
+  }
+
+  /** A collection often makes one wallet, and then transfers between two. */
+  async #linked(recorded: Recorded, way: Way): Promise<Linking> {
+    const linking = new Linking(recorded, this, way);
+    const model = linking.lacksAnother;
+    if (model === undefined || !isWrite(model.request) || isLogin(model.request) || this.#copied.has(model))
+      return linking;
+    this.#copied.add(model);
+    const variants = variantsOf(uniqueValuesOf(model.request));
+    const spare = { ...model.recorded, reply: undefined, captures: undefined, isSpare: true };
+    for (const request of [withTexts(model.request, variants), model.request]) {
+      const copy = { recorded: { ...spare, request }, request, links: model.links };
+      const reply = await this.#player.send(copy);
+      if (!hasWorked(request, reply, model.reply)) continue;
+      this.#keep({ ...copy, guesses: new Map() }, reply);
+      break;
+    }
+    return new Linking(recorded, this, way);
+  }
+
+  #waysAfter(reply: Reply, { request, isMultipart }: Recorded, isLast: boolean): readonly Way[] {
+    const tokens = refusesCaller(reply) && !isLogin(request) ? tokenLinks(this.steps).slice(0, TOKENS_MAX) : [];
+    // Once a write has worked, a 404 is about the thing, and not about the route.
+    const isLost = [404, 405].includes(reply.status) && !this.steps.some((step) => isWrite(step.request));
+    return [
+      ...(isLost ? basesFor(request.path, this.#routes) : []).map((base) => ({ base })),
+      { hasIssuedKey: true },
+      { hasCookies: true },
+      ...tokens.map((token) => ({ token })),
+      { guessesIds: true },
+      { hasTextIds: true },
+      { isMultipart },
+      // A registration that is refused for another reason must not get the recorded password.
+      { hasRecordedSecrets: isLast || isLogin(request) },
+    ];
+  }
+
+  #keep({ recorded, request, links, guesses }: Linked & Pick<Linking, "guesses">, reply: Reply): void {
+    const offers = offersIn(reply);
+    const isSaved = recorded.reply !== undefined && recorded.reply.body !== "";
+    const recordedOffers = [...(recorded.reply ? offersIn(recorded.reply) : []), ...(isSaved ? [] : offers)];
+    this.steps.push({ recorded, request, links, reply, offers, recordedOffers, given: new Map(), names: this.#names });
+    for (const guess of guesses) this.guesses.set(...guess);
+    this.secrets.settle(request);
+    this.refused.delete(recorded);
+  }
+
+  #reasonOf({ request, open, recorded }: Linking, reply: Reply | null): Pick<Refused, "reason" | "lacks"> {
+    // A validator may repeat what it was sent.
+    const body = this.secrets
+      .movedIn(request)
+      .reduce((text, { value }) => text.replaceAll(value, "[redacted]"), withoutEnvironment(reply?.body ?? ""));
+    const got = `it got ${shownResponse(reply?.status ?? 0, body)}`;
+    if (reply?.status === 200 && /^\s*</.test(body))
+      return { reason: `${got}, a page that refuses the form: check that its user and its data exist`, lacks: "data" };
+    if (reply !== null && refusesCaller(reply)) return { reason: `${got}, expected a 2xx`, lacks: "credentials" };
+    if (open.length === 0) return { reason: withScriptAdvice(got, recorded.computed), lacks: "data" };
+    return { reason: `no response and no environment gives a value for {{${open[0]}}}`, lacks: "value" };
+  }
+}

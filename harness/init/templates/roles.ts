@@ -1,0 +1,167 @@
+/**
+ * Finds out, by sending them again, which steps can run anew for each operation. The others run once for the caller: a
+ * login, a registration, or the only wallet that a user can have.
+ */
+import { isLasting } from "../../detect/lasting-resources.ts";
+import type { Leaf, Sample } from "../../detect/sample.ts";
+import { hasKey } from "../../journeys/linking/keyed.ts";
+import { isId } from "../../journeys/linking/links.ts";
+import { offersIn } from "../../journeys/linking/offers.ts";
+import { hasWorked, type Player } from "../../journeys/linking/player.ts";
+import { isSecretSlot } from "../../journeys/linking/secrets.ts";
+import { type Slot, slotName, slotsOf } from "../../journeys/linking/slots.ts";
+import type { Linked, Step } from "../../journeys/linking/step.ts";
+import {
+  marksOf,
+  mayName,
+  shortIdsOf,
+  type Texts,
+  textsByField,
+  uniqueValuesOf,
+  variantsOf,
+  withTexts,
+} from "../../journeys/linking/unique-values.ts";
+import { isAboutAccount, isLogin, isWrite, nameOf } from "../../journeys/routes.ts";
+import { withNewNumbers } from "../proposal/used-up.ts";
+
+export interface Role {
+  /** The values that the service accepts only once. Later requests may name the thing by them. */
+  readonly unique: readonly string[];
+  /** What makes them new in a `setup` of an operation. */
+  readonly marks: Texts;
+  readonly isShared: boolean;
+  /** It opens or fills a shared wallet. This is its request with enough funds for a run. */
+  readonly funded?: Sample;
+}
+
+export type Roles = ReadonlyMap<Step, Role>;
+
+const SINGLE_TRIES_MAX = 5;
+const NO_MARKS: Texts = new Map();
+
+export async function rolesOf(steps: readonly Step[], player: Player): Promise<Roles> {
+  const credentials = steps.flatMap(credentialSteps);
+  const roles = await rolesWith(steps, credentials, player);
+  // The session of a guest is no credential of the caller if a later request uses it up, as a payment does with a basket.
+  const usedUp = steps
+    .filter((one) => isWrite(one.request) && !isAboutAccount(one.request) && !credentials.includes(one))
+    .filter((one) => roles.get(one)?.isShared && roles.get(one)?.unique.length === 0)
+    .flatMap(credentialSteps);
+  const lasting = [...new Set(credentials)];
+  for (const step of steps.some(hasKey) ? [] : new Set(usedUp))
+    if (isWrite(step.request) && !isAboutAccount(step.request) && (await isRepeatable(step, NO_MARKS, player)))
+      lasting.splice(lasting.indexOf(step), 1);
+  return credentials.every((one) => lasting.includes(one)) ? roles : rolesWith(steps, lasting, player);
+}
+
+async function rolesWith(steps: readonly Step[], credentials: readonly Step[], player: Player): Promise<Roles> {
+  const roles = new Map<Step, Role>();
+  for (const step of steps) {
+    const hasOwnParent = parentsOf(step, roles).some((one) => !roles.get(one)?.isShared);
+    const role = await roleOf(step, steps.slice(steps.indexOf(step) + 1), hasOwnParent, player);
+    roles.set(step, credentials.includes(step) ? { ...role, marks: NO_MARKS, isShared: true } : role);
+  }
+  for (const step of steps.toReversed())
+    for (const parent of roles.get(step)?.isShared ? parentsOf(step, roles) : [])
+      roles.set(parent, { unique: roles.get(parent)?.unique ?? [], marks: NO_MARKS, isShared: true });
+  return roles;
+}
+
+/** The earlier steps that give it a value, or make what it names. */
+export function parentsOf(step: Linked, roles: Roles): readonly Step[] {
+  const values = valuesOf(step.request);
+  const all = [...roles.keys()];
+  const earlier = all.slice(0, [...all, step].indexOf(step));
+  const makers = values.flatMap((value) => earlier.find((one) => roles.get(one)?.unique.includes(value)) ?? []);
+  return [...step.links.map((link) => link.step), ...makers];
+}
+
+/** Does the service take it as a new request, with these texts? */
+export async function isRepeatable(step: Step, texts: Texts, player: Player): Promise<boolean> {
+  return (await repeated(step, texts, player)) === "new";
+}
+
+/** `odd`: it worked, but the response may be that to a duplicate. */
+async function repeated(step: Step, texts: Texts, player: Player): Promise<"new" | "odd" | "unfunded" | "refused"> {
+  const reply = await player.send({ request: withTexts(step.request, texts), links: step.links });
+  if (!hasWorked(step.request, reply, step.reply))
+    return reply.status === 402 || /insufficient/i.test(reply.body) ? "unfunded" : "refused";
+  const sent = [...step.links.flatMap((link) => link.step.offers.map(({ value }) => value)), ...valuesOf(step.request)];
+  const made = step.offers.filter(({ name, value }) => isId(name) && !sent.includes(value));
+  const again = offersIn(reply);
+  const old = made.filter(({ name, value }) => again.some((one) => one.name === name && one.value === value));
+  if (old.some(({ name }) => /^((data|result) )?id$/.test(name))) return "refused";
+  return reply.status !== step.reply.status || (made.length > 0 && old.length === made.length) ? "odd" : "new";
+}
+
+async function roleOf(step: Step, later: readonly Step[], hasOwnParent: boolean, player: Player): Promise<Role> {
+  const { request } = step;
+  if (isAboutAccount(request))
+    return { unique: isLogin(request) ? [] : uniqueValuesOf(request), marks: NO_MARKS, isShared: true };
+  const plain = { unique: [], marks: NO_MARKS, isShared: !hasOwnParent };
+  if (!isWrite(request)) return plain;
+  const again = await repeated(step, NO_MARKS, player);
+  if (again === "new" || again === "unfunded") return { ...plain, isShared: false };
+  const isLastingThing = isLasting(nameOf(request).replace(/s$/, ""));
+  const likely = uniqueValuesOf(request).map((one) => [one]);
+  let unique = await uniqueIn(step, likely, player);
+  if (unique.length === 0 && again === "refused" && !hasOwnParent) {
+    if (await takesNumber(step, later, player)) return { ...plain, isShared: false };
+    // Later requests name the thing by the number that the client chose for it.
+    for (const id of shortIdsOf(request))
+      if (await isRepeatable(step, variantsOf([id]), player)) return { ...plain, unique: [id] };
+    // The other texts of a wallet or an account are its kind or its currency, on which later requests rely.
+    if (!isLastingThing) unique = await uniqueIn(step, textsByField(request), player);
+  }
+  if (unique.length === 0) return { ...plain, isShared: plain.isShared && again === "refused" };
+  const isNamedLater = later.some(
+    (one) => nameOf(one.request) !== nameOf(request) && valuesOf(one.request).some((value) => unique.includes(value)),
+  );
+  const marks = marksOf(request, unique, isNamedLater ? "${operation}" : "${key}");
+  const staysOne = isNamedLater && isLastingThing;
+  const isOwn = !staysOne && (await isRepeatable(step, marks, player));
+  return isOwn ? { unique, marks, isShared: false } : { unique, marks: NO_MARKS, isShared: true };
+}
+
+/** Changes the step if it works again and again with a new number as one of its ids. */
+async function takesNumber(step: Step, later: readonly Step[], player: Player): Promise<boolean> {
+  const others = later.map(({ request }) => request).filter((one) => nameOf(one) !== nameOf(step.request));
+  const named = others.flatMap(slotsOf);
+  // Two fields may have the same single digit by chance.
+  const names = (slot: Slot, { pointer, value }: Leaf): boolean =>
+    slot.value === String(value) &&
+    (slot.kind !== "field" || slot.name.endsWith(slotName(pointer)) || (slot.value.length > 1 && mayName(slot)));
+  const isFree = (leaf: Leaf): boolean => !named.some((slot) => names(slot, leaf));
+  for (const request of withNewNumbers(step.request, isFree)) {
+    const isNew = (): Promise<boolean> => isRepeatable({ ...step, request }, NO_MARKS, player);
+    if (!(await isNew()) || !(await isNew())) continue;
+    step.request = request;
+    return true;
+  }
+  return false;
+}
+
+/** The first of the groups that makes the request a new one when it gets new values, or all of them together. */
+async function uniqueIn(
+  step: Step,
+  groups: readonly (readonly string[])[],
+  player: Player,
+): Promise<readonly string[]> {
+  const singles = groups.slice(0, SINGLE_TRIES_MAX);
+  for (const values of groups.length > 1 ? [...singles, [...new Set(groups.flat())]] : singles)
+    if (await isRepeatable(step, variantsOf(values), player)) return values;
+  return [];
+}
+
+/** The steps whose values identify the caller of this request. */
+function credentialSteps({ request, links }: Step): readonly Step[] {
+  const texts = slotsOf(request).filter((slot) => slot.kind === "header" && isSecretSlot(slot));
+  return links.filter(({ name }) => texts.some(({ value }) => value.includes(`\${${name}}`))).map(({ step }) => step);
+}
+
+/** With the user of a `Basic` header. */
+function valuesOf(request: Sample): readonly string[] {
+  return slotsOf(request).map(({ value }) =>
+    /^basic /i.test(value) ? Buffer.from(value.slice(6), "base64").toString().replace(/:.*/s, "") : value,
+  );
+}

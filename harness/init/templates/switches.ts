@@ -1,0 +1,68 @@
+/**
+ * Finds a recorded write that switches off what others need, such as one that disables the only wallet of a user. An
+ * earlier write must switch it on again: that shows the cause of a refusal, and lets the replay go on.
+ */
+import { AMOUNT, hasKey } from "../../journeys/linking/keyed.ts";
+import { hasWorked, type Player } from "../../journeys/linking/player.ts";
+import { slotsOf } from "../../journeys/linking/slots.ts";
+import type { Linked, Step } from "../../journeys/linking/step.ts";
+import { uniqueValuesOf, variantsOf, withTexts } from "../../journeys/linking/unique-values.ts";
+import { isAboutAccount, isWrite, lineOf, pathOf } from "../../journeys/routes.ts";
+
+export interface Switch {
+  readonly off: Step;
+  /** It is refused after `off`. */
+  readonly victim: Linked;
+}
+
+/** Each costs five requests at most. */
+const TRIES_MAX = 6;
+
+/** `refused`: the requests that did not work in the replay. What a switch has switched off is on again afterwards. */
+export async function switchesIn(
+  steps: readonly Step[],
+  refused: readonly Linked[],
+  isChosen: (step: Step) => boolean,
+  player: Player,
+): Promise<readonly Switch[]> {
+  const isWork = ({ request }: Linked): boolean => isWrite(request) && !isAboutAccount(request);
+  const victims = [...refused, ...steps].filter((one) => isWork(one) && (hasKey(one) || hasAmount(one)));
+  const plain = steps.filter((one) => isWork(one) && !victims.includes(one));
+  const tries = plain.flatMap((off, index) =>
+    plain
+      .slice(0, index)
+      .filter(
+        (on) =>
+          !isChosen(off) && mayUndo(on, off) && !steps.some(({ links }) => links.some(({ step }) => step === off)),
+      )
+      .flatMap((on) => victims.slice(0, 2).map((victim) => ({ on, off, victim }))),
+  );
+  const works = async ({ request, links }: Linked, values: readonly string[] = []): Promise<boolean> =>
+    hasWorked(request, await player.send({ request: withTexts(request, variantsOf(values)), links }));
+  const found: Switch[] = [];
+  for (const { on, off, victim } of tries.slice(0, TRIES_MAX)) {
+    if (found.some((one) => one.off === off)) continue;
+    // An id that the client has chosen may work only once, and one that names a thing must stay.
+    const named = steps.filter((one) => one !== victim).flatMap(({ request }) => slotsOf(request));
+    const own = uniqueValuesOf(victim.request).filter((value) => !named.some((slot) => slot.value === value));
+    await works(on);
+    // A checkout closes a cart too, but it is refused for an empty one.
+    if (!(await works(off)) || (await works(victim, own))) continue;
+    await works(on);
+    if (await works(victim, own)) found.push({ off, victim });
+  }
+  return found;
+}
+
+/** Two methods of one path, or two actions on one thing. Neither makes a new thing by a name. */
+function mayUndo({ request: on }: Step, { request: off }: Step): boolean {
+  const [one, other] = [pathOf(on), pathOf(off)];
+  const parentOf = (path: string): string => path.replace(/\/[^/]*\/?$/, "");
+  const isNear = one === other || (parentOf(other) !== "" && [one, parentOf(one)].includes(parentOf(other)));
+  const isSame = lineOf(on) === lineOf(off) && on.body === off.body;
+  return isNear && !isSame && uniqueValuesOf(on).length === 0;
+}
+
+function hasAmount({ request }: Linked): boolean {
+  return slotsOf(request).some(({ name }) => AMOUNT.test(name));
+}

@@ -1,0 +1,70 @@
+/** Writes a request with its chain as a sample: shared steps go into the caller's `setup`, and the others into its own. */
+import { namesIn } from "../../core/placeholder.ts";
+import { ranked, type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
+import type { Link, Linked, Step } from "../../journeys/linking/step.ts";
+import { withTexts } from "../../journeys/linking/unique-values.ts";
+import { nameOf } from "../../journeys/routes.ts";
+import type { RecordedCaller } from "./caller.ts";
+import { marksIn } from "./chain.ts";
+import type { Roles } from "./roles.ts";
+
+export class ChainWriter {
+  readonly #roles: Roles;
+  readonly #caller: RecordedCaller;
+  /** All operations write a shared step in the same way, with every value that one of them takes from it. */
+  readonly #used: readonly Link[];
+  readonly #names = new Map<Step, string>();
+
+  /** `all`: every request of the file. */
+  constructor(roles: Roles, caller: RecordedCaller, all: readonly Linked[]) {
+    this.#roles = roles;
+    this.#caller = caller;
+    this.#used = this.#linksOf(all);
+  }
+
+  sampleOf(operation: Linked, chain: readonly Step[]): Sample {
+    const { seed, login } = this.#caller;
+    const used = this.#linksOf([operation, ...chain]);
+    const steps = chain.filter(
+      (step) => !seed?.steps.includes(step) && (step !== login || used.some((link) => link.step === step)),
+    );
+    const marks = marksIn(steps, this.#roles);
+    const requestOf = (request: Sample): Sample => withTexts(this.#withoutCaller(request), marks);
+    const setupOf = (isShared: boolean): Written | undefined => {
+      const own = steps.filter((step) => this.#roles.get(step)?.isShared === isShared);
+      const links = isShared ? this.#used : ranked(used, ({ name }) => Number(!operation.request.path.includes(name)));
+      const entries = own.map((step) =>
+        this.#entryOf(step, requestOf(this.#roles.get(step)?.funded ?? step.request), links),
+      );
+      return own.length === 0 ? undefined : Object.fromEntries(entries);
+    };
+    const [setup, ownSetup] = [setupOf(true), setupOf(false)];
+    return { ...requestOf(operation.request), ...(setup && { setup }), ...(ownSetup && { ownSetup }) };
+  }
+
+  #entryOf(step: Step, request: Sample, links: readonly Link[]): readonly [string, Written] {
+    const [first, ...others] = links.filter((link) => link.step === step);
+    const name = first?.name ?? this.#names.get(step) ?? step.names.unique(nameOf(request));
+    if (first === undefined) this.#names.set(step, name);
+    const more = Object.fromEntries(others.map((link) => [link.name, link.source]));
+    // The replay has followed no redirect either.
+    const follow = step.reply.status >= 300 && first?.source.header === undefined && { follow: false };
+    return [
+      name,
+      { request: writtenRequest(request), ...first?.source, ...(others.length > 0 && { more }), ...follow },
+    ];
+  }
+
+  #linksOf(requests: readonly Linked[]): readonly Link[] {
+    const used = requests.flatMap(({ request, links }) => {
+      const names = namesIn(JSON.stringify(this.#withoutCaller(request)));
+      return links.filter(({ name }) => names.includes(name));
+    });
+    return [...new Set(used)];
+  }
+
+  #withoutCaller(request: Sample): Sample {
+    const own = Object.entries(request.headers).filter(([name, value]) => this.#caller.headers[name] !== value);
+    return { ...request, headers: Object.fromEntries(own) };
+  }
+}

@@ -1,0 +1,166 @@
+/** Writes a file for saved webhook payloads, after a short run has sent them to the service. */
+
+import { dirname, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { USUAL_PLACE } from "../../detect/key-place.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { trafficTo } from "../../detect/traffic.ts";
+import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { valueIn } from "../../target-file/file-value.ts";
+import { firstLook } from "../../terminal/first-look.ts";
+import type { Dialog } from "../dialog.ts";
+import { foundWebhooks } from "../guessing/found-webhooks.ts";
+import { withSetup } from "../guessing/webhook-setup.ts";
+import { withCallKeys } from "../operations/call-keys.ts";
+import type { InitSource } from "../operations/choices.ts";
+import { RUN_REQUESTS, RUN_REQUESTS_SPARE, shortRun } from "../operations/run.ts";
+import { checkedHosts, withStart } from "../operations/trial.ts";
+import { writesSeen } from "../operations/writes.ts";
+import { databaseOf, type InitOptions } from "../options.ts";
+import type { Output } from "../output.ts";
+import { draftTarget } from "../proposal/draft.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { readyRequest } from "../proposal/ready.ts";
+import { deliveriesText } from "../proposal/target-text.ts";
+import { untestedRoutes } from "../proposal/untested-routes.ts";
+import type { DatabaseCheck } from "../start/database-check.ts";
+import { blockNotes } from "../start/sandbox.ts";
+import { NOTHING_SEEN, type Summary } from "../summary.ts";
+import type { Payload } from "./payload.ts";
+import { deliveryLines, payloadAt, webhookPath } from "./webhook.ts";
+
+interface Session {
+  readonly options: InitOptions;
+  readonly files: ProjectFiles;
+  readonly output: Output;
+  readonly dialog: Dialog;
+  readonly check: DatabaseCheck;
+  readonly isTried: boolean;
+}
+
+const SAME_AS_SAVED =
+  "each message has an id of its own, and the other values of the saved payload: remove personal data";
+
+/** `paths`: the files with the payloads. `route`: the path that the user gave. */
+export async function initDeliveries(
+  given: Given,
+  paths: readonly string[],
+  route: string | undefined,
+  { options, files, output, dialog, check, isTried }: Session,
+): Promise<Summary> {
+  const payloads = paths.map((one) => payloadAt(one, files, route));
+  const path = await webhookPath(route, payloads, files, dialog);
+  const prepared = payloads.map((one) => withSetup(one, files, given.own));
+  const steps = prepared.flatMap(({ setup = {} }) => Object.keys(setup));
+  const versions = steps.length === 0 ? [payloads] : [payloads, prepared];
+  const requestsMax = RUN_REQUESTS * (payloads.length + steps.length) + RUN_REQUESTS_SPARE;
+  const isStarted = "start" in given.place;
+  if (isTried) await checkedHosts(targetAt(given, path).file, options, versions.length * requestsMax, dialog);
+  const setting = isStarted ? { database: databaseOf(options, true) } : {};
+  const known = isStarted ? await withReady(given, path, { options, output, check }) : given;
+  const tried = async (version: readonly Payload[]) => {
+    const lines = deliveryLines(version, path, given, files);
+    const { judgement, requests } = isTried
+      ? await shortRun(deliveriesText(known, lines, [], output.ownText), {
+          ...setting,
+          directory: dirname(resolve(output.path)),
+          requestsMax,
+          allowHost: options.allowHost ?? [],
+          part: "deliveries",
+          sandbox: valueIn(given.place, ["start", "sandbox"]),
+        })
+      : { judgement: "there is no service: give --start or --url", requests: 0 };
+    const seen = typeof judgement === "string" ? null : writesSeen(judgement, (name = "") => name);
+    return { lines, judgement, requests, seen };
+  };
+  const plain = await tried(payloads);
+  // The setup is a guess, so it is tried only if the webhook has no effect without it.
+  const needsSetup = isTried && steps.length > 0 && !plain.seen?.writes.some((line) => line.endsWith("(effect)"));
+  const second = needsSetup ? await tried(prepared) : null;
+  const { lines, judgement, seen } = second !== null && (second.seen !== null || plain.seen === null) ? second : plain;
+  const failure =
+    typeof judgement === "string" ? [`FIX: the webhook was not delivered: ${judgement.split("\n")[0]}`] : [];
+  const keyed = withCallKeys(known, judgement);
+  const isIdle = seen?.writes.length === 0 && isStarted;
+  const findings = (seen?.findings ?? []).map(withoutEnvironment);
+  const notes = [
+    ...findings.map((one) => `FOUND ${one}`),
+    ...failure,
+    ...blockNotes(known),
+    ...(seen?.notes ?? []),
+    ...keyed.notes,
+    ...(isIdle
+      ? ["the webhook wrote nothing: if it is about an object that must exist, add a `setup` that makes it"]
+      : []),
+    ...(payloads.some(({ scheme }) => scheme === "shopify") ? ["x-shopify-topic is a guess: correct it"] : []),
+    ...(lines === second?.lines ? ["the body of each `setup` is a guess from the code or the README: check it"] : []),
+    SAME_AS_SAVED,
+  ].map(withoutEnvironment);
+  await output.save(deliveriesText(keyed.given, lines, notes, output.ownText));
+  if (isTried && failure[0] !== undefined)
+    throw new Failure(
+      "not-ready",
+      withoutEnvironment(`the webhook was not delivered: ${judgement}\n  wrote ${output.path}: correct it there`),
+    );
+  const operations = payloads.map(() => `POST ${path}`);
+  return {
+    ...NOTHING_SEEN,
+    file: output.path,
+    requests: plain.requests + (second?.requests ?? 0),
+    operations,
+    findings,
+    notes,
+    questions: seen?.open ?? [],
+  };
+}
+
+/** For a service in which `init` has found only routes for webhooks. */
+export async function initFoundWebhooks(given: Given, source: InitSource, session: Session): Promise<Summary> {
+  const { webhooks = [], leftOut = [] } = source;
+  const { output } = session;
+  const installed = { ...given, isInstalled: source.found !== undefined };
+  const known =
+    "start" in given.place ? await withReady(installed, webhooks[0]?.samples[0].path ?? "/", session) : given;
+  const found = await foundWebhooks(known, webhooks, session);
+  const [first] = found.leftOut;
+  const all = [...found.leftOut, ...leftOut];
+  if (found.lines.length === 0) {
+    const failure = new Failure("usage", first ? `${first.line}: ${first.why}` : "found no request that writes");
+    throw await output.failure(failure, known, { candidates: [], notes: source.notes, leftOut: all });
+  }
+  const findings = found.findings.map(withoutEnvironment);
+  const notes = [...findings.map((one) => `FOUND ${one}`), ...source.notes, ...found.notes, ...blockNotes(known)].map(
+    withoutEnvironment,
+  );
+  const untested = untestedRoutes(
+    known,
+    all.map(({ line }) => line),
+    found.routes,
+  );
+  await output.save(deliveriesText(known, found.lines, notes, output.ownText, all, untested));
+  const { requests, routes: operations, questions } = found;
+  return { ...NOTHING_SEEN, file: output.path, requests, operations, findings, notes, questions };
+}
+
+/** This start also checks which database the service uses. */
+async function withReady(
+  given: Given,
+  path: string,
+  { options, output, check }: Pick<Session, "options" | "output" | "check">,
+): Promise<Given> {
+  const isKnown = valueIn(given.place, ["start", "ready"]) !== undefined;
+  const ready = await firstLook(
+    targetAt(given, path),
+    { database: databaseOf(options, true), takesAnyResponse: !isKnown, beforeData: check },
+    async ({ urls }, signal) => (isKnown ? {} : readyRequest(trafficTo(urls, signal), path)),
+  ).catch(async (error: unknown) => {
+    throw error instanceof Failure ? await output.failure(error, given, { candidates: [], notes: [] }) : error;
+  });
+  return withStart(given, { ...ready });
+}
+
+function targetAt(given: Given, path: string) {
+  const ready = valueIn(given.place, ["start", "ready"]) ?? "GET /";
+  const request = { method: "POST", path, headers: {}, body: "" };
+  return draftTarget(withStart({ ...given, caller: {} }, { ready }), request, { placement: USUAL_PLACE });
+}

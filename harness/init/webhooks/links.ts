@@ -1,0 +1,109 @@
+/**
+ * A webhook may name an object that the service made, or that its provider handed out. This finds that out by experiment:
+ * each operation becomes the `setup` of the delivery, and each value of its response goes into each field that may be an id.
+ */
+import { randomUUID } from "node:crypto";
+import { withValue } from "../../core/payload-text.ts";
+import { Client } from "../../detect/client.ts";
+import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { type Leaf, leavesIn, nameAt, operationName, ranked, type Sample, type Written } from "../../detect/sample.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { type Maker, stepsOf } from "../keyless/makers.ts";
+import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import { withOtherValues } from "../proposal/setup-values.ts";
+import type { Payload } from "./payload.ts";
+import { doesMore, type Receiver, type Sent, sentOnce } from "./trials.ts";
+
+/** A payload that names what its `setup` has made. */
+export interface Link {
+  readonly payload: Payload & { readonly setup: Written };
+  readonly maker: Maker;
+  /** The last step of the setup, and the place of its value in the response. */
+  readonly step: string;
+  readonly pointer: string;
+  /** The field of the payload that has this value. */
+  readonly field: string;
+}
+
+export interface Links {
+  /** What the payload does with an invented id. */
+  readonly plain: Sent;
+  /** With it, the webhook writes where it does not with an invented id. */
+  readonly needed?: Link | undefined;
+  /** The webhook and this operation both book an object whose id is from the provider. */
+  readonly ownCall?: Link | undefined;
+}
+
+/** For a sender whose messages have only the id of their object. */
+const ID_HEADER = { header: "x-event-id" };
+const MAKERS_MAX = 4;
+/** Each takes about half a second. */
+const TRIES_MAX = 24;
+const NAMES_AN_OBJECT = /(^|-)(id|uuid|sid|reference|ref|token|number|code)$/;
+const NO_VALUE = "/idemproof-none";
+
+export async function linksOf(receiver: Receiver, payload: Payload, makers: readonly Maker[]): Promise<Links> {
+  const deliver = (one: Payload) =>
+    sentOnce(receiver, () => receiver.senderOf(one), { key: `\${uuid:${randomUUID()}}` });
+  const plain = await deliver(payload);
+  const all: Link[] = [];
+  for (const maker of makers.slice(0, MAKERS_MAX))
+    for (const pointer of await pointersOf(receiver, maker))
+      all.push(...fieldsOf(payload).map((field) => linked(payload, field, maker, pointer)));
+  // The id of the message is the id of the object only if no other field is.
+  const rankOf = (link: Link): number => (hasOneName(link) ? 0 : link.field === payload.id ? 2 : 1);
+  let ownCall: Link | undefined;
+  for (const link of ranked(all, rankOf).slice(0, TRIES_MAX)) {
+    const sent = await deliver(link.payload);
+    const isBookedByBoth = plain.isAccepted && sent.placesOfSetup.some((place) => plain.places.includes(place));
+    if (sent.isAccepted && isBookedByBoth && hasOneName(link) && sent.issued.includes(link.step)) ownCall ??= link;
+    if (doesMore(receiver, sent, plain)) return { plain, needed: link, ownCall };
+  }
+  return { plain, ownCall };
+}
+
+/** The values that differ between two responses of the operation. */
+async function pointersOf({ given, traffic }: Receiver, maker: Maker): Promise<readonly string[]> {
+  const open = (sample: Sample) => Client.open(traffic, draftTarget(given, sample, { placement: USUAL_PLACE }));
+  const first = { ...ANY_REQUEST, ownSetup: stepsOf(maker, "made", { value: NO_VALUE }) };
+  const pointers: string[] = [];
+  for await (const { ownSetup } of withOtherValues(first, open))
+    pointers.push(String(mapIn(ownSetup, ["made"])["value"]));
+  return pointers.filter((pointer) => pointer !== NO_VALUE);
+}
+
+function fieldsOf({ body }: Payload): readonly Leaf[] {
+  return leavesIn(JSON.stringify(body)).filter(
+    ({ pointer, value }) => NAMES_AN_OBJECT.test(wordsOf(pointer)) || /^\$\{\w+\}$/.test(String(value)),
+  );
+}
+
+function linked(payload: Payload, field: Leaf, maker: Maker, pointer: string): Link {
+  const name = wordsOf(pointer).replaceAll("-", "_");
+  const taken = Object.keys({ key: 1, operation: 1, message: 1, ...maker.sample.setup, ...maker.sample.ownSetup });
+  const step = taken.includes(name) ? `made_${name}` : name;
+  const setup = stepsOf(maker, step, { value: pointer });
+  const request = mapIn(setup, [step, "request"]);
+  // A receiver may compare the amount and the reference with those of the object.
+  const shared = leavesIn(JSON.stringify(request["body"] ?? request["form"] ?? {})).filter(
+    ({ value }) => typeof value === "number" || value === "${operation}",
+  );
+  const isField = (leaf: Leaf): boolean =>
+    leaf.pointer === field.pointer || (typeof leaf.value === "string" && leaf.value === field.value);
+  const text = leavesIn(JSON.stringify(payload.body)).reduce((body, leaf) => {
+    if (isField(leaf)) return withValue(body, leaf.pointer, `\${${step}}`);
+    const same = shared.find((one) => wordsOf(one.pointer) === wordsOf(leaf.pointer) && leaf.pointer !== payload.id);
+    return same === undefined ? body : withValue(body, leaf.pointer, same.value);
+  }, JSON.stringify(payload.body));
+  const id = field.value === "${message}" && typeof payload.id === "string" ? ID_HEADER : payload.id;
+  return { payload: { ...payload, id, body: JSON.parse(text), setup }, maker, step, pointer, field: field.pointer };
+}
+
+/** Such as `refund_id` in both. A bare `id` says nothing about the kind of object. */
+function hasOneName({ field, pointer }: Link): boolean {
+  return wordsOf(field) === wordsOf(pointer) && wordsOf(field) !== "id";
+}
+
+function wordsOf(pointer: string): string {
+  return operationName(nameAt(pointer));
+}

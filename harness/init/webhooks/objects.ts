@@ -1,0 +1,115 @@
+/** Starts the service to find out which operation makes the object that a webhook names, and what else acts on it. */
+import { Failure } from "../../core/fail.ts";
+import { Client } from "../../detect/client.ts";
+import { USUAL_PLACE } from "../../detect/key-place.ts";
+import type { Candidate } from "../../detect/sample.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { trafficTo } from "../../detect/traffic.ts";
+import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+import { YamlSource } from "../../target-file/yaml-source.ts";
+import { firstLook } from "../../terminal/first-look.ts";
+import { interruption } from "../../terminal/interruption.ts";
+import { lookupResponses } from "../guessing/webhook-lookup.ts";
+import { makersAmong } from "../keyless/makers.ts";
+import { formsOf, withOwnSteps } from "../keyless/setups.ts";
+import { missingRead, withResponse } from "../operations/unanswered.ts";
+import { databaseOf, type InitOptions } from "../options.ts";
+import { ANY_REQUEST, draftTarget } from "../proposal/draft.ts";
+import { type Given, isOn, type Proposal } from "../proposal/proposal.ts";
+import { deliveriesText } from "../proposal/target-text.ts";
+import { rateLimitOf } from "../recovery/rate-limit.ts";
+import { lookedDatabase } from "../start/database.ts";
+import { type Links, linksOf } from "./links.ts";
+import type { Payload } from "./payload.ts";
+import { type Redelivery, redeliveriesOf } from "./redelivery.ts";
+import type { Receiver } from "./trials.ts";
+import { deliveryLines } from "./webhook.ts";
+
+/** What `init` has listed, and what it found out about that. */
+export interface Operations extends Pick<Proposal, "key" | "operations" | "keyless"> {
+  readonly candidates: readonly Candidate[];
+}
+
+export interface WebhookObjects extends Omit<Links, "plain"> {
+  /** With the response to `lookup`, if the webhook needs one. */
+  readonly given: Given;
+  readonly lookup?: SeenCall | undefined;
+  readonly redeliveries: readonly Redelivery[];
+  readonly requests: number;
+}
+
+interface Search {
+  readonly path: string;
+  readonly payload: Payload;
+  readonly operations: Operations;
+  readonly options: InitOptions;
+  readonly files: ProjectFiles;
+}
+
+export async function webhookObjects(given: Given, search: Search): Promise<WebhookObjects> {
+  const { lookup, ...first } = await searched(given, search);
+  if (first.needed !== undefined || lookup === undefined) return first;
+  let { requests } = first;
+  for (const body of lookupResponses(search.files, lookup.route, search.path)) {
+    const next = await searched(withResponse(given, lookup, body), search);
+    requests += next.requests;
+    if (next.needed !== undefined) return { ...next, lookup, requests };
+  }
+  return { ...first, requests };
+}
+
+/** `lookup` in the result: a GET for which the stand-in had no route. */
+async function searched(given: Given, search: Search): Promise<WebhookObjects> {
+  const { path, payload, options, files } = search;
+  const nothing = { given, redeliveries: [], requests: 0 };
+  const { makers, actions } = rolesOf(search.operations);
+  if (makers.length === 0) return nothing;
+  const [sinceMs, interrupted] = [Date.now(), interruption()];
+  const target = draftTarget({ ...given, isInstalled: true }, ANY_REQUEST, { placement: USUAL_PLACE });
+  return firstLook(
+    target,
+    { database: databaseOf(options, true), showsChanges: true },
+    async (running, signal, progress) => {
+      progress.step(`looking for the object that POST ${path} is about`);
+      await using database = (await lookedDatabase(options, { given, running, sinceMs, signal }))?.database ?? null;
+      const traffic = trafficTo(running.urls, signal, rateLimitOf(files));
+      const calls = running.dependencies?.log.calls ?? [];
+      const senderOf = (one: Payload) =>
+        Client.open(traffic, deliveryTarget(given, deliveryLines([one], path, given, files)));
+      const receiver: Receiver = { given, traffic, database, processor: running.processor, calls, senderOf };
+      const { plain, needed, ownCall } = await linksOf(receiver, payload, makers);
+      const redeliveries = needed ? await redeliveriesOf(receiver, path, { link: needed, plain }, actions) : [];
+      return { given, needed, ownCall, redeliveries, lookup: missingRead(given, calls), requests: traffic.sent };
+    },
+  ).catch((error: unknown) => {
+    interrupted.throwIfAborted();
+    // The short run of the plain delivery meets the same failure, and reports it.
+    if (error instanceof Failure) return nothing;
+    throw error;
+  });
+}
+
+/** An operation that is only a comment in the file may still make an object. */
+function rolesOf({ candidates, key, operations, keyless }: Operations) {
+  const keyed = operations.map((one) => ({ ...one, key: key.value }));
+  const requests = keyless.filter(({ command, lines }) => command === undefined && !("scheduled" in lines));
+  const makers = [
+    ...keyed.filter(({ sample }) => /^(POST|PUT)$/.test(sample.method)),
+    ...makersAmong(
+      candidates.filter(({ line }) => ![...keyed, ...keyless].some((one) => one.line === line)),
+      [],
+    ),
+    ...requests.map(({ sample }) => ({ sample, key: undefined })),
+  ];
+  return {
+    makers: makers.map(({ sample, key }) => ({ sample: formsOf(withOwnSteps(sample))[0] ?? sample, key })),
+    actions: [...requests.filter(isOn), ...keyed],
+  };
+}
+
+function deliveryTarget(given: Given, lines: readonly string[]) {
+  const { value } = new YamlSource(deliveriesText(given, lines, []));
+  const failureOf = ([first]: readonly { readonly message: string }[]) => new Failure("usage", first?.message ?? "");
+  return parseTarget(value, given.directory ?? process.cwd(), failureOf, "deliveries");
+}

@@ -1,0 +1,90 @@
+/**
+ * A group that delivers a message again after another action on its object, such as `paid` after a refund.
+ *
+ * The first delivery is a step of the group's `setup`. As a member it would also come after the action for the first time,
+ * and a correct service may well let a late payment revive a cancelled order.
+ */
+import { randomUUID } from "node:crypto";
+import { Client } from "../../detect/client.ts";
+import { type KeyPlace, USUAL_PLACE } from "../../detect/key-place.ts";
+import { type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
+import { mapIn } from "../../target-file/file-value.ts";
+import { draftTarget } from "../proposal/draft.ts";
+import type { Link } from "./links.ts";
+import { doesMore, type Receiver, type Sent, sentOnce } from "./trials.ts";
+
+/** An operation of the file. */
+export interface Action {
+  readonly name: string;
+  readonly line: string;
+  readonly sample: Sample;
+  /** Undefined: it takes no key. */
+  readonly key?: KeyPlace;
+}
+
+export interface Redelivery {
+  readonly action: Action;
+  /** Undefined: the service refused one of the steps, or the action then did nothing. */
+  readonly group?: { readonly setup: Written; readonly request: Written } | undefined;
+}
+
+/** Each group makes a run longer. */
+const ACTIONS_MAX = 2;
+const FIRST_DELIVERY = "first_delivery";
+
+/** `plain`: what the webhook does with an invented id. One for each action whose `setup` makes the object of the link. */
+export async function redeliveriesOf(
+  receiver: Receiver,
+  path: string,
+  { link, plain }: { readonly link: Link; readonly plain: Sent },
+  actions: readonly Action[],
+): Promise<readonly Redelivery[]> {
+  const { given, traffic } = receiver;
+  const send = (sample: Sample, placement?: KeyPlace) =>
+    sentOnce(
+      receiver,
+      () => Client.open(traffic, draftTarget(given, sample, { placement: placement ?? USUAL_PLACE })),
+      placement && { key: `\${uuid:${randomUUID()}}` },
+    );
+  const found: Redelivery[] = [];
+  for (const action of actions) {
+    const first = firstDelivery(path, link, action.sample);
+    if (first === undefined || found.length === ACTIONS_MAX) continue;
+    const request = writtenRequest(first);
+    const setup = { ...first.ownSetup, [FIRST_DELIVERY]: { request } };
+    const works =
+      doesMore(receiver, await send(first), plain) &&
+      (await send({ ...first, ownSetup: setup })).isAccepted &&
+      doesMore(receiver, await send({ ...action.sample, ownSetup: setup }, action.key));
+    found.push({ action, group: works ? { setup, request } : undefined });
+  }
+  return found;
+}
+
+/** The message as a plain request after the steps of the action. Its id is the same whenever it is sent for one object. */
+function firstDelivery(path: string, link: Link, { setup, ownSetup = {} }: Sample): Sample | undefined {
+  const { payload, step, pointer } = link;
+  const name = Object.keys(ownSetup).findLast((one) => routeOf(ownSetup, one) === routeOf(payload.setup, step));
+  if (name === undefined) return undefined;
+  const own = mapIn(ownSetup, [name]);
+  const isFree = own["header"] === undefined && (own["value"] ?? pointer) === pointer;
+  const other = `${name}_of_webhook`;
+  const more = isFree ? { value: pointer } : { more: { ...mapIn(own, ["more"]), [other]: { value: pointer } } };
+  const id = `evt-\${${name}}`;
+  return {
+    method: "POST",
+    path,
+    headers: { ...payload.headers, ...(typeof payload.id !== "string" && { [payload.id.header]: id }) },
+    body: JSON.stringify(payload.body)
+      .replaceAll(`\${${step}}`, () => `\${${isFree ? name : other}}`)
+      .replaceAll("${message}", () => id),
+    ...(payload.isForm && { isForm: true }),
+    ...(setup && { setup }),
+    ownSetup: { ...ownSetup, [name]: { ...own, ...more } },
+  };
+}
+
+function routeOf(steps: Written, name: string): string {
+  const { method = "POST", path } = mapIn(steps, [name, "request"]);
+  return `${method} ${path}`.replaceAll(/\$\{\w+\}/g, "*");
+}

@@ -1,0 +1,80 @@
+/** `init` with saved webhook payloads: writes `deliveries`, and sends them to the service. */
+import { Failure } from "../../core/fail.ts";
+import { ProjectFiles } from "../../detect/source/project-files.ts";
+import { webhookPaths } from "../../detect/source/routes.ts";
+import type { Dialog } from "../dialog.ts";
+import { signatureHeaderIn } from "../guessing/webhook-sender.ts";
+import type { Given } from "../proposal/proposal.ts";
+import { webhookSecretOf } from "../proposal/stripe-webhook.ts";
+import { below, comment, commented, entries } from "../proposal/yaml-lines.ts";
+import { type Payload, payloadIn } from "./payload.ts";
+
+/** Shopify's library refuses a webhook without them, and a saved body does not show them. */
+const SHOPIFY_HEADERS = {
+  "x-shopify-topic": "orders/paid",
+  "x-shopify-shop-domain": "example.myshopify.com",
+  "x-shopify-api-version": "2025-01",
+};
+
+const FORM_HEADER = { "content-type": "application/x-www-form-urlencoded" };
+
+/** `code`: that of the service. `route`: the path that the user gave. */
+export function payloadAt(path: string, code: ProjectFiles, route?: string): Payload {
+  const files = new ProjectFiles(path.startsWith("/") ? "/" : ".");
+  if (!files.has(path)) throw new Failure("usage", `--webhook: found no file ${path}`);
+  const [only, second] = webhookPaths(code, "hook");
+  return payloadIn(path, files.text(path), code, route ?? (second === undefined ? only : undefined));
+}
+
+/** `named`: the path that the user gave. */
+export async function webhookPath(
+  named: string | undefined,
+  [first]: readonly Payload[],
+  files: ProjectFiles,
+  dialog: Dialog,
+): Promise<string> {
+  if (named !== undefined) return named;
+  const [likeliest = ""] = webhookPaths(files, first?.scheme ?? "hook");
+  const path = await dialog.text("Path of the webhook?", likeliest);
+  if (path.startsWith("/")) return path;
+  throw new Failure("usage", "found no route for the webhook in the code, expected --request 'POST /webhooks/stripe'");
+}
+
+/** The lines below `deliveries`. */
+export function deliveryLines(
+  payloads: readonly Payload[],
+  path: string,
+  given: Given,
+  files: ProjectFiles,
+): readonly string[] {
+  const names = payloads.map(({ name }) => name);
+  return payloads.flatMap(({ name, id, body, scheme, setup, isForm, ...payload }, index) => {
+    const headers = { ...(scheme === "shopify" && SHOPIFY_HEADERS), ...(isForm && FORM_HEADER), ...payload.headers };
+    return below(names.indexOf(name) === index ? name : `${name}-${index + 1}`, [
+      ...entries({ webhook: `POST ${path}`, id }),
+      ...signLines(scheme, given, files),
+      ...entries({ ...(Object.keys(headers).length > 0 && { headers }), ...(setup && { setup }), body }),
+    ]);
+  });
+}
+
+function signLines(scheme: Payload["scheme"], given: Given, files: ProjectFiles): readonly string[] {
+  if (scheme === null) {
+    const [header, secret] = [signatureHeaderIn(files), webhookSecretOf(given, "webhook")];
+    const value = files.find(/["'`]sha256=/) && "sha256=${digest}";
+    if (header !== undefined && secret !== undefined)
+      return commented("sign", {
+        value: { scheme: "hmac", header, ...(value && { value }), secret },
+        seen: "a guess from the code",
+      });
+    return [
+      comment(
+        `sign: { scheme: hmac, header: ${header ?? "x-signature"}, secret: … } # if the service checks signatures`,
+      ),
+    ];
+  }
+  const isUnchecked = "start" in given.place && !files.find(/signature|hmac|construct_?event/i);
+  const secret =
+    webhookSecretOf(given, scheme) ?? (isUnchecked ? "whsec_unchecked" : "${env:IDEMPROOF_WEBHOOK_SECRET}");
+  return entries({ sign: { scheme, secret } });
+}

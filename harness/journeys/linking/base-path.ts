@@ -1,0 +1,35 @@
+/**
+ * A recorded path may begin in another way than the service's own: a gateway removes `/api`, or the `{{baseUrl}}` of a
+ * missing environment held `/api/v1`.
+ */
+import { ranked } from "../../detect/sample.ts";
+import { pathOf } from "../routes.ts";
+
+export interface Base {
+  readonly recorded: string;
+  readonly own: string;
+}
+
+export const SAME_BASE: Base = { recorded: "", own: "" };
+const BASES_MAX = 3;
+
+/** What would turn this path into one of the routes. A route that is equal to it may lack a prefix, too. */
+export function basesFor(path: string, routes: readonly string[]): readonly Base[] {
+  const plain = pathOf({ path });
+  const steps = plain.split("/").slice(1);
+  const bases = [...new Set(routes)].flatMap((route) => {
+    const own = route.split("/").slice(1);
+    const length = Math.min(own.length, steps.length);
+    const [end, ownEnd] = [steps.slice(-length), own.slice(-length)];
+    const fits = ownEnd.every((one, at) => one === end[at] || one.startsWith("{"));
+    const before = (all: readonly string[]): string => ["", ...all.slice(0, -length)].join("/");
+    const base = { recorded: before(steps), own: before(own) };
+    const isNamed = ownEnd.some((one) => /^\w/.test(one)) && !`${base.own}${base.recorded}`.includes("{");
+    return fits && isNamed && base.own !== base.recorded ? base : [];
+  });
+  return ranked(bases, ({ own }) => Number(own === "")).slice(0, BASES_MAX);
+}
+
+export function rebased(path: string, { recorded, own }: Base): string {
+  return path.startsWith(`${recorded}/`) ? own + path.slice(recorded.length) : path;
+}

@@ -1,0 +1,13 @@
+/** What shows that a recorded request is an operation: a key, or an amount. */
+import { isRequestId } from "../../detect/key-place.ts";
+import { isLogin } from "../routes.ts";
+import { type Slot, slotsOf } from "./slots.ts";
+import type { Linked } from "./step.ts";
+
+export const AMOUNT = /amount|quantity|^(cents|credits|points|sum)$/i;
+
+export function hasKey({ request }: Linked): boolean {
+  const isKey = ({ kind, name, value }: Slot): boolean =>
+    value.includes("${key}") && (kind !== "header" || !isRequestId(name));
+  return !isLogin(request) && slotsOf(request).some(isKey);
+}

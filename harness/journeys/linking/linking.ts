@@ -1,0 +1,202 @@
+/** Turns a recorded request into one for a fresh database: links take the place of its ids, tokens, and cookies. */
+
+import { hash } from "node:crypto";
+import { isKeyField, isKeyHeader, isRequestId } from "../../detect/key-place.ts";
+import { MULTIPART_TYPE, multipartText } from "../../detect/multipart.ts";
+import type { Sample } from "../../detect/sample.ts";
+import { TEST_USER_ID } from "../../detect/test-values.ts";
+import { formText } from "../../model/target/payload-form.ts";
+import { cookiesIn } from "../../runner/sending/cookies.ts";
+import { VARIABLE, type Variables } from "../files/variables.ts";
+import type { Recorded } from "../recorded.ts";
+import { isAboutAccount } from "../routes.ts";
+import { type Base, rebased } from "./base-path.ts";
+import {
+  isId,
+  linkAsText,
+  linkByLostOrigin,
+  linkByScript,
+  linkByValue,
+  linksByName,
+  linkTo,
+  tokenLinks,
+} from "./links.ts";
+import { cookieSource } from "./offers.ts";
+import { isSecretSlot, type Secrets } from "./secrets.ts";
+import { type Slot, withSlots } from "./slots.ts";
+import type { Link, Linked, Step } from "./step.ts";
+
+/** What a request is linked with. */
+export interface Known {
+  readonly steps: readonly Step[];
+  readonly secrets: Secrets;
+  readonly defaults: Variables;
+  /** That of the requests that worked. */
+  readonly base: Base;
+  /** The ids and variables that their names have linked, in requests that worked. */
+  readonly guesses: ReadonlyMap<string, Link>;
+}
+
+/** One way to send a request. */
+export interface Way {
+  /** It is sent once to each fresh database, by a client that keeps cookies. So its recorded keys stay. */
+  readonly isJourney?: boolean;
+  /** Instead of the recorded credential. */
+  readonly token?: Link;
+  /** Beside a token. A request without one always has the cookies. */
+  readonly hasCookies?: boolean;
+  readonly hasRecordedSecrets?: boolean;
+  /** Ids that no response explains get those of the replay, by their names. */
+  readonly guessesIds?: boolean;
+  /** Numbers from responses stand in the body as texts. */
+  readonly hasTextIds?: boolean;
+  /** Its key is one that an earlier response has issued. */
+  readonly hasIssuedKey?: boolean;
+  readonly isMultipart?: boolean;
+  readonly base?: Base;
+}
+
+const LOOKS_LIKE_ID = /^(?!v\d+$)[\w.:-]*\d[\w.:-]*$|^[<:{]|[-_](id|here)$/i;
+/** Shorter ids and cookies are not told apart by their value alone. */
+const LONG_CHARACTERS_MIN = 8;
+
+export class Linking implements Linked {
+  readonly recorded: Recorded;
+  readonly request: Sample;
+  readonly links: Link[] = [];
+  readonly guesses = new Map<string, Link>();
+  /** The variables for ids that no response fills. They have made-up values. */
+  readonly open: string[] = [];
+  /** It needs a second thing like the one that this step made. */
+  lacksAnother: Step | undefined;
+  readonly #known: Known;
+  readonly #way: Way;
+
+  constructor(recorded: Recorded, known: Known, way: Way) {
+    this.recorded = recorded;
+    this.#known = known;
+    this.#way = way;
+    const own = recorded.request.headers;
+    const carrier = Object.keys(own).find((name) => /auth|(?<![cx]srf-?)token|api-?key/.test(name)) ?? "authorization";
+    const headers = { ...(way.token && { [carrier]: "Bearer token" }), ...own };
+    const path = rebased(recorded.request.path, way.base ?? known.base);
+    const request = withSlots({ ...recorded.request, path, headers }, (slot) =>
+      way.token && slot.kind === "header" && slot.name === carrier ? this.#use(way.token) : this.#ofSlot(slot),
+    );
+    const hasToken = /\$\{(?!env:)/.test(request.headers[carrier] ?? "");
+    const cookie = way.isJourney || (hasToken && !way.hasCookies) ? "" : this.#cookies();
+    const body = way.hasTextIds ? this.#withTextIds(request.body) : request.body;
+    const whole = { ...request, body, headers: { ...request.headers, ...(cookie !== "" && { cookie }) } };
+    this.request = way.isMultipart ? multipart(whole) : whole;
+  }
+
+  #use(link: Link | undefined): string | undefined {
+    if (link !== undefined && !this.links.includes(link)) this.links.push(link);
+    return link && `\${${link.name}}`;
+  }
+
+  #withTextIds(body: string): string {
+    return body.replaceAll(/(?<=")\$\{(\w+)\}(?=")/g, (text, name: string) => {
+      const link = this.links.find((one) => one.name === name);
+      return this.#use(link && linkAsText(link)) ?? text;
+    });
+  }
+
+  #ofSlot(slot: Slot): string | undefined {
+    const isKey = slot.kind === "header" ? isKeyHeader(slot.name) : isKeyField(slot.name);
+    const issued =
+      isKey && ["header", "field"].includes(slot.kind) && (this.#way.hasIssuedKey || this.#way.isJourney)
+        ? this.#issuedKey(slot)
+        : undefined;
+    if (issued !== undefined) return issued;
+    if (isKey && this.#way.isJourney && slot.value.match(VARIABLE) === null)
+      return this.#known.secrets.hidden(slot) === undefined ? undefined : "${key}";
+    if (isKey || (slot.kind === "header" && isRequestId(slot.name)) || slot.value === "${key}")
+      return slot.value.startsWith('"') ? '"${key}"' : "${key}";
+    if (slot.value.match(VARIABLE) === null) return this.#ofValue(slot);
+    const text = this.#known.secrets.hiddenInside(slot, this.#way.hasRecordedSecrets) ?? slot.value;
+    return text.replaceAll(VARIABLE, (_, name: string) => this.#ofVariable(name, slot));
+  }
+
+  #issuedKey(slot: Slot): string | undefined {
+    const { steps } = this.#known;
+    const variable = /^\{\{(.+)\}\}$/.exec(slot.value)?.[1];
+    return this.#use(variable === undefined ? linkByValue(slot, steps) : linkByScript(variable, steps));
+  }
+
+  #ofValue(slot: Slot): string | undefined {
+    const { steps, secrets, guesses } = this.#known;
+    const id = slot.value.length < LONG_CHARACTERS_MIN ? `${slot.name} ${slot.value}` : slot.value;
+    const isStale =
+      guesses.has(id) || (this.#way.guessesIds && slot.kind !== "header" && LOOKS_LIKE_ID.test(slot.value));
+    return (
+      this.#use(linkByValue(slot, steps) ?? linkByLostOrigin(slot, steps)) ??
+      secrets.hidden(slot, this.#way.hasRecordedSecrets) ??
+      (isStale ? this.#use(this.#guess(id, slot)) : undefined)
+    );
+  }
+
+  #ofVariable(name: string, slot: Slot): string {
+    const { steps, secrets, defaults } = this.#known;
+    const saved = Object.hasOwn(defaults, name) ? defaults[name] : undefined;
+    const scripted = this.#use(linkByScript(name, steps));
+    if (scripted !== undefined) return scripted;
+    const secret = [slot, { ...slot, kind: "field", name } as const].find(isSecretSlot);
+    if (secret !== undefined) {
+      const takesToken = slot.kind === "header" && !isAboutAccount(this.recorded.request);
+      const token = takesToken && !this.#way.hasRecordedSecrets ? tokenLinks(steps)[0] : undefined;
+      const value = saved || `{{${name}}}`;
+      return this.#use(token) ?? secrets.hidden({ ...secret, value }, this.#way.hasRecordedSecrets) ?? "";
+    }
+    const named = { ...slot, name: `${slot.name} ${name}` };
+    const needsId = slot.kind === "path" || isId(name);
+    const guessed = needsId ? this.#use(this.#guess(name === "id" ? named.name : name, named)) : undefined;
+    if (guessed !== undefined) return guessed;
+    if (saved) return this.#ofValue({ ...slot, value: saved }) ?? saved;
+    if (needsId && slot.kind !== "header") this.open.push(name);
+    return madeUp(name, named.name);
+  }
+
+  /** Two ids of one request, such as those of a transfer, name two things. */
+  #guess(id: string, slot: Slot): Link | undefined {
+    const all = linksByName(slot, this.#known.steps);
+    const link = this.guesses.get(id) ?? this.#known.guesses.get(id) ?? all.find((one) => !this.links.includes(one));
+    if (link === undefined) this.lacksAnother ??= all[0]?.step;
+    else this.guesses.set(id, link);
+    return link;
+  }
+
+  /** A session that each response renews keeps the link to its login. */
+  #cookies(): string {
+    const { steps, secrets } = this.#known;
+    const setters = new Map<string, Step>();
+    for (const step of steps.filter(({ recorded }) => !recorded.isSpare))
+      for (const [name, value] of cookiesIn(step.reply.headers))
+        if (value !== "" && (!setters.has(name) || isAboutAccount(step.request))) setters.set(name, step);
+    // A login of another user begins a session of its own.
+    if (isAboutAccount(this.recorded.request) && !this.#way.hasCookies) setters.clear();
+    const linked = [...setters].map(([name, step]) => `${name}=${this.#use(linkTo(step, cookieSource(name)))}`);
+    const others = [...this.recorded.cookies].filter(
+      ([name, value]) => !setters.has(name) && value.length >= LONG_CHARACTERS_MIN && !value.includes("{{"),
+    );
+    const value = others.map((pair) => pair.join("=")).join("; ");
+    const isSent = this.#way.hasRecordedSecrets && value !== "";
+    return [...linked, ...(isSent ? [secrets.variable({ kind: "header", name: "cookie", value })] : [])].join("; ");
+  }
+}
+
+/** For a variable that a script computes. Each request gets the same value for it. */
+function madeUp(variable: string, about: string): string {
+  const hex = hash("sha256", variable, "hex");
+  if (/mail/i.test(about)) return `test${hex.slice(0, 6)}@example.com`;
+  if (/amount|price|quantity/i.test(about)) return "1";
+  // The user of the token that `init` may sign.
+  if (/^user[_-]?id$/i.test(variable)) return TEST_USER_ID;
+  if (!isId(variable)) return `test${hex.slice(0, 6)}`;
+  return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-8$4-$5");
+}
+
+function multipart({ isForm: _, ...request }: Sample): Sample {
+  const headers = { ...request.headers, "content-type": MULTIPART_TYPE };
+  return { ...request, headers, body: multipartText(new URLSearchParams(formText(request.body))) };
+}

@@ -1,0 +1,60 @@
+/** The values of a response that a later request may use, each with the place where a step of `setup` finds it. */
+import { fieldText } from "../../core/field.ts";
+import { leavesIn } from "../../detect/sample.ts";
+import { cookiesIn } from "../../runner/sending/cookies.ts";
+import type { Reply, Source } from "../recorded.ts";
+import { slotName } from "./slots.ts";
+
+export interface Offer {
+  readonly name: string;
+  readonly value: string;
+  readonly source: Source;
+}
+
+/** A long list offers only its first entries. */
+const OFFERS_MAX = 2_000;
+const OF_EVERY_RESPONSE =
+  /^(date|etag|vary|server|set-cookie|location|(content|access-control|cache)-.*|x-request-id)$/;
+const TAG = /<(?:input|meta)\b[^>]*>/gi;
+
+export function offersIn({ headers, body }: Reply): readonly Offer[] {
+  const fields = leavesIn(body)
+    .slice(0, OFFERS_MAX)
+    .filter(({ value }) => typeof value === "string" || typeof value === "number")
+    .map(({ pointer, value }) => ({ name: slotName(pointer), source: { value: pointer }, value: String(value) }));
+  const others = [
+    ...Object.entries(headers)
+      .filter(([name]) => !OF_EVERY_RESPONSE.test(name))
+      .map(([name, text]) => ({ name, source: { header: name, ...(/^Bearer /.test(text) && { value: " (.+)" }) } })),
+    // A redirect to `/login` names no thing.
+    ...(/\d[^/]*\/?$/.test(headers["location"] ?? "") ? [{ name: "id", source: { header: "location" } }] : []),
+    ...[...cookiesIn(headers).keys()].map((name) => ({ name, source: cookieSource(name) })),
+    ...(fields.length === 0 ? inPage(body) : []),
+  ].map((one) => ({ ...one, value: valueIn({ status: 0, headers, body }, one.source) ?? "" }));
+  return [...fields, ...others].filter(({ value }) => value !== "");
+}
+
+export function cookieSource(name: string): Source {
+  return { header: "set-cookie", value: `(?:^|, )${escaped(name)}=([^;,]*)` };
+}
+
+/** As a run reads it. Null: the response has no such value. */
+export function valueIn({ headers, body }: Reply, { header, value }: Source): string | null {
+  const text = header === undefined ? body : headers[header];
+  if (text === undefined) return null;
+  if (value !== undefined) return fieldText(text, value);
+  return header === "location" ? (/([^/?#]+)\/?([?#]|$)/.exec(text)?.[1] ?? text) : text;
+}
+
+/** The hidden fields of a form, such as a CSRF token. */
+function inPage(page: string): readonly Omit<Offer, "value">[] {
+  return [...page.matchAll(TAG)].flatMap(([tag]) => {
+    const [named, name = ""] = /\bname=["']([^"']+)["']/.exec(tag) ?? [];
+    if (named === undefined || !/hidden|csrf/i.test(tag)) return [];
+    return { name, source: { value: `<(?=[^>]*${escaped(named)})[^>]*(?:value|content)=["']([^"']*)` } };
+  });
+}
+
+function escaped(text: string): string {
+  return text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
+}

@@ -1,0 +1,124 @@
+/**
+ * Keeps the secrets of recorded traffic out of the file. Each gets a value of our own first. Only one that the service
+ * insists on becomes `${env:NAME}`.
+ */
+
+import { type Moved, variableFor } from "../../detect/curl/credentials.ts";
+import { isCredentialHeader } from "../../detect/key-place.ts";
+import { TEST_PASSWORD, TEST_SECRET } from "../../detect/test-values.ts";
+import { secretsInMessage } from "../../model/target/message-secrets.ts";
+import {
+  CSRF_NAME,
+  isCardField,
+  isSecretField,
+  isSecretParameter,
+  PASSWORD_FIELD,
+  SESSION_COOKIE,
+} from "../../model/target/secret-names.ts";
+import { keepSecret, SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
+import { basic, type Recording } from "../recorded.ts";
+import { offersIn } from "./offers.ts";
+import { type Slot, slotsOf } from "./slots.ts";
+
+/** A shorter text, or a plain word, is also a part of other values. */
+const DISTINCT = /^(?![a-z]{0,15}$)(?!https?:\/\/[^@?]*$)(?!.*\{\{).{8,}$/s;
+/** Where a secret that is not distinct can be replaced: in JSON, in a URL, and in a connection string. */
+const INNER_VALUE = /(?<=": ?")[^"]+(?=")|(?<=[:=])[^\s:=@&;"]+(?=[@&;"]|$)/g;
+/** Test users are often `admin` with the password `admin`. */
+const NAMES_A_USER = /user|login|name|role/i;
+const TEST_CARD = "4242424242424242";
+const OURS = [TEST_SECRET, TEST_PASSWORD, TEST_CARD];
+
+export class Secrets {
+  /** Those that are secret wherever they stand, the longest first. */
+  readonly #distinct: readonly string[];
+  /** A form may ask for one twice, under any name. */
+  readonly #passwords: ReadonlySet<string>;
+  readonly #moved = new Map<string, Moved>();
+  /** The service has refused our own value for these, and accepted the recorded one. */
+  readonly #needed = new Set<string>();
+
+  constructor({ requests, secrets = [] }: Recording) {
+    const found = requests.flatMap(({ request, cookies, reply }) => [
+      ...slotsOf(request).flatMap((slot) => (isSecretSlot(slot) ? slot.value : [])),
+      ...secretsInMessage({ ...request, url: request.path }),
+      ...secretsInMessage(reply ?? {}),
+      ...[...cookies].flatMap(([name, value]) => (SESSION_COOKIE.test(name) ? value : [])),
+      ...(reply === undefined ? [] : offersIn(reply))
+        .filter(({ name }) => /token$|jwt/i.test(name) || isSecretSlot({ kind: "field", name, value: "" }))
+        .map(({ value }) => value),
+    ]);
+    const distinct = [...new Set([...secrets, ...found])].filter((one) => DISTINCT.test(one) && !OURS.includes(one));
+    this.#distinct = distinct.sort((one, other) => other.length - one.length);
+    const slots = requests.flatMap(({ request }) => slotsOf(request));
+    this.#passwords = new Set(
+      slots.filter(({ name, value }) => PASSWORD_FIELD.test(name) && value !== "").map(({ value }) => value),
+    );
+    keepSecret(this.#distinct);
+  }
+
+  /** The value of the slot without a secret. Undefined: it has none. `asRecorded`: variables instead of our own values. */
+  hidden(slot: Slot, asRecorded = false): string | undefined {
+    if (isSecretSlot(slot)) return this.#standIn(slot, asRecorded);
+    const isRepeated = slot.kind === "field" && this.#passwords.has(slot.value) && !NAMES_A_USER.test(slot.name);
+    return isRepeated ? this.#standIn({ ...slot, name: "password" }, asRecorded) : this.hiddenInside(slot, asRecorded);
+  }
+
+  /** The same for secrets that are only a part of the value. */
+  hiddenInside(slot: Slot, asRecorded = false): string | undefined {
+    const standIn = (value: string): string => this.#standIn({ ...slot, value }, asRecorded);
+    const words = secretsInMessage({ body: slot.value }).filter((one) => !DISTINCT.test(one) && isUsable(one));
+    const text = this.#distinct
+      .reduce((rest, one) => rest.replaceAll(one, () => standIn(one)), slot.value)
+      .replaceAll(INNER_VALUE, (one) => (words.includes(one) ? standIn(one) : one));
+    return text === slot.value ? undefined : text;
+  }
+
+  #standIn(slot: Slot, asRecorded: boolean): string {
+    return (asRecorded || this.#needed.has(slot.value)) && isUsable(slot.value) ? this.variable(slot) : ownValue(slot);
+  }
+
+  /** `${env:NAME}`, and the variable is set for the rest of `init`. */
+  variable({ kind, name, value }: Slot): string {
+    const isToken = name === "authorization" && !/^basic /i.test(value);
+    const moved = this.#moved.get(value) ?? {
+      name: variableFor(value, isToken ? "token" : name, process.env),
+      value,
+      place: isToken ? "the token in the header authorization" : `the ${kind === "header" ? kind : "value of"} ${name}`,
+    };
+    this.#moved.set(value, moved);
+    process.env[moved.name] = value.replaceAll("$${", "${");
+    return `\${env:${moved.name}}`;
+  }
+
+  /** Call it for a request that has worked. */
+  settle(request: unknown): void {
+    for (const { value } of this.movedIn(request)) this.#needed.add(value);
+    keepSecret([...this.#needed]);
+  }
+
+  /** The variables that a part of the file uses. */
+  movedIn(written: unknown): readonly Moved[] {
+    const text = JSON.stringify(written);
+    return [...this.#moved.values()].filter(({ name }) => text.includes(`\${env:${name}}`));
+  }
+}
+
+export function isSecretSlot({ kind, name }: Slot): boolean {
+  if (kind !== "path" && CSRF_NAME.test(name)) return true;
+  if (kind === "header") return isCredentialHeader(name);
+  return kind !== "path" && (isCardField(name) || (kind === "query" ? isSecretParameter : isSecretField)(name));
+}
+
+function isUsable(value: string): boolean {
+  return value.length >= SECRET_CHARACTERS_MIN && !value.includes("{{") && !OURS.includes(value);
+}
+
+/** `init` gives the service's own secrets the value `TEST_SECRET`, so that may be its API key. */
+function ownValue({ name, value }: Slot): string {
+  if (/^basic /i.test(value))
+    return basic(`${Buffer.from(value.slice(6), "base64").toString().split(":")[0]}:${TEST_PASSWORD}`);
+  if (/^[\d -]{13,}$/.test(value)) return TEST_CARD;
+  if (/^\d+$/.test(value)) return "739182645028".slice(0, value.length);
+  return PASSWORD_FIELD.test(name) ? TEST_PASSWORD : TEST_SECRET;
+}

@@ -1,0 +1,44 @@
+/** A recorded request that worked at the service that `init` started, and the values that it took from earlier ones. */
+import type { Sample } from "../../detect/sample.ts";
+import type { Recorded, Reply, Source } from "../recorded.ts";
+import type { Offer } from "./offers.ts";
+
+export interface Link {
+  readonly step: Step;
+  readonly source: Source;
+  readonly name: string;
+}
+
+/** A request without secrets, with `${name}` for each of its links. */
+export interface Linked {
+  readonly recorded: Recorded;
+  readonly request: Sample;
+  readonly links: readonly Link[];
+}
+
+export interface Step extends Linked {
+  /** An id that works only once gets `${number}` after the replay. */
+  request: Sample;
+  /** What it got in the replay. */
+  readonly reply: Reply;
+  readonly offers: readonly Offer[];
+  /** Those of the recorded response, or else of the replay. */
+  readonly recordedOffers: readonly Offer[];
+  /** The links to it, by their source. */
+  readonly given: Map<string, Link>;
+  /** All steps share them. */
+  readonly names: Names;
+}
+
+/** The names of the values and steps of one file. */
+export class Names {
+  readonly #taken = new Set(["key", "operation", "number", "row", "job", "message", "body"]);
+
+  unique(wanted: string): string {
+    const plain = wanted.replaceAll(/\W/g, "_").replace(/^(?![a-z])/i, "value_");
+    let name = plain;
+    for (let number = 2; this.#taken.has(name); number += 1) name = `${plain}_${number}`;
+    this.#taken.add(name);
+    return name;
+  }
+}

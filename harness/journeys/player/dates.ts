@@ -1,0 +1,80 @@
+/** Moves the dates of a recorded request, so that a booking for tomorrow is one for tomorrow in each play. */
+import type { SetupRequest } from "../../model/target/setup.ts";
+
+/** In the order in which they are tried. The hour may have passed, the weekday may matter, or a seed may have that date. */
+export const MOVES = ["days", "one-more-day", "weeks", "none"] as const;
+export type Move = (typeof MOVES)[number];
+
+export interface Shift {
+  readonly recordedMs: number;
+  readonly nowMs: number;
+  readonly move: Move;
+}
+
+const DAY_MS = 86_400_000;
+/** An older date is a fact, such as a birthday. A number that is further ahead is no time. */
+const DAYS_MAX = { back: 31, ofNumber: 400, ofDate: 3_650 };
+/** Such a time says when the request was sent. */
+const NOW_MS = 120_000;
+const INSTANT = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?=(?:\.\d+)?(Z|[+-]\d\d:\d\d))`;
+const DAY = String.raw`20\d\d([-/]|%2F)\d\d\2\d\d|\d\d?([-./]|%2F)\d\d?\3(?:20\d\d)`;
+const DATE = new RegExp(String.raw`(?<![\w.-])(?:${INSTANT}|(?:${DAY})(?!\d)|[12]\d{9}(?:\d{3})?(?![\w-]))`, "g");
+
+/** `change` gets each text that may be a date, and the zone that follows it. */
+export function withDates(request: SetupRequest, change: (date: string, zone?: string) => string): SetupRequest {
+  // Many APIs name their versions by dates.
+  const isVersion = (before: string): boolean => /version\W{1,6}$/i.test(before);
+  const text = JSON.stringify(request);
+  return JSON.parse(
+    text.replace(DATE, (date, zone, _, __, at: number) =>
+      isVersion(text.slice(Math.max(0, at - 16), at)) ? date : change(date, zone),
+    ),
+  );
+}
+
+export function hasDates(request: SetupRequest, recordedMs: number): boolean {
+  const later = withDates(request, (date, zone) =>
+    movedDate(date, zone, { recordedMs, nowMs: recordedMs + 2 * DAY_MS, move: "days" }),
+  );
+  return JSON.stringify(later) !== JSON.stringify(request);
+}
+
+/** Its form stays. */
+export function movedDate(date: string, zone: string | undefined, shift: Shift): string {
+  const { recordedMs, nowMs } = shift;
+  const isNumber = /^\d+$/.test(date);
+  if (!isNumber && zone === undefined) return movedDay(date, shift);
+  const ms = isNumber ? Number(date.padEnd(13, "0")) : Date.parse(date + zone);
+  if (!isNear(ms - recordedMs, isNumber ? DAYS_MAX.ofNumber : DAYS_MAX.ofDate)) return date;
+  const byMs = Math.abs(ms - recordedMs) < NOW_MS ? nowMs - recordedMs : daysOf(shift) * DAY_MS;
+  return (isNumber ? String(ms + byMs) : new Date(Date.parse(`${date}Z`) + byMs).toISOString()).slice(0, date.length);
+}
+
+/** 03/04/2027 is the day that is nearer to the recording. */
+function movedDay(date: string, shift: Shift): string {
+  const [separator = ""] = /%2F|\D/.exec(date) ?? [];
+  const parts = date.split(separator);
+  const orders = parts[0]?.length === 4 ? ["ymd"] : separator === "." ? ["dmy"] : ["mdy", "dmy"];
+  const [found] = orders
+    .map((order) => ({
+      order,
+      ms: Date.parse(`${[..."ymd"].map((one) => parts[order.indexOf(one)]?.padStart(2, "0")).join("-")}T00:00Z`),
+    }))
+    .filter(({ ms }) => isNear(ms - shift.recordedMs, DAYS_MAX.ofDate))
+    .sort((one, other) => Math.abs(one.ms - shift.recordedMs) - Math.abs(other.ms - shift.recordedMs));
+  if (found === undefined) return date;
+  const moved = new Date(found.ms + daysOf(shift) * DAY_MS).toISOString().split(/[-T]/);
+  return [...found.order]
+    .map((one, at) => String(Number(moved["ymd".indexOf(one)])).padStart(parts[at]?.length ?? 0, "0"))
+    .join(separator);
+}
+
+function isNear(aheadMs: number, daysMax: number): boolean {
+  return aheadMs > -DAYS_MAX.back * DAY_MS && aheadMs < daysMax * DAY_MS;
+}
+
+function daysOf({ recordedMs, nowMs, move }: Shift): number {
+  const midnightOf = (ms: number): number => new Date(ms).setHours(0, 0, 0, 0);
+  const days = Math.round((midnightOf(nowMs) - midnightOf(recordedMs)) / DAY_MS);
+  return { days, "one-more-day": days + 1, weeks: 7 * Math.ceil((days + 1) / 7), none: 0 }[move];
+}

@@ -1,0 +1,42 @@
+/** Finds the ids and tokens that a page or a redirect holds anywhere: in a link, a form's action, an option, or a script. */
+import { type Offer, valueIn } from "../linking/offers.ts";
+import type { Slot } from "../linking/slots.ts";
+import type { Reply } from "../recorded.ts";
+
+/** One word and its punctuation, such as `orders/` or `value="`. */
+const BEFORE = /(?:(?<![\w-])[a-z_-]{1,24})?[^\w-]{1,5}$/i;
+const BEFORE_CHARACTERS_MAX = 40;
+/** A longer list is no place to count in. */
+const POSITION_MAX = 50;
+
+/** `wanted`: what later requests send for the first time. */
+export function pageOffers(recorded: Reply, wanted: readonly Slot[]): readonly Offer[] {
+  const page = /^\s*[[{]/.test(recorded.body) ? "" : recorded.body;
+  const places = [{ text: recorded.headers["location"] ?? "", header: "location" }, { text: page }];
+  return wanted.flatMap((slot) =>
+    places.flatMap(({ text, ...place }) => {
+      const pattern = patternFor(slot, text);
+      const source = { ...place, value: pattern ?? "" };
+      const name = slot.kind === "path" ? `${slot.name} id` : slot.name;
+      return pattern !== null && valueIn(recorded, source) === slot.value ? { name, value: slot.value, source } : [];
+    }),
+  );
+}
+
+/** It takes the value by its position among those that follow the same text. */
+function patternFor({ kind, name, value }: Slot, text: string): string | null {
+  const isNumber = /^\d+$/.test(value);
+  // Only its path shows what a short number names.
+  const path = value.length < 8 ? `/${name}/` : "";
+  if ((path !== "" && !(isNumber && kind === "path")) || !/^[\w.:+/=~-]+$/.test(value)) return null;
+  const found = text.indexOf(path + value);
+  const at = found + path.length;
+  const [before] = found < 0 ? [] : (BEFORE.exec(text.slice(Math.max(0, at - BEFORE_CHARACTERS_MAX), at)) ?? []);
+  if (before === undefined) return null;
+  const shape = isNumber ? "\\d+" : /["']$/.test(before) ? "[\\w.:+/=~-]{8,}" : "[\\w.:~-]{8,}";
+  const start = before.replaceAll(/[.*+?^${}()|[\]\\]|^\//g, "\\$&");
+  const mark = `${start}(?=${shape})`;
+  const position = [...text.matchAll(new RegExp(mark, "g"))].findIndex(({ index }) => index + before.length === at) + 1;
+  if (position === 0 || position > POSITION_MAX) return null;
+  return position === 1 ? `${start}(${shape})` : `^(?:(?:(?!${mark}).)*${mark}){${position}}(${shape})`;
+}

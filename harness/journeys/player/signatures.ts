@@ -1,0 +1,79 @@
+/** A recorded signature is worthless after an id or the time has changed. These are the ways to make a new one. */
+import type { SavedStep } from "../../model/target/journeys.ts";
+import type { Headers } from "../../model/target/operation.ts";
+import { hmacOf, SCHEMES, type Scheme, type Sign, signatureOf } from "../../model/target/signature.ts";
+
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+/** The name of a variable that may hold the secret. */
+export const SIGNING_VARIABLE =
+  /\b(?=[A-Z\d_]*(?:HOOK|SIGN|HMAC|ENDPOINT|CALLBACK|SHARED|SHOPIFY))[A-Z\d_]*(?:SECRET|KEY)[A-Z\d_]*\b/g;
+const SIGNATURE_HEADER = /signature(?!.*(time|method|version|alg))|hmac/;
+const DIGEST = /(?<![\w+/])(?:([\da-f]{40,128})(?![\w+/=])|[\w+/]{27,86}={0,2})|\{\{[^{}]*\}\}$/;
+const TIME = /\b[12]\d{9}(\d{3})?\b|\{\{[^{}]*\}\}/;
+const ALGORITHMS: Readonly<Record<number, Sign["algorithm"]>> = { 20: "sha1", 48: "sha384", 64: "sha512" };
+const VARIABLES_MAX = 6;
+
+export function isSigned(headers: Headers): boolean {
+  return schemesOf(headers).length > 0;
+}
+
+/** The step with each scheme that fits the recorded headers, and each secret of the service. */
+export function signedSteps(step: SavedStep, recorded: Headers, variables: Variables): readonly SavedStep[] {
+  const names = Object.keys(variables).filter((name) => variables[name]);
+  const secrets = new Set([
+    ...names.filter((name) => name.match(SIGNING_VARIABLE)),
+    ...names.filter((name) => /SECRET/.test(name)),
+  ]);
+  return [...secrets].slice(0, VARIABLES_MAX).flatMap((name) =>
+    schemesOf(recorded).map((scheme) => {
+      const sign = { ...scheme, secret: `\${env:${name}}` };
+      const { header, headers: made } = hmacOf(sign);
+      const kept = Object.entries(step.request.headers ?? {}).filter(
+        ([one]) => one !== header && !made[one]?.includes("timestamp"),
+      );
+      return { ...step, request: { ...step.request, headers: Object.fromEntries(kept) }, sign };
+    }),
+  );
+}
+
+/** The message keeps the id that `headers` have. */
+export function freshSignature(sign: Sign, headers: Headers, body: string, variables: Variables): Headers {
+  const secret = sign.secret.replace(/\$\{env:(\w+)\}/g, (_, name: string) => variables[name] ?? "");
+  const [idHeader = ""] = Object.entries(hmacOf(sign).headers).find(([, value]) => value === "${message}") ?? [];
+  return signatureOf(
+    { ...sign, secret },
+    headers[idHeader.toLowerCase()] ?? crypto.randomUUID(),
+    body,
+    Date.now() / 1000,
+  );
+}
+
+function schemesOf(headers: Headers): readonly Omit<Sign, "secret">[] {
+  const named = (Object.keys(SCHEMES) as Scheme[]).filter((scheme) => hmacOf({ scheme, secret: "" }).header in headers);
+  return [...named.map((scheme) => ({ scheme })), ...ownSchemes(headers)];
+}
+
+/** The recorded header shows all but the text that is signed. */
+function ownSchemes(headers: Headers): readonly Omit<Sign, "secret">[] {
+  const all = Object.entries(headers);
+  const [header, recorded = ""] = all.find(([name, text]) => SIGNATURE_HEADER.test(name) && DIGEST.test(text)) ?? [];
+  if (header === undefined) return [];
+  const [digest = "", hex] = DIGEST.exec(recorded) ?? [];
+  const isComputed = digest.startsWith("{");
+  const withTime = (text: string) => text.replace(TIME, (_, ms) => (ms ? "${timestampMs}" : "${timestamp}"));
+  const value = withTime(recorded.replace(digest, "${digest}"));
+  const timed = all.flatMap(([name, text]) => (/time/.test(name) && TIME.test(text) ? [[name, withTime(text)]] : []));
+  const [time] = /\$\{timestamp\w*\}/.exec(`${value} ${timed}`) ?? [];
+  const texts = [...(time ? [".", ":", "", "\n"].map((between) => `${time}${between}\${body}`) : []), "${body}"];
+  const algorithm = isComputed ? undefined : ALGORITHMS[Buffer.byteLength(digest, hex ? "hex" : "base64")];
+  const shared = {
+    scheme: "hmac",
+    header,
+    value,
+    ...(algorithm && { algorithm }),
+    ...(timed.length > 0 && { headers: Object.fromEntries(timed) }),
+  } as const;
+  const encodings = (["hex", "base64"] as const).filter((one) => isComputed || (one === "hex") === Boolean(hex));
+  return encodings.flatMap((encoding) => texts.map((text) => ({ ...shared, text, encoding })));
+}

@@ -1,0 +1,53 @@
+/** What a recorded request is for, by its method, its path, and its fields. */
+
+import { parseJson } from "../core/json.ts";
+import { isLoginPath } from "../detect/route-words.ts";
+import { leavesIn, nameAt, operationName, type Sample } from "../detect/sample.ts";
+import { PASSWORD_FIELD } from "../model/target/secret-names.ts";
+import { textAt } from "./files/har.ts";
+
+/** These would end a session, or change a password that later requests need. */
+const ENDS_A_SESSION = /log[-_]?out|sign[-_]?out|passw|refresh/i;
+
+export function isWrite(request: Sample): boolean {
+  return request.method !== "GET" && !/^\s*(query\b|\{)/.test(queryOf(request));
+}
+
+/** It signs a user up, or logs one in. */
+export function isAboutAccount(request: Sample): boolean {
+  const has = (name: RegExp): boolean => leavesIn(request.body).some(({ pointer }) => name.test(nameAt(pointer)));
+  // A payment may ask for the password too.
+  return request.method === "POST" && ((has(PASSWORD_FIELD) && !has(/amount/i)) || isLogin(request));
+}
+
+export function isLogin(request: Sample): boolean {
+  return request.method === "POST" && isLoginPath(request.path, mutationOf(request));
+}
+
+export function endsSession(request: Sample): boolean {
+  return ENDS_A_SESSION.test(pathOf(request)) && !isLogin(request);
+}
+
+/** Such as `POST /wallets/{id}/deposits`. Requests with one line are one operation. */
+export function lineOf(request: Sample): string {
+  const segments = pathOf(request).split("/");
+  const path = segments.map((one) => (/[{@]|.{32}|^(?!v\d+$|\D+\d$).*\d/.test(one) ? "{id}" : one)).join("/");
+  return [request.method, path, mutationOf(request)].filter(Boolean).join(" ");
+}
+
+export function nameOf(request: Sample): string {
+  return operationName(mutationOf(request) ?? lineOf(request).replace(/^\w+ /, ""));
+}
+
+export function pathOf({ path }: Pick<Sample, "path">): string {
+  return path.replace(/\?.*/, "");
+}
+
+function mutationOf(request: Sample): string | undefined {
+  return /^\s*mutation\b[^{]*\{\s*(\w+)/.exec(queryOf(request))?.[1];
+}
+
+/** Empty: it is no request of GraphQL. */
+function queryOf({ body }: Sample): string {
+  return textAt(parseJson(body), "/query");
+}

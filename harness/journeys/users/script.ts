@@ -1,0 +1,79 @@
+/** A journey that any number of users can play: its requests, with a variable for each value that is a user's own. */
+import type { HttpRequest, Responded } from "../../model/target/operation.ts";
+import { valueIn } from "../linking/offers.ts";
+import { takenFrom } from "../player/step-sender.ts";
+import type { Reply, Source } from "../recorded.ts";
+import type { Signer } from "./signer.ts";
+
+/** A value of an earlier response. */
+export interface Taken {
+  readonly step: number;
+  readonly source: Source;
+  /** Without the escapes of its page or cookie. */
+  readonly isDecoded: boolean;
+}
+
+/** A value that the client makes up. */
+export interface Chosen {
+  readonly recorded: string;
+  /** False: every user sends the recorded one. */
+  isFresh: boolean;
+  next(): string;
+}
+
+export type Variable = Taken | Chosen;
+export type Part = string | Variable;
+export type Template = readonly (string | { readonly parts: readonly Part[]; escape(text: string): string })[];
+export type UserValues = Map<Variable, string>;
+
+export interface ScriptStep {
+  readonly method: string;
+  readonly path: Template;
+  readonly headers: readonly (readonly [name: string, value: Template])[];
+  readonly body: Template;
+  /** Its body is no UTF-8, so each character stands for a byte. */
+  readonly isBinary: boolean;
+  readonly signer: Signer | undefined;
+  /** What later requests need from its response. */
+  readonly takes: Taken[];
+  /** The values that both recordings sent here first, and that may have to be new for each user. */
+  readonly constants: readonly Chosen[];
+}
+
+/** Null: it needs a value that no response has given. The same values give the same request, apart from its signature. */
+export function requestFor(step: ScriptStep, values: UserValues): HttpRequest | null {
+  let isWhole = true;
+  const textOf = (part: Part): string => {
+    if (typeof part === "string") return part;
+    if ("next" in part && !values.has(part)) values.set(part, part.isFresh ? part.next() : part.recorded);
+    isWhole &&= values.has(part);
+    return values.get(part) ?? "";
+  };
+  const filled = (template: Template): string =>
+    template.reduce<string>(
+      (text, one) => text + (typeof one === "string" ? one : one.escape(one.parts.map(textOf).join(""))),
+      "",
+    );
+  const [path, body] = [filled(step.path), filled(step.body)];
+  const headers: Record<string, string> = {};
+  for (const [name, value] of step.headers) headers[name] = filled(value);
+  if (step.signer) Object.assign(headers, step.signer(headers, body));
+  const request = { method: step.method, path, headers, body };
+  if (!isWhole) return null;
+  return step.isBinary ? { ...request, exact: { headers: [], body: Buffer.from(body, "latin1") } } : request;
+}
+
+export function takeValues({ takes }: ScriptStep, response: Responded, values: UserValues): void {
+  for (const taken of takes) {
+    const value = takenText(replyOf(response), taken);
+    if (value !== null && !values.has(taken)) values.set(taken, value);
+  }
+}
+
+export function takenText(reply: Reply, { source, isDecoded }: Omit<Taken, "step">): string | null {
+  return isDecoded ? (takenFrom(reply, source)?.toString() ?? null) : valueIn(reply, source);
+}
+
+export function replyOf({ status, headers, body }: Responded): Reply {
+  return { status, headers, body: body.text };
+}

@@ -1,0 +1,57 @@
+/** Starts a target for a few requests that show how it treats keys. Its logs are not kept. */
+
+import { mkdtemp } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Failure, messageOf } from "../core/fail.ts";
+import { Environment } from "../environment/environment.ts";
+import type { EnvironmentOptions } from "../environment/environment-options.ts";
+import { lastLines } from "../environment/process/reaper.ts";
+import type { RunningTarget } from "../environment/running-target.ts";
+import { redacted, secretsOf } from "../model/target/secrets.ts";
+import type { Target } from "../model/target/target.ts";
+import { removedAtEnd } from "../recording/removed-at-end.ts";
+import { STORES } from "../stores/list.ts";
+import { interruption } from "./interruption.ts";
+import { progressOn } from "./progress.ts";
+
+export async function firstLook<Result>(
+  target: Target,
+  options: Pick<
+    EnvironmentOptions,
+    "database" | "toxiproxy" | "skipAddressCheck" | "takesAnyResponse" | "showsChanges" | "beforeData"
+  >,
+  look: (running: RunningTarget, signal: AbortSignal, progress: ReturnType<typeof progressOn>) => Promise<Result>,
+): Promise<Result> {
+  const progress = progressOn(process.stderr);
+  const signal = interruption();
+  const logs = await mkdtemp(join(tmpdir(), "idemproof-look-"));
+  using _ = removedAtEnd(logs);
+  try {
+    await using environment = await Environment.open(target, {
+      // `init` has checked the addresses before its first start.
+      skipAddressCheck: true,
+      ...options,
+      stores: STORES,
+      stage: "calm",
+      usesLinks: false,
+      endsAtOtherPort: true,
+      logs,
+      secrets: secretsOf(target.file),
+      signal,
+      onStep: progress.step,
+    });
+    progress.step("checking how the service treats keys");
+    return await look(environment.target, signal, progress).catch(async (error: unknown) => {
+      signal.throwIfAborted();
+      const ended = error instanceof Failure ? environment.target.ended() : null;
+      if (ended === null && target.file.start && error instanceof Failure && /\bgot 5\d\d\b/.test(error.message)) {
+        const lines = redacted(await lastLines(join(logs, "replica-0.log")), secretsOf(target.file));
+        throw new Failure(error.code, `${error.message}\n  the last lines of the service:\n${lines}`, { cause: error });
+      }
+      throw ended === null ? error : new Failure("target-lost", `${messageOf(error)}\n  ${ended}`, { cause: error });
+    });
+  } finally {
+    progress.end();
+  }
+}

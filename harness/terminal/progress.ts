@@ -1,0 +1,108 @@
+/** Progress on stderr: one bar on a terminal. A log gets a few lines, or with `--verbose` one for each step. Failures stay. */
+import { escaped } from "../core/escaped.ts";
+import type { Progress } from "../runner/progress.ts";
+import { isDumb } from "./color.ts";
+import { isVerbose } from "./verbose.ts";
+
+type Stream = { readonly isTTY?: boolean; readonly columns: number; write(text: string): unknown };
+type ShownProgress = Required<Progress> & { end(): void };
+/** What is going on. The text of a wait changes with the time. */
+type Line = () => string;
+
+const FAILED = "failed: ";
+const BAR_CHARACTERS = 20;
+const REDRAW_MS = 1_000;
+/** After a longer silence, people take a run for stuck. */
+const HEARTBEAT_MS = 30_000;
+/** A log gets a line for a wait that may take this long, and one after each such time of computing. */
+const LONG_STEP_MS = 10_000;
+/** A log gets a line whenever another such part of the scenarios has started. */
+const PARTS = 5;
+
+/** `everyMs`: a log is never silent for longer. */
+export function progressOn(stream: Stream, everyMs = HEARTBEAT_MS): ShownProgress {
+  if (stream.isTTY && !isDumb()) return barOn(stream);
+  const print = (text: string): void => void stream.write(`${escaped(text)}\n`);
+  return heartbeat(print, everyMs, isVerbose());
+}
+
+function barOn(stream: Stream): ShownProgress {
+  let latest: Line = () => "";
+  let drawn = "";
+  let timer: NodeJS.Timeout | undefined;
+  const draw = (): void => {
+    drawn = latest();
+    stream.write(`\r\u001b[2K${escaped(drawn).slice(0, Math.max(10, stream.columns - 1))}`);
+  };
+  const show = (line: Line, isCounting = false): void => {
+    latest = line;
+    clearInterval(timer);
+    if (isCounting) timer = setInterval(draw, REDRAW_MS).unref();
+    draw();
+  };
+  return {
+    step: (text, withinMs) => show(countdown(text, withinMs), withinMs !== undefined),
+    scenario: (number, of, title) => show(() => `${barOf((number - 1) / of)} ${number}/${of} ${title}`),
+    computing: (text, share) => {
+      const line = `${barOf(share)} ${shareText(text, share)}`;
+      if (line !== drawn) show(() => line);
+    },
+    failure: (text) => {
+      stream.write(`\r\u001b[2K${FAILED}${escaped(text)}\n`);
+      draw();
+    },
+    end: () => show(() => ""),
+  };
+}
+
+/** Prints the first step, long waits, a few scenarios, and a "still running" line after a silence, unless it prints all. */
+function heartbeat(print: (text: string) => void, everyMs: number, printsAll: boolean): ShownProgress {
+  let latest: Line | undefined;
+  let lastPart = -1;
+  /** When the latest step began, or had its latest line. */
+  let toldAt = Date.now();
+  let timer: NodeJS.Timeout | undefined;
+  const note = (line: Line, isPrinted: boolean): void => {
+    latest = line;
+    toldAt = Date.now();
+    if (isPrinted || printsAll) {
+      print(line());
+      timer?.refresh();
+    }
+    timer ??= setInterval(() => print(`still running: ${latest?.()}`), everyMs).unref();
+  };
+  return {
+    step: (text, withinMs) => note(countdown(text, withinMs), latest === undefined || (withinMs ?? 0) > LONG_STEP_MS),
+    scenario: (number, of, title) => {
+      const part = Math.floor(((number - 1) / of) * PARTS);
+      note(() => `[${number}/${of}] ${title}`, part > lastPart);
+      lastPart = Math.max(lastPart, part);
+    },
+    // No timer fires while the process computes.
+    computing: (text, share) => {
+      if (Date.now() - toldAt >= Math.min(everyMs, LONG_STEP_MS)) note(() => shareText(text, share), true);
+    },
+    failure: (text) => print(`${FAILED}${text}`),
+    end: () => {
+      clearInterval(timer);
+      timer = undefined;
+    },
+  };
+}
+
+function countdown(text: string, withinMs = 0): Line {
+  const endsAt = Date.now() + withinMs;
+  return () => {
+    const seconds = Math.ceil((endsAt - Date.now()) / 1000);
+    return seconds > 0 ? `${text}: at most ${seconds} s left` : text;
+  };
+}
+
+function barOf(share: number): string {
+  const done = Math.round(share * BAR_CHARACTERS);
+  return `${"█".repeat(done)}${"░".repeat(BAR_CHARACTERS - done)}`;
+}
+
+function shareText(text: string, share: number): string {
+  return `${text}: ${Math.floor(share * 100)} % done`;
+}
